@@ -22,7 +22,17 @@ pytestmark = pytest.mark.postgresql
 
 SETUP = "import os, django; os.environ['DJANGO_SETTINGS_MODULE'] = 'mulin.project.settings'; django.setup()\n"
 # Builds a town in which one resident is named after the canary, and waits for a line on its input. Then it records
-# so many voices and prints, as JSON, everything that could have crossed from the other schema.
+# so many voices and prints, as JSON, everything that could have crossed from the other schema:
+#
+#   path        the connection's search path
+#   functions   the schemas in which the functions of this schema's triggers are defined
+#   missing     the append-only triggers that are missing
+#   numbers     the register numbers of the voices
+#   seqs        the sequence numbers of the register's entries
+#   heads       the length and the last hash of each hash chain
+#   pages       the HTML of four pages, one of which searches for the canary
+#   texts       the texts stored in `Sealed`
+#   found       the findings of the integrity checks
 STREET_SCRIPT = """
 import json, sys
 from django.db import connection

@@ -16,7 +16,8 @@ AXE = f"window.loadAxe = function () {{ {Axe().axe_script}\n}};"
 RULES = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22a", "wcag22aa", "best-practice"]
 BODY = {"m": 18, "l": 22.5, "xl": 30}  # CSS pixels; MIIT 2021 asks for text up to 30
 DESK_BODY = {"m": 16, "l": 20, "xl": 26.66}
-TARGET = {"m": 44, "l": 60, "xl": 60}
+TARGET = {"m": 44, "l": 60, "xl": 60}  # the least width and height of a link or control on a resident's page
+DESK_TARGET = 44  # on a staff page it is the same at every text size
 SMALLEST = 16
 WITH_A_MOUSE = {"target": 34, "link": 24, "smallest": 14}  # only staff pages on a wide screen without touch
 LEAST_LINE = 1.5
@@ -38,8 +39,9 @@ LEAST_LINE = 1.5
 #   title     the document's title
 MEASURE = """({frame, target, smallest, mouse, line}) => {
   if (!frame) document.querySelector(".side")?.remove();
-  let link = target;
-  if (mouse && !matchMedia("(pointer: coarse), (max-width: 47.99em)").matches) ({target, link, smallest} = mouse);
+  // `mouse` is null for a resident's page. Its smaller limits apply only on a wide screen without touch.
+  const usesMouse = mouse && !matchMedia("(pointer: coarse), (max-width: 47.99em)").matches;
+  const limits = usesMouse ? mouse : {target, link: target, smallest};
   const seen = (e) => {
     const r = e.getBoundingClientRect(), s = getComputedStyle(e);
     return r.width > 1 && r.height > 1 && r.right > 0 && s.visibility !== "hidden" && s.clipPath === "none";
@@ -55,7 +57,7 @@ MEASURE = """({frame, target, smallest, mouse, line}) => {
     const box = e.matches("[type=checkbox], [type=radio]") ? (e.closest("label") || e) : e;
     if (!seen(e) || !seen(box) || inRunningText(e)) continue;
     const r = box.getBoundingClientRect();
-    const least = e.matches("a:not(.button), .link, .tick input") ? link : target;
+    const least = e.matches("a:not(.button), .link, .tick input") ? limits.link : limits.target;
     if (Math.min(r.width, r.height) < least - 0.5) {
       small.push(`${name(e)} ${r.width.toFixed(1)}×${r.height.toFixed(1)}`);
     }
@@ -66,11 +68,12 @@ MEASURE = """({frame, target, smallest, mouse, line}) => {
     const e = n.parentElement;
     if (!n.textContent.trim() || e.closest("script, style, svg, option, template") || !seen(e)) continue;
     const s = getComputedStyle(e), size = parseFloat(s.fontSize);
-    if (size < smallest - 0.05) tiny.push(`${name(e)} ${size}px`);
+    if (size < limits.smallest - 0.05) tiny.push(`${name(e)} ${size}px`);
     const text = e.matches("main p, main dd, main blockquote");
     if (text && parseFloat(s.lineHeight) / size < line - 0.01) tight.push(name(e));
   }
-  // a box that scrolls and may be out of the keyboard's reach: then axe looks at this size too
+  // A box that scrolls and may be out of the keyboard's reach: then axe looks at this size too.
+  // Like axe's own rule, this ignores an overflow of up to 13 px.
   const keyless = document.documentElement.lang !== "en" && [...document.body.querySelectorAll("*")].some((e) =>
     e.scrollWidth > e.clientWidth + 13 && /auto|scroll/.test(getComputedStyle(e).overflowX) && seen(e) &&
     !e.matches("[tabindex], textarea, select") && !e.querySelector("a[href], button, input, select, textarea"));
@@ -94,42 +97,58 @@ MEASURE = """({frame, target, smallest, mouse, line}) => {
   };
 }"""
 
-# Two of axe's rules cost more than all the others together. Unless `thorough`, each runs only on a page where a
-# quick look leaves a doubt: text that may be faint, targets under 24 px or on top of each other.
+# Runs axe and returns its violations as JSON. Two of axe's rules, "color-contrast" and "target-size", cost more than
+# all the others together. Unless `thorough`, each runs only on a page where a quick estimate leaves a doubt.
 LOOK = r"""async ({tags, thorough, frame}) => {
-  const shown = [...document.body.querySelectorAll("*")].filter((e) => {
-    if (!e.checkVisibility()) return false;
-    const r = e.getBoundingClientRect();
-    return r.width > 1 && r.height > 1 && r.right > 0;
+  const shown = [...document.body.querySelectorAll("*")].filter((element) => {
+    if (!element.checkVisibility()) return false;
+    const box = element.getBoundingClientRect();
+    return box.width > 1 && box.height > 1 && box.right > 0;
   });
+
+  // The estimate for "color-contrast". A luminance, as WCAG defines it, runs from 0 for black to 1 for white.
+  const UNKNOWN = NaN, WHITE = 1;
   const luminance = (colour) => {
-    if (!colour.startsWith("rgb(")) return NaN;  // translucent
-    const [r, g, b] = colour.match(/[\d.]+/g).map((v) => v / 255)
-      .map((v) => (v <= 0.04045 ? v / 12.92 : ((v + 0.055) / 1.055) ** 2.4));
-    return 0.2126 * r + 0.7152 * g + 0.0722 * b;
+    if (!colour.startsWith("rgb(")) return UNKNOWN;  // translucent
+    const [red, green, blue] = colour.match(/[\d.]+/g).map((value) => value / 255)
+      .map((value) => (value <= 0.04045 ? value / 12.92 : ((value + 0.055) / 1.055) ** 2.4));
+    return 0.2126 * red + 0.7152 * green + 0.0722 * blue;
   };
-  const behind = (e) => {
-    if (!e) return 1;
-    const s = getComputedStyle(e);
-    if (s.backgroundColor !== "rgba(0, 0, 0, 0)") return luminance(s.backgroundColor);
-    return /absolute|fixed|sticky/.test(s.position) ? NaN : behind(e.parentElement);  // it may lie over anything
+  // The background is that of the nearest ancestor that has one, or else the white page.
+  const backgroundLuminance = (element) => {
+    if (!element) return WHITE;
+    const style = getComputedStyle(element);
+    if (style.backgroundColor !== "rgba(0, 0, 0, 0)") return luminance(style.backgroundColor);
+    const mayLieOverAnything = /absolute|fixed|sticky/.test(style.position);
+    return mayLieOverAnything ? UNKNOWN : backgroundLuminance(element.parentElement);
   };
-  const faint = (e) => {
-    const s = getComputedStyle(e);
-    if (s.opacity > 0 && s.opacity < 1) return true;
-    const text = e.matches("input, select") || [...e.childNodes].some((n) => n instanceof Text && n.data.trim());
-    if (!text || e.matches("[type=checkbox], [type=radio]")) return false;
-    const pair = [luminance(s.color) + 0.05, behind(e) + 0.05];
-    return !(Math.max(...pair) / Math.min(...pair) >= 4.5);
+  const mayBeFaint = (element) => {
+    const style = getComputedStyle(element);
+    if (style.opacity > 0 && style.opacity < 1) return true;
+    const hasText = element.matches("input, select") ||
+      [...element.childNodes].some((node) => node instanceof Text && node.data.trim());
+    if (!hasText || element.matches("[type=checkbox], [type=radio]")) return false;
+    // WCAG asks for a contrast of 4.5. If either luminance is UNKNOWN, so is the contrast.
+    const pair = [luminance(style.color) + 0.05, backgroundLuminance(element) + 0.05];
+    const contrast = Math.max(...pair) / Math.min(...pair);
+    return Number.isNaN(contrast) || contrast < 4.5;
   };
-  // the page scrolls under the bottom bar, which axe does not count as covering
-  const targets = shown.filter((e) => e.tabIndex >= 0 && !e.closest(".bar"))
-    .map((e) => (e.matches("[type=checkbox], [type=radio]") && e.closest("label") || e).getBoundingClientRect());
-  const crowded = (a, n) => Math.min(a.width, a.height) < 24 || targets.slice(0, n).some((b) =>
-    Math.min(a.right - b.left, b.right - a.left, a.bottom - b.top, b.bottom - a.top) > 2);
+
+  // The estimate for "target-size": is a target smaller than 24 px, or does it overlap an earlier one?
+  // The bottom bar is left out. The page scrolls under it, which axe does not count as covering.
+  const targetBoxes = shown.filter((element) => element.tabIndex >= 0 && !element.closest(".bar"))
+    .map((element) => (element.matches("[type=checkbox], [type=radio]") && element.closest("label")) || element)
+    .map((target) => target.getBoundingClientRect());
+  // Two boxes overlap if each reaches more than 2 px past the other's left edge and past its top edge.
+  const overlap = (one, other) =>
+    one.right - other.left > 2 && other.right - one.left > 2 &&
+    one.bottom - other.top > 2 && other.bottom - one.top > 2;
+  const isSmallOrOverlaps = (box, index) =>
+    Math.min(box.width, box.height) < 24 || targetBoxes.slice(0, index).some((earlier) => overlap(box, earlier));
+
   const rules = {
-    "color-contrast": {enabled: thorough || shown.some(faint)},
-    "target-size": {enabled: thorough || targets.some(crowded)},
+    "color-contrast": {enabled: thorough || shown.some(mayBeFaint)},
+    "target-size": {enabled: thorough || targetBoxes.some(isSmallOrOverlaps)},
   };
   if (!frame && document.querySelector("body > .mast, body > .frame")) {  // not on sheets and offline pages
     for (const rule of ["region", "bypass", "skip-link", "html-has-lang", "html-lang-valid", "meta-viewport",
@@ -180,7 +199,7 @@ def list_page_faults(page: Page, size: str, *, desk: bool = False, axe: bool = T
     `frame=False` is for a page whose frame was checked on another: the sidebar is removed, which has more
     elements than most pages, and axe leaves out its rules about the frame.
     """
-    target_size = TARGET["m"] if desk else TARGET[size]
+    target_size = DESK_TARGET if desk else TARGET[size]
     mouse_limits = WITH_A_MOUSE if desk else None
     body_px = DESK_BODY[size] if desk else BODY[size]
     limits = {"target": target_size, "smallest": SMALLEST, "line": LEAST_LINE, "mouse": mouse_limits}

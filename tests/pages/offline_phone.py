@@ -1,5 +1,8 @@
 """A worker's phone for offline tests: a browser that stores diary drafts and can be disconnected, killed and
 restarted.
+
+The page's script `kept.js` keeps the drafts in the browser's IndexedDB, "the store". `kept.of(owner)` returns the
+unsent drafts of a login, and `kept.noted('who')` what the page has noted about its user, including that `owner`.
 """
 
 from __future__ import annotations
@@ -119,7 +122,10 @@ def count_drafts(page: Page) -> int:
 
 
 def wait_for_store_value(page: Page, question: str, wanted: Any) -> None:
-    """Poll the phone's store until it gives the wanted value, ignoring errors while the page navigates."""
+    """Poll the phone's store until it gives the wanted value, ignoring errors while the page navigates.
+
+    `question` is the source of a JavaScript function, which is called with the store's owner.
+    """
     value = None
     deadline = time.monotonic() + 30
     while value != wanted and time.monotonic() < deadline:
@@ -131,7 +137,7 @@ def wait_for_store_value(page: Page, question: str, wanted: Any) -> None:
 
 
 def wait_until_all_sent(page: Page) -> None:
-    wait_for_store_value(page, "async o => (await kept.of(o)).length", 0)
+    wait_for_store_value(page, "async owner => (await kept.of(owner)).length", 0)
 
 
 def get_store_owner(page: Page) -> str:

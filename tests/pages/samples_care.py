@@ -51,7 +51,13 @@ def _create_visits(pair: Pair, worker: Viewer, now: datetime) -> None:
 
 @world
 def create_pairs_and_visits() -> None:
-    """王桂芳 is helped by 李志强, 孙阿婆 is too or by 钱师傅; 周阿婆 is proposed, 赵阿公 waits for both to say yes."""
+    """Create pairs of a helper and a resident in each state that the pages show.
+
+    - 王桂芳 (`wang`) has an active pair with the helper 李志强 (`li`), and three visits.
+    - 孙阿婆 (`sun`) has an active pair too, with either 李志强 or the second helper, 钱师傅 (`qian`).
+    - 赵阿公 (`zhao`) has a `Pair` in the state "proposed", to which neither side has agreed yet.
+    - 周阿婆 (`zhou`) is only in a second pairing `Run`, which is "proposed" because nobody has adopted it.
+    """
     now = timezone.now()
     door = Place.objects.get(path="BG/GH/3/201/")
     today = to_local_date(now)

@@ -119,15 +119,20 @@ class WineComputer(Computer):
         subprocess.run(command, env=self.environment, stdin=quiet, stdout=quiet, stderr=quiet, check=True)
 
     def _complete_wine(self, prefix: Path) -> None:
-        """Supply what Windows has and Wine 8 lacks: Chinese fonts, `ProcessPrng` and a whole C runtime."""
+        """Supply what Windows has and Wine 8 lacks."""
+        # Chinese fonts.
         for font in FONTS.glob("Noto*CJK-*.ttc"):
             shutil.copy(font, prefix / "drive_c/windows/Fonts")
 
+        # The random number function `ProcessPrng` of bcryptprimitives.dll. `ld` builds a 64-bit Windows DLL of that
+        # name without code or entry point, which only forwards the function to its equivalent in advapi32.
         exports = self.folder / "random.def"
         exports.write_text("EXPORTS\nProcessPrng = advapi32.SystemFunction036\n", encoding="ascii")
         library = prefix / "drive_c/windows/system32/bcryptprimitives.dll"
         if not library.exists():
             self._run_tool("ld", "-m", "i386pep", "--shared", "-e", "0", str(exports), "-o", str(library))
+
+        # A whole C runtime. "n,b" makes Wine prefer a native ucrtbase.dll, if it finds one, to its incomplete built-in.
         self.environment["WINEDLLOVERRIDES"] += ";ucrtbase=n,b"
 
     def close_window(self, _process: subprocess.Popen[str]) -> None:

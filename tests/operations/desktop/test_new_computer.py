@@ -62,8 +62,10 @@ def test_without_the_key_staff_can_sign_in_and_a_key_found_later_is_added(comput
 
     restore_run = computer.run("restore", str(computer.stick))
     assert restore_run.returncode == 0, restore_run.stderr
-    assert "回执查询码、邻里卡" in restore_run.stdout
+    assert "回执查询码、邻里卡" in restore_run.stdout  # the warning that receipt codes and neighbour cards stop working
     assert read_settings(computer)["MULIN_HOME"] == str(computer.home)
+    # Under a new secret key no code of a second factor would fit, which would lock staff out. So the restore has
+    # removed the worker's second factor.
     assert count_second_factors(computer.home) == 0
 
     repeated_run = computer.run("restore", str(computer.stick))
@@ -105,6 +107,8 @@ def test_a_community_a_file_or_a_damaged_database_counts_as_data(tmp_path):
     (with_file / "files").mkdir()
     (with_file / "files/photo.jpg").touch()
     (damaged / "mulin.sqlite3").write_bytes(b"no database" * 100)
+    # An unused installation has places of only one name, so a second name counts as data. Only `name` is looked at,
+    # so a table of that one column stands in for the real one.
     with closing(sqlite3.connect(with_places / "mulin.sqlite3")) as database:
         database.executescript(
             "DROP TABLE places_place; CREATE TABLE places_place (name); INSERT INTO places_place VALUES ('街'), ('区')"

@@ -56,7 +56,11 @@ def test_a_weekend_of_sleep_is_no_jump_and_hides_none(error: timedelta, trusted:
 
 
 def test_a_clock_that_began_in_the_past_may_be_corrected() -> None:
-    last_entry_at = populate_town().photo.thread.opened_at
+    """The time cannot really be earlier than the register's last entry.
+
+    A clock that starts before it is therefore compared with that entry's time, and may be up to a day ahead of it.
+    """
+    last_entry_at = populate_town().photo.thread.opened_at  # the town's last entry has this time too
     detector = ClockJumpDetector()
 
     assert detector.is_clock_trusted(last_entry_at - 100 * MONTH, uptime=0)

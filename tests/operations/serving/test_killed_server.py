@@ -23,6 +23,7 @@ from tests.core.jobs.counting_job import enqueue_counting_job, register_counting
 from tests.live_server import Server, list_child_pids, run_live_server
 from tests.world import build_world
 
+# Residents type these two into the form and into the address. Neither may reach the server's log.
 CANARY = "只有她自己说的话"
 ASKED = "typedintotheaddress"
 NUMBER = re.compile(r"/said/([A-Z]{2}-\d{4}-\d{6}-\d)/")
@@ -109,7 +110,8 @@ def kill_server_under_load(times: int, home: Path) -> None:
             killed_pid = server.part(parts[index % len(parts)])
             os.kill(killed_pid, signal.SIGKILL)
 
-        # a web process answers for a moment after its master is dead, so an answer alone does not show the restart
+        # If the last kill hit the master, its web process still answers for a moment, so an answer would not show the
+        # restart. Wait until the server has dropped that pid. A web process is not its direct child and needs no wait.
         while killed_pid in list_child_pids(server.process.pid):
             time.sleep(0.02)
 

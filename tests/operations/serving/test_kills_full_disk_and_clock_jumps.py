@@ -80,12 +80,13 @@ def test_acknowledged_voices_survive_two_hundred_kills_of_server_worker_and_data
         street = Street(tmp_path, url)
         folder = Path(parse_qs(urlsplit(url).query)["host"][0])
         server = stack.enter_context(start_server(street.home.env(), street.port, tmp_path / "log"))
+        # `Neighbours` are threads that keep sending voices. With `outages=True` they ignore failed connections.
         neighbours = postgres.Neighbours(street.port, street.community, pause=0.4, outages=True)
         stack.callback(neighbours.end)
         for turn in range(200):
             victim = VICTIMS[turn % len(VICTIMS)]
-            neighbours.wait_for_another()
-            time.sleep(0.007 * (turn % 11))
+            neighbours.wait_for_another()  # until one more voice is acknowledged
+            time.sleep(0.007 * (turn % 11))  # so that the kills fall at different moments of a request
             if victim == "connection":
                 postgres.kill_one_connection(url)
             elif victim == "database":

@@ -61,6 +61,7 @@ supervisor.GRACE = float(sys.argv[2])
 commands = [[sys.executable, "-c", script], [sys.executable, "-c", sys.argv[1]]]
 raise SystemExit(supervisor.supervise_processes(commands))
 """
+# Prints its pid and sleeps. On SIGTERM it takes 0.3 seconds to finish, prints "drained" and exits.
 DRAINS = """
 import os, signal, sys, time
 def end(*_):
@@ -79,6 +80,7 @@ def read_lines(process: subprocess.Popen[str], count: int) -> list[str]:
 
 
 def test_a_killed_child_comes_back_and_sigterm_waits_for_both_to_end() -> None:
+    """Either child may print its pid first and be the one killed. It is restarted, so both run when SIGTERM comes."""
     command = [sys.executable, "-c", KEEPER, DRAINS, "30"]
     keeper = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
     try:

@@ -53,9 +53,11 @@ def test_worker_stopped_mid_job_hands_the_job_back(tmp_path: Path, where: str) -
     register_counting_job()
     enqueue_counting_job()
     output_lines: list[str] = []
-    with start_nursery("operations.serving.test_worker", "child", tmp_path) as cradle:
+    # The nursery is a process that forks a child, which runs `child(where)` of this module. `nursery.child` yields the
+    # lines that the child prints, and a line "pid 123" from the nursery itself.
+    with start_nursery("operations.serving.test_worker", "child", tmp_path) as nursery:
         pid = 0
-        for line in cradle.child(where):
+        for line in nursery.child(where):
             output_lines.append(line)
             if line.startswith("pid"):
                 pid = int(line.split()[1])

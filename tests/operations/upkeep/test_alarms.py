@@ -27,7 +27,7 @@ WELL = SystemStatus(
     files_size=1,
     disk_free=10**11,
     disk_total=10**12,
-    overdue_since=NOW - timedelta(seconds=5),
+    overdue_since=NOW - timedelta(seconds=5),  # when a job that is still waiting fell due
     worker_seen=NOW - timedelta(seconds=59),
     failed_lately=0,
     verified=VerificationResult(at=NOW - 9 * HOUR, problem_count=0, rows=1000),
@@ -50,17 +50,21 @@ def test_nothing_to_do_when_all_is_well() -> None:
 @pytest.mark.parametrize(
     ("change", "word", "grave"),
     [
+        # A job may wait, and the worker be silent, for 10 minutes.
         ({"overdue_since": NOW - timedelta(minutes=11)}, "后台服务无响应", True),
         ({"worker_seen": NOW - timedelta(minutes=11)}, "后台服务已停止", True),
         ({"copy_missing": True}, "第二备份位置", True),
         ({"backup": replace(BACKUP, missing=1)}, "已从磁盘丢失", False),
+        # The earlier backup "a" has newer data than the latest one.
         ({"backup": replace(BACKUP, overtaken_by="a")}, "多于当前台账", True),
         ({"failed_lately": 1}, "执行失败", False),
+        # Less than 2 GB of free disk is an alarm, and less than 500 MB a grave one.
         ({"disk_free": 1_900_000_000}, "磁盘空间即将用尽", False),
         ({"disk_free": 400_000_000}, "磁盘空间即将用尽", True),
         ({"backups_on": False}, "夜间备份未开启", True),
         ({"backups_unreadable": "读不懂"}, "读不懂", True),
         ({"backup": None}, "没有成功的备份", True),
+        # The last backup may be 26 hours old, and the last drill and verification 50.
         ({"backup": replace(BACKUP, at=NOW - 27 * HOUR)}, "没有成功的备份", True),
         ({"encrypted": False}, "未加密", False),
         ({"drill": None}, "未进行恢复演练", False),
