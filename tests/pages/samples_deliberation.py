@@ -1,4 +1,9 @@
-"""Pages of deliberation: a talk, a council that decided, its resolution, its papers."""
+"""Pages of deliberation: a talk, a council that decided, its resolution, its papers.
+
+`page` registers a URL name for the tests that open every page, and `not_a_page` one that gives no HTML. The second
+argument of `page` is a function that returns the URL's kwargs when the page is opened. A `@world` function runs once
+before that, and creates the rows. `desk=True` marks a staff page, which is checked against other sizes of type.
+"""
 
 from __future__ import annotations
 
@@ -35,6 +40,8 @@ def create_parking_story() -> None:
     parking_story.hold_debate(story)
     parking_story.assign_duties(story, (start + timedelta(days=30)).date())
     parking_story.post_second_resolution(story, timezone.now())
+
+    # `story.waiting` is the number of that second resolution, which is still open to objections.
     for name in ("老周", "小吴"):
         actions.object_to_resolution(
             number=story.waiting,
@@ -96,12 +103,14 @@ page(
     sign_in=meetings.as_secretary,
     desk=True,
 )
+# The resolution has two duties. A duty's `number` names its matter, and this is the one without a matter.
 page(
     "deliberation:duty",
     lambda: {"uuid": Duty.objects.get(resolution__thread__number=NUMBERS["resolution"], number="").uuid},
     sign_in=meetings.as_secretary,
     desk=True,
 )
+# An invitation goes to an office holder or to a unit, and this is the unit's.
 page(
     "deliberation:invitation",
     lambda: {"uuid": Invitation.objects.get(meeting__thread__number=NUMBERS["council"], office=None).uuid},

@@ -1,4 +1,8 @@
-"""Pages of grids, and of lists that answer questions."""
+"""Pages of grids, and of lists that answer questions.
+
+`page` registers a URL name for the tests that open every page. Its second argument is a function that returns the URL's
+kwargs when the page is opened. `desk=True` marks a staff page, which is checked against other sizes of type.
+"""
 
 from __future__ import annotations
 
@@ -22,6 +26,7 @@ def make_grid() -> dict[str, Any]:
 
 
 def with_grid() -> dict[str, Any]:
+    """Make sure that a grid exists, for a page whose URL takes no kwargs."""
     make_grid()
     return {}
 

@@ -1,4 +1,8 @@
-"""Pages of units and other groups."""
+"""Pages of units and other groups.
+
+`page` registers a URL name for the tests that open every page. Its second argument is a function that returns the URL's
+kwargs when the page is opened. `desk=True` marks a staff page, which is checked against other sizes of type.
+"""
 
 from __future__ import annotations
 
@@ -19,6 +23,7 @@ page("groups", query="?q=没有的", sign_in=as_office, desk=True)
 page("group", group_arguments_for("GH:property"), sign_in=as_worker, desk=True)
 page("group", group_arguments_for("GH:committee"), sign_in=as_office, desk=True)
 page("offices", group_arguments_for("GH:committee"), sign_in=as_office, desk=True)
+# `samples_meetings` is imported because its rows include an `Office`: that of the committee's head.
 page("office-end", lambda: {"office": Office.objects.earliest("pk").uuid}, sign_in=as_office, desk=True)
 page("group-new", sign_in=as_office, desk=True)
 page("group", group_arguments_for("GH:committee"), query="?do=edit", sign_in=as_office, desk=True)

@@ -1,7 +1,7 @@
 """Pages of places and of importing lists.
 
-A sample is named by its URL name and its query, so a query may serve only to tell samples apart. A `page` that is
-no number, as in "?page=long", shows the first page, just as "?page=1" does.
+A sample is named by its URL name and its query. Names need not be unique, but a query may serve only to tell samples
+apart. A `page` that is no number, as in "?page=long", shows the first page, just as "?page=1" does.
 """
 
 from __future__ import annotations
@@ -36,26 +36,28 @@ _ONE_DOOR_UNKNOWN = GOOD.replace("3-201", "99-1")
 LONG = "姓名,门牌,手机\n" + "".join(f"住户{index},3-{index},\n" for index in range(600))
 
 
+def _stage_list(text: str, kind: str = "people") -> str:
+    """Upload a list as the secretary, and return the upload's uuid."""
+    as_secretary(Client())  # creates the secretary's login, "gh-colleague", if it is not there yet
+    owner = f"login:{Login.objects.get(username='gh-colleague').uuid}"
+    staged = staging.stage_upload(text.encode(), kind=kind, owner=owner, name="名单.csv", now=timezone.now())
+    return staged.uuid
+
+
 def upload_arguments_for(text: str, kind: str = "people") -> Any:
-    """A list that the secretary has brought."""
-
-    def arguments() -> dict[str, Any]:
-        as_secretary(Client())  # creates the secretary's login, "gh-colleague", if it is not there yet
-        owner = f"login:{Login.objects.get(username='gh-colleague').uuid}"
-        staged = staging.stage_upload(text.encode(), kind=kind, owner=owner, name="名单.csv", now=timezone.now())
-        return {"uuid": staged.uuid}
-
-    return arguments
+    """Return a function that uploads a list and gives the URL arguments of that upload."""
+    return lambda: {"uuid": _stage_list(text, kind)}
 
 
 def import_arguments_for(*, undone: bool = False) -> Any:
-    """Return URL arguments for a finished import; with `undone`, it was undone except for one resident edited
-    since.
+    """Return a function that imports a list of two residents and gives the URL arguments of that import.
+
+    Only 钱多多 is imported, because `leave_out` skips the row with the unknown door 99-1. With `undone`, the import is
+    then undone, but 钱多多 stays because the record was edited meanwhile.
     """
 
     def arguments() -> dict[str, Any]:
-        stage_list = upload_arguments_for("姓名,门牌\n钱多多,3-203\n孙小小,99-1\n")
-        uuid = stage_list()["uuid"]
+        uuid = _stage_list("姓名,门牌\n钱多多,3-203\n孙小小,99-1\n")
         now = timezone.now()
         owner = Login.objects.get(username="gh-colleague")
         by = get_viewer_by_ref(f"login:{owner.uuid}", today=to_local_date(now))

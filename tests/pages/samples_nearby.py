@@ -2,6 +2,10 @@
 
 `street_map.build_street_map` adds the ways, a market, a pharmacy, a clinic and a canteen. It puts building 3 on the
 ways, and building 88 far from any.
+
+`page` registers a URL name for the tests that open every page, and `not_a_page` one that gives no HTML. The second
+argument of `page` is a function that returns the URL's kwargs when the page is opened. A `@world` function runs once
+before that, and creates the rows. `desk=True` marks a staff page, which is checked against other sizes of type.
 """
 
 from __future__ import annotations
@@ -128,7 +132,10 @@ def create_siting_studies() -> None:
 
 
 def study_arguments_for(*, answered: bool = True, kind: str = SITING) -> Callable[[], Mapping[str, Any]]:
-    """Return a function for the URL kwargs of the first study of a kind: `SITING`, or `CENTRE` for room plans."""
+    """Return a function for the URL kwargs of the first study whose thread has this kind.
+
+    `SITING` is the kind of a study of where to put a facility, and `CENTRE` that of a room plan.
+    """
     studies = Study.objects.filter(thread__kind=kind).select_related("thread").order_by("pk")
     studies = studies.exclude(answer="") if answered else studies.filter(answer="")
     return lambda: {"number": studies[0].thread.number}

@@ -1,4 +1,10 @@
-"""Pages of a voice's way: said, made a matter, promised, delivered, judged; for residents, workers, units, office."""
+"""Pages of a voice's way: said, made a matter, promised, delivered, judged; for residents, workers, units, office.
+
+`page` registers a URL name for the tests that open every page, and `not_a_page` one that gives no HTML. The second
+argument of `page` is a function that returns the URL's kwargs when the page is opened. A `@world` function runs once
+before that, and creates the rows. `desk=True` marks a staff page, which is checked against other sizes of type.
+`sign_in` and `prepare` are called with the visitor's client before the page is opened.
+"""
 
 from __future__ import annotations
 
@@ -324,10 +330,10 @@ not_a_page("notifications:doors_pdf", "a PDF")
 not_a_page("voice:scanned", "leads on: a worker to typing in, everybody else to the phone")
 for name in ("print_sheets", "her_sheet"):
     not_a_page(f"voice:{name}", "a button that makes a PDF")
-for name in ("recognise", "known"):
-    not_a_page(f"voice:{name}", "a button; back from the card's door it leads to the slip")
+not_a_page("voice:recognise", "a button; a GET, which comes after signing in by card, redirects to the slip")
+not_a_page("voice:known", "a button")
 for name in ("new_stack", "print_run"):
-    not_a_page(f"voice:{name}", "a button; asked for by hand it leads back to the line")
+    not_a_page(f"voice:{name}", "a button; a GET redirects to the intake form")
 for name in ("said_pdf", "large_pdf"):
     not_a_page(f"voice:{name}", "a PDF")
 for way in ("open311", "open311_test"):

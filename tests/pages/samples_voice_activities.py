@@ -1,4 +1,12 @@
-"""Pages of activities: a course that was drawn and has met once, and a festival that is still to come."""
+"""Pages of activities: a course that was drawn and has met once, and a festival that is still to come.
+
+`page` registers a URL name for the tests that open every page, and `not_a_page` one that gives no HTML. The second
+argument of `page` is a function that returns the URL's kwargs when the page is opened. A `@world` function runs once
+before that, and creates the rows. `desk=True` marks a staff page, which is checked against other sizes of type.
+
+A sample is named by its URL name and its query. The views ignore a query without a value, such as "?festival", which
+only tells samples apart.
+"""
 
 from __future__ import annotations
 
@@ -64,6 +72,7 @@ def create_activities() -> None:
 
 
 def name_activity(title, **more):
+    """Return a function that gives the URL kwargs of the activity with this title."""
     return lambda: {"number": Activity.objects.get(title=title).number, **more}
 
 
@@ -75,6 +84,7 @@ def as_pupil(client: Client) -> None:
 
 
 def with_receipt(client: Client) -> None:
+    """Sign up without a card, so that the client holds a receipt. It is passed as `sign_in`, but signs nobody in."""
     details = {"name": "杨小梅", "door": "5 幢 302", "phone": "00000001078", "key": "sample"}
     number = Activity.objects.get(title=COURSE).number
     response = client.post(f"/activities/{number}/join/", details)

@@ -1,4 +1,9 @@
-"""Pages of self-government and mediation."""
+"""Pages of self-government and mediation.
+
+`page` registers a URL name for the tests that open every page, and `not_a_page` one that gives no HTML. The second
+argument of `page` is a function that returns the URL's kwargs when the page is opened. A `@world` function runs once
+before that, and creates the rows. `desk=True` marks a staff page, which is checked against other sizes of type.
+"""
 
 from __future__ import annotations
 
@@ -24,6 +29,7 @@ def create_governance_records() -> None:
     now = timezone.now()
     today = timezone.localdate()
 
+    # A demand needs the signatures of a tenth of the adults. With eleven more of them, the initiator's is not enough.
     initiator, *_others = [add_resident(f"联{name}", place) for name in "甲乙丙丁戊己庚辛壬癸子"]
     demands.start_meeting_demand(place=place, body="assembly", topic="加装电梯", person=initiator, by=SYSTEM, now=now)
     mandates.record_mandate(
@@ -31,7 +37,7 @@ def create_governance_records() -> None:
     )
 
     sitting = Sitting(place, procedure="yearly_appraisal", capacity="representative", listed=16, start=now)
-    sitting = sitting.open(appoint_supervisor(place))
+    sitting = sitting.open(chair=appoint_supervisor(place))  # an appraisal must be chaired by a supervisor
     committee_members = sitting.row.roll.filter(capacity="committee")
     votes = (12, 3, 1)  # fit, fair, unfit
     appraisals.record_committee_ratings(votes=dict.fromkeys(committee_members, votes), **sitting.how)
@@ -50,14 +56,16 @@ def create_governance_records() -> None:
 
 
 def name_first(model):
+    """Return a function that gives the URL kwargs of the model's first row."""
     return lambda: {"number": model.objects.earliest("pk").thread.number}
 
 
 def name_appraisal(**more):
+    """Return a function that gives the URL kwargs of the meeting that held the appraisal."""
     return lambda: {"number": Review.objects.earliest("pk").meeting.thread.number, **more}
 
 
-community = partial(dict, code="GH")
+community = partial(dict, code="GH")  # gives the URL kwargs of the community
 office = partial(page, sign_in=as_office, desk=True)
 page("governance:overview")
 page("governance:community", community)

@@ -1,4 +1,12 @@
-"""Pages of elections: one in preparation, and one whose runoff is being counted."""
+"""Pages of elections: one in preparation, and one whose runoff is being counted.
+
+`page` registers a URL name for the tests that open every page, and `not_a_page` one that gives no HTML. The second
+argument of `page` is a function that returns the URL's kwargs when the page is opened. A `@world` function runs once
+before that, and creates the rows. `desk=True` marks a staff page, which is checked against other sizes of type.
+
+A sample is named by its URL name and its query. The views ignore "?as=..." and "?counting", which only tell samples
+apart.
+"""
 
 from __future__ import annotations
 
@@ -75,6 +83,7 @@ def _create_election_being_counted() -> None:
 
 
 def name_election(group_key, **more):
+    """Return a function that gives the URL kwargs of that group's election."""
     return lambda: {"number": Election.objects.get(group__key=group_key).thread.number, **more}
 
 
@@ -83,7 +92,8 @@ def get_seat(role, table=1):
 
 
 def take_seat(role, client: Client, table=1) -> None:
-    counting.unbind_counting_seat_from_device(seat=get_seat(role, table))  # every sweep comes with a device of its own
+    # A seat is bound to the first browser that uses its code, and each test that opens the page has a new browser.
+    counting.unbind_counting_seat_from_device(seat=get_seat(role, table))
     code = counting.compute_counting_seat_access_code(get_seat(role, table))
     response = client.post("/count/", {"code": code})
 

@@ -1,4 +1,8 @@
-"""The four distances, with last month's figures stored."""
+"""Pages of the "four distances", the published figures on how close the sub-district is to its residents.
+
+`page` registers a URL name for the tests that open every page, with a function that returns the URL's kwargs. The
+`@world` function runs once before that, and stores last month's figures.
+"""
 
 from __future__ import annotations
 
@@ -19,6 +23,7 @@ from tests.pages.samples import not_a_page, page, world
 def store_distance_figures() -> None:
     now = timezone.now()
     community = Place.objects.get(path="BG/GH/")
+    # Small counts are suppressed, so ten old residents are added. They were registered before last month began.
     for given_name in "甲乙丙丁戊己庚辛壬癸":
         add_person(
             name=f"老住户{given_name}", place=community, birth_year=1948, by=SYSTEM, now=now - timedelta(days=70)

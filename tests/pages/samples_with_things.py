@@ -1,4 +1,9 @@
-"""Pages of lending (books, a ladder that two people want, a box, a stocktake) and of skills."""
+"""Pages of lending (books, a ladder that two people want, a box, a stocktake) and of skills.
+
+`page` registers a URL name for the tests that open every page, and `not_a_page` one that gives no HTML. The second
+argument of `page` is a function that returns the URL's kwargs when the page is opened. A `@world` function runs once
+before that, and creates the rows. `desk=True` marks a staff page, which is checked against other sizes of type.
+"""
 
 from __future__ import annotations
 
@@ -36,13 +41,15 @@ def create_lending_stations() -> None:
     station = open_station("GH", "桂花图书室")
     other_station = open_station("YX", "银杏书屋")
 
-    wang = _person()
+    wang = _person()  # the community's first resident
     li = Person.objects.get(name="李志强")
     add_item = partial(cataloguing.add_catalogue_item, station=station, **acting)
     book = add_item(facts=ItemDetails("老街往事", author="某某", call_number="I247/1"))
     returned_book = add_item(facts=ItemDetails("家常豆腐"))
     add_item(facts=ItemDetails("楷书入门"))
     ladder = add_item(facts=ItemDetails("人字梯", "tool", about="要有人扶着。"))
+
+    # Wang borrowed two books some weeks ago. She returns one, and Li waits for the other.
     for copy, days_ago in ((returned_book, 60), (book, 40)):
         lent_at = acting["now"] - timedelta(days=days_ago)
         lending.lend_copy(copy=copy, person=wang, station=station, by=SYSTEM, now=lent_at)
@@ -50,6 +57,7 @@ def create_lending_stations() -> None:
     lending.return_copy(copy=returned_book, station=station, **acting)
     waiting_list.request_book(item=book.item, person=li, station=station, **acting)
 
+    # Both ask for the ladder on the same days.
     day = timezone.localdate() + timedelta(days=2)
     for person in (wang, li):
         reservations.reserve_item(
@@ -60,15 +68,18 @@ def create_lending_stations() -> None:
             **acting,
         )
 
+    # A box with one book goes to the other station, and a stocktake scans a known barcode and an unknown one.
     boxes.create_book_box(station=station, target=other_station, fill=1, **acting)
     stocktaking.record_stocktake_scans(station=station, scans=[returned_book.barcode, "4711"], **acting)
 
+    # The cart breaks after it was promised to Wang. That makes a `Setback`: a promise that cannot now be kept.
     cart = add_item(facts=ItemDetails("手推车", "tool"))
     (cart_loan,) = reservations.reserve_item(
         item=cart.item, person=wang, wish=reservations.RequestedPeriod(day, day), **acting
     )
     reservations.approve_reservation(loan=cart_loan, **acting)
-    cataloguing.update_copy_state_and_barcode(copy=cart, state="broken", barcode=cart.barcode, **acting)  # a setback
+    cataloguing.update_copy_state_and_barcode(copy=cart, state="broken", barcode=cart.barcode, **acting)
+
     skills.publish_skill(person=li, called="老李", service="repairs", words="收音机不响了找我", agreed=True, **acting)
 
 

@@ -28,7 +28,7 @@ def table(server: LiveServer, windows: Callable[..., Page]) -> Page:
         add_person(name=name, place=home, by=SYSTEM, now=timezone.now())
 
     sample = next(sample for sample in samples.PAGES if sample.name == "people:edit")
-    page = windows(server, "m", cookies=sample.cookies(), width=1280)
+    page = windows(server, "m", cookies=sample.cookies(), width=1280)  # "m" is the standard text size
     page.goto(f"{server.url}/desk/people/?q=亓&cols=relation&cols=mark.contact&cols=mark.remark")
     return page
 
@@ -78,6 +78,7 @@ def test_conflicting_edit_stays_in_its_cell_until_the_worker_confirms_it(table: 
     assert not list_page_faults(table, "m", desk=True)
     assert read_column("remark") == ["同事写的"]
 
+    # The cell still holds the refused "我写的". Saving it again, without typing, confirms it.
     open_first_cell(table, "mark.remark")
     table.keyboard.press("Enter")
     expect(table.locator("[data-cells] [role=status]")).to_contain_text("我写的")

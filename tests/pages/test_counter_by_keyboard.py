@@ -33,7 +33,7 @@ def test_enter_does_not_choose_among_namesakes(
     community = Place.objects.get(code="GH")
     people = [add_person(name="尹秀英", place=community, birth_year=year, by=SYSTEM, now=NOON) for year in (1938, 1942)]
     cookies = {name: cookie.value for name, cookie in signed_in("gh-worker", "worker", community).cookies.items()}
-    page = windows(server, "m", script=script, cookies=cookies, width=width)
+    page = windows(server, "m", script=script, cookies=cookies, width=width)  # "m" is the standard text size
 
     page.goto(f"{server.url}/desk/say/")
     expect(page.get_by_label("门牌")).to_be_focused()
@@ -45,6 +45,7 @@ def test_enter_does_not_choose_among_namesakes(
 
     question = page.get_by_role("group", name="有多位同名居民，请选择")
     expect(question.get_by_role("radio").first).to_be_focused()
+    # A worker who goes on pressing Enter must not thereby choose the first namesake.
     page.keyboard.press("Enter")
     page.keyboard.press("Enter")
     expect(question).to_be_visible()

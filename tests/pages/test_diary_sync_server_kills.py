@@ -15,6 +15,8 @@ from tests.live_server import SECRET, find_free_port, run_live_server
 from tests.pages.offline_phone import Phone, get_store_owner, wait_until_all_sent
 
 ENTRY_COUNT = 40
+# `kept` is the page's store of what was written on the device and has not reached the server yet. This script puts
+# `many` unsent diary entries into it, one minute apart.
 FILL = """async (many) => {
   const who = (await kept.noted("who")).owner;
   const community = document.querySelector("[name=community]").value;
@@ -50,7 +52,7 @@ def check_sync_across_kills(times: int, playwright: Playwright, launch_args: dic
     try:
         for turn in range(times):
             with run_live_server(home, port) as server:
-                if turn == 0:
+                if turn == 0:  # this one page stays open through all restarts of the server
                     phone.sign_in("gh-worker")
                     page = phone.open()
                     page.wait_for_selector("[data-diary][data-ready]")

@@ -28,6 +28,7 @@ from tests.pages.test_diary_without_a_connection import town
 __all__ = ["town"]
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 
+# The last two names differ in their middle character, and are later merged as one person.
 DOORS = {"周德明": "701", "沈桂英": "702", "蒋宝林": "703", "蒋保林": "704"}
 # Everything that the phone stores about the round, as one text.
 STORED_TEXT = """async () => {
@@ -114,7 +115,7 @@ def test_two_phones_return_in_either_order_after_a_death_and_a_merge(
         assert word not in stored_text
     assert not Attempt.objects.exists()
 
-    # Meanwhile the resident of 701 dies, and those of 703 and 704 turn out to be one person.
+    # Meanwhile the resident of 701 is recorded as gone, and those of 703 and 704 turn out to be one person.
     system: dict[str, Any] = {"by": SYSTEM, "now": timezone.now()}
     people.record_departure(person=Person.objects.get(name="周德明"), **system)
     people.merge_people(keep=Person.objects.get(name="蒋宝林"), other=Person.objects.get(name="蒋保林"), **system)
@@ -129,17 +130,18 @@ def test_two_phones_return_in_either_order_after_a_death_and_a_merge(
         open_walk(phone)  # opening the page again must send nothing twice
 
     assert sorted(Attempt.objects.values_list("stop__person__name", "outcome")) == [
-        ("周德明", "reached"),
-        ("沈桂英", "reached"),
-        ("沈桂英", "reached"),
-        ("蒋宝林", "missed"),
-        ("蒋宝林", "reached"),
-        ("蒋宝林", "reached"),
+        ("周德明", "reached"),  # 701, first phone
+        ("沈桂英", "reached"),  # 702, first phone
+        ("沈桂英", "reached"),  # 702, second phone
+        ("蒋宝林", "missed"),  # 703, second phone
+        ("蒋宝林", "reached"),  # 703, first phone
+        ("蒋宝林", "reached"),  # 704, second phone
     ]
     assert Answer.objects.count() == 10  # two for each of the five doors that opened
     assert ContactRecord.objects.count() == 6
-    # A stop is one resident on the round. The merge joins those of 703 and 704, and 701 stays despite the death.
+    # A stop is one resident on the round. The merge joins those of 703 and 704, and 701 stays despite the departure.
     assert Stop.objects.filter(outcome="reached").count() == 3
+    # The answer 不舒服 (unwell) at 702 counts as a need for help.
     assert list(ContactRecord.objects.filter(finding="help").values_list("person__name", flat=True)) == ["沈桂英"]
 
 

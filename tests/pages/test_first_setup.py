@@ -77,6 +77,7 @@ def import_residents(page: Page) -> None:
 
     page.get_by_label("是，统一为“桂花园”").check()
     click_and_wait(page, "按以上选择重新检查")
+    # With the two spellings joined, building 3 of 桂花园 has the entrances (单元) 1 and 2.
     expect(page.get_by_role("table", name="桂花社区 · 桂花园")).to_contain_text("1、2")
     click_and_wait(page, "确认导入")
     click_and_wait(page, "继续检查“荷塘村”")
