@@ -85,6 +85,8 @@ def test_chinese_is_marked_on_an_english_page_and_a_hint_says_one_sentence(
 ) -> None:
     page = windows(server, "m", cookies={"language": "en"})
     page.goto(server.url + get_sample("voice:say").url())
+    # A `[data-hint]` is an area that is redrawn while one types. The page's script copies the sentence in its
+    # `data-says` to the live region, so that a screen reader says only that and not the whole area.
     page.locator("[data-hint]").evaluate(
         """(hint) => { hint.innerHTML = '<p id="mixed" data-says="One is listed.">Reported by 王奶奶 today</p>'; }"""
     )

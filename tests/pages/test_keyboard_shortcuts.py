@@ -12,6 +12,8 @@ from tests.pages.samples import Sample
 from tests.pages.samples_voice import as_worker
 
 pytestmark = pytest.mark.browser
+# Adds a text box to a form of the page. `data-enter` marks a box in which Enter saves. The form is not really sent; it
+# counts its submissions in `data-saved`.
 ADD_TEXTAREA = """() => {
   const form = document.querySelector("form.line");
   form.append(Object.assign(document.createElement("textarea"), {name: "text", id: "planted"}));
@@ -25,7 +27,8 @@ ADD_TEXTAREA = """() => {
 
 @pytest.fixture
 def window(server: LiveServer, windows: Callable[..., Page]) -> Page:
-    page = windows(server, "m", width=1280)
+    """Open the gallery of UI components in the staff's layout, on a desktop screen."""
+    page = windows(server, size="m", width=1280)  # "m" is the standard text size
     page.goto(server.url + "/gallery/?density=desk")
     return page
 

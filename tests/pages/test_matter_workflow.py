@@ -1,4 +1,8 @@
-"""The whole way in a real browser: an old neighbour's words, the unit's promise and photo, "not solved", reopened."""
+"""The whole way in a real browser: an old neighbour's words, the unit's promise and photo, "not solved", reopened.
+
+`windows(server, "m")` gives the browser window for the standard text size, "m". It is the same window each time, with
+only the given cookies, so the test asks for it again whenever another person takes over.
+"""
 
 from __future__ import annotations
 
@@ -136,7 +140,7 @@ def test_matter_judged_unsolved_after_delivery_is_reopened(
 
     resident.goto(f"{server.url}/t/{matter_number}/")
     assert "未解决，重新办理" in resident.locator("main").inner_text()
-    assert resident.locator("figure.photo img").count() == 1
+    assert resident.locator("figure.photo img").count() == 1  # the unit's photo; the resident's three are not public
 
     # The unit reads the reason and replies.
     unit = open_desk_window(staff.username, role=None)

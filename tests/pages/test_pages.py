@@ -38,18 +38,21 @@ def test_every_url_is_sampled_or_declared_not_a_page() -> None:
 
 
 def group_samples_by_visitor() -> list[object]:
-    """The samples that one visitor opens in one app, after one sign-in. A prepared sample stands alone."""
+    """Group the samples that one visitor opens in one app, so that each group needs only one sign-in.
+
+    A sample with `prepare` has a further step that sets up its visitor's cookies, so it is a group of its own.
+    """
     groups: dict[tuple[str, object], list[Sample]] = {}
     for sample in samples.PAGES:
         namespace, _colon, _url_name = sample.name.rpartition(":")
         app = namespace or "portal"
-        visitor = sample if sample.prepare else sample.sign_in
-        groups.setdefault((app, visitor), []).append(sample)
+        sample_or_sign_in = sample if sample.prepare else sample.sign_in  # `sign_in` is None for an anonymous visitor
+        groups.setdefault((app, sample_or_sign_in), []).append(sample)
 
     parameters = []
-    for (app, visitor), pages in groups.items():
-        visitor_name = getattr(visitor, "__name__", visitor)  # a sign-in function has a name
-        parameters.append(pytest.param(pages, id=f"{app}-{visitor_name}"))
+    for (app, sample_or_sign_in), pages in groups.items():
+        group_name = getattr(sample_or_sign_in, "__name__", sample_or_sign_in)
+        parameters.append(pytest.param(pages, id=f"{app}-{group_name}"))
     return parameters
 
 
@@ -68,37 +71,29 @@ def check_in_english(sample: Sample, url: str, window: Page, served_html: str, *
 def check_sample(sample: Sample, url: str, window: Page, *, frame: bool) -> None:
     """Check one state of a page; with `frame`, also the parts that all pages share.
 
-    The text sizes are "m" (standard), "l" (large) and "xl" (largest). `WINDOWS` gives each size its viewport: 320 px
-    wide for "xl", and 390 px for the others. The window arrives at 320 px and is left so. The checks are, in order:
-
-        size  width                        extras             for which samples
-        xl    320                          without scripts    all
-        l     390                                             the first of each residents' page
-        m     390, or 320 on a staff page  axe                all
-        xl    320                          in English         the first of each page
-
-    With MULIN_SOAK every sample gets every check, and staff pages are resized too.
+    The text sizes are "m" (standard), "l" (large) and "xl" (largest). The window arrives 320 px wide, as `WINDOWS`
+    gives it for "xl", and is left so. A page may have several samples. Only the first is checked fully, which adds the
+    large print and English, unless MULIN_SOAK asks for all checks on every sample.
     """
     first_sample_of_page = next(other for other in samples.PAGES if other.name == sample.name)
     check_fully = SOAK or sample is first_sample_of_page
-    resize_window = SOAK or not sample.desk  # staff pages stay at 320 px
     options = {"desk": sample.desk, "frame": frame}
 
-    # In the largest print at 320 px, and without scripts.
+    def check_text_size(size: str, *, axe: bool) -> None:
+        set_text_size(window, size)
+        assert not list_page_faults(window, size, axe=axe, **options), f"{url} at {size}"
+
+    # In the largest print, and without scripts.
     served_html = check_page(window, url, "xl", status=sample.status, axe=False, **options)
     assert not list_faults_without_script(window, served_html), url
 
-    # In the standard print with axe; the first sample of a residents' page also in the large print.
-    if resize_window:
-        window.set_viewport_size(WINDOWS["m"])
-
-    check_large_print = check_fully and resize_window
-    sizes = ("l", "m") if check_large_print else ("m",)
-    for size in sizes:
-        set_text_size(window, size)
-        assert not list_page_faults(window, size, axe=size == "m", **options), f"{url} at {size}"
-
-    if resize_window:
+    if sample.desk and not SOAK:  # a staff page stays at 320 px, and is not checked in the large print
+        check_text_size("m", axe=True)
+    else:
+        window.set_viewport_size(WINDOWS["m"])  # 390 px
+        if check_fully:
+            check_text_size("l", axe=False)
+        check_text_size("m", axe=True)
         window.set_viewport_size(WINDOWS["xl"])
 
     if check_fully:

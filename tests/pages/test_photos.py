@@ -34,6 +34,7 @@ def test_a_photo_over_the_limit_arrives_small_and_upright(
     window.goto(server.url + "/say/")
     window.locator("#id_community").select_option(index=1)
     window.locator("#id_words").fill("井盖松了")
+    # The form is sent the instant that the photo is chosen. The page must hold it back until the photo is shrunk.
     window.evaluate("addEventListener('change', (event) => event.target.files && event.target.form.requestSubmit())")
     window.locator("#id_photos").set_input_files({"name": "a.jpg", "mimeType": "image/jpeg", "buffer": photo})
     window.wait_for_url("**/said/**")

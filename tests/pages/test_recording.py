@@ -83,7 +83,7 @@ def test_from_a_recording_to_a_solved_matter(phones: Phones) -> None:
     resident.wait_for_url("**/said/**")
 
     number = Voice.objects.get().thread.number
-    run_jobs()
+    run_jobs()  # converts the browser's .webm recording to .m4a
     assert [path.suffix for path in list_files()] == [".m4a"]
 
     # A worker listens to the recording and opens a matter, which the unit delivers.
@@ -123,6 +123,7 @@ def test_from_a_recording_to_a_solved_matter(phones: Phones) -> None:
 
 
 def test_silent_recording_and_unopened_microphone_are_reported(phones: Phones) -> None:
+    """The file input `recording` is hidden while the browser can record, and offered if the microphone fails."""
     street.build_world()
     phone = phones(silent=True)
     page = phone.page()
@@ -159,7 +160,7 @@ def test_recording_stops_at_a_minute_and_is_sent_even_by_an_old_browser(phones: 
     page.get_by_role("button", name="发给社区").first.click()
     page.wait_for_url("**/said/**")
 
-    assert [path.suffix for path in list_files()] == [".webm"]
+    assert [path.suffix for path in list_files()] == [".webm"]  # as it was recorded, since no job has converted it
 
 
 def test_a_quick_note_is_recorded_without_a_connection(phones: Phones) -> None:
@@ -173,16 +174,17 @@ def test_a_quick_note_is_recorded_without_a_connection(phones: Phones) -> None:
     )
 
     cut_off(page)
-    page.click(".bar__main")
+    page.click(".bar__main")  # 随手记 (quick note), the main button of the bar at the foot of the screen
     page.wait_for_selector("form[data-note][data-open]")
     page.check("[name=keep_as][value=report]")
     start_recording(page)
     page.click("form[data-note] .button--primary")
-    page.wait_for_selector("[data-drafts] li")
+    page.wait_for_selector("[data-drafts] li")  # the note waits on the phone
+    # The form is cleared for the next note, so the player for its recording has gone.
     expect(page.locator("[data-preview]")).to_be_hidden()
 
     page.context.set_offline(False)
-    page.wait_for_selector("[data-arrived] a")
+    page.wait_for_selector("[data-arrived] a")  # the notice that the note has reached the server
 
-    assert Voice.objects.get().only_aloud is True
+    assert Voice.objects.get().only_aloud is True  # a recording without typed words
     assert len(list_files()) == 1

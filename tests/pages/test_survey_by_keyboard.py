@@ -45,7 +45,7 @@ def desk(live_server: LiveServer, windows: Callable[..., Page]) -> tuple[Page, s
 
     office = signed_in("office-1", "office", world.street)
     cookies = {name: cookie.value for name, cookie in office.cookies.items()}
-    page = windows(live_server, "m", width=1280, cookies=cookies)
+    page = windows(live_server, size="m", width=1280, cookies=cookies)  # "m" is the standard text size
     return page, live_server.url, survey
 
 
@@ -99,7 +99,9 @@ def test_the_code_of_a_scanned_form_is_filled_in_and_leaves_the_address(desk: tu
 
 def test_invalid_answer_is_focused_and_replaced_by_typing(desk: tuple[Page, str, Survey]) -> None:
     page, url, survey = desk
-    page.goto(f"{url}/desk/survey/{survey.thread.number}/stack/7d3f7c1e-2f43-4d26-9f0a-53a1c9b7c003/")
+    # Paper forms are typed in by the stack, and any new UUID begins one.
+    new_stack_uuid = "7d3f7c1e-2f43-4d26-9f0a-53a1c9b7c003"
+    page.goto(f"{url}/desk/survey/{survey.thread.number}/stack/{new_stack_uuid}/")
     keys = Keys(page)
     code = surveys.list_invitation_codes(survey)[0]
     invalid_age = "9"

@@ -23,6 +23,8 @@ from mulin.core.places.walking_network import load_walking_map
 from mulin.engines import reach
 
 DAY = timedelta(days=1)
+HIGH_RISK = 3  # an assessment's `risk` runs from 1 to 4, and those from 3 on are the most in need
+DEFAULT_VISIT_INTERVAL_DAYS = 7  # for somebody who has no assessment in force
 
 
 class Recount:
@@ -98,6 +100,11 @@ class Recount:
                 self.add("left-waiting", voice.place_path, voice.state == "waiting")
 
     def _count_care(self):
+        """Count the indicators of pairs, in which a helper regularly visits a person who needs care.
+
+        "helped" is the share of the people most in need who have a running pair. "walk" is the helper's walk to the
+        person's door, in minutes.
+        """
         pairs = [pair for pair in Pair.objects.order_by("pk") if self.by_the_end(pair.began_at)]
         running_pairs = []
         for pair in pairs:
@@ -113,12 +120,13 @@ class Recount:
 
         helped_ids = {pair.person_id for pair in running_pairs}
         for person_id, assessment in assessments.items():
-            if assessment.risk > 2:
+            if assessment.risk >= HIGH_RISK:
                 self.add("helped", self.people[person_id].place_path, person_id in helped_ids)
 
         for pair in running_pairs:
-            if not pair.walk_guessed:
-                minutes = max(1, math.ceil(pair.walk / 60))
+            if not pair.walk_guessed:  # it is only a guess if one of the two buildings is not on the map
+                walk_seconds = pair.walk
+                minutes = max(1, math.ceil(walk_seconds / 60))
                 self.add("walk", self.people[pair.person_id].place_path, minutes)
 
         self._count_visited(helped_ids, pairs, assessments)
@@ -137,13 +145,21 @@ class Recount:
         return visits
 
     def _count_visited(self, helped_ids, pairs, assessments):
+        """Count "visited", the share of the helped people who were visited on time all month.
+
+        A visit is first reported and later confirmed, and only confirmed ones keep a person on time.
+        """
         visits = self._list_visit_days()
         for person_id in helped_ids:
-            interval_days = assessments[person_id].every if person_id in assessments else 7
+            interval_days = assessments[person_id].every if person_id in assessments else DEFAULT_VISIT_INTERVAL_DAYS
+            # The schedule starts with the person's first pair ever, so a new helper does not restart it.
             began_on = min(to_local_date(pair.began_at) for pair in pairs if pair.person_id == person_id)
             first_due_on = began_on + min(interval_days, 7) * DAY  # the first visit is due within a week
+
+            # A person is a case as soon as the first visit is due or any visit is reported, even an unconfirmed one.
             confirmed_by_day = visits[person_id]
-            if first_due_on <= self.last or confirmed_by_day:
+            has_reported_visit = bool(confirmed_by_day)
+            if first_due_on <= self.last or has_reported_visit:
                 is_late = self._was_visited_late(confirmed_by_day, first_due_on, interval_days)
                 self.add("visited", self.people[person_id].place_path, not is_late)
 
@@ -183,23 +199,34 @@ class Recount:
         return waits
 
     def _count_contacts(self):
-        # A door that asked is a good case if every answer came within a day.
+        """Count two indicators of whether households are called back within a day by their contact person.
+
+        A `Contact` is the contact person for all households of a place, and an `Ask` is a request to be contacted.
+        The two indicators differ in which doors are their cases:
+
+            the door                               "contact-asked"  "contact"
+            asked, always answered within a day    good             good
+            asked, and once waited longer          bad              bad
+            did not ask, has no contact person     no case          bad
+            did not ask, has a contact person      no case          no case
+        """
         unasked_doors = set(self.doors)
         for door in {person.place_path for person in self.people.values()}:
             waits = self._list_waits(door)
             if waits:
-                self.add("contact-asked", door, max(waits) <= DAY)
-                self.add("contact", door, max(waits) <= DAY)
+                always_answered_in_time = max(waits) <= DAY
+                self.add("contact-asked", door, always_answered_in_time)
+                self.add("contact", door, always_answered_in_time)
                 unasked_doors.discard(door)
 
-        # A door that did not ask counts only if it has no contact at all, and then as a bad case.
         covered_paths = [
             contact.place_path
             for contact in Contact.objects.all()
             if contact.starts_on <= self.last < (contact.ends_on or date.max)
         ]
         for door in unasked_doors:
-            if not any(door.startswith(path) for path in covered_paths):
+            has_contact_person = any(door.startswith(path) for path in covered_paths)
+            if not has_contact_person:
                 self.add("contact", door, False)
 
     def _count_nearby_activities(self):
@@ -217,20 +244,23 @@ class Recount:
             (occasion.room.lon_e7, occasion.room.lat_e7) for occasion in occasions if occasion.came and occasion.room
         }
         points = np.array(list(room_positions))
-        # The walk from each building (row) to each room (column). It is -1 if it takes more than 600 seconds.
-        seconds = np.full((len(walking_map.buildings), 1), -1)
-        if len(points):
-            cost = reach.costs(walking_map.net, reach.walkers()["old"])
-            longitudes, latitudes = points.T
-            rooms = reach.snap(walking_map.net, longitudes, latitudes)
-            seconds = reach.many_to_many(cost, walking_map.doors, rooms, limit_s=600).dense()
+        entrances = walking_map.doors  # one for each building, as a point on the network of ways
 
-        # `walking_map.number` gives a building's row by its path. `doors.edge` has, for each building, the way that its
-        # entrance is attached to, or a negative number if there is none.
+        # The seconds from each building (row) to each room (column), or -1 for a walk of more than 600 seconds.
+        if len(points):
+            segment_times = reach.costs(walking_map.net, reach.walkers()["old"])
+            longitudes, latitudes = points.T
+            rooms_on_network = reach.snap(walking_map.net, longitudes, latitudes)
+            seconds = reach.many_to_many(segment_times, entrances, rooms_on_network, limit_s=600).dense()
+        else:  # without any room, one column says that no building reaches one
+            seconds = np.full((len(walking_map.buildings), 1), -1)
+
         for door in self.doors:
             *building_codes, _door_code = door.removesuffix("/").split("/")
-            building_index = walking_map.number.get("/".join(building_codes) + "/")
-            is_on_the_network = building_index is not None and walking_map.doors.edge[building_index] >= 0
+            building_path = "/".join(building_codes) + "/"
+            building_index = walking_map.number.get(building_path)
+            # `edge` is the way that an entrance is attached to, or a negative number if there is none.
+            is_on_the_network = building_index is not None and entrances.edge[building_index] >= 0
             if is_on_the_network:
                 reaches_a_room = seconds[building_index].max() >= 0  # at least one walk is not -1
                 self.add("nearby", door, reaches_a_room)
@@ -285,7 +315,11 @@ class Recount:
                 self.add("places", place_path, sign_up.state == "in")
 
     def _count_surveys(self):
-        """Count the yearly surveys that ended in the month; only the drawn sample has a `stratum`."""
+        """Count the surveys that ended in the month and ask the first edition of the yearly questions (`yearly=1`).
+
+        Only the drawn sample counts, and only its invitations and answers have a `stratum`. "not-asked" is the share of
+        the sample that was never reached, leaving out the dwellings in which nobody lives ("empty").
+        """
         for survey in Survey.objects.filter(yearly=1).exclude(opened_at=None):
             closed_on = to_local_date(survey.closed_at) if survey.closed_at else date.max
             if not self.first <= min(survey.closes_on, closed_on) <= self.last:
@@ -307,6 +341,9 @@ def convert_to_sums(rows):
     """Put the product's figures into the form of `Recount.sums`."""
     sums = {}
     for row in rows:
+        # A row's `place` is a path, which ends in "/", or else a kind of estate or a group of respondents. The rows
+        # "residents" hold a place's population, which is stored beside the indicators. Only indicators of places are
+        # recounted.
         if row.n and row.place.endswith("/") and row.key != "residents":
             figure = row.value if row.key == "walk" else row.good
             sums[row.key, row.place] = (figure, row.n)

@@ -133,6 +133,7 @@ def answer_hotline_ticket(scene: Scene) -> None:
 
 
 def fail_to_solve_twice(scene: Scene) -> None:
+    """A matter that is judged unsolved moves up from the unit to the community, whose worker finishes it next."""
     number = open_matter(scene)
     verdict = {"heard": True, "solved": False, "satisfied": 2, "how": "card"}
     for finisher in (scene.world.unit, scene.worker):
@@ -215,6 +216,7 @@ def return_lesson(scene: Scene) -> None:
 
 
 def submit_praise(scene: Scene) -> None:
+    """Submit for review the article praising a neighbour, which the scenario "apps.press:praise" has just written."""
     article_review.submit_article_for_review(uuid=Article.objects.get().uuid, by=scene.worker, now=scene.now)
 
 

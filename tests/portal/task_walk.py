@@ -54,13 +54,16 @@ class Step:
 class Case:
     """How a task of one type comes about, and the steps that end it.
 
-    `scenario` is `package:name` of a test, or empty for the bare street. It is stopped just before one of its actions:
-    the first at which the task exists or, with `before`, the first such action of that name.
+    `scenario` is `package:name` of a test, or empty for the bare street. It is played up to one of its actions, and
+    `then`, if given, is called afterwards to bring the task about. The scenario stops just before:
 
-    `then` is a function that brings the task about after the scenario. With it the scenario does not wait for the
-    task, and stops at its first action, or at the first that `before` names.
+        given              the action
+        neither            the first at which the task exists
+        `before`           the first of that name at which the task exists
+        `then`             the very first
+        `before`, `then`   the first of that name
 
-    The assignee looks `days` later. `ends_by` says what ends the task if no page does.
+    The assignee looks `days` later. If no page ends the task, `ends_by` tells the reader of the case what does.
     """
 
     def __init__(
@@ -89,7 +92,7 @@ class TaskScene(Scene):
     """A scene whose staff hold their roles in the database, and in which only the rightful person calls an action."""
 
     def __init__(self, kind: str, case: Case) -> None:
-        super().__init__({})
+        super().__init__(table={})  # the table of who may call each action is not used by this class's `do`
         self.kind = kind
         self.case = case
         self.is_playing = False
@@ -155,7 +158,11 @@ class TaskScene(Scene):
 
 
 class Assignee:
-    """The person to whom a task is assigned, signed in with a test client."""
+    """The person to whom a task is assigned, signed in with a test client.
+
+    The `play` fixture of `test_every_task` has moved the clock to the moment at which the assignee looks, so
+    `timezone.now()` is the scene's time plus the case's `days`.
+    """
 
     def __init__(self, scene: TaskScene) -> None:
         sighting = scene.find_task()
@@ -166,7 +173,8 @@ class Assignee:
         today = to_local_date(now)
         self.task = task
 
-        # A unit's task names nobody: it is for whoever signs in for the unit.
+        # A staff task belongs to the assignee that the list names, who need not be whoever saw it. A unit is shown no
+        # names, so its task is taken by the login that saw it.
         assignees_by_hash = find_task_assignees([task], seen_by, today, now)
         assignee = assignees_by_hash[compute_task_hash(task)]
         is_staff = bool(seen_by.grants)
@@ -186,7 +194,7 @@ class Assignee:
         """Open a page and assert that the assignee may see it."""
         response = self.client.get(path, follow=True)
         assert response.status_code == 200, f"{self.viewer.name} cannot open {path}"
-        return Page(response.wsgi_request.get_full_path(), {}, response)
+        return Page(response.wsgi_request.get_full_path(), cookies={}, answer=response)
 
     def take_step(self, step: Step, page: Page) -> Page:
         """Go from a page to the step's form and send it; return the page that answers."""
@@ -198,7 +206,7 @@ class Assignee:
 
         response = self.client.post(form.action, form_values, follow=True)
 
-        reply = Page(response.wsgi_request.get_full_path(), {}, response)
+        reply = Page(response.wsgi_request.get_full_path(), cookies={}, answer=response)
         assert response.status_code == 200, (str(form), read_notices(reply))
         return reply
 

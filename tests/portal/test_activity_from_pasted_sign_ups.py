@@ -1,4 +1,8 @@
-"""Announce a class, take 30 sign-ups from the group and post the draw: at most eight presses, each visit from 待办."""
+"""Announce a class, take 30 sign-ups from the group and post the draw: at most eight presses, each visit from 待办.
+
+A `Walk` starts at the worker's task list (待办). Here each `follow`, `submit` and `copy_post` counts as one press, and
+typing as none. Announcing takes 3 presses and posting the draw 2. The sign-ups take 3 if pasted, and 2 by QR code.
+"""
 
 from __future__ import annotations
 
@@ -68,7 +72,8 @@ def test_class_is_announced_filled_and_its_draw_posted_in_few_presses(
     sign_up_presses = take_sign_ups(worker, course.number, people)
     assert [sign_up.person for sign_up in course.sign_ups.filter(state="entered").order_by("pk")] == people
 
-    # Signing up closes, and the draw is made in the night.
+    # Signing up closes. The draw is seeded with that day's checksum of the public log, so it is made only in the night,
+    # once the day has ended and its checksum is recorded.
     closing = at_day_hour(days=2, hour=17)
     night = at_day_hour(days=3, hour=0.1)
     morning = at_day_hour(days=3, hour=9)
