@@ -254,7 +254,7 @@ def test_the_speaker_reads_its_stage_and_is_not_told_that_a_unit_can_see_it(worl
     for page in ("/", f"/slip/{number}/"):
         text = speaker.get(page).text
         assert "待告知是否受理" in text
-        assert "已转其他部门" not in text
+        assert "已转交其他部门" not in text
         assert "单位能看到" not in text
 
 

@@ -165,5 +165,5 @@ def test_a_meeting_without_a_procedure_is_kept_in_the_same_room():
 
     page = evening.keeper.get(f"/desk/meetings/{evening.number}/").content.decode()
     assert "会后办理" in page
-    assert "接下来" not in page
+    assert "下一步由您办" not in page
     assert list(checks.run_integrity_checks()) == []

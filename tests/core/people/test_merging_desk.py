@@ -50,8 +50,8 @@ def test_duplicate_is_found_compared_merged_and_unmerged(town, worker):
     # Merged, with her own name and the duplicate's home.
     choices = {"other": duplicate.uuid, "name": "own", "home": "other"}
     result_page = worker.post(merge_url, choices, follow=True).content.decode()
-    # The page lists the merged record, 王桂芬. It must not show her at the door where only the original lived.
-    assert "王桂芬，3幢201" not in result_page
+    # The page lists the merged record, 王桂芬, at her own door and not at the original's.
+    assert "<b>王桂芬</b> 4幢302" in result_page
     assert "worker" in result_page  # the name of who merged them
 
     original.refresh_from_db()

@@ -139,8 +139,7 @@ def test_lines_are_read_as_people_type_them() -> None:
 
 @pytest.mark.parametrize("wrong", ["2027-02-30，放假", "2027-01-01，大概放假", "元旦，放假，2027-01-01", "2027-01-01"])
 def test_a_line_that_is_not_understood_is_named(wrong: str) -> None:
-    # The message gives the number of the wrong line, which is the second.
-    with pytest.raises(forms.ValidationError, match="2"):
+    with pytest.raises(forms.ValidationError, match="第 2 行"):
         parse_calendar_lines(f"2027-01-02，放假\n{wrong}\n")
 
 
