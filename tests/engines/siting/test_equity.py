@@ -42,6 +42,12 @@ def test_the_plan_has_the_least_equivalent_of_all(seed):
         assert not siting.verify_equity(cost, p=3, plan=forged_plan, weight=people)
 
 
+def test_fixed_sites_may_be_given_as_an_iterator():
+    plan = siting.equity([[0, 900], [0, 900]], p=1, fixed=iter([1]))
+
+    assert plan.siting.sites == (1,)
+
+
 def test_more_aversion_looks_after_the_worst_off():
     # Site 0 is at the door of nine people and far from the tenth; site 1 is a fair walk for everybody.
     cost = np.array([[0, 500]] * 9 + [[1500, 600]])

@@ -150,6 +150,10 @@ def equity(
     if not (math.isfinite(kappa) and kappa > 0):
         raise BadCosts("不平等厌恶系数 kappa 须为正数")
 
+    # Both are read twice, and may be iterators.
+    fixed = tuple(fixed)
+    forbidden = tuple(forbidden)
+
     # The solver needs whole numbers, but people * exp(kappa * seconds) can have any size. So a quickly found plan sets
     # the unit: its sum of costs is called `UNITS` units.
     quick_plan_sites = _find_quick_plan(seconds, p, fixed, forbidden, kernel=kernel)
