@@ -3,7 +3,10 @@
 In the `street` fixture it is 28 December 2026, and the party branch, 第二党支部, has no members yet. The residents
 live in 3幢. Two are called 王建国, at doors 401 and 402, and nobody is called 林晓舟, 周新民 or 郑晓东.
 
-A page's `send` posts its form and returns whatever comes back; `submit` also asserts that the form was accepted.
+`street.add_members()` without names adds seven residents, among them 高立群, 段建军, and 吕福生 of door 301.
+
+A page's `send` posts its form and returns whatever comes back; `submit` also asserts that the form was accepted. On a
+page with several forms, a positional argument such as "/open/" picks the first form whose `action` contains it.
 """
 
 from __future__ import annotations
@@ -159,9 +162,10 @@ def test_a_choirs_leader_counts_towards_the_quorum_and_is_not_named(street: NewS
     record_with_item = record.open("item/").submit(title="车棚怎么改")
     record_with_item.open("posted/").submit(posted_at="2026-12-10T09:00", where="公开栏")
 
+    # The two are signed in from a sheet, and then the meeting is opened.
     room = record.open("room/").submit("/sheet/", sheet="贺敏\n高立群").submit("/open/")
 
-    assert " 符合法定人数" in room.text
+    assert " 符合法定人数" in room.text  # "has a quorum"; with the blank, a negation (不符合) cannot match
 
     public_page = street.open(record.url.removeprefix("/desk"), role="")
     assert "贺敏" not in public_page.text

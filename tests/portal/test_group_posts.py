@@ -143,6 +143,11 @@ def test_a_cancelled_activity_invites_nobody(world: World) -> None:
 
 
 def test_a_meeting_and_its_resolution_say_what_passed_and_who_does_it(world: World) -> None:
+    """In the parking story, a talk raises a problem and a council then passes the motion below.
+
+    The resolution's duties go to the property company. `story.council` and `story.resolution` are register numbers.
+    """
+    motion = "划出四十个车位，消防通道一律不停车。"
     start = timezone.now().replace(hour=11, minute=0) - timedelta(days=20)
     story = parking.begin_story(place=world.gh, committee=world.committee, unit=world.property, start=start)
     parking.hold_talk(story, world.wang)
@@ -151,11 +156,11 @@ def test_a_meeting_and_its_resolution_say_what_passed_and_who_does_it(world: Wor
     parking.assign_duties(story, (start + timedelta(days=17)).date())
 
     _before, _label, passed_part = read_posts(story.council)[0].partition("表决通过：")
-    assert "划出四十个车位，消防通道一律不停车。" in passed_part
+    assert motion in passed_part
 
     (text,) = read_posts(story.resolution)
     _before, _label, units_part = text.partition("承办单位：")
-    assert "划出四十个车位，消防通道一律不停车。" in text
+    assert motion in text
     assert world.property.name in units_part
 
 

@@ -34,12 +34,13 @@ def world() -> World:
 
 
 def test_the_hotline_is_named_until_a_telephone_is_entered(world, client, django_capture_on_commit_callbacks) -> None:
+    """Without a telephone, the sign-in page names the public hotline 12345, but never as the street's own number."""
     Place.objects.update(phone="")
     worker = signed_in("gh-worker", "worker", world.gh)
 
     assert '打 政务服务热线 <span class="nowrap">12345' in client.get("/in/").text
-    assert "打街道" not in worker.get("/desk/say/").text
-    assert "12345" not in client.get("/open311/discovery.json").json()["contact"]
+    assert "打街道" not in worker.get("/desk/say/").text  # of 拨打街道电话, "call the street's telephone"
+    assert "12345" not in client.get("/open311/discovery.json").json()["contact"]  # the street's own contact
 
     with django_capture_on_commit_callbacks(execute=True):
         rename_place(place=world.street, name="百果街道", phone="0571-88000000", by=SYSTEM, now=timezone.now())
@@ -47,6 +48,7 @@ def test_the_hotline_is_named_until_a_telephone_is_entered(world, client, django
 
 
 def test_a_page_about_a_community_gives_its_telephone(world: World, client: Client) -> None:
+    """The street has the telephone 000-12345678. A community without one of its own, such as YX, gives that."""
     Place.objects.filter(code="GH").update(phone="0571-88001234")
     fields = {"community": world.gh.pk, "kind": "complaint", "key": "a" * 32, "words": "路灯不亮了"}
     slip_url = client.post("/say/", fields)["Location"]
@@ -96,6 +98,8 @@ def test_staff_pages_of_a_new_street_state_no_default(world: World) -> None:
 
 def test_nothing_is_overdue_on_the_first_day_with_every_practice_on(world: World) -> None:
     now = timezone.now()
+    # A new installation starts with its optional practices off. The day on which one is switched on is recorded, and
+    # its regular meetings are owed only from then on.
     disable_optional_features(street=world.street, now=now)
     for feature in list_switchable_features():
         if not feature.always:
@@ -104,5 +108,6 @@ def test_nothing_is_overdue_on_the_first_day_with_every_practice_on(world: World
     grants = tuple(Grant(verb, path) for verb in PERMISSIONS for path in ("BG/", "BG/GH/"))
     tasks = records_tasks.list_open_tasks(Viewer(ref="login:1", grants=grants), now=now)
 
+    # The appraisal is such a regular meeting. Its task shows that the next assertion has something to check.
     assert "governance.appraisal" in {task.kind.name for task in tasks}
     assert [(task.kind.name, task.due) for task in tasks if task.due < to_local_date(now)] == []

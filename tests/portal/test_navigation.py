@@ -36,25 +36,29 @@ def test_every_entry_has_its_page_and_counts_kinds_that_exist() -> None:
 def test_menu_shows_only_permitted_entries_and_no_empty_group() -> None:
     assert list_menu_titles(Viewer()) == {}
     assert list_menu_titles(build_viewer("care.work", "hours.keep", "rules.set")) == {
-        "工作台": ["待办"],
-        "居民与网格": ["上门任务"],
-        "关爱帮扶": ["结对帮扶", "爱心储蓄卡", "强制报告"],
-        "设置": ["规则设置"],
+        "工作台": ["待办"],  # any permission
+        "居民与网格": ["上门任务"],  # care.work
+        "关爱帮扶": ["结对帮扶", "爱心储蓄卡", "强制报告"],  # care.work, hours.keep, care.work
+        "设置": ["规则设置"],  # rules.set
     }
 
 
 @pytest.mark.parametrize(
     ("path", "current", "open_groups"),
     [
-        ("/desk/", ["待办"], ["工作台", "诉求办理"]),
+        ("/desk/", ["待办"], ["工作台", "诉求办理"]),  # the to-do page
         ("/desk/matter/GH-1/", ["事项"], ["工作台", "诉求办理"]),
         ("/desk/voice/GH-1/", ["诉求受理"], ["工作台", "诉求办理"]),
         ("/desk/unit-link/x/", ["单位与组织"], ["工作台", "居民与网格"]),
         ("/desk/care/confirm/", ["走访核实"], ["工作台", "关爱帮扶"]),
-        ("/desk/menu/", [], ["工作台"]),
+        ("/desk/menu/", [], ["工作台"]),  # the page of the full menu belongs to no entry
     ],
 )
 def test_a_page_belongs_to_one_entry_whose_group_is_open(path: str, current: list[str], open_groups: list[str]) -> None:
+    """The first group, 工作台, is always open, and so is the group of the current entry.
+
+    The to-do page 待办, which is in the first group, is the exception: it also opens the group 诉求办理 (requests).
+    """
     viewer = build_viewer("voice.read", "voice.record", "people.read", "care.work", "care.confirm")
     sections = build_staff_menu(viewer, path).sections
     items = [item for section in sections for item in section.items]

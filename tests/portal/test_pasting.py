@@ -215,6 +215,8 @@ def test_a_title_must_fit_the_recorded_sex(world: World, worker: Client, sex: st
 def test_everybody_on_a_shared_line_is_signed_up_by_name(world: World, worker: Client) -> None:
     course = Class(world.gh, seats=20)
     preview = Preview(worker, build_paste_url(course), "1. 高明 马兰\n2. 李四、王五\n3. 赵六和何秀英")
+    # Only 高明 and 何秀英 are residents. Line 1 is answered with "add all", and line 2 is left to `rest_as_guests`.
+    # For line 3 the resident (居民) is chosen. She is signed up first, and the other name follows as a guest.
     choices = {"who0": preview.find_option("who0", "全部加入：高明、马兰"), "who2": preview.find_option("who2", "居民")}
     response = preview.send(rest_as_guests="on", **choices)
 
@@ -231,16 +233,18 @@ def test_an_edited_line_keeps_its_place_unless_it_means_other_people(world: Worl
     edited_text = "1. 马兰 13700000009\n2. 高明🌹 6-202\n3. 李四 2人\n4. 罗建国 5-302"
     preview = Preview(worker, build_paste_url(course), edited_text)
 
-    # Lines 1 and 2 still mean the same people, so they need no answer. Line 3 now means two people, and line 4 another
-    # resident, so these count as new lines.
-    assert read_short_answers(preview) == ["请选择", "居民：罗建国"]
+    # Lines 1 and 2 still mean the same people, so they need no answer. Lines 3 and 4 count as new.
+    assert read_short_answers(preview) == [
+        "请选择",  # line 3 now means two people; the worker is asked, because a 李四 is on the list already
+        "居民：罗建国",  # line 4 now means another resident
+    ]
 
     # Their old versions count as gone, and the worker may cancel those sign-ups. She cancels only that of 李四.
     remove_fields = list_remove_fields(preview)
     assert len(remove_fields) == 2
 
     remove_li_si, _remove_he_xiuying = remove_fields
-    preview.send(who2="guest", **{remove_li_si: "on"})
+    preview.send(who2="guest", **{remove_li_si: "on"})  # `who2` answers line 3
     assert list_names(course) == ["马兰", "高明", "何秀英", "李四", "李四的同行人1", "罗建国"]
 
 

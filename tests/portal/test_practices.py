@@ -95,21 +95,23 @@ def test_menu_shows_practices_that_are_on_in_any_of_the_viewers_communities(town
 def test_reminders_go_and_urgent_or_promised_tasks_stay(town: world.World) -> None:
     secretary = Viewer(ref="login:x", grants=(Grant("meeting.call", "BG/GH/"),))
 
+    # A community must hold its delegates' meeting regularly, so even a new one has this reminder.
     tasks = records_tasks.list_open_tasks(secretary, now=timezone.now())
     assert "governance.delegates" in {task.kind.name for task in tasks}
 
     switch_practice("governance", town.gh, on=False)
     assert records_tasks.list_open_tasks(secretary, now=timezone.now()) == []
 
+    # Tasks of these kinds are listed even while their practice is off.
     always_listed_kinds = {
         kind.name for kind in records_tasks.list_task_types() if records_tasks.is_always_listed_task(kind)
     }
     assert always_listed_kinds >= {
-        "care.danger",
-        "reporting.report",
-        "people.request",
-        "sharing.late",
-        "governance.demanded",
+        "care.danger",  # urgent
+        "reporting.report",  # urgent
+        "people.request",  # belongs to "basics"
+        "sharing.late",  # named as `lasting` in the catalogue of practices
+        "governance.demanded",  # likewise
     }
 
 

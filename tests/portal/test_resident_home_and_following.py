@@ -99,10 +99,12 @@ def test_hours_and_papers_are_listed_with_the_residents_own_community_first(worl
 
     hours_page = read_main(Client(), "nearby:everyday", need="canteen", community="YX")
 
+    # For YX its own canteen comes first, with its hours and, as it is noon, "open now". That of GH follows.
     assert hours_page.index("10:45") < hours_page.index("开放中") < hours_page.index("桂花食堂")
     assert "关了的食堂" not in hours_page
 
     errands_page = read_main(sign_in_by_card(world.wang), "nearby:everyday")
+    # Counters that ask for the same papers for an errand share one entry. 王桂芳 lives in GH, so its papers come first.
     assert errands_page.count("身份证") == 1
     assert errands_page.index("身份证") < errands_page.index("户口簿")
 

@@ -1,4 +1,11 @@
-"""What a chat group wrote is read without needless questions, and its results come back in its own words."""
+"""What a chat group wrote is read without needless questions, and its results come back in its own words.
+
+The fixtures are those of `test_pasting`. The residents include 何秀英 (door 5-302, telephone 13900000001) and 高明
+(6-202). 马兰 and 李四 are no residents, so they are signed up as guests.
+
+`Preview` pastes a text and holds the page on which the worker checks it; `send` confirms that page. A field's name ends
+in the index of its pasted line or message, from 0.
+"""
 
 from __future__ import annotations
 
@@ -76,16 +83,21 @@ def test_a_remark_does_not_become_a_companions_name(world: World, worker: Client
 
 
 def read_results(course: Class, client: Client) -> dict[str, list[str]]:
-    """Return the lines of the first post under each of its labels."""
+    """Return the lines of the first post under each of its labels; those before the first label are dropped.
+
+    A label ends in a colon. For example, the lines "有名额：", "1. 高明" and "2. 李四" give
+    {"有名额": ["1. 高明", "2. 李四"]}. Text behind the colon counts as the label's first line.
+    """
     results: dict[str, list[str]] = {}
-    current_label_lines: list[str] = []
+    current_label = None
     for line in read_posts(course.number, client)[0].splitlines():
         label, colon, value = line.partition("：")
         if colon:
-            current_label_lines = results.setdefault(label, [])
+            current_label = label
+            results.setdefault(label, [])
         text = value if colon else line
-        if text:
-            current_label_lines.append(text)
+        if text and current_label is not None:
+            results[current_label].append(text)
     return results
 
 
@@ -96,7 +108,13 @@ def test_the_draw_names_lines_as_they_were_written(world: World, worker: Client)
     (code,) = course.sign_up(world.wang)
     course.draw()
 
-    labels = {"何秀英": "1. 何阿姨", "高明": "2. 高明", "马兰 9-909": "3. 马兰", world.wang.name: f"报名号 {code}"}
+    # Each sign-up's stored name, and how the post names it: by its line's number and the name as written there.
+    labels = {
+        "何秀英": "1. 何阿姨",  # "Auntie He" with her door and telephone is matched to that resident
+        "高明": "2. 高明",  # 坐轮椅 ("uses a wheelchair") is a remark, and no part of his name
+        "马兰 9-909": "3. 马兰",  # a guest is stored with the door, to tell namesakes apart
+        world.wang.name: f"报名号 {code}",  # she was not on the pasted list, so only her sign-up's code is given
+    }
     results = read_results(course, worker)
     assert results["中签名单"] == sorted(labels[sign_up.who] for sign_up in course.list_sign_ups("in"))
     assert results["候补名单（按顺序）"] == [labels[sign_up.who] for sign_up in course.list_sign_ups("waiting")]
@@ -115,6 +133,7 @@ def test_the_result_follows_the_latest_numbering(world: World, worker: Client) -
     Preview(worker, build_paste_url(course), "1. 高明 2人\n2. 李四 13700000009").send()
     course.close()
 
+    # 马兰 is missing from the second paste. Nobody cancelled her sign-up, so she stays, last and without a number.
     assert read_results(course, worker)["有名额"] == ["1. 高明（2 位）", "2. 李四", "马兰"]
 
 
@@ -145,6 +164,10 @@ def test_an_erased_name_leaves_the_line_that_it_shared(world: World, worker: Cli
 
 
 def paste_report(world: World, client: Client, nickname: str, words: str, **choices: str) -> str:
+    """Paste one chat message, record it as a report (`take0`), and return the report's number.
+
+    `choices` pick options of the preview by their text: `person0="何秀英"` makes that resident the message's speaker.
+    """
     day = to_local_date(timezone.now() - timedelta(days=1))
     preview = Preview(client, "/desk/say/chat/", f"{nickname}\n{day} 09:12\n{words}", community=world.gh.path)
     chosen_options = {field: preview.find_option(field, name) for field, name in choices.items()}
