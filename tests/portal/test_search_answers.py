@@ -90,7 +90,7 @@ def test_an_errand_is_found_by_its_everyday_names() -> None:
         "租房子要开证明": ["居住情况证明"],
         "小孩上学报名": ["适龄儿童入学登记"],
         "低保申请": ["最低生活保障申请"],
-        "身份证丢了": ["咨询方式"],
+        "身份证丢了": ["咨询方式"],  # no errand fits, so the page says whom to ask instead
     }
     for question, expected_headings in expected.items():
         assert list_headings(ask_question(question)) == expected_headings, question
@@ -125,15 +125,22 @@ def test_a_duty_telephone_stands_in_for_a_committee(town: World) -> None:
 
 
 def test_whom_to_ask_follows_the_routes_but_not_for_gas(town: World) -> None:
+    """Water, power and gas share the category "utilities", and so one route, which here leads to the waterworks (水厂).
+
+    Only a gas company may work on gas. As there is none, that question falls to the community's committee.
+    """
+    street_works_phone = "0571-8800 0006"
+    waterworks_phone = "0571-8800 0007"
+    property_company_phone = "0571-8800 0001"
+    committee_phone = "0571-8800 0002"
     now = timezone.now()
     common = {"place": town.gh, "starts_on": to_local_date(now), "source": "分工", "by": town.clerk, "now": now}
-    add_assignment_route(category="shared", unit=add_unit(town.street, "市政所", "unit", "0571-8800 0006"), **common)
-    add_assignment_route(category="utilities", unit=add_unit(town.street, "水厂", "unit", "0571-8800 0007"), **common)
+    add_assignment_route(category="shared", unit=add_unit(town.street, "市政所", "unit", street_works_phone), **common)
+    add_assignment_route(category="utilities", unit=add_unit(town.street, "水厂", "unit", waterworks_phone), **common)
     cache.clear()
 
-    # The routed unit and the property company; for gas the committee, not the waterworks.
-    assert list_phones(ask_question("灯坏了找谁", community="GH")) == ["0571-8800 0006", "0571-8800 0001"]
-    assert list_phones(ask_question("煤气费找谁", community="GH")) == ["0571-8800 0002"]
+    assert list_phones(ask_question("灯坏了找谁", community="GH")) == [street_works_phone, property_company_phone]
+    assert list_phones(ask_question("煤气费找谁", community="GH")) == [committee_phone]
 
 
 def test_staff_give_an_errand_the_name_that_residents_use(town: World) -> None:

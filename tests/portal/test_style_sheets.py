@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from functools import cache
 from pathlib import Path
+from typing import NamedTuple
 
 import pytest
 
@@ -22,14 +23,22 @@ NAME = r"[a-z][\w-]*"
 CLASS_PLACES = (
     r"""class=\\?"((?:\{%.*?%\}|\{\{.*?\}\}|[^"])*)""",  # an attribute, with the template tags in it
     r"block main_class %\}([^{]*)",
-    # The rest of a line in a script, widget or table cell, after `className`, `classList`, `"class": ` or `style`.
+    # The rest of a line in a script or in Python, after one of these:
+    # - `className` or `classList`;
+    # - `class` or `classes` with a colon or comma and a space, as in a widget's `{"class": "wide"}`;
+    # - `style`, the keyword with which a table cell is given its class, as in `Cell(text, style="soft")`.
     r"(?m)(?:className|classList|[Cc]lass(?:es)?\b[\"']?[:,] | ?\bstyle\b)(.*)$",
 )
 
 
+class SourceNames(NamedTuple):
+    words: set[str]  # every word of the source
+    class_names: set[str]  # the words that stand where classes are written
+    stems: set[str]  # the beginnings of names to which a value is appended
+
+
 @cache
-def read_names(source: str) -> tuple[set[str], set[str], set[str]]:
-    """Every word, those that stand where classes are written, and the stems to which a value is appended."""
+def read_names(source: str) -> SourceNames:
     words = set(re.findall(r"[\w-]+", source))
     class_names = set()
     for pattern in CLASS_PLACES:
@@ -38,7 +47,7 @@ def read_names(source: str) -> tuple[set[str], set[str], set[str]]:
 
     # A stem ends in - or _ and stands before { or ${. It is "note--" in note--{{ tone }} and in note--${tone}.
     stems = set(re.findall(rf"\b({NAME}[-_])\$?\{{", source))
-    return words, class_names, stems
+    return SourceNames(words, class_names, stems)
 
 
 def find_unused_classes(css: str, source: str) -> list[str]:

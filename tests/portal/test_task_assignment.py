@@ -1,4 +1,9 @@
-"""A task is in the name of somebody who may do it; a secretary assigns tasks and names stand-ins."""
+"""A task is in the name of somebody who may do it; a secretary assigns tasks and names stand-ins.
+
+A task goes to the first of these who may do it: whoever claimed it or was assigned it, whoever last worked on its
+matter, and then the other staff, from the community's secretary up to the sub-district office. `open_sample_matter`
+acts as `WORKER`, so a matter's tasks are hers unless something bars her.
+"""
 
 from __future__ import annotations
 
@@ -155,6 +160,7 @@ def test_an_extension_is_not_reviewed_by_the_worker_who_requested_it(world: Worl
 
 
 def test_not_solved_twice_makes_the_next_step_the_offices(world: World, time_machine: Any) -> None:
+    """Each verdict of "not solved" moves the matter up: from the unit to the community, and then to the office."""
     slip = record_sample_voice(world)
     number = open_sample_matter(world, slip.voice.thread.number).thread.number
 

@@ -1,7 +1,8 @@
 """待办 (the to-do page) for each role: its numbers, tabs, urgent rows, appointments and topics.
 
 The page folds the tasks of one kind into one row, a pile. Posting `take` with a task's token, its kind and key, claims
-that task. Posting `pile` with a kind claims those of its tasks that have no handler yet.
+that task, as does the bulk action `do=take` for the tokens in `id`. Posting `pile` with a kind claims those of its
+tasks that have no handler yet.
 
 `later()` is noon on 2 March 2026, when the sample records are made. The pages are opened at 09:00 on the next day.
 """
@@ -128,7 +129,7 @@ def test_the_list_and_its_export_name_the_source_alike(world: World, worker: Cli
     page = worker.get(reverse("voice:pile"))
 
     assert "系统对接" in [cell.text for _column, cell in page.context["table_rows"][0].cells]
-    assert "别的程序" not in page.text
+    assert "别的程序" not in page.text  # the label that this channel had in earlier releases
 
     export = worker.get(reverse("voice:pile"), {"save": "csv"})
     assert "系统对接" in export.getvalue().decode()
@@ -145,6 +146,7 @@ def test_claiming_a_pile_leaves_a_colleague_what_she_has(world: World, worker: C
     colleague.post("/desk/tasks/", {"do": "take", "id": [f"voice.waiting {number}" for number in numbers[1:]]})
     assert read_rows(colleague, "?view=mine") == [("voice.waiting", 2)]
 
+    # The office has one of the three and the colleague two, so none is left for the worker to claim.
     response = worker.post("/desk/tasks/", {"pile": "voice.waiting"}, follow=True)
     assert "无法认领" in response.text
     assert read_rows(office, "?view=mine") == [("voice.waiting", 1)]

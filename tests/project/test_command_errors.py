@@ -18,6 +18,7 @@ from tests.project.homes import Home
 
 pytestmark = pytest.mark.once
 
+# An installation made by an earlier commit, with its backups in the folder "backups-sqlite".
 ARCHIVE = Path(__file__).parents[1] / "promises/installations/8ddc5fb.tar.xz"
 
 
@@ -44,16 +45,20 @@ def test_hosts_as_typed_admit_the_browser_and_nobody_else(typed: str, header: st
 
 
 @pytest.mark.parametrize(
-    ("typed", "origin"),
+    ("typed", "https", "origin"),
     [
-        ("mulin.example", "http://mulin.example"),
-        ("https://a.example:8443/desk/，b.example", "https://a.example:8443"),
-        ("2001:0::1", "http://[2001::1]"),
-        ("", "http://127.0.0.1:8000"),
+        ("mulin.example", False, "http://mulin.example"),
+        ("https://a.example:8443/desk/，b.example", True, "https://a.example:8443"),
+        ("2001:0::1", False, "http://[2001::1]"),
+        ("", False, "http://127.0.0.1:8000"),
     ],
 )
-def test_the_first_steward_is_sent_to_the_address_that_people_type(typed: str, origin: str) -> None:
-    assert address_parsing.build_site_origin(typed, https=origin.startswith("https")) == origin
+def test_the_first_steward_is_sent_to_the_address_that_people_type(typed: str, origin: str, *, https: bool) -> None:
+    """The command that creates the first administrator (steward) prints the address at which she is to sign in.
+
+    That address is built from the first entry of MULIN_HOSTS, `typed`. Its scheme depends only on the setting `https`.
+    """
+    assert address_parsing.build_site_origin(typed, https=https) == origin
 
 
 @pytest.mark.parametrize("typed", ["https://", "a..b", "[x"])
@@ -119,8 +124,8 @@ def test_options_that_could_never_serve_are_refused(option: str, capsys: pytest.
 
 @pytest.mark.parametrize("command", [["backup", "--new-key"], ["restore", "backups-sqlite", "--to-home"]])
 def test_a_place_that_cannot_be_written_is_named_before_django_starts(command: list[str], tmp_path: Path) -> None:
-    subprocess.run(["tar", "-xf", ARCHIVE, "-C", tmp_path], check=True)
-    (tmp_path / "file").touch()
+    subprocess.run(["tar", "-xf", ARCHIVE, "-C", tmp_path], check=True)  # gives `restore` a real backup to read
+    (tmp_path / "file").touch()  # the command is to write below this, which is no folder
     env = {name: value for name, value in os.environ.items() if name != "DJANGO_SETTINGS_MODULE"}
     arguments = [sys.executable, "-m", "mulin", *command, str(tmp_path / "file" / "below")]
     process = subprocess.run(arguments, env=env, cwd=tmp_path, capture_output=True, text=True, check=False)

@@ -36,9 +36,11 @@ build.DemoOptions = functools.partial(build.DemoOptions, communities=("HB",))
 sys.exit(cli.main())
 """
 
+# The installed package must run without the tests' settings and without the checkout's code. It shares only the tests'
+# clock: tests/children holds nothing but a `sitecustomize.py`, which moves the time by MULIN_TEST_AHEAD seconds.
 ENVIRONMENT = {
     **{name: value for name, value in os.environ.items() if not name.startswith(("MULIN_", "DJANGO_"))},
-    "MULIN_TEST_AHEAD": os.environ["MULIN_TEST_AHEAD"],  # the clock of the tests, and of the checkout nothing else
+    "MULIN_TEST_AHEAD": os.environ["MULIN_TEST_AHEAD"],
     "PYTHONPATH": str(ROOT / "tests" / "children"),
 }
 

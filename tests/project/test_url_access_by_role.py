@@ -184,10 +184,6 @@ def choose_visitors(method: str, pattern: URLPattern, url: str, world: World, *,
     """Choose who sends a request. Where one response stands for several visitors, they take turns, except in soak.
 
     `turn` is the address's position in `ALL`, so that neighbouring addresses are tried by different visitors.
-
-    - A method that the address does not take is sent by one visitor.
-    - Of the visitors who are refused, one sends the request.
-    - Of those who are admitted, all do. One is enough for a GET without arguments, and for a URL that names no row.
     """
     rule = get_page_access(pattern)
 
@@ -199,22 +195,39 @@ def choose_visitors(method: str, pattern: URLPattern, url: str, world: World, *,
         return [VISITORS[turn % len(VISITORS)]]
 
     admitted = [visitor for visitor in VISITORS if may_enter(rule, visitor, world)]
-    # `declare_page_access` refuses these before the view runs, so they all meet the same code.
+    # `declare_page_access` refuses these before the view runs, so they all meet the same code and one is enough.
     refused = [visitor for visitor in VISITORS if visitor not in admitted]
-    argument_count = pattern.pattern.regex.groups
-    names_no_row = argument_count > 0 and url.count(NOBODYS) == argument_count
-    if method == "get" and argument_count == 0:
-        # Other visitors read such an address in tests/trust/test_every_private_word.py.
-        admitted = ["office"] if "office" in admitted else admitted[:1]
-    elif names_no_row:  # no row is there that only some may see
-        admitted = pick_by_turn(admitted, turn)
-
     refused_turn = turn + 1 if method == "post" else turn  # so that the POST comes from the next visitor after the GET
-    return [*admitted, *pick_by_turn(refused, refused_turn)]
+    return [*narrow_admitted(admitted, method, pattern, url, turn=turn), *pick_by_turn(refused, refused_turn)]
+
+
+def narrow_admitted(admitted: list[str], method: str, pattern: URLPattern, url: str, *, turn: int) -> list[str]:
+    """Return those of the admitted visitors who have to send a request: all of them, with two exceptions."""
+    argument_count = pattern.pattern.regex.groups
+
+    # The other visitors read an address without arguments in tests/trust/test_every_private_word.py.
+    if method == "get" and argument_count == 0:
+        return ["office"] if "office" in admitted else admitted[:1]
+
+    # If every argument is a uuid that matches nothing, there is no row that only some of them may see.
+    has_only_unknown_uuids = argument_count > 0 and url.count(NOBODYS) == argument_count
+    if has_only_unknown_uuids:
+        return pick_by_turn(admitted, turn)
+
+    return admitted
 
 
 def pick_by_turn(visitors: list[str], turn: int) -> list[str]:
     return [visitors[turn % len(visitors)]] if visitors else []
+
+
+def list_requests(urls: list[str]) -> Iterator[tuple[str, str]]:
+    """Yield the method and URL of a GET and a POST for each distinct URL."""
+    for url in dict.fromkeys(urls):
+        yield "get", url
+        # A POST to /in/out/ would sign the visitor out. The pages of the demo and its tour are only read too.
+        if not url.startswith(("/in/out/", "/tour", "/demo")):
+            yield "post", url
 
 
 @pytest.mark.usefixtures("_less_repeated", "_unset_paper")
@@ -234,17 +247,14 @@ def test_the_whole_map_for_every_visitor(
         assert rule is not None
 
         enters = may_enter(rule, visitor, world)
+        # Somebody who is refused never reaches the view that looks the number up, so one number is enough.
         thread_numbers = numbers.values() if enters else [numbers["running"]]
         urls = [build_url(route, pattern, world, number) for number in thread_numbers]
-        for url in dict.fromkeys(urls):
-            # A POST to /in/out/ would sign the visitor out. The pages of the demo and its tour are only read too.
-            is_only_read = url.startswith(("/in/out/", "/tour", "/demo"))
-            methods = ["get"] if is_only_read else ["get", "post"]
-            for method in methods:
-                if visitor in choose_visitors(method, pattern, url, world, turn=turn):
-                    response = getattr(visitors[visitor], method)(url)
-                    check_response(response, method=method, url=url, rule=rule, visitor=visitor, enters=enters)
-                    request_count += 1
+        for method, url in list_requests(urls):
+            if visitor in choose_visitors(method, pattern, url, world, turn=turn):
+                response = getattr(visitors[visitor], method)(url)
+                check_response(response, method=method, url=url, rule=rule, visitor=visitor, enters=enters)
+                request_count += 1
 
     assert request_count > 200
 
@@ -256,6 +266,7 @@ def test_post_without_a_token_is_refused(world: World, numbers: dict[str, str]) 
         assert rule is not None
         if "POST" in rule.methods:
             url = build_url(route, pattern, world, numbers["running"])
+            # An endpoint for other programs takes no CSRF token, and may instead answer 401 for the missing key.
             refusal_statuses = {401, 403, 404} if rule.program else {403, 404}
             response = client.post(url)
             assert response.status_code in refusal_statuses, url

@@ -1,4 +1,8 @@
-"""The read API: filters, parts of long lists, ETags, what may be read by everybody and what is never in it."""
+"""The read API: filters, parts of long lists, ETags, what may be read by everybody and what is never in it.
+
+`create_sample_matters` opens three matters in BG/GH/, and returns their numbers in this order: `=1+1 楼道灯` and
+`路灯，"一排"不亮` in the category "shared", and `河边的树` in "green". The property company has promised 修好 in each.
+"""
 
 from __future__ import annotations
 
@@ -260,4 +264,5 @@ def test_openapi_document_lists_every_endpoint() -> None:
     assert {endpoint.path for endpoint in list_endpoints()} <= set(document["paths"])
 
     operations = [operation["operationId"] for path in document["paths"].values() for operation in path.values()]
-    assert len(operations) == len(set(operations)) == 20
+    assert len(operations) == len(set(operations))  # each id is unique
+    assert len(operations) == 20  # how many the API has at present; this changes when one is added or removed
