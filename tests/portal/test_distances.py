@@ -142,7 +142,11 @@ def add_voices(world: World, rng: random.Random) -> None:
 
 
 def add_care_records(world: World, everybody: list[Person], rng: random.Random) -> None:
-    """Assess thirty residents, pair most with a neighbour and add random visits; add contacts and two requests."""
+    """Assess thirty residents, pair most with a neighbour and add random visits; add contacts and two requests.
+
+    A contact is whom the households of a place can ask to call back. One household of building 1 asks and is answered
+    after 5 hours, and one of building 2 after 30.
+    """
 
     def draw_time(days: int):
         return later(days=rng.randrange(-days, days))
@@ -234,6 +238,8 @@ def answer_yearly_survey(world: World) -> None:
 
 
 def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_wall(world: World) -> None:
+    """One month of records, some of them random, is stored once and then checked wherever its figures are shown."""
+    # Sixty neighbours, each at a door of their own, give every indicator something to count.
     rng = random.Random(1)
     street_map.add_walking_network()
     for code, metres in (("1", 150), ("2", 1200)):
@@ -252,39 +258,43 @@ def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_w
     add_activities(world, everybody, rng)
     answer_yearly_survey(world)
 
-    # The stored figures equal the recount, and none is all or nothing.
+    # The stored figures equal an independent recount, `{(indicator's key, place): (good cases, all cases)}`.
     store_month()
     recount = indicator_recount.Recount(MARCH).sums
     assert indicator_recount.convert_to_sums(Measured.objects.all()) == recount
 
+    # Every indicator has both good and bad cases, so that comparison was not a trivial one.
     indicators = indicator_definitions.list_indicators_in_force(MARCH)
     for indicator in indicators:
         good, total = recount[indicator.key, "BG/"]
         assert 0 < good < total, indicator.key
 
-    # The pages and their rows.
-    good, total = recount["answered", "BG/"]
-    assert f"{total} 件中有 {good} 件" in fetch_page()
+    # "answered" is the share of matters that were answered in time. Its "rows" page lists each with 是 or 不是.
+    matters_in_time, all_matters = recount["answered", "BG/"]
+    assert f"{all_matters} 件中有 {matters_in_time} 件" in fetch_page()
 
     rows = fetch_page("answered/rows")
-    assert rows.count("：是") == good
-    assert rows.count("：不是") == total - good
+    assert rows.count("：是") == matters_in_time
+    assert rows.count("：不是") == all_matters - matters_in_time
 
     for path in ("", *(f"{indicator.key}/" for indicator in indicators), "nearby/rows/"):
         with no_query_per_row():
             Client().get(f"/distances/{path}")
+
+    # Only some indicators list their cases. "helped", which counts the households most in need of care, does not.
     assert Client().get("/distances/helped/rows/").status_code == 404
 
     # The sheet for the wall. There are 16 reports: the fixture's, and 15 from `add_voices`. One was answered on the
     # spot and never became a matter, and the fixture's is still waiting. Each of these two is 6 in 100.
     wall_pdf = Client().get("/distances.pdf").content
     wall = "".join(extract_pdf_text(wall_pdf).split())
-    for words in (f"{total}件中有{good}件", "有6条当场答复", "有6条已超过一天", "共1页"):
+    for words in (f"{all_matters}件中有{matters_in_time}件", "有6条当场答复", "有6条已超过一天", "共1页"):
         assert words in wall
 
-    # Wherever the figure is quoted, its caveat goes with it: the 6 in 100 reports that never became a matter.
+    # A caveat is an indicator that is shown beside another, to reveal whether that one is being gamed. Wherever
+    # "answered" is quoted, the 6 in 100 reports that never became a matter go with it.
     quotable_figure = figures.find_quotable_figure("distance-answered")
-    assert quotable_figure.ask("BG/", MARCH, APRIL) == round(100 * good / total)
+    assert quotable_figure.ask("BG/", MARCH, APRIL) == round(100 * matters_in_time / all_matters)
 
     quoted = LiveFigure("distance-answered", "BG/", "2026-03-01", "2026-03-31")
     caveat = "未列为事项的反映（百分比，截至上月底）"
@@ -312,25 +322,32 @@ def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_w
     assert "50% 的回答由工作人员代填。有 40 份在一小时内" in respect_page
     assert "居住不满五年的居民" in respect_page
 
-    for key, linked_key in (("answered", "solved"), ("helped", "visited"), ("nearby", "came")):
-        assert f'href="/distances/{linked_key}/' in fetch_page(key)
+    # An indicator's page links to its caveats: answered matters to solved ones, households with a helper to those
+    # visited on time, and households near an activity to the residents who came to one.
+    for key, caveat_key in (("answered", "solved"), ("helped", "visited"), ("nearby", "came")):
+        assert f'href="/distances/{caveat_key}/' in fetch_page(key)
 
     # One of the two requests to a contact was answered within a day.
     assert recount["contact-asked", "BG/"] == (1, 2)
-    doors_with_contact, _all_doors = recount["contact", "BG/"]
-    assert doors_with_contact == 1, "one answer does not count for the neighbours"
+    # In "contact", a household is a good case only if it asked and was answered in time. The other households of
+    # building 1 have the same contact, but never asked.
+    households_answered_in_time, _all_households = recount["contact", "BG/"]
+    assert households_answered_in_time == 1, "one answer does not count for the neighbours"
 
+    # A list of these cases would reveal who asked, so its address redirects to the indicator's page.
     rows_response = Client().get("/distances/contact/rows/?place=BG/GH/")
     assert rows_response["Location"] == "/distances/contact/?place=BG%2FGH%2F"
 
 
 def test_the_rows_tell_the_rounds_of_one_case_apart(probe) -> None:
+    # `probe` cannot give its cases a register number, so it only supplies a definition, which is replaced below.
     probe({})
     number = Thread.objects.earliest("pk").number
     good_case = Observation("BG/GH/", good=1, number=number)
     reopened_case = Observation("BG/GH/", good=0, number=number, again=True)
     cases = [good_case] * 10 + [reopened_case]
     definition = indicator_definitions.find_indicator_definition("probe", version=1)
+    # With `rows="threads"`, the indicator has a page that lists its cases by their register numbers.
     indicator_definitions.register(replace(definition, rows="threads", count=lambda _span: cases))
     store_month()
 
@@ -426,6 +443,7 @@ def test_no_figure_is_shown_before_the_first_month_or_without_cases(world: World
 
 
 def test_small_groups_are_hidden_and_cannot_be_derived_by_subtraction(world: World, probe) -> None:
+    """Besides each community's figure, there is a total for all villages and one for all old compounds."""
     third = add_community(world, "SL")
     village = add_community(world, "ZW", "village")
     hamlet = add_community(world, "CP", "village")
@@ -441,7 +459,8 @@ def test_small_groups_are_hidden_and_cannot_be_derived_by_subtraction(world: Wor
 
     # The village has only 9 cases. The hamlet has 12, but the villages' total less the hamlet would reveal the village.
     assert shown_places == ["BG/", "BG/GH/", "BG/YX/", third]
-    assert "10 / 21" in fetch_page("probe"), "the villages together"
+    assert "10 / 21" in fetch_page("probe"), "the villages together"  # 4 + 6 good cases of 9 + 12
+    # SL is shown with 45 + 5 = 50 cases. Showing the old compound's 45 would reveal the other 5.
     assert "9 / 45" not in fetch_page("probe"), "the community less its old compound would be five"
 
 
@@ -506,14 +525,19 @@ def test_stored_figure_stays_and_a_correction_is_shown_beside_it(world: World, p
 
 
 def test_forgetting_borrowers_causes_no_correction(world: World) -> None:
+    """The indicator "took-part" counts borrowers too, but who borrowed a thing is deleted soon after its return.
+
+    A later count would therefore always find fewer, so this indicator is exempt from recounts (`recounted=False`).
+    """
     borrowers = [world.wang.pk]
+    # `_SOURCES` holds the functions that list the ids of the residents who took part. Here loans are the only source.
     with participation._SOURCES.override({"loans": lambda _span: borrowers}, clear=True):
         store_month()
         assert Measured.objects.get(key="took-part", place="BG/").good == 1
 
         borrowers.clear()
         store_month(days=1)
-        assert not Measured.objects.exclude(turn=0).exists()
+        assert not Measured.objects.exclude(turn=0).exists()  # turn 0 is the first count; later turns are corrections
         assert not list(compute.list_indicators_changed_by_recount(start_of_day(APRIL) + timedelta(days=2)))
 
 

@@ -6,6 +6,7 @@
   `test_who_may_pair_and_part` in `tests/apps/care/test_action_permissions.py`. With "", nothing is played.
 - `before` names an action of the scenario, and lets it stop only just before that action.
 - `then` is a function that is called afterwards to bring the task about, and `days` pass before the assignee looks.
+  The clock starts on 2 March 2026.
 - Each `Step` is a form that the assignee sends, starting from the task's page. `ends_by` takes the place of the steps
   if no page ends the task.
 
@@ -87,6 +88,7 @@ CASES = {
         before="propose_draft_to_meeting",
         then=situations.approve_draft_contract,
     ),
+    # An association owes last year's account from January on; 320 days lead into 2027.
     "culture.account": Case("apps.culture:an_association", Step(), days=320, before="suspend_or_close_association"),
     "culture.check": Case("apps.culture:checking_sign_ups_made_without_a_card", Step()),
     "culture.filing": Case("apps.culture:an_association", Step()),
@@ -99,6 +101,7 @@ CASES = {
     "culture.paste": Case("apps.culture:places_of_a_course", Step(text="1. 王桂芳 3-201"), Step()),
     "culture.post": Case("apps.culture:places_of_a_course", Step("do=posted")),
     "culture.review": Case("apps.culture:a_lesson", Step()),
+    # The roll has a field "m-KEY" for each person's attendance mark. This marks the first person as present.
     "culture.roll": Case("apps.culture:the_roll", Step(m="1")),
     "culture.setback": build_setback_case("culture.setback"),
     "district.alarm": Case("district:who_may_manage_streets_alarms_and_cards", Step("do=")),
@@ -168,6 +171,7 @@ CASES = {
     "people.request": Case("core.people:who_may_handle_consents_and_data_requests", Step("do=give")),
     "people.review": Case("core.people:who_may_change_households_and_columns", Step(), before="close_record_review"),
     "people.vacancy": Case("core.people:who_may_change_resident_records", Step("do=close")),
+    # The permit ends on 28 February 2027, and its renewal is listed from 60 days before. Day 320 is 16 January.
     "press.permit": Case(
         "",
         Step("do=", name="桂花通讯", readers="社工", copies="100", ends_on="2027-12-31"),
@@ -182,6 +186,7 @@ CASES = {
     "press.review": Case("apps.press:articles", Step("do=publish")),
     "press.sample": Case("apps.press:the_newspaper", Step()),
     "press.unreviewed": Case("apps.press:articles", Step()),
+    # The year's audit falls due in December; day 280 is 7 December.
     "privacy.audit": Case("", Step(), then=situations.add_child, days=280),
     "privacy.sheet": Case("apps.privacy:sheets", Step("do=decide"), Step("do=file")),
     "records.appraise": Case("", Step("do="), then=situations.let_archives_expire),
@@ -197,6 +202,7 @@ CASES = {
         Step("do=force"),
         before="put_resolution_in_force",
     ),
+    # `orders` ticks the objections to answer, by their numbers.
     "resolutions.objections": Case(
         "apps.deliberation:who_may_take_a_resolution_from_the_vote_to_its_appraisal", Step(orders="1")
     ),
@@ -213,6 +219,8 @@ CASES = {
     "rounds.help": Case("apps.rounds:replying", Step("do=confirm")),
     "rounds.pairing": Case("", Step("outcome="), then=partial(situations.plan_round, "pairing")),
     "rounds.reply": Case("apps.rounds:replying", Step("do=discard")),
+    # The visitor presses the button `do=unchanged`. The form also has buttons named `call`, which telephone a resident
+    # instead of saving; the empty list keeps them from being sent.
     "rounds.visit": Case(
         "", Step("do=.*unchanged", do="unchanged", call=[]), then=partial(situations.plan_round, "visit")
     ),
@@ -353,9 +361,12 @@ def test_a_settlement_is_no_task_of_whoever_drew_it_up(play: Play) -> None:
 
 def test_a_card_whose_closure_is_applied_for_waits_only_for_the_second_person(play: Play) -> None:
     scene = play("hours.close", CASES["hours.close"])
+    # Closing a time bank card takes two members of staff. The first ends the task "hours.close" by sending its form,
+    # which files an application. Deciding that is the task "hours.application", for anybody but the applicant.
     applicant = Assignee(scene)
     applicant.take_step(Step(), applicant.open_page(applicant.task.url))
+    second_person = scene.clerk
 
     assert count_tasks("hours.application", applicant.viewer) == 0
-    assert count_tasks("hours.close", scene.clerk) == 0
-    assert count_tasks("hours.application", scene.clerk) == 1
+    assert count_tasks("hours.close", second_person) == 0
+    assert count_tasks("hours.application", second_person) == 1

@@ -159,8 +159,10 @@ def test_report_a_fault_with_a_photo_from_a_phone(worker: Client) -> None:
 
 
 def test_find_what_is_mine_today(world: World, worker: Client) -> None:
-    signed_in("gh-colleague", "worker", world.gh)  # without a role, her task would fall to the worker
-    record_sample_voice(world, "水管漏了")
+    # Here the task of taking up a report goes to whoever recorded it, provided that she has a role that permits it.
+    # `signed_in` is called only to grant the colleague that role.
+    signed_in("gh-colleague", "worker", world.gh)
+    record_sample_voice(world, "水管漏了", by=world.worker)
     record_sample_voice(world, "铁门夜里响", by=world.colleague)
     walk = Walk(worker)
     walk.follow("我的 ?1$")
@@ -257,11 +259,15 @@ def test_decide_one_of_several_extensions(
     for label in ("审核延期", "楼道灯", "审核延期"):
         walk.follow(label)
 
-    assert "disabled" in walk.page.xpath("//main//form//button")[0].attrib, "Enter must not decide"
+    # Enter in a field presses the form's first button, and does nothing if that button is disabled.
+    first_button = walk.page.xpath("//main//form//button")[0]
+    assert "disabled" in first_button.attrib, "Enter must not decide"
 
     walk.submit(button)
     commitment = Commitment.objects.get(what="修楼道灯")
-    assert (commitment.due_on, commitment.asks) == (due, False)
+    is_extension_undecided = commitment.asks
+    assert commitment.due_on == due
+    assert is_extension_undecided is False
     assert walk.presses == 4
 
 

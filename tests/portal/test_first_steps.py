@@ -62,7 +62,7 @@ def list_pages() -> Iterator[str]:
 @pytest.mark.once
 def test_every_empty_page_has_a_purpose_and_a_first_step(role: str) -> None:
     client = sign_in_to_empty_street(role)
-    faults = []
+    incomplete_views = []
     step_urls = set()
     empty_page_count = 0
     for url in list_pages():
@@ -76,14 +76,16 @@ def test_every_empty_page_has_a_purpose_and_a_first_step(role: str) -> None:
         step = page.xpath("string(//*[@data-step])")
         names_no_role = "请先由完成" in step  # "请先由…完成" with nobody in it
         is_complete = purpose and step and not names_no_role
-        if url != "/gallery/" and not is_complete:
-            faults.append(response.resolver_match.view_name)
+        is_component_gallery = url == "/gallery/"  # it shows a sample of every component, and is no real empty page
+        if not is_component_gallery and not is_complete:
+            incomplete_views.append(response.resolver_match.view_name)
 
         step_urls |= set(page.xpath("//a[@data-step]/@href"))
 
-    faults += [url for url in sorted(step_urls) if client.get(url, follow=True).status_code != 200]
+    broken_step_urls = [url for url in sorted(step_urls) if client.get(url, follow=True).status_code != 200]
 
-    assert not faults, " ".join(faults)
+    assert not incomplete_views, " ".join(incomplete_views)
+    assert not broken_step_urls, " ".join(broken_step_urls)
     assert empty_page_count >= 10
 
 

@@ -10,6 +10,9 @@ the `town` fixture, 第1网格 names both compounds and 第2网格 names buildin
 
 xu lives in another community, which has no grids. The test street also has a building of its own outside both
 compounds, which is in no grid and where nobody lives.
+
+第1网格 has no worker, and that of 第2网格 is 白小雨 (login "worker-gh"). Any other login is shown under the name of its
+role, so "secretary-gh" appears as "secretary".
 """
 
 from __future__ import annotations
@@ -140,9 +143,10 @@ def test_an_edit_does_not_overwrite_a_newer_one_and_a_worker_cannot_edit(town: T
 
 
 def test_every_count_links_to_as_many_people_and_says_who_is_missing(town: Town) -> None:
-    # son's age becomes unknown. long is left with only the community as his address, so he is counted in no grid, and
-    # both grids note him as somebody who might be theirs (另 1 人不详).
+    # A count notes the people whom missing data keeps it from judging (另 1 人不详). Two residents are made such cases.
+    # son loses his age, which gives the columns of age a note; the last loop checks those.
     Person.objects.filter(pk=town.roll["son"].pk).update(birth_date=None, birth_year=None)
+    # long is left with only the community as his address. He is counted in no grid, and both grids note him.
     Person.objects.filter(pk=town.roll["long"].pk).update(place=town.world.gh, place_path="BG/GH/", household=None)
     with no_query_per_row():
         page = town.secretary.get("/desk/grids/").text
@@ -150,14 +154,18 @@ def test_every_count_links_to_as_many_people_and_says_who_is_missing(town: Town)
     first, second, rest = read_rows(page)
 
     # The columns: grid, worker, households, residents, aged 60+, aged 80+, living alone, on welfare, running matters.
-    assert first[:4] == ["第1网格", "未指定", "3", "6 另 1 人不详"]
+    assert first[:4] == ["第1网格", "未指定", "3", "6 另 1 人不详"]  # households of 1, 2 and 3 people
     assert first[6:] == ["1", "4", "0"]  # shen91 lives alone; she and the three of building 2 are on welfare
-    assert second[:4] == ["第2网格", "白小雨", "3", "3 另 1 人不详"]
-    assert rest[:4] == ["未划入网格", "", "0", "1"]
+    assert second[:4] == ["第2网格", "白小雨", "3", "3 另 1 人不详"]  # shen68, jiang and yang
+    assert rest[:4] == ["未划入网格", "", "0", "1"]  # long
 
-    for cell in lxml.html.fromstring(page).xpath("//tbody//td[@class='num'][position() > 1]"):
-        list_context = town.secretary.get(cell.find("a").get("href")).context
-        assert str(list_context["page"].paginator.count) == cell.find("a").text
+    # Each number after that of the households is a link to a list. The list must have that many rows, and the same
+    # number of people whom it cannot judge (`uncounted`) as the cell's note in <small>.
+    count_cells = lxml.html.fromstring(page).xpath("//tbody//td[@class='num'][position() > 1]")
+    for cell in count_cells:
+        link = cell.find("a")
+        list_context = town.secretary.get(link.get("href")).context
+        assert str(list_context["page"].paginator.count) == link.text
         uncounted_note = f"另 {list_context['uncounted']} 人不详" if list_context.get("uncounted") else None
         assert uncounted_note == cell.findtext("small")
 
@@ -180,6 +188,7 @@ def test_lists_have_the_filter_the_column_and_the_counts(town: Town) -> None:
         "/desk/people/?": (["第1网格 6", "第2网格 4", "未划入网格 0"], 4),
         "/desk/buildings/?": (["第1网格 2", "第2网格 1", "未划入网格 1"], 1),
         "/desk/tasks/?kind=voice.waiting&": (["第1网格 2", "第2网格 1", "未划入网格 0"], 1),
+        # One row of this list may stand for reports from several grids, so its menu has no counts.
         f"{reverse('voice:pile')}?": ([], 1),
     }
     for url, (counts, row_count) in expected_by_url.items():
@@ -189,7 +198,10 @@ def test_lists_have_the_filter_the_column_and_the_counts(town: Town) -> None:
         assert len(rows) == row_count, url
         assert all("第2网格" in row for row in rows), url
 
+    # The start page counts the open tasks of each grid. Unlike a list's menu, it has no entry for 未划入网格.
     assert read_counts(town.secretary.get("/desk/").text) == ["第1网格 2", "第2网格 1"]
+
+    # There are no matters and no care records yet, so these lists are empty.
     for name in ("voice:desk", "care:desk", "care:visits", "care:helpers"):
         assert read_counts(town.secretary.get(reverse(name)).text) == ["第1网格 0", "第2网格 0", "未划入网格 0"]
 
@@ -222,9 +234,11 @@ def test_a_report_goes_to_its_grids_worker_until_a_colleague_takes_it(town: Town
     record_report(town, "jiang", "灯不亮")
     record_report(town, "lu", "管道堵了")
 
+    # lu's grid has no worker, so his report stays with the secretary, who recorded it.
     assert list_assignments() == [("灯不亮", "白小雨", True), ("管道堵了", "secretary", False)]
     assert "灯不亮" in town.bai.get("/desk/?view=mine").text
 
+    # Posting a kind of task as `pile` claims all tasks of that kind that fell to somebody by default, as jiang's did.
     town.secretary.post("/desk/tasks/", {"pile": "voice.waiting"})
     assert list_assignments()[0] == ("灯不亮", "secretary", False)
 
@@ -263,6 +277,11 @@ def test_stand_in_gets_the_grid_workers_tasks(town: Town) -> None:
 
 
 def test_residents_see_their_grid_worker_and_can_request_a_call(town: Town) -> None:
+    """A contact is somebody whom a resident can ask to call back.
+
+    老陈 is appointed as the contact in the role "grid" for the whole community. In a grid that has a worker, the worker
+    takes his place. So jiang, in 第2网格, gets 白小雨, and lu, in 第1网格, gets 老陈.
+    """
     now = timezone.now()
     jiang = town.roll["jiang"]
     appoint_contact(place=town.world.gh, role="grid", name="老陈", phone="000-0000-0009", by=SYSTEM, now=now)
@@ -271,18 +290,21 @@ def test_residents_see_their_grid_worker_and_can_request_a_call(town: Town) -> N
     assert all(words in page for words in ("白小雨", "第2网格", "桂花新村 3幢", "000-0000-0022"))
     assert [contact.name for contact in contacts.list_nearest_contacts(town.roll["lu"].place_path)] == ["老陈"]
 
-    ((contact, until),) = contacts.list_contacts_with_deadlines(jiang)
-    assert (contact.name, until) == ("白小雨", None)
+    # A contact has a deadline only while a request of the resident is open.
+    ((contact, call_deadline),) = contacts.list_contacts_with_deadlines(jiang)
+    assert (contact.name, call_deadline) == ("白小雨", None)
 
+    # Asking twice makes one request, which must be answered within a day.
     for _twice in range(2):
         requested_contact = contacts.get_contact_or_404(contact.uuid, jiang, SYSTEM)
         create_contact_request(contact=requested_contact, person=jiang, by=SYSTEM, now=now)
 
-    ((contact, until),) = contacts.list_contacts_with_deadlines(jiang)
-    assert (contact.name, until) == ("白小雨", now + timedelta(days=1))
+    ((contact, call_deadline),) = contacts.list_contacts_with_deadlines(jiang)
+    assert (contact.name, call_deadline) == ("白小雨", now + timedelta(days=1))
 
     request_rows = read_rows(town.bai.get("/desk/care/asks/").text)
     assert [contact_name for _resident, _phone, contact_name, *_other_cells in request_rows] == ["白小雨"]
+    # The request has not made the grid worker one of the community's appointed contacts.
     assert [contact.name for contact in contacts.select_community_contacts("BG/GH/")] == ["老陈"]
 
 
