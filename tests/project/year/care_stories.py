@@ -1,4 +1,16 @@
-"""Stories of pairs, visits, favours, and of people who leave. A story yields the days until it goes on."""
+"""Stories of pairs, visits, favours, and of people who leave. A story yields the days until it goes on.
+
+`street.do` runs an action as each of the staff in turn, until one of them is allowed to. If none is, it raises
+`StuckError`. That error ends only the story in which it is raised, and does not fail the test.
+
+The stories share out the community's residents (`street.list_residents`, oldest record first) by position:
+
+    0         `world.wang`, who is also a secretary on the staff; `Street` puts her on the committee
+    1 to 3    the residents whom `Street` makes supervisors
+    10 to 22  the helpers of `enrol`, together with the secretary
+    30 to 41  the households of `enrol`
+    from 50   the neighbours who ask for favours
+"""
 
 from __future__ import annotations
 
@@ -54,6 +66,7 @@ def _answer_proposal(street: Street, pair: Pair) -> Story:
 
 
 def _pick_active_pair(street: Street) -> Pair:
+    """Draw an active pair, or end the calling story if there is none."""
     if pairs := list(Pair.objects.filter(state="active").order_by("pk")):
         return street.dice.choice(pairs)
     raise StuckError
@@ -103,8 +116,9 @@ def parting(street: Street, how: str) -> Story:
     """One of a pair has had enough, moves, dies, or is recorded as dead by mistake."""
     pair = _pick_active_pair(street)
     person = street.dice.choice([pair.person, pair.helper.person])
-    # `wang` is the resident secretary, who is the first of the staff to try every step. She never moves or dies.
-    if how == "enough" or person == street.world.wang:
+    # The secretary `wang` is a helper too. She never moves or dies: if she is drawn, her pair is only ended.
+    is_secretary = person == street.world.wang
+    if how == "enough" or is_secretary:
         street.do(pair_ending.end_pair, pair=pair, side=street.dice.choice([pairing.HELPER, pairing.HOME]))
     elif how == "moves":
         new_home = street.list_residents(street.world.yx)[-1].place
@@ -119,8 +133,8 @@ def parting(street: Street, how: str) -> Story:
 def favour(street: Street, service: str, row: Help | None = None) -> Story:
     """Asked for, arranged, given, approved; or nobody is found, or the record is objected to."""
     people = street.list_residents(street.world.gh)
-    seat_holders = people[:4]  # the secretary and three supervisors; they give all the favours
-    other_neighbours = people[50:]  # beyond the helpers and households of `enrol`; they ask for the favours
+    seat_holders = people[:4]  # the secretary and the three supervisors; one of them is drawn to give the favour
+    other_neighbours = people[50:]
     if row is None:
         asking_person = street.dice.choice(other_neighbours)
         row = street.do(

@@ -105,13 +105,15 @@ def _draw_unit_other_than_property(street: Street) -> Group:
 
 def _call_meeting(street: Street, procedure: Procedure, place: Place, matter_number: str, days_ahead: int) -> str:
     """Prepare a meeting as its procedure requires, post the notice, and return the meeting's number."""
+    # `convenes` lists the kinds of group that may call such a meeting.
     convening_kind = "committee" if "committee" in procedure.convenes else procedure.convenes[0]
     convenor = street.get_group(convening_kind, place)
     new_meeting = street.do(
         meetings.create_meeting, title=procedure.title, procedure=procedure.code, place=place, convenor=convenor
     )
 
-    # Two agenda items: the first is about the matter, the second about none.
+    # Two agenda items: the first is about the matter, the second about none. The second may be postponed, and the
+    # auditor then looks for it on a later agenda by its title, so that title is made unique.
     do = partial(street.do, number=new_meeting.thread.number)
     do(meetings.add_agenda_item, title="楼道灯", about=matter_number)
     do(meetings.publish_agenda_item_material, order=1, text="两种报价")
@@ -120,10 +122,14 @@ def _call_meeting(street: Street, procedure: Procedure, place: Place, matter_num
 
     if procedure.consent:
         do(meetings.record_mediation_consent, given=True)
-    if procedure.powers in {"all", "delegated"}:
+    # An assembly ("all") and its representatives ("delegated") take an unclassified item to concern everybody, and may
+    # vote on such an item only after the Party body has discussed it. An everyday item needs no such step.
+    is_assembly_or_its_representatives = procedure.powers in {"all", "delegated"}
+    if is_assembly_or_its_representatives:
         do(meetings.classify_agenda_item, order=1, subject="everyday")
 
     details = _build_call_details(procedure, place)
+    # `eligible` says who may vote. If all residents or households may, only their number is recorded, and no roll.
     is_open_to_all = procedure.eligible in {"residents", "households"}
     entitled_count = len(street.list_residents(place)) if is_open_to_all else None
     starts_at = street.now + timedelta(days=days_ahead)
@@ -161,9 +167,11 @@ def _seat_attendees(street: Street, number: str, procedure: Procedure, place: Pl
     lines = Listed.objects.filter(meeting__thread__number=number, person__left_on=None).order_by("pk")
     seats = [do(meetings.sign_in_attendee, listed=line.uuid).uuid for line in lines]
     if not seats:
-        # Without a quorum six come. A quorum rests on the number of residents when the meeting was called, and some may
-        # have left since, so five are added to today's number.
-        attendee_count = procedure.quorum.least(len(people) + 5) if procedure.quorum else 6
+        # A quorum is a share of the residents who lived there when the meeting was called. Some may have left since,
+        # so five are added to today's number to be safe. `least` gives the fewest people who make up that share: for
+        # a quorum of one third, 14 of 40.
+        residents_at_most = len(people) + 5
+        attendee_count = procedure.quorum.least(residents_at_most) if procedure.quorum else 6
         attendees = people[SEAT_HOLDERS : SEAT_HOLDERS + attendee_count]
         seats = [do(meetings.sign_in_attendee, person=person).uuid for person in attendees]
 

@@ -88,24 +88,37 @@ def _read_dates_in(text: str, place: str = "") -> list[Date]:
     return dates
 
 
-# The sentences that change a date, each in its long and its short form. The groups mean:
+# The sentences that change a date, most in a long and a short form. Each has an example, as it reads after
+# `_write_times_in_digits`. The groups mean:
 #   was      these dates are off
 #   when     these dates are on, in `place`
 #   only     this date is on, in `place`, and all others are off
 #   since    this date and all later ones are off
 #   nothing  all dates are off
 SENTENCES = {
+    # 原定3月10日15:00的场次改在3月11日9:00，礼堂
     "moved": rf"(?P<was>{DATES})(?:的场次)?改在(?P<when>{ONE_DATE})，(?P<place>{PLACE})",
+    # 3月10日15:00的场次，地点改在礼堂
     "relocated": rf"(?P<when>{ONE_DATE})(?:的场次，地点改在|改到)(?P<place>{PLACE})",
+    # 新增一场：3月10日15:00，礼堂
     "added": rf"(?:新增\w+?|加)场：(?P<when>{DATES})，(?P<place>{PLACE})",
+    # 3月10日15:00的一场照常举办，地点在礼堂
     "put back": rf"(?P<when>{DATES})(?:的\w+?场照常举办，地点在|照常，)(?P<place>{PLACE})",
+    # 3月10日15:00的一场已取消
     "cancelled": rf"(?P<was>{DATES})(?:的\w+?场)?已取消",
+    # 3月10日15:00起的3场全部取消
     "all cancelled": rf"(?P<since>{ONE_DATE})起(?:的\d+场)?全部取消",
+    # 3月10日19:00，在二楼召开“议事会”, or in short 3月10日19:00在二楼开会
     "called": rf"(?P<only>{ONE_DATE})，?在(?P<place>[^，。；开]+?)召?开[“会]",
+    # ：改在3月11日19:00，二楼，请回复
     "called again": rf"：改在(?P<only>{ONE_DATE})，(?P<place>{PLACE})，请回复",
+    # “议事会”已取消
     "called off": r"(?P<nothing>”已取消|会议已取消)",
+    # 图书室已同意您的预约：3月10日-3月11日，梯子
     "kept": rf"(?P<place>[^。：]+)已同意您的预约：(?P<when>{DATES})，",
+    # 3月10日-3月11日预约成功，图书室
     "kept, short": rf"(?P<when>{DATES})预约成功，(?P<place>{PLACE})",
+    # 梯子（3月10日-3月11日）已取消
     "not kept": rf"(?P<was>{DATES})(?:）|的预约)已取消",
 }
 
@@ -156,6 +169,10 @@ class Listener:
                 self._read_closures_offers_and_apologies(title, text, warned)
 
     def _read_dates(self, title: str, text: str, warned: set[tuple[str, str]]) -> None:
+        """Update her dates of `title` from one message.
+
+        `warned` has the titles and rooms that earlier messages of the same call or text said were closed.
+        """
         known_dates = self.dates[title]
         known_starts = {occasion.starts for occasion in known_dates}
         dropped_starts = set()

@@ -3,6 +3,7 @@
 The base class `Street` runs stories, which are generators of actions (here those of `plan_change_stories`). Its
 `_calendar` holds the stories that go on each day, and `tell_stories` lets today's take their next step. `do` runs an
 action, and raises `StuckError` if it is refused. The stories also fill `meanwhile` and `owed_apologies`.
+Its `staff` are five viewers: two secretaries, two workers and a clerk of the office, in that order.
 
 A `Listener` holds what one resident believes from her messages. By the title of an activity, meeting or thing, she has
 its `dates`, the rooms that she takes to be `closed`, and in `answer_by` the deadline for accepting an offered place.
@@ -156,14 +157,22 @@ class ListeningStreet(Street):
         return set(rows("places.Facility", ends_on__lt=self.day()).values_list("name", flat=True))
 
     def _find_truth(self) -> dict[tuple[str, str], set[Date]]:
-        """By telephone and title, the dates that each person who lives here is expected at."""
+        """Return the coming dates that each resident should know, by her telephone number and the title.
+
+        A title without coming dates, such as that of a cancelled loan, gets an empty set: she should expect nothing.
+        """
         dates = self._find_coming_dates()
+        # `rows` filters the model with that label. These sign-ups have a place, are offered one, are on the waiting
+        # list, or wait for signing up to close.
         sign_ups = rows("culture.SignUp", state__in=("in", "offered", "waiting", "entered"), person__left_on=None)
+        led_activities = rows("culture.Activity", leader__left_on=None).exclude(leader=None)
+        follows = rows("notifications.Follow", person__left_on=None)  # the stories let residents follow meetings
+        loans = rows("sharing.Loan", person__left_on=None)
         phones_and_titles = [
             *sign_ups.values_list("person__phone", "activity__title"),
-            *rows("culture.Activity", leader__left_on=None).exclude(leader=None).values_list("leader__phone", "title"),
-            *rows("notifications.Follow", person__left_on=None).values_list("person__phone", "thread__title"),
-            *rows("sharing.Loan", person__left_on=None).values_list("person__phone", "item__title"),
+            *led_activities.values_list("leader__phone", "title"),
+            *follows.values_list("person__phone", "thread__title"),
+            *loans.values_list("person__phone", "item__title"),
         ]
         return {(phone, title): set(dates[title]) for phone, title in phones_and_titles if phone}
 
@@ -283,21 +292,26 @@ class ListeningStreet(Street):
 
     def _ring(self) -> None:
         """The worker reads out her list; now and then a plan changes while she is on the telephone."""
-        _resident_secretary, _secretary, worker, *_others = self.staff
+        worker = self.staff[2]  # the first of the two workers
         recipients = list(queries.list_recipients_to_call_or_visit(worker))
         lines = queries.build_recipient_rows(recipients, worker, self.now)
+        # A call may draw from the dice, so the order of the calls decides how the run goes on. It is by phone number.
         for line in sorted(lines, key=self._order_calls):
             reached = self.clear or self.happens_by_chance(0.3)
             if reached:
                 self._listeners[line.contact.phone].hear(message.text for message in line.texts)
                 self._change_a_plan_by_chance()
 
-            # `line.number` is a register number, not a telephone number. `line.said` has the ids of the messages read
-            # out, so that one which came during the call stays pending. If recording is refused, the worker goes on.
-            shown_ids = line.said
-            with suppress(StuckError):
+            # Only the messages that were read out are recorded, so one that came during the call stays pending.
+            register_number = line.number
+            read_out_ids = line.said
+            with suppress(StuckError):  # if recording is refused, the worker goes on to the next call
                 self.do(
-                    notifications.record_contact_attempt, worker, numbers=[line.number], reached=reached, said=shown_ids
+                    notifications.record_contact_attempt,
+                    worker,
+                    numbers=[register_number],
+                    reached=reached,
+                    said=read_out_ids,
                 )
 
     def _change_a_plan_by_chance(self) -> None:

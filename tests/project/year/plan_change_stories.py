@@ -5,6 +5,7 @@
 `street.shown_to` wraps a sign-up, at which the person sees the current dates without needing a message.
 `street.listener(person)` is what she believes from her messages; its `answer_by` has the places offered, by title.
 `street.is_nth_call(3, name)` is true on every third call with that name, counted across all stories.
+`street.some_people(2)` draws two of the listening residents; with `busy=True`, from those who take part in something.
 """
 
 from __future__ import annotations
@@ -79,23 +80,25 @@ def _change_a_date(street: Street, activity: Activity, original_plans: dict[int,
     drawn_plan = _draw_occasion(street, days_ahead=(day - street.day()).days + delay_days)
     new_plans = _list_new_plans(occasion, drawn_plan=drawn_plan, original_plan=original_plan)
 
+    # A date is neither moved nor added to a time at which another date of the activity starts.
     other_occasions = activity.occasions.filter(cancelled=False).exclude(pk=occasion.pk)
     taken_starts = set(other_occasions.values_list("starts_at", flat=True))
 
     # A change that is listed twice is drawn twice as often.
     change = street.dice.choice([*new_plans, "put back", "cancelled", "cancelled", "added", "rain", "given up"])
     do = partial(street.do, number=activity.number)
-    if change in new_plans:
+    if change in new_plans:  # the four ways to reschedule the date
         new_plan = new_plans[change]
         if new_plan.starts not in taken_starts:
             do(dates.reschedule_activity_occasion, order=occasion.order, to=new_plan, why=street.some_reason())
     elif change == "cancelled":
         do(dates.cancel_activity_occasion, order=occasion.order, why=street.some_reason())
     elif change == "added":
+        # The chosen date stays where it is, so its own start is taken too.
         if drawn_plan.starts not in {*taken_starts, occasion.starts_at}:
             do(dates.add_occasions_to_activity, when=[drawn_plan])
     elif change == "rain":
-        do(dates.move_or_cancel_activity_day, day=day, why="下雨")
+        do(dates.move_or_cancel_activity_day, day=day, to=None, why="下雨")  # with nowhere to move, it is cancelled
     elif change == "given up" and street.happens_by_chance(0.3):  # it happens only three times in ten
         do(dates.move_or_cancel_activity_day, day=None, why="停办")  # without a day, every coming date is cancelled
 
@@ -203,9 +206,11 @@ def _run_festival(street: Street) -> Story:
     days_until_last_date = 8 + 2  # the first date is eight days ahead, the third two days after it
     for day in range(days_until_last_date):
         _change_dates_by_chance(street, stall, original_plans)
-        # Rain is expected on the festival's second day: the first time it is put off, the second time cancelled.
+        # Rain is expected on the festival's second day, so all that is planned for it is put off.
         if day == 4:
             _attempt_steps(partial(rain_off, to=street.day(14)))
+        # Whatever is planned for that same day by now is cancelled, such as a date of the stall that was put back.
+        # If there is nothing, the step is refused and skipped.
         if day == 7:
             _attempt_steps(partial(rain_off, to=None))
 
@@ -302,7 +307,11 @@ def room_closes(street: Street) -> Story:
 
 
 def gone_by_mistake(street: Street) -> Story:
-    """A resident is recorded as gone by mistake; she gets her places back, or is told why not."""
+    """A resident is recorded as gone by mistake, and the mistake is undone some days later.
+
+    Each place that she does not get back is noted in `street.owed_apologies`. The street's `find_faults` later checks
+    that she got an apology or a new offer for it.
+    """
     (person,) = street.some_people(1, busy=True)
     # Note her places in activities that go on for eight more days: longer than she will count as gone.
     placed_sign_ups = SignUp.objects.filter(

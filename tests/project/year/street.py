@@ -42,9 +42,9 @@ class Street:
     def __init__(self, seed: int) -> None:
         self.dice = random.Random(seed)
         self.now = world.NOON
-        self.world = base = world.build_world()
-        base.yx.kind = "village"
-        base.yx.save()
+        self.world = world.build_world()  # the shared test street, with the communities `gh` and `yx`
+        self.world.yx.kind = "village"
+        self.world.yx.save()
 
         # 10 family names and 20 given names make the `PEOPLE`. The world has some residents already, so as many names
         # are left out.
@@ -55,20 +55,27 @@ class Street:
         ]
         existing_count = Person.objects.count()
         for index, name in enumerate(names[existing_count:]):
-            town.add_neighbour(base, name, community="YX" if index < VILLAGERS else "GH")
+            town.add_neighbour(self.world, name, community="YX" if index < VILLAGERS else "GH")
 
-        worlds_units = [base.property, base.water]
-        further_units = [self._group("unit", base.street, index) for index in range(UNITS - len(worlds_units))]
+        # The units that handle matters, each with a login.
+        worlds_units = [self.world.property, self.world.water]
+        further_units = [self._group("unit", self.world.street, index) for index in range(UNITS - len(worlds_units))]
         self.units = [*worlds_units, *further_units]
         self.unit_logins = {unit.pk: self._login(unit.key, role="", group=unit) for unit in self.units}
-        for place in (base.gh, base.yx):
+
+        # Each place has a committee already, and gets a party branch and a group of supervisors. Its first resident
+        # joins the committee, and the next three join the supervisors.
+        for place in (self.world.gh, self.world.yx):
             for kind in ("branch", "supervisors"):
                 self._group(kind, place)
-            seats = ("committee", "supervisors", "supervisors", "supervisors")  # for the first four residents
-            for kind, person in zip(seats, self.list_residents(place), strict=False):
+            seats = ("committee", "supervisors", "supervisors", "supervisors")
+            first_residents = self.list_residents(place)[: len(seats)]
+            for kind, person in zip(seats, first_residents, strict=True):
                 groups.add_group_member(group=self.get_group(kind, place), person=person, by=SYSTEM, now=self.now)
 
-        self.staff = [self._login("resident-secretary", "secretary", person=self.list_residents(base.gh)[0])]
+        # The staff, in the order in which `do` tries them.
+        resident_secretary = self.list_residents(self.world.gh)[0]
+        self.staff = [self._login("resident-secretary", "secretary", person=resident_secretary)]
         for index, role in enumerate(("secretary", "worker", "worker", "office")):
             self.staff.append(self._login(f"staff-{index}", role))
 
@@ -107,7 +114,11 @@ class Street:
         return self._turns[what] % times == 0
 
     def do(self, action: Callable[..., Any], by: Viewer | None = None, **facts: Any) -> Any:
-        """Staff always try in the same order, so one person takes every step unless a safeguard stops her."""
+        """Run an action as `by`, or else as each of the staff in turn until one is not refused; return its result.
+
+        If everybody is refused, raise `StuckError` with the action's name and the reasons. The staff are always tried
+        in the same order, so the first of them takes every step unless a safeguard stops her.
+        """
         self.now += timedelta(seconds=1)
         module_name = action.__module__.split(".")[-1]
         name = f"{module_name}.{action.__name__}"
