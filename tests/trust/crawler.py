@@ -172,26 +172,31 @@ class Ground:
     def _visit_samples(self) -> list[tuple[str, Cookies]]:
         """Open every sampled page; return their links, each with the cookies of the visitor who saw it.
 
-        A sample may have two steps, which `sample.cookies()` takes with a new client: `sign_in` signs the visitor in,
-        and `prepare` does whatever else must come just before the page, such as taking a seat at a counting table.
+        A sample may have two functions, which `sample.cookies()` runs with a new client: `sign_in` signs the visitor
+        in, and `prepare` does whatever else must come just before the page, such as taking a seat at a counting table.
+        Samples with the same two functions have the same visitor.
         """
         links: list[tuple[str, Cookies]] = []
         cookies_by_visitor: dict[object, Cookies] = {}
-        session_by_key: dict[str, dict[str, Any]] = {}  # each session as it began, to be restored at the end
+        initial_session_by_key: dict[str, dict[str, Any]] = {}
         for sample in samples.PAGES:
             path = sample.url()
             visitor = (sample.sign_in, sample.prepare)
             earlier_key = cookies_by_visitor.get(visitor, {}).get(settings.SESSION_COOKIE_NAME)
             # A visitor's session is used again, unless another sample has ended it or `prepare` has to run anew.
-            if sample.prepare or not _is_signed_in(earlier_key):
+            needs_new_session = sample.prepare or not _is_signed_in(earlier_key)
+            if needs_new_session:
                 cookies_by_visitor[visitor] = sample.cookies()
-                if session_key := cookies_by_visitor[visitor].get(settings.SESSION_COOKIE_NAME):
-                    session_by_key[session_key] = SessionStore(session_key).load()
+                session_key = cookies_by_visitor[visitor].get(settings.SESSION_COOKIE_NAME)
+                if session_key:
+                    initial_session_by_key[session_key] = SessionStore(session_key).load()
 
             cookies = cookies_by_visitor[visitor]
             links += [(link, cookies) for link in self._visit(path, cookies, sampled=True)]
 
-        for session_key, session in session_by_key.items():
+        # Some samples give out new cards and passwords, which ends earlier sessions. The links and forms that were
+        # found in those sessions are still to be used with their cookies, so the sessions are brought back.
+        for session_key, session in initial_session_by_key.items():
             _restore_session(session_key, session)
         return links
 
@@ -272,7 +277,7 @@ def _is_signed_in(session_key: str | None) -> bool:
 
 
 def _restore_session(key: str, session: dict[str, Any]) -> None:
-    """Later samples give out new cards and passwords, which ends a session; its links and forms still need it."""
+    """Store a signed-in session again, so that it is valid even if its login's password has changed since."""
     if SESSION_KEY in session:
         session[HASH_SESSION_KEY] = Login.objects.get(pk=session[SESSION_KEY]).get_session_auth_hash()
         Session.objects.save(key, session, timezone.now() + timedelta(days=1))
@@ -352,6 +357,10 @@ def submit_crawled_form(form: Form, sent: dict[str, object], **options: Any) -> 
 
 
 def _encode_multipart_value(value: object) -> object:
+    """Encode a text here, because the test client cannot encode one that has a lone surrogate.
+
+    The bytes are wrapped in a list, as the client would otherwise iterate over them and send each byte as a value.
+    """
     return [value.encode("utf-8", "surrogatepass")] if isinstance(value, str) else value
 
 

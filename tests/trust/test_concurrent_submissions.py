@@ -39,6 +39,7 @@ PRESSES = 8
 # How many times the forms are sent, in turn.
 _EVERY_EIGHTH_FORM_OFTEN = (PRESSES, 2, 2, 2, 2, 2, 2, 2)
 _EVERY_FORM_OFTEN = (PRESSES,)
+# Two rows that record the same thing still differ in their ids, times and secrets, so those columns are not compared.
 IGNORED_COLUMN_ENDINGS = (
     "id",
     "uuid",
@@ -54,18 +55,21 @@ IGNORED_COLUMN_ENDINGS = (
     "pin",
     "password",
 )
-# counters, sessions and looks are written for each request, as they should be; how SQLite lays the words that are found
-# into pages of its own is no row of ours
+# Tables in which repeated rows are no fault, such as the sessions, counters and access log that each request writes.
 IGNORED_TABLES = {
     "django_session",
     "access_attempt",
     "access_look",
     "records_once",
     "records_sealkey",
-    "records_found_idx",
+    "records_found_idx",  # an internal table of SQLite's full-text index
 }
-# one sentence goes to several people, namesakes stand on one voters' list, a round's stops differ only in the person
-TOLD_APART_BY = {"notifications_notification": ["number"], "election_voter": ["person_id"], "care_stop": ["person_id"]}
+# Columns that are compared although they have an ignored ending, because rightly distinct rows differ in nothing else.
+TOLD_APART_BY = {
+    "notifications_notification": ["number"],  # one sentence goes to several people
+    "election_voter": ["person_id"],  # namesakes stand on one voters' list
+    "care_stop": ["person_id"],  # the stops of a round differ only in the person
+}
 
 
 @pytest.fixture
@@ -115,7 +119,7 @@ def read_last_writes() -> set[tuple[str, int]]:
 
 
 def read_rows(tables: Iterable[str]) -> Rows:
-    """Return the rows of these tables by table and key, without the columns that differ in every row."""
+    """Return the rows of these tables by table and primary key, each with only the columns that are compared."""
     rows_by_table: Rows = {}
     with connection.cursor() as cursor:
         for table in tables:
@@ -146,7 +150,8 @@ def find_duplicate_rows(before: Rows, after: Rows) -> list[str]:
 
 
 def has_once_token(form: Form) -> bool:
-    """A form that carries a token of its own, or the version it was read from."""
+    """Return whether a form guards against being done twice, by a one-time `key` or by the version it is `based_on`."""
+    # The gallery at /gallery/ shows a sample of every UI component. Its form saves nothing.
     is_sample_of_gallery = "gallery" in form.action
     return ("key" in form.fields or "based_on" in form.fields) and not is_sample_of_gallery
 

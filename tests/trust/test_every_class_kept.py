@@ -25,7 +25,10 @@ Row = tuple[type[Any], Any]
 
 
 def list_due_rows(category: RetentionCategory, now: datetime, **options: int) -> set[Row]:
-    """Rows, and files that wait for a decision."""
+    """Return the type and the key of everything in the category that is due at `now`.
+
+    Most items are model instances. An uploaded list that waits to be imported is a file instead, named by a `uuid`.
+    """
     due_rows: set[Row] = set()
     for row in retention.list_expired_rows(category, now=now, **options):
         key = row.pk if isinstance(row, Model) else row.uuid
@@ -73,9 +76,10 @@ def test_what_is_due_goes_and_nothing_else(ground: Ground) -> None:
         with ground.undone():
             due_rows = list_due_rows(category, day)
 
-            # This is the first day on which anything is due, so a period that is two days longer must keep it all.
+            # `day` is the first day on which anything is due, so under a slightly longer period nothing is due yet.
             assert not list_due_rows(category, day, days=category.days + 2), f"{category.name}: a longer rule keeps it"
 
+            # What is due goes. The count may be higher, as it can include the rows of other tables deleted by cascade.
             before = read_tables(due_rows)
             deleted_count = 0
             while batch_count := retention.delete_expired_batch(category, now=day):
@@ -83,6 +87,7 @@ def test_what_is_due_goes_and_nothing_else(ground: Ground) -> None:
             assert deleted_count >= len(due_rows), category.name
             assert not list_due_rows(category, day), category.name
 
+            # The other rows of the tables in which the due rows lay are unchanged.
             after = read_tables(due_rows)
             other_rows = before.keys() - due_rows
             other_rows_before = {row: before[row] for row in other_rows}

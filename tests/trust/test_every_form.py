@@ -2,6 +2,7 @@
 
 `ground` is the sample data after a crawl: its `pages`, and its distinct `forms`, each with the cookies of a visitor who
 saw it. `TYPED` are the kinds of field that take free text, and `ALL` is the route and the pattern of every URL.
+The fixture `_unset_paper` replaces each PDF with its text, so that nothing has to be typeset.
 """
 
 from __future__ import annotations
@@ -108,7 +109,10 @@ def accepts_post(pattern: Any) -> bool:
 
 
 def test_most_post_addresses_have_a_form_on_some_page(ground: Ground) -> None:
-    """The walk sees the forms of the pages; what no page offers just now is tried with the names of all of them."""
+    """The crawl must find a form for more than two thirds of the routes that accept POST.
+
+    Only those routes can be sent their own fields; the others get no more than a blind request in a test below.
+    """
     offered_routes = {resolve_route(form.action) for form in ground.posts()}
     post_routes = {route for route, pattern in ALL if accepts_post(pattern)}
 
@@ -118,7 +122,8 @@ def test_most_post_addresses_have_a_form_on_some_page(ground: Ground) -> None:
 
 @pytest.mark.usefixtures("_unset_paper")
 def test_who_means_well_gets_through_and_nobody_without_the_token(ground: Ground) -> None:
-    """As the visitor who sees the form: without the token of her browser 403 and nothing written, with it no 403."""
+    """Each form is sent by the visitor who saw it, first without her CSRF token and then with it."""
+    # Without the token, it is refused with a page that says that her input is not lost, and nothing is written.
     before = compute_table_checksums()
     one_form_by_route = {resolve_route(form.action): form for form in ground.posts()}
     for form in one_form_by_route.values():
@@ -129,8 +134,11 @@ def test_who_means_well_gets_through_and_nobody_without_the_token(ground: Ground
         assert "您填写的内容没有丢失" in response.content.decode(), form
 
     assert compute_table_checksums() == before
-    # `accepted` sends each form with its token, asserts that none gets a 403, and keeps those that succeed.
-    assert len(ground.accepted) > len(ground.posts()) * 0.6, "the walks below would stop at the first check"
+
+    # With the token: `ground.accepted` sends each form with plausible values, asserts that none gets a 403, and
+    # returns those that succeed. Most must, or the other tests of this file would exercise only the forms' validation.
+    accepted_forms = ground.accepted
+    assert len(accepted_forms) > len(ground.posts()) * 0.6, "the walks below would stop at the first check"
 
 
 def assign_hostile_texts(names: list[str], shift: int) -> dict[str, str]:
@@ -213,10 +221,15 @@ def choose_admitted_visitors(pattern: Any, visitors: list[tuple[Cookies, Viewer]
 
 
 def test_no_hostile_post_to_an_address_that_no_page_offers_is_our_fault(ground: Ground) -> None:
-    """POST to each of them as two who are let in, by turns, with every field name there is and hostile texts."""
+    """No form shows which fields these addresses read, so each is sent the field names of all forms together.
+
+    Two visitors who are let in send them, each with other hostile texts.
+    """
     names = sorted({name for form in ground.posts() for name in list_text_field_names(form)})
     offered_routes = {resolve_route(form.action) for form in ground.posts()}
-    # The two rows of a `World` that `build_url` puts into addresses.
+    # `build_url` fills a route's arguments with a register number and with the uuids of a world's `wang` (a person)
+    # and `property` (a group). All three are taken from the sample data, so that the addresses name real records.
+    running_matter_number = NUMBERS["running"]
     sample_world = SimpleNamespace(
         wang=Person.objects.get(name="王桂芳"), property=Group.objects.get(key="GH:property")
     )
@@ -227,8 +240,9 @@ def test_no_hostile_post_to_an_address_that_no_page_offers_is_our_fault(ground: 
         if not accepts_post(pattern) or route in offered_routes:
             continue
 
-        url = build_url(route, pattern, sample_world, NUMBERS["running"])  # type: ignore[arg-type]
-        senders = choose_admitted_visitors(pattern, visitors, start=route_index)  # each address starts with another
+        url = build_url(route, pattern, sample_world, running_matter_number)  # type: ignore[arg-type]
+        # Starting at `route_index` spreads the addresses over all visitors, instead of always using the first two.
+        senders = choose_admitted_visitors(pattern, visitors, start=route_index)
         for turn, cookies in enumerate(senders):
             form = Form(page=url, action=url, method="post", multipart=False, cookies=cookies)
             response, fault = attempt_form(ground, form, assign_hostile_texts(names, shift=turn))

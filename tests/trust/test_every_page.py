@@ -134,7 +134,8 @@ def test_inline_content_and_missing_headers_are_detected() -> None:
     )
 
     assert len(Inline(planted).found) == 6  # `style=`, <script>, <style>, `href=`, `onclick=` and `src=`
-    assert len(list_header_faults(HttpResponse("<p>"))) >= 8  # it lacks the 6 directives of `POLICY` and 4 headers
+    # A bare response lacks the 6 directives of `POLICY` and 4 headers. The test requires only 8 of these 10 faults.
+    assert len(list_header_faults(HttpResponse("<p>"))) >= 8
 
 
 def list_error_responses(monkeypatch: pytest.MonkeyPatch) -> Iterator[tuple[str, int, HttpResponse]]:
@@ -155,7 +156,6 @@ def list_error_responses(monkeypatch: pytest.MonkeyPatch) -> Iterator[tuple[str,
     for code, view in ((500, broken), (413, large)):
         with monkeypatch.context() as patch:
             patch.setattr(home_pattern, "callback", view)
-            get_resolver()._callback_strs.clear()
             yield str(code), code, client.get("/")
 
 

@@ -10,7 +10,8 @@ from django.apps import apps
 from django.db.models import Q, QuerySet
 
 LIVE = ~Q(phase__in=["closed", "merged"])
-# What is not finished, and the column by which it must be found on somebody's list of tasks.
+# What is not finished. Each row has the model, the condition under which a row of it is unfinished, and the column
+# that holds the key by which it must be found on somebody's list of tasks.
 OPEN = (
     ("meetings.Meeting", ~Q(state__in=["confirmed", "cancelled"]), "thread__number"),
     ("deliberation.Motion", Q(state="passed", resolution=None), "meeting__thread__number"),
@@ -20,8 +21,10 @@ OPEN = (
     ("voice.Matter", Q(phase__in=["done", "explained"]), "thread__number"),
     ("care.FollowUp", Q(done_at=None), "uuid"),
     ("care.Pair", Q(state="proposed"), "uuid"),
+    # An ended visit waits to be confirmed. One at which nobody was met is not checked here; `_find_missing_next_steps`
+    # requires a follow-up for it instead.
     ("care.Visit", Q(state="ended") & ~Q(outcome="nobody"), "uuid"),
-    ("timebank.Help", Q(state__in=["asked", "given", "confirmed", "held"]), "uuid"),
+    ("timebank.Help", Q(state__in=["asked", "given", "confirmed", "held"]), "uuid"),  # a favour in the time bank
     ("timebank.Application", Q(state="asked"), "uuid"),
     ("press.Article", Q(state="review") | Q(unreviewed_at__isnull=False), "thread__number"),
 )
@@ -63,11 +66,15 @@ def without_owner(tasks: Iterable[str], now: datetime) -> Iterator[str]:
     listed_keys = set(map(_normalize_reference, tasks))
     today = now.date()
     paired_people = rows("care.Pair", ~Q(state="ended")).values("person")
-    # Like `OPEN`, but these need an owner only from a certain day, or while nobody is paired.
+    # These rows have the form of `OPEN`. They need an owner only from a certain day, or while nobody is paired.
     overdue = (
+        # A promise whose day has come, and that was neither kept nor dropped.
         ("voice.Commitment", Q(delivered_at=None, dropped_at=None, due_on__lte=today), "matter__thread__number"),
+        # A favour whose planned time is over, and that was not recorded as given.
         ("timebank.Help", Q(state="planned", planned_until__lt=now), "uuid"),
+        # A visit that should have ended more than two days ago.
         ("care.Visit", Q(state__in=["planned", "begun"], ends_at__lt=now - timedelta(days=2)), "uuid"),
+        # A resident who is assessed as needing care, and has no helper.
         (
             "care.Assessment",
             Q(ended_at=None, person__left_on=None, expires_on__gte=today) & ~Q(person__in=paired_people),
@@ -153,7 +160,11 @@ def kinds_of_news() -> set[str]:
 def untold(absent: set[tuple[int, Any]]) -> Iterator[str]:
     """Yield each event of which somebody concerned got no notification.
 
-    `absent` has people and the days on which they counted as dead or gone. Staff know what they did themselves.
+    An action stamps its notifications with its own time, and each action of the simulation has a time of its own. So a
+    person was told of an event if she has a notification with exactly the event's time.
+
+    `absent` has people and the days on which they counted as dead or gone; they need not be told on those days. Nor
+    need staff, who know what they did themselves.
     """
     notifications = set(rows("notifications.Notification").values_list("person", "at"))
     staff = set(rows("access.Login", kind="staff").values_list("person", flat=True))
@@ -161,7 +172,8 @@ def untold(absent: set[tuple[int, Any]]) -> Iterator[str]:
         if not at:
             continue
         for person in set(people) - staff:
-            if (person, at) not in notifications and (person, at.date()) not in absent:
+            was_told = (person, at) in notifications
+            if not was_told and (person, at.date()) not in absent:
                 yield f"person {person} was not told of the {kind} at {at}"
 
 

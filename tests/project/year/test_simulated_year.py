@@ -67,7 +67,8 @@ def list_task_keys(street: Street) -> list[str]:
 def simulate_days(seed: int, days: int) -> tuple[Street, set[tuple[int, date]]]:
     """Live the days, and assert every 90 days that the auditor finds no fault.
 
-    Return the street, and the people who counted as dead or gone with the days on which they did.
+    Return the street and `absent`: the people who counted as dead or gone, with the days on which they did. The
+    auditor's `untold` does not require that they were notified on those days.
     """
     street = Street(seed)
     absent = set()
@@ -75,6 +76,8 @@ def simulate_days(seed: int, days: int) -> tuple[Street, set[tuple[int, date]]]:
     for day in range(1, days + 1):
         street.live_a_day()
         departed_ids = rows("people.Person", left_on__isnull=False).values_list("pk", flat=True)
+        # The clock now stands at the next morning. Whoever is gone now was gone on the day just lived, and is gone at
+        # least at the start of the new one.
         yesterday_and_today = (street.day(-1), street.day())
         absent.update(product(departed_ids, yesterday_and_today))
         if day % 90 == 0:
@@ -100,15 +103,19 @@ def test_every_open_step_has_an_owner_and_everybody_is_notified() -> None:
     held_procedures = rows("meetings.Meeting", state="confirmed").values_list("procedure", flat=True)
     held_codes = {code.partition("@")[0] for code in held_procedures}  # without the version after "@"
     assert held_codes == {procedure.code for procedure in PROCEDURES}, street.stuck
+    # `care_stories.visit` draws one of these five outcomes for each visit; "nobody" means that nobody was met.
     assert set(rows("care.Visit").values_list("outcome", flat=True)) >= {"well", "thing", "worse", "danger", "nobody"}
     assert set(rows("timebank.Help").values_list("service", flat=True)) == set(Service.values)
+
+    # `kinds_of_news` reads from the tables which kinds of event have happened that somebody had to be told of. These
+    # are all the kinds that the auditor knows, each line with the stories that bring them about.
     assert table_auditor.kinds_of_news() == {
-        *("promise", "delivery"),  # of a commitment
-        *("called", "cancelled", "invitation", "decision"),  # of a meeting
-        *("posting", "in force", "due day", "objection"),  # of a resolution
-        "answer",  # to an opinion at a hearing
-        *("pair", "parting", "visit", "denial"),  # of care
-        *("favour", "application"),  # of the time bank
+        *("promise", "delivery"),  # of a unit's commitment, in `matter`
+        *("called", "cancelled", "invitation", "decision"),  # in `meeting`
+        *("posting", "in force", "due day", "objection"),  # of a resolution, which follows a `meeting` that votes
+        "answer",  # to an opinion, in a `meeting` that is a hearing
+        *("pair", "parting", "visit", "denial"),  # in `match`, `parting` and `visit`
+        *("favour", "application"),  # in `favour` and `redemption`
     }
     assert [name for name in RARE if not street.done[name]] == [], street.stuck
 
