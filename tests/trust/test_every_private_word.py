@@ -62,7 +62,9 @@ THROUGH = {  # whoever may read the row in this field may read a row of the mode
     "voice.Posted": "voice",
     "worklog.Note": "writeup",
 }
-SCOUTS = {"colleague", "unit", "resident", "passer-by"}  # one of each kind, whose rows the samples are
+# The visitors who open each page first, one of each kind. The sample rows concern this worker, unit and resident,
+# so they are the likeliest to be shown a private word.
+SCOUTS = {"colleague", "unit", "resident", "passer-by"}
 MARKER = re.compile(rb"88123\d{6}")  # a number that `plant_markers` wrote
 
 
@@ -103,14 +105,14 @@ def _sees_her_care(person: Any, viewer: Viewer) -> bool:
 
 
 def _deals_with_person(person: Any, viewer: Viewer) -> bool:
-    """Whether the viewer may see something that names the person, or acts for her or she for the viewer."""
-    # Who hears her knows who speaks; who helps her, or arranges it, knows both.
+    """Whether the viewer knows the person from a row that she may read, or one of the two acts for the other."""
+    # A report names its speaker, a favour both its sides, a sign-up its participant, and a loan its borrower.
     voices = gate.filter_visible(Voice.objects.filter(speaker=person), viewer, "read")
     helps = gate.filter_visible(Help.objects.filter(Q(helper=person) | Q(served=person)), viewer, "read")
-    # Who runs an activity reads its list, and a keeper knows who borrows.
     sign_ups = gate.filter_visible(SignUp.objects.filter(person=person), viewer, "read")
     loans = gate.filter_visible(Loan.objects.filter(person=person), viewer, "read")
 
+    # In a delegation, the `delegate` acts for the `principal`. The viewer may be either of them.
     own_uuids = [viewer.person] if viewer.person else []
     own_record = Person.objects.filter(uuid__in=own_uuids)
     delegations = Delegation.objects.filter(
@@ -130,13 +132,17 @@ def _may_read_indirectly(row: Any, viewer: Viewer) -> bool:  # noqa: PLR0911 - o
         case "voice.CallRequest":
             voices = Voice.objects.filter(links__matter=row.matter)
             return str(row.unit.uuid) in viewer.groups or gate.filter_visible(voices, viewer, "read").exists()
-        case "worklog.Writeup":  # the sample is a branch's meeting
+        case "worklog.Writeup":
+            # The only write-up in the samples is of a Party branch's meeting, which needs the permission to call one.
             return viewer.can("meeting.call", row.thread.place_path)
         case "surveys.SurveyWords":
             return viewer.can("voice.read", row.answer.place_path)
-        case "meetings.Attendance":  # who comes by an office is named to everybody
+        case "meetings.Attendance":
+            # Somebody who attends as the holder of an office, such as the secretary, is named in public.
             return row.office is not None
-        case "meetings.Listed":  # whoever has to pass a message on to a bare name reads that name
+        case "meetings.Listed":
+            # A line of a meeting's roll may be only a name, with no resident's record. A worker who has to pass on a
+            # message to that person must read the name.
             messages = Notification.objects.filter(number=encode_name_only_recipient_number(row.uuid))
             return gate.filter_visible(messages, viewer, "read").exists()
 
@@ -286,7 +292,8 @@ def read_markers_by_visitor(
 ) -> dict[str, set[bytes] | None]:
     """Return the markers that each visitor sees at this path, or None for one who gets no page.
 
-    Outside soak the `SCOUTS` ask first, and the others do not ask if that shows the page to be harmless.
+    An empty set means that she got the page and it had no marker. To save time, the `SCOUTS` ask first, except in
+    soak. If their pages had no marker and everybody would get the same page, the other visitors are left out.
     """
     markers: dict[str, set[bytes] | None] = {}
     if not SOAK:
@@ -308,7 +315,9 @@ def _is_harmless_page(path: str, scout_markers: dict[str, set[bytes] | None]) ->
         return False  # such a page, like Today, is another page for each visitor
 
     markers_on_pages = [markers for markers in scout_markers.values() if markers is not None]
-    return bool(markers_on_pages) and not any(markers_on_pages)
+    some_scout_got_the_page = bool(markers_on_pages)
+    some_scout_saw_a_marker = any(markers_on_pages)
+    return some_scout_got_the_page and not some_scout_saw_a_marker
 
 
 def build_suggestion_requests() -> dict[str, dict[str, object]]:

@@ -113,15 +113,18 @@ def test_words_photos_and_recording_outlast_two_failed_tries(
 def test_whichever_commit_is_lost_it_is_stored_once_and_she_gets_her_receipt(
     world: World, *, stored: bool, signed_in: bool
 ) -> None:
-    """Each round loses the next commit of the request: after it was `stored`, or before."""
-    stored_despite_error = 0
+    """A request makes several commits. Round 1 loses its first, round 2 its second, and so on until none is left.
+
+    With `stored`, the database carries the commit out and only its answer is lost. Otherwise it never gets the commit.
+    """
+    rounds_with_report_stored = 0
     for nth in count(1):
         Attempt.objects.all().delete()  # so that every round makes the same commits
         client, form_values = open_form(world, signed_in=signed_in, key=f"k{nth}")
         with lose_commit(nth, stored=stored) as commits:
             response = client.post("/say/", form_values | {"photos": pick_photo()})
 
-        if commits.seen < nth:  # every commit of the request has been lost once
+        if commits.seen < nth:  # the request has no nth commit
             break
 
         assert response.status_code == 503
@@ -130,7 +133,7 @@ def test_whichever_commit_is_lost_it_is_stored_once_and_she_gets_her_receipt(
 
         # Each round adds one report, so there are `nth` if this one was stored.
         if Voice.objects.count() == nth:
-            stored_despite_error += 1
+            rounds_with_report_stored += 1
 
         receipt = resend_carried_form(client, response.text, follow=True)
         assert Voice.objects.count() == nth
@@ -141,10 +144,11 @@ def test_whichever_commit_is_lost_it_is_stored_once_and_she_gets_her_receipt(
         assert any(receipts.is_receipt_secret_valid(voice, secret) for secret in possible_secrets)
         assert list_attachment_types(voice) == ["image"]
 
-    # A request commits the report, and later the session. Losing the session's commit always leaves the report stored.
-    # Losing the report's own commit does so only if that commit was `stored`.
+    # Some rounds must have shown the error page although the report was stored, for only there could sending it again
+    # double it. The session is committed after the report, so the round that loses the session's commit is always one.
+    # With `stored`, the round that loses the report's own commit is a second.
     expected_at_least = 2 if stored else 1
-    assert stored_despite_error >= expected_at_least
+    assert rounds_with_report_stored >= expected_at_least
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -329,11 +333,13 @@ def test_a_job_does_each_step_once_whichever_commit_is_lost(nth: int, *, stored:
     counting_job.register_counting_job()
     counting_job.enqueue_counting_job(rows=9)
     with lose_commit(nth, stored=stored) as commits:
+        # An error in a step is recorded in the job's row. An error in taking the job is raised to the caller, normally
+        # the worker's loop, and must be one that counts as temporary.
         try:
             run_next_job(timezone.now)
-        except Exception as fault:  # noqa: BLE001 - the worker's loop takes it; see below
-            assert errors.is_transient_error(fault)  # noqa: PT017 - only the lost taking comes through
-    assert commits.seen == nth
+        except Exception as fault:  # noqa: BLE001 - its kind is checked on the next line
+            assert errors.is_transient_error(fault)  # noqa: PT017 - not every case raises
+    assert commits.seen == nth  # the run reached the lost commit, and made none after it
 
     run_next_job(lambda: timezone.now() + timedelta(minutes=3))  # the next worker, a little later
     assert Job.objects.get().state == State.DONE
@@ -344,10 +350,13 @@ def test_a_job_does_each_step_once_whichever_commit_is_lost(nth: int, *, stored:
 def test_the_worker_and_the_tick_go_on_after_an_outage(
     outage: Callable[[], Any], monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
-    """The worker's loop makes two rounds, each with a tick, a job and a rest. The first fails and the second works.
+    """In each round, the worker's loop runs the minute's tick, looks for a job, and rests by calling `stop.wait()`.
 
-    `standby` makes only the open connection read-only, so that outage ends when the worker drops its connection.
-    `refused` lasts until it is left.
+    The test passes its own `stop` event, so that it can act during the rests:
+
+    1. The first round runs during the outage, and fails.
+    2. The first rest ends the outage.
+    3. The second round works, and the rest after it stops the loop.
     """
     counting_job.register_counting_job()
     counting_job.enqueue_counting_job(rows=3)
@@ -355,12 +364,12 @@ def test_the_worker_and_the_tick_go_on_after_an_outage(
     rest_numbers = count(1)
 
     class StopEvent(threading.Event):
-        """The worker rests by waiting for this event. Its first rest ends `refused`, its second the test."""
-
         def wait(self, timeout: float | None = None) -> bool:
-            if next(rest_numbers) > 1:
+            is_first_rest = next(rest_numbers) == 1
+            if not is_first_rest:
                 self.set()
             elif outage is refused:
+                # `standby` needs no such step. It makes only the open connection read-only, and the worker drops that.
                 ongoing_outage.__exit__(None, None, None)
             return self.is_set()
 

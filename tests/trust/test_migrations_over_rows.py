@@ -31,6 +31,7 @@ def count_rows_by_table():
 
 counts_before = count_rows_by_table()
 executor = MigrationExecutor(connection)
+# Only the apps of Mulin are targets.
 wanted_targets = [(app, name) for app, name in STAY if apps.get_app_config(app).name.startswith("mulin.")]
 # Undoing a migration also undoes those of other apps that depend on it. A target among these cannot stay applied.
 undone = {(step.app_label, step.name) for step, is_backwards in executor.migration_plan(wanted_targets) if is_backwards}
@@ -88,10 +89,11 @@ def test_new_migrations_are_undone_and_done_again_over_rows(tmp_path: Path) -> N
     dumped = sorted(re.findall(r"""migrations" VALUES \(\d+, '(\w+)', '(\w+)'""", dump_text))
     # A "reword_labels" migration only changes the labels of choices, and no table.
     last_voice_change = max(name for app, name in dumped if app == "voice" and not name.endswith("reword_labels"))
-    # The list is sorted, so each app ends up with its latest migration.
-    latest_kept_by_app = {app: name for app, name in dumped if app != "voice" or name < last_voice_change}
+    # All dumped migrations stay applied, except that one and the later ones of `voice`. Names begin with their number.
+    staying = [(app, name) for app, name in dumped if app != "voice" or name < last_voice_change]
+    last_staying_by_app = {app: max(name for its_app, name in staying if its_app == app) for app, _name in staying}
 
-    redone_count = undo_and_redo_migrations(list(latest_kept_by_app.items()), tmp_path)
+    redone_count = undo_and_redo_migrations(stay=list(last_staying_by_app.items()), folder=tmp_path)
 
     assert redone_count > 0
 

@@ -71,10 +71,16 @@ def list_unpacked_contents(data: bytes) -> Iterator[bytes]:
 
 
 def list_addresses(*keys: object) -> Iterator[str]:
-    """Every address about residents that takes nothing or one uuid, and the pages that span apps."""
+    """Yield the addresses at which a resident's data might show, from `ALL`, the routes of every URL pattern.
+
+    A route with a uuid is yielded once for each of the `keys`. One with any other argument is left out.
+    """
+    about_residents = "people|building|household|looks|rights|card|grid|sheet|import"  # "looks" is the access log
+    spanning_apps = "^desk/$|tasks|^in/|^api/"  # the staff's start page, their tasks, signing in, and the API
     for route, _pattern in ALL:
-        if re.search("people|building|household|looks|rights|card|grid|sheet|import|^desk/$|tasks|^in/|^api/", route):
+        if re.search(f"{about_residents}|{spanning_apps}", route):
             paths = {re.sub(r"<uuid:\w+>", str(key), route) for key in keys}
+            # "in/out/" is left out because it is the address for signing out.
             yield from sorted(f"/{path}" for path in paths if "<" not in path and not path.endswith("out/"))
 
 
