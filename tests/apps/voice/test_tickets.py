@@ -13,6 +13,7 @@ from datetime import date, datetime
 import pytest
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
+from django.urls import reverse
 
 from mulin.apps.voice import ticket_rows
 from mulin.apps.voice.actions import (
@@ -28,6 +29,7 @@ from mulin.apps.voice.actions import (
 )
 from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.actions.tickets import HotlineTicket
+from mulin.apps.voice.desk import matter_forms
 from mulin.apps.voice.models import Commitment, Matter, Round, Voice
 from mulin.apps.voice.personal_data import erase_voice
 from mulin.core.dates import ZONE
@@ -37,6 +39,7 @@ from mulin.core.notifications.models import Notification
 from mulin.core.records import checks, tasks
 from mulin.core.records.models import Sealed
 from mulin.core.refusals import Refusal
+from tests.browsers import signed_in
 from tests.world import NOON, World, build_jpeg, build_world, later
 
 WORDING = {"title": "井盖响", "description": "北门井盖松动", "category": "shared", "klass": "ordinary"}
@@ -342,3 +345,34 @@ def test_marking_confidential_later_detaches_the_voice_from_person_and_door(worl
     assert voice.shown_words == "***说楼上搭建"
     assert (voice.speaker, voice.place, voice.words_public) == (None, world.gh, False)
     assert voice.telephone == "00000001001"  # `world.wang`'s number, which stays on the voice
+
+
+def record_voice_made_confidential_later(world: World) -> Voice:
+    fields = {"words": "王桂芳说楼上搭建", "channel": "phone", "place": world.door}
+    receipt = intake.record_voice(speaker=intake.Speaker(person=world.wang), by=world.worker, now=NOON, **fields)
+    ticket = HotlineTicket("DH02", confidential=True)
+    return tickets.correct_hotline_ticket(number=receipt.voice.thread.number, ticket=ticket, by=world.worker, now=NOON)
+
+
+def test_the_split_form_masks_a_caller_made_confidential_later(world: World) -> None:
+    matter_number = accept_ticket(world, record_ticket(world))
+    number = record_voice_made_confidential_later(world).thread.number
+    linking.link_voice_to_matter(voice=number, matter=matter_number, by=world.worker, now=NOON)
+    matter = Matter.objects.get(thread__number=matter_number)
+
+    with CaptureQueriesContext(connection) as queries:
+        [(_number, label)] = matter_forms._list_splittable_voices(matter)
+
+    assert label.endswith(" · ***说楼上搭建")
+    assert len(queries) == 1
+
+
+def test_the_form_for_a_new_matter_masks_a_caller_made_confidential_later(world: World) -> None:
+    first_number = record_ticket(world)
+    number = record_voice_made_confidential_later(world).thread.number
+    worker = signed_in("gh-worker", "worker", world.gh)
+
+    page = worker.get(reverse("voice:voice_desk", args=[first_number], query={"do": "open", "together": number})).text
+
+    assert " · ***说楼上搭建" in page
+    assert "王桂芳" not in page

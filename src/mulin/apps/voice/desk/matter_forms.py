@@ -56,7 +56,7 @@ def _describe_allowed_due_dates(matter: Matter) -> str:
 def _list_splittable_voices(matter: Matter) -> list[tuple[str, str]]:
     voices = list_splittable_voices(matter)
     return [
-        (voice.thread.number, f"{voice.thread.number} · {voice.place.title} · {voice.words.text[:EXCERPT_LENGTH]}")
+        (voice.thread.number, f"{voice.thread.number} · {voice.place.title} · {voice.shown_words[:EXCERPT_LENGTH]}")
         for voice in voices
     ]
 

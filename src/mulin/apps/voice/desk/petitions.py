@@ -180,7 +180,7 @@ def _build_petition_timeline(petition: Petition, letters: Sequence[queries.Petit
     number = petition.voice.thread.number
     items = [
         TimelineItem(
-            to_local_date(petition.voice.heard_at), _("收到信访"), quote=petition.voice.words.text, icon="inbox"
+            to_local_date(petition.voice.heard_at), _("收到信访"), quote=petition.voice.shown_words, icon="inbox"
         )
     ]
     for order, letter in enumerate(letters, 1):

@@ -46,7 +46,7 @@ def correct_voice_speaker(request: Request, number: str) -> HttpResponse:
         request,
         ActionSubject(title=number, url=reverse("voice:voice_desk", args=[number])),
         _("更正反映人"),
-        what=voice.words.text,
+        what=voice.shown_words,
         was=speaker_label,
         then=[
             _("更正后，新反映人可凭邻里卡查看和评价，原反映人无法再查看。"),

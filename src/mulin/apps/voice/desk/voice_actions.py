@@ -53,7 +53,7 @@ class _TriageResult(NamedTuple):
 
 def _format_voice_choice(voice: Voice) -> tuple[str, str]:
     number = voice.thread.number
-    return number, f"{number} · {voice.place.title} · {voice.words.text[:EXCERPT_LENGTH]}"
+    return number, f"{number} · {voice.place.title} · {voice.shown_words[:EXCERPT_LENGTH]}"
 
 
 def _format_matter_choice(matter: Matter) -> tuple[str, str]:
