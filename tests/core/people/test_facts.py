@@ -324,3 +324,13 @@ def test_selection_round_trips_through_its_url(world: World) -> None:
 def test_a_query_that_is_not_understood_is_refused(world: World, roll: Roll, query: str) -> None:
     with pytest.raises(Refusal):
         run_selection(roll, world.worker, query)
+
+
+def test_an_own_mark_rests_while_its_resident_lives_in_another_community(world: World, roll: Roll) -> None:
+    add_own_column(world)
+    Mark.objects.create(person=roll["xu"], kind="keys", checked_on=DAY, check_due_on=DAY)  # `xu` lives elsewhere
+
+    values = facts.load_fact_values([roll["xu"]], ["mark.keys"], viewer=world.clerk, now=NOON)
+    matching, _uncounted = run_selection(roll, world.clerk, "mark=keys")
+
+    assert (values[roll["xu"].pk]["mark.keys"], matching) == (None, "")

@@ -77,7 +77,7 @@ DETAIL_HEADINGS = {
 
 def _load_resident_marks_by_kind(context: FactContext) -> dict[str, dict[int, Mark]]:
     """Return, by kind and person, the resident's mark in force on the day, or else one that has ended."""
-    marks = gate.filter_visible(Mark.objects.filter(context.build_people_filter()), context.viewer, "list")
+    marks = gate.filter_visible(Mark.objects.in_use().filter(context.build_people_filter()), context.viewer, "list")
     marks_by_kind = defaultdict[str, dict[int, Mark]](dict)
     begun = marks.exclude(starts_on__gt=context.day).order_by("checked_on", "pk")
     # Marks in force sort last, so they overwrite those that have ended.
@@ -123,7 +123,8 @@ def _load_mark_names_per_resident(context: FactContext) -> dict[int, Value]:
 
 
 def _build_residents_with_mark_filter(code: str, context: FactContext) -> ConditionMatch:
-    marks = gate.filter_visible(Mark.objects.in_force_on(context.day).filter(kind=code), context.viewer, "list")
+    in_force = Mark.objects.in_use().in_force_on(context.day).filter(kind=code)
+    marks = gate.filter_visible(in_force, context.viewer, "list")
     return ConditionMatch(Q(pk__in=marks.values("person")))
 
 
