@@ -272,3 +272,12 @@ def test_pages_admit_an_outside_member_and_leave_a_dead_payees_share_to_the_hous
     # His shares still count, and 柳远明 has none.
     assert keeper.get(members_url).context["listing"].subtitle == "成员 8 人，共 100 股。"
     assert "柳远芳" in keeper.get(f"{members_url}?state=no_account").text
+
+
+def test_a_head_named_again_after_a_member_without_a_household_starts_a_household(village):
+    text = "户主姓名,姓名,股数\n甲一,甲一,1\n,乙一,1\n甲一,甲二,1"
+
+    imported = import_stakes(village, text, answer="alone")
+
+    assert imported.problems == []
+    assert list_added_stakes("household") == [("甲一",), ("",), ("甲一2",)]

@@ -179,6 +179,7 @@ def _assign_households_by_head(
             previous_head = head
         elif not (head or blank_joins_above or draft.get_row_text(row, "relation")):
             household = ""
+            previous_head = ""
 
         draft.set_text(row.number, "household", household)
 
