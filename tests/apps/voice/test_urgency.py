@@ -346,6 +346,18 @@ def test_danger_that_joins_an_ordinary_matter_keeps_its_task(world: World) -> No
     assert list_tasks(world.worker) == ["voice.danger"]
 
 
+def test_a_resident_who_disagrees_after_acceptance_reads_no_staff_words(world: World) -> None:
+    resident = Client()
+    number, _page = say_online(world, resident, LAMP)
+    wording = {"title": "路灯不亮", "description": "北门路灯不亮", "category": "shared", "klass": "ordinary"}
+    matters.open_matter(number=number, ask=world.property, by=world.worker, now=timezone.now(), **wording)
+
+    page = resident.post(f"/slip/{number}/disagree/", follow=True).text
+
+    assert "可以重新受理" not in page
+    assert "这件事已进入下一步办理，不能重新选择。如有其他情况，请补充说明。" in page
+
+
 @pytest.mark.parametrize("is_referred", [False, True])
 def test_one_press_sends_an_answer_back(world: World, *, is_referred: bool) -> None:
     resident = Client()

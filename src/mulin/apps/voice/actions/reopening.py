@@ -40,6 +40,9 @@ def disagree_with_answer(*, number: str, by: Viewer, now: datetime) -> Voice:
     with write_to_register(by=by, now=now) as writer:
         voice = lock_voice(number)
         require_speaker_or_worker(by, voice)
+        if voice.state == Voice.State.LINKED:  # accepted since the speaker's page was shown
+            raise Refusal(_("这件事已进入下一步办理，不能重新选择。如有其他情况，请补充说明。"))
+
         if voice.state != Voice.State.WAITING:
             speaker = get_represented_speaker(by, voice)
             return_voice_to_waiting(writer, voice, {"disagreed": True}, on_behalf_of=speaker)
