@@ -70,7 +70,7 @@ def list_stand_in_candidates(pair: Pair, now: datetime) -> list[StandInCandidate
     """Return the community's helpers who could stand in for a pair, nearest first.
 
     Walks are in seconds. Helpers with spare capacity come before those who would have to take one household
-    more than usual (`full`).
+    more than usual (`is_at_capacity`).
     """
     free_helpers = _list_available_helpers(pair, to_local_date(now))
     if not free_helpers:
