@@ -38,6 +38,7 @@ def undo_pair_end(*, pair: Pair, by: Viewer, now: datetime) -> int:
         side = HELPER if locked_pair.end == Pair.End.HELPER else HOME
         require_may_act_for_side(by, locked_pair, side)
         ended_at = undo_window.require_undo_window(find_voluntary_pair_end_time(locked_pair), now)
+        # The actor speaks for the side that ended the pair. A care worker who is the pair's other side may not do so.
         other_person = locked_pair.person if side == HELPER else locked_pair.helper.person
         require(not is_actor_among_people(by, other_person.uuid), _("您是该结对的一方，另一方的意见须由同事征求。"))
 
@@ -45,7 +46,8 @@ def undo_pair_end(*, pair: Pair, by: Viewer, now: datetime) -> int:
         _require_pair_restorable(locked_pair, helper, ended_at)
         is_helper_full = helper.pairs.filter(state=Pair.State.ACTIVE).count() >= helper.capacity
         if is_helper_full:
-            _raise_capacity_for_stand_in(locked_pair, helper, ended_at)
+            require(_was_extra_pair(locked_pair, helper, ended_at), _("帮扶人已另行结对且户数已满，无法撤销。"))
+            _raise_capacity_for_stand_in(helper)
             locked_pair.extra = True
         _withdraw_replacement_proposals(locked_pair, helper, ended_at, now)
 
@@ -80,7 +82,10 @@ def _correct_follow_up_about_end(pair: Pair, now: datetime) -> None:
 
 
 def _require_pair_restorable(pair: Pair, helper: Helper, ended_at: datetime) -> None:
-    """Refuse if either side has left care, the two are barred, or another helper has taken over."""
+    """Refuse if either side has left care, the two are barred, or another helper has taken over.
+
+    This also clears the pair's `parted` flag in the database, so it must run inside the caller's transaction.
+    """
     both_remain = helper.left_at is None and pair.helper.person.left_on is None and pair.person.left_on is None
     needs_help = Assessment.objects.filter(person=pair.person_id, ended_at=None).exists()
     require(both_remain and needs_help, _("其中一方已退出帮扶，无法撤销。"))
@@ -104,16 +109,17 @@ def _withdraw_replacement_proposals(pair: Pair, helper: Helper, ended_at: dateti
         close_pair(proposed_pair, Pair.End.WITHDRAWN, now)
 
 
-def _raise_capacity_for_stand_in(pair: Pair, helper: Helper, ended_at: datetime) -> None:
-    """Raise a full helper's capacity by one if the ended pair was `extra`, and refuse otherwise.
+def _was_extra_pair(pair: Pair, full_helper: Helper, ended_at: datetime) -> bool:
+    """Return whether a full helper's ended pair was `extra`. The flag cannot tell, because the end has cleared it.
 
-    The end cleared `extra` and lowered the capacity, so the flag is inferred. Ending an ordinary pair frees a place,
-    which only a newer pair can fill. So a stand-in who is full without a newer pair had this one as an extra.
+    For example, a helper has capacity 2 and two active pairs. If both began before this pair ended, this pair was a
+    third one, and so an extra. If one began afterwards, it is taken to have filled the place that this pair left.
     """
     is_stand_in = pair.last_on is not None
-    newer_pairs = helper.pairs.filter(state=Pair.State.ACTIVE, began_at__gte=ended_at)
-    was_extra = is_stand_in and not newer_pairs.exists()
-    require(was_extra, _("帮扶人已另行结对且户数已满，无法撤销。"))
+    pairs_begun_after_end = full_helper.pairs.filter(state=Pair.State.ACTIVE, began_at__gte=ended_at)
+    return is_stand_in and not pairs_begun_after_end.exists()
 
+
+def _raise_capacity_for_stand_in(helper: Helper) -> None:
     helper.capacity += 1
     helper.save(update_fields=["capacity"])

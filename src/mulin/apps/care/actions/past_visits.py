@@ -62,7 +62,11 @@ def _validate_past_visit(visit: PastVisit, by: Viewer, now: datetime) -> None:
 
 
 def _get_or_create_pair(visit: PastVisit, visitor: Person, by: Viewer, now: datetime) -> Pair:
-    """Return the two people's pair; for a single visit, one that has ended at once."""
+    """Return the pair to which the visit will belong, since every stored `Visit` needs one.
+
+    That is the two people's active pair, or else the latest of their pairs that ever began. If there is none, a pair
+    is created for this visit alone. It is created as ended, so that it gives the visitor no access.
+    """
     pairs = Pair.objects.select_related("person", "helper__person").filter(helper__person=visitor, person=visit.person)
     pair = pairs.filter(state=Pair.State.ACTIVE).first()
     if pair is None:
@@ -84,10 +88,13 @@ def _refuse_possible_duplicate(visit: PastVisit, visits_that_day: QuerySet[Visit
     If all the visits have a length, a repeated entry shows as an overlap, which `require_no_overlapping_visit`
     refuses later. That check cannot be relied on when a length is unknown, so the second visit is refused here.
     """
-    recorded_visits = visits_that_day.exclude(ended_at=None).exclude(state=State.DENIED).exclude(outcome=NOT_MET)
-    visits_without_length = recorded_visits.filter(began_at=F("ended_at"))
-    all_have_length = visit.minutes and not visits_without_length.exists()
-    require(all_have_length or not recorded_visits.exists(), _("当天已登记过这次走访。"))
+    finished_visits = visits_that_day.exclude(ended_at=None)
+    # DENIED means that the helper did not come, and NOT_MET that the helper found nobody at home.
+    visits_that_took_place = finished_visits.exclude(state=State.DENIED).exclude(outcome=NOT_MET)
+
+    is_any_length_unknown = not visit.minutes or visits_that_took_place.filter(began_at=F("ended_at")).exists()
+    if is_any_length_unknown:
+        require(not visits_that_took_place.exists(), _("当天已登记过这次走访。"))
 
 
 def _get_booked_or_new_visit(visit: PastVisit, pair: Pair, by: Viewer, now: datetime) -> Visit:

@@ -231,7 +231,11 @@ def _notify_member(locked: BooksTransaction, stake: Stake, text: str) -> None:
 
 
 def _create_successor_stake(stake: Stake, last_day: date, reason: str, **changes: Any) -> Stake:
-    """End a member's shareholding (stake) on the day `last_day` and create its successor with the given changes."""
+    """End a member's shareholding (stake) on the day `last_day` and create its successor with the given changes.
+
+    The successor never starts before the stake did. So a stake that starts after `last_day` is replaced entirely: it
+    ends on the day before its own start, and covers no day.
+    """
     carried_values = {name: getattr(stake, name) for name in CARRIED_OVER_FIELDS}
     successor = Stake.objects.create(
         starts_on=max(last_day + DAY, stake.starts_on), why=reason, **carried_values | changes
@@ -281,13 +285,17 @@ def set_member_household(*, stake: Stake, household: str, by: Viewer, now: datet
 
         _require_actor_not_member(stake, by)
         require(stake.kind != Stake.Kind.COLLECTIVE, _("集体股不属于个人或农户，不能登记姓名、户号和账号。"))
-        require(household or stake.kind != Stake.Kind.KEPT, NO_HOUSEHOLD)
+        if stake.kind == Stake.Kind.KEPT:
+            require(household, NO_HOUSEHOLD)
+
         payee = households.get_household_payees(locked.books).get(household)
         stake_history = _list_stake_history(stake)
         if payee:
+            # The payee will receive this member's money, so staff may not move a member to where they are the payee.
             _require_actor_not_member(payee, by)
 
         becomes_payee = bool(household) and payee is None and stake.kind == Stake.Kind.MEMBER
+        # `_list_stake_history` matches a non-resident's rows by name and household, so all rows must move together.
         for version in stake_history:
             version.household = household
             version.payee = becomes_payee
@@ -336,10 +344,22 @@ def end_membership(*, stake: Stake, on: date, reason: str, why: str, by: Viewer,
                 _notify_member(locked, stake, f"您的成员身份已终止，原因：{law.LAWFUL_END_REASONS[reason]}。")
 
 
-def set_bank_account(*, stake: Stake, account: str, by: Viewer, now: datetime, key: str = "") -> None:
-    """Set a member's bank account; a member who gives an account becomes the household's payee.
+def _make_household_payee(books: Books, stake: Stake) -> list[Stake]:
+    """Move the household's `payee` flag to `stake`; return the stakes that lost it."""
+    former_payees = list(books.stakes.filter(household=stake.household, payee=True).order_by("pk"))
+    stake.payee = True
+    stake.save(update_fields=["payee"])
+    for former_payee in former_payees:
+        former_payee.payee = False
+        former_payee.save(update_fields=["payee"])
+    return former_payees
 
-    The whole household is notified, because changing the account is how its money could be stolen.
+
+def set_bank_account(*, stake: Stake, account: str, by: Viewer, now: datetime, key: str = "") -> None:
+    """Set a member's bank account, or remove it if `account` is empty, and notify the member.
+
+    A member who gives an account becomes the household's payee. The rest of the household is then notified too,
+    because changing the payee's account is how its money could be stolen.
     """
     with books_transaction(stake.books, stake, by=by, now=now, key=key) as locked:
         if locked.is_replay:
@@ -353,19 +373,15 @@ def set_bank_account(*, stake: Stake, account: str, by: Viewer, now: datetime, k
 
         _require_actor_not_member(stake, by)
         Stake.objects.filter(pk__in=[version.pk for version in _list_stake_history(stake)]).update(account=account)
-        changed_stakes = [stake]
-        if becomes_payee:
-            former_payees = locked.books.stakes.filter(household=stake.household, payee=True).order_by("pk")
-            changed_stakes += former_payees
-            for changed_stake in changed_stakes:
-                changed_stake.payee = changed_stake is stake
-                changed_stake.save(update_fields=["payee"])
+        former_payees = _make_household_payee(locked.books, stake) if becomes_payee else []
+        # `stake.account` still has the old value. That does no harm, because a row's hash leaves out the account.
+        locked.record_row_hashes(locked.books.thread, "account_changed", [stake, *former_payees])
 
-        locked.record_row_hashes(locked.books.thread, "account_changed", changed_stakes)
         last_digits = account[-4:]
         text = f"您的分红账号已变更为尾号 {last_digits}。" if account else "您的分红账号已删除。"
         _notify_member(locked, stake, text)
-        if stake.payee and account:
+        is_household_paid_to_account = bool(account) and (becomes_payee or stake.payee)
+        if is_household_paid_to_account:
             _notify_other_household_members(locked, stake, f"您家的分红改由{stake.name}领取，账号尾号 {last_digits}。")
 
 

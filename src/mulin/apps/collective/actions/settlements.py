@@ -62,17 +62,20 @@ def set_carried_over_arrears(
 
         require_actor_not_tenant(contract, by)
         require(contract.earns_rent and contract.ground == Ground.BEFORE, _("只有建账前签订的合同可以补录旧欠。"))
-        # Old arrears count as due on the day before rent tracking starts, and tracking starts on the day up to which
-        # the rent was paid. If that day is still to come, the tenant has paid ahead and cannot be in arrears.
-        is_paid_ahead = queries.get_arrears_due_date(contract) >= locked.today
+        # Carried-over arrears are due on the day before the contract's rent tracking starts (`counts_from`).
+        # Tracking starts in the future if the tenant has paid ahead, and such a tenant cannot be in arrears.
+        rent_tracking_start = queries.get_arrears_due_date(contract) + rent.DAY
+        is_paid_ahead = rent_tracking_start > locked.today
         require(not is_paid_ahead, _("租金已交至今天之后，不应有欠租，请核对。"))
         require(fen != contract.arrears, _("内容与原来相同，未作修改。"))
 
         old_arrears = contract.arrears
+        first_entered_on = contract.arrears_on or locked.today
         contract.arrears = fen
-        contract.arrears_on = contract.arrears_on or locked.today
-        is_recent = (locked.today - contract.arrears_on).days <= law.MISTAKE_DAYS
-        require(fen > old_arrears or is_recent, _("旧欠登记已超过一周，调减须经会议表决减免。"))
+        contract.arrears_on = first_entered_on
+        if fen < old_arrears:
+            days_since_entry = (locked.today - first_entered_on).days
+            require(days_since_entry <= law.MISTAKE_DAYS, _("旧欠登记已超过一周，调减须经会议表决减免。"))
 
         update_next_rent_due_date(contract, queries.get_rent_paid(contract))
         locked.save_with_entry(contract, "arrears_set", was=old_arrears, fen=fen, why=why)

@@ -30,8 +30,10 @@ from mulin.core.spreadsheet.vocabulary import normalize_heading
 ENDED = "导入时已经结束"  # stored as the contract's reason; the sheet's own remark may be private
 _COUNT = r"(?:\d{1,2}|[一二两三四五六七八九十]{1,3})"
 _NUMBER_OF_YEARS = re.compile(rf"(?P<years>{_COUNT})\s?年")  # such as 5年 or 二十年
-# A range of dates with its number of years after it or before it; the range is in "before" or "behind".
-_RANGE_WITH_YEARS = re.compile(rf"(?P<before>.+?) ?[(,] ?共?{_COUNT}年\)?|{_COUNT}年 ?[(,](?P<behind>[^)]+)\)?")
+# A range of dates with its number of years, such as "2020.1.1-2024.12.31(共5年)" or "5年(2020.1.1-2024.12.31)".
+_RANGE_WITH_YEARS = re.compile(
+    rf"(?P<leading_range>.+?) ?[(,] ?共?{_COUNT}年\)?|{_COUNT}年 ?[(,](?P<trailing_range>[^)]+)\)?"
+)
 _NO_RISE = measures.RentIncrease(percent_hundredths=0, years=1, fen=0)
 _MAX_CODE_LENGTH = 40
 _MAX_TENANT_LENGTH = 80
@@ -50,6 +52,9 @@ class ContractsImport(CollectiveImport):
 
     A lease gets the legal basis `Ground.BEFORE`: it was signed before the books were opened, and has no recorded
     resolution. Land contracted to households gets `Ground.HOUSEHOLDS`: it is only registered, and no rent is tracked.
+
+    A row that the sheet calls ended is imported in one of two ways. If its last day is known, it is a signed contract
+    that runs to that day. Otherwise it is stored as dropped (`State.DROPPED`): it is void, and no rent is due.
 
     A cell that cannot be parsed adds to the row's `faults` and gives a fallback, such as `date.min`, so that the
     other cells are still checked. A problem with the contract as a whole raises a `Refusal`, which the caller adds to
@@ -70,9 +75,9 @@ class ContractsImport(CollectiveImport):
         self.lookups: dict[Books, tuple[assets.AssetIndex, contracts.ContractValidator]] = {}
         self.rows: dict[Books, list[contracts.ContractWithAssets]] = defaultdict(list)
         self.headings = {code: sheet.head[index] for code, index in mapped.items()}
-        ended_contracts = Contract.objects.filter(state=Contract.State.DROPPED, why=ENDED)
+        dropped = Contract.objects.filter(state=Contract.State.DROPPED, why=ENDED)
         # (asset, tenant, dates, rent) of the contracts that an import has recorded as dropped.
-        self.ended_identities = set(ended_contracts.values_list("assets", "tenant", "starts_on", "ends_on", "yearly"))
+        self.dropped_identities = set(dropped.values_list("assets", "tenant", "starts_on", "ends_on", "yearly"))
         return super().check(sheet, mapped, progress)
 
     def _read_contract_dates(self, row: ImportRow) -> tuple[date, date]:
@@ -121,34 +126,57 @@ class ContractsImport(CollectiveImport):
             contract.state = Contract.State.DROPPED
             row.values["ends_on"] = _("已结束，不再收租")
 
-    def _build_contract(self, row: ImportRow) -> Contract:
-        """Return an unsaved contract with the row's terms.
+    def _read_rent_increase(self, row: ImportRow) -> measures.RentIncrease:
+        heading = self.headings.get("rise", "")
+        increase: measures.RentIncrease = parse_optional_cell(
+            row, "rise", otherwise=_NO_RISE, read=lambda text: _parse_rent_increase(text, heading)
+        )
+        return increase
 
-        `row.parse_field(code, fallback, parse, *args)` calls `parse(*args)`. `parse_optional_cell` is called in the
-        same way, but passes the cell's text before `args`, and also returns the fallback for an empty cell.
-        """
+    def _read_yearly_rent(self, row: ImportRow) -> int:
+        heading = self.headings.get("yearly", "")
+        unit = row.text(format_measurement_unit_key("yearly"))  # the unit of a bare figure, such as 万元
+        fen: int = parse_optional_cell(
+            row, "yearly", otherwise=0, read=lambda text: measures.parse_yearly_rent(text, heading, unit)
+        )
+        return fen
+
+    def _read_arrears(self, row: ImportRow) -> int:
+        unit = row.text(format_measurement_unit_key("arrears"))
+        fen: int = parse_optional_cell(
+            row, "arrears", otherwise=0, read=lambda text: measures.parse_amount_in_fen(text, unit)
+        )
+        return fen
+
+    def _read_leased_assets(self, row: ImportRow, inventory: assets.AssetIndex) -> list[Asset]:
+        """Return the assets that the row names. The cell is required, so an empty one already has a fault."""
+        codes, names = row.text("assets"), row.text("asset_names")
+        return row.parse_field("assets", otherwise=[], clean=lambda: _find_contract_assets(codes, names, inventory))
+
+    def _read_text(self, row: ImportRow, code: str, max_length: int) -> str:
+        return row.parse_field(code, otherwise="", clean=lambda: clean_cell_text(row.text(code), max_length))
+
+    def _build_contract(self, row: ImportRow) -> Contract:
+        """Return an unsaved contract with the row's terms."""
         is_household_contract = parse_optional_cell(
             row, "ground", otherwise=False, read=terms.is_household_land_contract
         )
         if row.text("ground"):
             row.values["ground"] = Contract.Ground.HOUSEHOLDS if is_household_contract else _("租赁")
 
-        rise_heading = self.headings.get("rise", "")
-        increase = parse_optional_cell(row, "rise", _NO_RISE, _parse_rent_increase, rise_heading)
+        increase = self._read_rent_increase(row)
         starts_on, ends_on = self._read_contract_dates(row)
         if not (is_household_contract or row.text("yearly")):
             row.faults.setdefault("yearly", _("不能为空。"))
 
-        rent_heading = self.headings.get("yearly", "")
-        rent_unit = row.text(format_measurement_unit_key("yearly"))  # the unit of a bare figure, such as 万元
         return Contract(
             ground=Contract.Ground.HOUSEHOLDS if is_household_contract else Contract.Ground.BEFORE,
-            code=row.parse_field("code", "", clean_cell_text, row.text("code"), _MAX_CODE_LENGTH),
-            tenant=row.parse_field("tenant", "", clean_cell_text, row.text("tenant"), _MAX_TENANT_LENGTH),
+            code=self._read_text(row, "code", _MAX_CODE_LENGTH),
+            tenant=self._read_text(row, "tenant", _MAX_TENANT_LENGTH),
             starts_on=starts_on,
             ends_on=ends_on,
             signed_on=parse_optional_cell(row, "signed_on", otherwise=None, read=self.day),
-            yearly=parse_optional_cell(row, "yearly", 0, measures.parse_yearly_rent, rent_heading, rent_unit),
+            yearly=self._read_yearly_rent(row),
             months=parse_optional_cell(row, "months", otherwise=12, read=terms.parse_payment_interval),
             # `found` is how the tenant was selected, such as by tender.
             found=parse_optional_cell(row, "found", otherwise="", read=terms.parse_tenant_selection),
@@ -162,16 +190,19 @@ class ContractsImport(CollectiveImport):
         require(stored_contract.pk, _("与前面的行重复。"))  # an earlier row's contract is not saved yet
         message_values = {"number": stored_contract.thread.number}
 
-        is_newly_ended = contract.why and not stored_contract.why  # `why` is the reason for which a contract ended
-        # The row would end the stored contract if that runs beyond today, or beyond the last day that the row gives.
-        would_end_contract = is_newly_ended and (
-            stored_contract.ends_on > self.today or stored_contract.ends_on > contract.ends_on
-        )
-        message = _("该合同已登记为 %(number)s，仍在履行中。如需终止，请在合同页面办理。")
-        require(not would_end_contract, message % message_values)
+        # `why` is the reason for which a contract was ended, and is empty for a contract that nobody has ended.
+        is_ended_in_row = bool(contract.why)
+        is_ended_in_books = bool(stored_contract.why)
 
-        # `ends_on`, the first of the terms, is not compared once a termination has changed it.
-        term_names = self.TERMS[1:] if stored_contract.why else self.TERMS
+        if is_ended_in_row and not is_ended_in_books:
+            # An import cannot terminate a contract, so the stored one must have run out by itself.
+            has_run_out = stored_contract.ends_on <= min(self.today, contract.ends_on)
+            message = _("该合同已登记为 %(number)s，仍在履行中。如需终止，请在合同页面办理。")
+            require(has_run_out, message % message_values)
+
+        term_names = list(self.TERMS)
+        if is_ended_in_books:
+            term_names.remove("ends_on")  # the termination has replaced the agreed last day
         has_same_terms = all(getattr(stored_contract, name) == getattr(contract, name) for name in term_names)
         message = _("该合同已登记为 %(number)s，条款与本行不一致。合同不能通过导入修改，请核对，或先作废原合同。")
         require(has_same_terms and has_same_assets, message % message_values)
@@ -185,18 +216,17 @@ class ContractsImport(CollectiveImport):
             self.lookups[books] = assets.AssetIndex(books), contracts.ContractValidator(books, self.today)
 
         inventory, validator = self.lookups[books]
-        leased_assets: list[Asset] = row.parse_field(
-            "assets", [], _find_contract_assets, row.text("assets"), row.text("asset_names"), inventory
-        )
+        leased_assets = self._read_leased_assets(row, inventory)
         contract = self._build_contract(row)
         paid_through = parse_optional_cell(row, "paid_through", otherwise=None, read=self.day)
-        arrears = parse_optional_cell(
-            row, "arrears", 0, measures.parse_amount_in_fen, row.text(format_measurement_unit_key("arrears"))
-        )
-        if row.text("ended") and not row.faults:
-            self._mark_contract_ended(row, contract)
+        arrears = self._read_arrears(row)
         if row.faults:
             return ""
+
+        if row.text("ended"):
+            self._mark_contract_ended(row, contract)
+            if row.faults:  # the day of termination is unreadable
+                return ""
 
         if self._is_dropped_contract_known(contract, leased_assets):
             return "same"
@@ -209,7 +239,7 @@ class ContractsImport(CollectiveImport):
             return "same"
 
         self._set_rent_tracking(row, contract, paid_through, arrears)
-        if not row.faults:
+        if not row.faults:  # `paid_through` and `arrears` agree with the contract's instalments
             self._queue_contract(books, contract, leased_assets)
         return "new"
 
@@ -220,7 +250,7 @@ class ContractsImport(CollectiveImport):
         nothing, and counts as another contract.
         """
         identity = _build_contract_identity(contract, leased_assets)
-        return contract.state == Contract.State.DROPPED and identity in self.ended_identities
+        return contract.state == Contract.State.DROPPED and identity in self.dropped_identities
 
     def _set_rent_tracking(self, row: ImportRow, contract: Contract, paid_through: date | None, arrears: int) -> None:
         """Set the day from which a lease's rent is tracked, and the arrears from before that day."""
@@ -232,21 +262,31 @@ class ContractsImport(CollectiveImport):
             )
 
         if arrears and not row.faults:
-            # Arrears need tracked rent. A household contract has none, as it gets no `counts_from`. Nor has a dropped
-            # contract, which is one that ended without a day of termination.
-            is_rent_tracked = contract.counts_from and contract.state != Contract.State.DROPPED
-            require(is_rent_tracked, _("有欠租的合同须填写解除日期；家庭承包不登记欠租。"))
-            contract.arrears = row.parse_field(
-                "arrears", 0, contracts.compute_arrears_before_rent_tracking, contract, arrears, self.today
-            )
-            row.values["arrears"] = arrears
+            self._set_arrears(row, contract, total_arrears=arrears)
+
+    def _set_arrears(self, row: ImportRow, contract: Contract, *, total_arrears: int) -> None:
+        """Store the part of the sheet's arrears that dates from before `counts_from`.
+
+        Instalments that have fallen due since that day already count as unpaid. For example, if the sheet says 5,000
+        and two instalments of 2,000 are overdue, 1,000 is stored. The preview shows the sheet's 5,000.
+        """
+        message = _("有欠租的合同须填写解除日期；家庭承包不登记欠租。")
+        require(contract.counts_from, message)  # a household contract has no `counts_from`
+        require(contract.state != Contract.State.DROPPED, message)  # nothing is owed under a void contract
+
+        contract.arrears = row.parse_field(
+            "arrears",
+            otherwise=0,
+            clean=lambda: contracts.compute_arrears_before_rent_tracking(contract, total_arrears, self.today),
+        )
+        row.values["arrears"] = total_arrears
 
     def _queue_contract(self, books: Books, contract: Contract, leased_assets: list[Asset]) -> None:
         _inventory, validator = self.lookups[books]
         validator.validate_and_reserve(contract, leased_assets)
         self.rows[books].append((contract, leased_assets))
         if contract.state == Contract.State.DROPPED:
-            self.ended_identities.add(_build_contract_identity(contract, leased_assets))
+            self.dropped_identities.add(_build_contract_identity(contract, leased_assets))
 
     def write(self, journal: ImportJournal) -> None:
         """Save the validated contracts."""
@@ -255,7 +295,7 @@ class ContractsImport(CollectiveImport):
 
 
 def _build_contract_identity(contract: Contract, leased_assets: list[Asset]) -> tuple[Any, ...]:
-    """Return a contract's entry for `ended_identities`; its first asset stands for all of them."""
+    """Return a contract's entry for `dropped_identities`; its first asset stands for all of them."""
     return leased_assets[0].pk, contract.tenant, contract.starts_on, contract.ends_on, contract.yearly
 
 
@@ -284,7 +324,7 @@ def _parse_lease_term(text: str, starts_on: str) -> tuple[date, date]:
     range_match = _RANGE_WITH_YEARS.fullmatch(normalized_text)
     if range_match is None:
         return parsing.parse_date_range(text)
-    return parsing.parse_date_range(range_match["before"] or range_match["behind"])
+    return parsing.parse_date_range(range_match["leading_range"] or range_match["trailing_range"])
 
 
 def _parse_rent_increase(text: str, head: str) -> measures.RentIncrease:

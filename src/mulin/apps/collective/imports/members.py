@@ -6,6 +6,7 @@ import re
 from collections import Counter, defaultdict
 from collections.abc import Sequence
 from contextlib import suppress
+from typing import NamedTuple
 
 from django.utils.translation import gettext as _
 
@@ -67,9 +68,9 @@ def ask_about_rounded_bank_accounts(draft: ImportDraft) -> None:
         for row_number, account in long_accounts.items()
         if not account[SPREADSHEET_PRECISION:].strip("0")
     }
+    # One genuine card number in ten ends in a zero, so one or two zeros are suspect only with two further signs.
+    # Rounding affects the whole column, so all long accounts end in zeros. It also tends to break the check digit.
     all_end_in_zeros = len(ending_in_zeros) == len(long_accounts)
-
-    # One genuine card number in ten ends in a zero, so one or two zeros are suspect only with further evidence.
     suspect_row_numbers = []
     for row_number, account in ending_in_zeros.items():
         zero_count = len(account) - SPREADSHEET_PRECISION
@@ -158,30 +159,42 @@ def _assign_households_by_number(draft: ImportDraft, rows: Sequence[SheetRow], *
         draft.set_text(row.number, "household", household)
 
 
+class _Household(NamedTuple):
+    head: str  # the head's name, such as "王明"
+    label: str  # what is stored as the household: "王明", or "王明2" for a second head of that name
+
+
+_NO_HOUSEHOLD = _Household(head="", label="")
+
+
+def _read_head_name(draft: ImportDraft, row: SheetRow, column: str) -> str:
+    """Return the head that a row names: its "head" cell, or the member's own name if the member is a head, or ""."""
+    head_cell = draft.get_row_text(row, "head") if column == "head" else ""
+    return head_cell or _get_name_if_head(draft, row)
+
+
 def _assign_households_by_head(
     draft: ImportDraft, rows: Sequence[SheetRow], column: str, *, blank_joins_above: bool
 ) -> None:
     """Name each row's household after its head, who is known from the `column` "head" or "relation"."""
     head_counts = Counter[str]()  # two heads may have the same name
-    previous_head = ""
-    household = ""  # carried over to the rows that join the one above
+    household_above = _NO_HOUSEHOLD
     for row in rows:
-        if column == "head":
-            head = draft.get_row_text(row, "head") or _get_name_if_head(draft, row)
-            starts_household = bool(head) and head != previous_head
+        head = _read_head_name(draft, row, column)
+        if not head:
+            # A member who states a relation, such as "son", is related to the head above.
+            joins_above = blank_joins_above or draft.get_row_text(row, "relation")
+            household = household_above if joins_above else _NO_HOUSEHOLD
+        elif column == "head" and head == household_above.head:
+            # A "head" column repeats the head's name for each member of the household.
+            household = household_above
         else:
-            head = _get_name_if_head(draft, row)
-            starts_household = bool(head)
-
-        if starts_household:
             head_counts[head] += 1
-            household = head if head_counts[head] == 1 else f"{head}{head_counts[head]}"
-            previous_head = head
-        elif not (head or blank_joins_above or draft.get_row_text(row, "relation")):
-            household = ""
-            previous_head = ""
+            label = head if head_counts[head] == 1 else f"{head}{head_counts[head]}"
+            household = _Household(head=head, label=label)
 
-        draft.set_text(row.number, "household", household)
+        draft.set_text(row.number, "household", household.label)
+        household_above = household
 
 
 def _choose_payee(draft: ImportDraft, rows: Sequence[SheetRow]) -> None:
@@ -194,16 +207,17 @@ def _choose_payee(draft: ImportDraft, rows: Sequence[SheetRow]) -> None:
     account_holders = [row for row in living_members if draft.get_row_text(row, "account")]
     accounts = {draft.get_row_text(row, "account").replace(" ", "") for row in account_holders}
     payee_names = {build_name_key(draft.get_row_text(row, "payee")) for row in living_members} - {""}
-    if payee_names:
-        candidates = [row for row in living_members if build_name_key(draft.get_row_text(row, "name")) in payee_names]
-    else:
-        candidates = account_holders or living_members
 
     head_count = sum(_is_household_head(draft, row) for row in rows)
     require(head_count < 2, _("该户号下有两位户主。如为两户，请填写不同的户号。"))
     message = _("该户填写了多个账号或领款人，每户只能保留一个。如由成员各自领款，请不要匹配户号、户主和关系列。")
     require(len(accounts) < 2 and len(payee_names) < 2, message)
-    require(candidates or not payee_names, _("领款人不是该户的在世成员。"))
+
+    if payee_names:
+        candidates = [row for row in living_members if build_name_key(draft.get_row_text(row, "name")) in payee_names]
+        require(candidates, _("领款人不是该户的在世成员。"))
+    else:
+        candidates = account_holders or living_members
 
     heads = [row for row in candidates if _is_household_head(draft, row)]
     payee = next(iter(heads or candidates), None)
@@ -286,8 +300,8 @@ class StakesImport(CollectiveImport):
             bare_name = members.NON_RESIDENT_SUFFIX.sub("", row.text("name"))
             name = row.parse_field("name", "", clean_place_name, bare_name, _MAX_TEXT_LENGTH)
 
-        # A stake is the collective's own (`Kind.COLLECTIVE`), a dead member's (`Kind.KEPT`, "kept") or a living
-        # member's (`Kind.MEMBER`, ""). An earlier step of the import sets the ended status of a dead member to "kept".
+        # If the sheet calls a member dead and the user has chosen to leave the shares with the household, the row's
+        # ended status is "kept". Otherwise it is "". These are the values of `Kind.KEPT` and `Kind.MEMBER`.
         member_kind = row.text(ENDED_STATUS_KEY)
         kind = Stake.Kind.COLLECTIVE if _COLLECTIVE_STAKE_NAME.fullmatch(name) else member_kind
         if not person and kind != Stake.Kind.COLLECTIVE:
@@ -328,7 +342,7 @@ class StakesImport(CollectiveImport):
         require(not payee or stake.account in {"", payee.account}, change_refusal)
 
         if same_member_stakes := self.validator.list_same_member_stakes(books, stake):
-            existing_stake = same_member_stakes[-1]
+            existing_stake = same_member_stakes[-1]  # each change of a stake adds a row, so the last is the latest
             # An earlier row's stake is not saved yet.
             require(existing_stake.pk, _("与前面的行重复。如为同名的另一人，请填写户号，并在姓名后注明“不在册”。"))
             require(not existing_stake.ends_on, _("该成员的身份已终止。如需恢复，请在“成员和份额”中登记。"))
