@@ -132,6 +132,18 @@ def test_not_solved_reopens_one_level_higher_up_to_a_meeting(world: World) -> No
     assert is_register_intact()
 
 
+def test_a_recorder_without_a_record_is_not_taken_for_a_speaker_without_one(world: World) -> None:
+    fields = {"words": "井盖半夜响", "channel": "phone", "place": world.gh}
+    receipt = intake.record_voice(speaker=intake.Speaker(name="张先生"), by=world.worker, now=NOON, **fields)
+    number = receipt.voice.thread.number
+    open_sample_matter(world, number)
+    promise_and_deliver(world, number)
+    evaluation = {"voice": number, "heard": True, "solved": True, "satisfied": 5, "now": later(days=1)}
+
+    with pytest.raises(Refusal, match="登记人不能登记回访"):
+        evaluations.record_evaluation(how="phone", by=world.worker, **evaluation)
+
+
 def test_only_those_who_spoke_judge(world: World) -> None:
     """A speaker evaluates with the slip (`how="slip"`), or tells a member of staff who calls back (`how="phone"`).
 

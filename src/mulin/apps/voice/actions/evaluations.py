@@ -57,7 +57,7 @@ def _require_may_evaluate(by: Viewer, voice: Voice, locked: MatterTransaction, c
     """Refuse an evaluation that this viewer may not give or record for this voice."""
     _refuse_conflict_of_interest(by, voice, locked)
     _require_access_through_channel(by, voice, locked.matter, channel)
-    _refuse_recorder_of_voice(by, voice)
+    _refuse_recorder_of_voice(by, voice, channel)
 
 
 def _refuse_conflict_of_interest(by: Viewer, voice: Voice, locked: MatterTransaction) -> None:
@@ -95,15 +95,16 @@ def _require_access_through_channel(by: Viewer, voice: Voice, matter: Matter, ch
         raise Refusal(_("该反映人还通过邻里卡或窗口反映过此事，请用邻里卡登录或凭当时的回执评价。"))
 
 
-def _refuse_recorder_of_voice(by: Viewer, voice: Voice) -> None:
+def _refuse_recorder_of_voice(by: Viewer, voice: Voice, channel: str) -> None:
     """Refuse whoever recorded the voice, unless that is the speaker, who entered their own report.
 
-    `by.person` is the uuid of the viewer's person record, or "" without one. A recorder without a record therefore
-    counts as the speaker of a voice that is linked to no record either.
+    `by.person` is the uuid of the viewer's person record, or "" without one. If the voice is linked to no record
+    either, the recorder counts as its speaker only in a channel that speakers use themselves.
     """
     speaker_uuid = str(voice.speaker.uuid) if voice.speaker else ""
     is_recorder = bool(by.ref) and by.ref == voice.recorded_by
-    if is_recorder and by.person != speaker_uuid:
+    is_speaker = by.person == speaker_uuid and (bool(speaker_uuid) or channel in Evaluation.SELF_GIVEN)
+    if is_recorder and not is_speaker:
         raise Refusal(_("登记人不能登记回访，请由其他同事回访。"))
 
 
