@@ -10,7 +10,7 @@ freed place awaits the person's answer, and GONE once cancelled.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from datetime import datetime
 from typing import Any
 
@@ -120,6 +120,14 @@ def _has_signed_up_again(sign_up: SignUp) -> bool:
     return sign_up.activity.sign_ups.filter(person=sign_up.person, occasion=sign_up.occasion, state__in=ACTIVE).exists()
 
 
+def _prevent_retraction(work: DepartureUndoContext, *, subject: str) -> None:
+    """Record that what people were told about `subject`, such as "a helper has left", is still true.
+
+    After an undo, everybody who received one of the departure's notices is normally told that it was a mistake.
+    """
+    work.replaced.add(subject)
+
+
 def _restore_and_report_sign_up(
     work: DepartureUndoContext,
     locked: ActivityTransaction,
@@ -133,9 +141,9 @@ def _restore_and_report_sign_up(
         lottery.advance_lottery(locked)
     sign_up.refresh_from_db()
 
-    if sign_up.state == State.GONE:
-        # The undo retracts the departure's notices, such as "a helper has left", unless their subject is in `replaced`.
-        work.replaced.add(str(sign_up.uuid))
+    is_still_cancelled = sign_up.state == State.GONE
+    if is_still_cancelled:
+        _prevent_retraction(work, subject=str(sign_up.uuid))
     _report_restored_sign_up(locked, sign_up, former_state, worker_warnings=work.said, now=work.now)
 
 
@@ -198,7 +206,7 @@ def _report_restored_sign_up(
 
 
 def _was_place_given_away(sign_up: SignUp, former_state: str) -> bool:
-    """Return whether a restored sign-up found its place taken, which puts it first on the waiting list."""
+    """Return whether a restored sign-up found its place taken; `restore_sign_up` then ranks it FIRST_IN_LINE."""
     is_first_in_line = sign_up.state == State.WAITING and sign_up.rank == SignUp.FIRST_IN_LINE
     return is_first_in_line and former_state != State.WAITING
 
@@ -233,12 +241,15 @@ def _remove_departing_leader(work: DepartureContext) -> None:
 
 
 def _restore_leader(work: DepartureUndoContext) -> None:
-    for activity_id, leader_id in work.notes:
+    """Make the person the leader again, except of the activities that have been given another leader since."""
+    for activity_id, former_leader_id in work.notes:
         activity = Activity.objects.select_related("leader").get(pk=activity_id)
-        if activity.leader and activity.leader_id != leader_id:
-            work.replaced.add(format_leader_vacancy_key(activity))
+        if activity.leader and activity.leader_id != former_leader_id:
+            _prevent_retraction(work, subject=format_leader_vacancy_key(activity))
             message = _("“%(title)s”已改由%(name)s带队，未恢复。如需换回，请编辑活动。")
             work.add_warning(message % {"title": activity.title, "name": activity.leader.name})
+
+    # This skips values that have changed since the departure, so it sets `leader` only where that is still None.
     work.restore_updated_rows()
 
 
@@ -247,16 +258,25 @@ def _compute_sign_up_sort_key(sign_up: SignUp) -> tuple[int, bool, int, int]:
     return STATES_BEST_FIRST.index(State(sign_up.state)), sign_up.rank is None, sign_up.rank or 0, sign_up.pk
 
 
+def _list_duplicate_sign_ups(sign_ups: Iterable[SignUp]) -> list[SignUp]:
+    """Return all but the best sign-up on each list. An activity's attendees are one list, and so is each shift."""
+    seen_lists = set()
+    duplicates = []
+    for sign_up in sorted(sign_ups, key=_compute_sign_up_sort_key):
+        list_key = (sign_up.activity_id, sign_up.occasion_id)
+        if list_key in seen_lists:
+            duplicates.append(sign_up)
+        seen_lists.add(list_key)
+    return duplicates
+
+
 def drop_merged_duplicate_sign_ups(work: MergeContext) -> None:
     """Keep one sign-up per list for a merged person: the one in the better state, then with the better rank."""
     sign_ups = SignUp.objects.filter(person__in=(work.kept, work.other), state__in=ACTIVE)
-    seen_lists = set()
-    for sign_up in sorted(sign_ups, key=_compute_sign_up_sort_key):
-        if (sign_up.activity_id, sign_up.occasion_id) in seen_lists:
-            # A lost lottery (`lost`) earns an extra ticket in later ones. A duplicate must not earn the person one.
-            work.update_rows(SignUp.objects.filter(pk=sign_up.pk), state=State.GONE.value, lost=False)
-            private_notices.cancel_pending_private_notices([format_sign_up_reference(sign_up)], now=work.now)
-        seen_lists.add((sign_up.activity_id, sign_up.occasion_id))
+    for sign_up in _list_duplicate_sign_ups(sign_ups):
+        # A lost lottery (`lost`) earns an extra ticket in later ones. A duplicate must not earn the person one.
+        work.update_rows(SignUp.objects.filter(pk=sign_up.pk), state=State.GONE.value, lost=False)
+        private_notices.cancel_pending_private_notices([format_sign_up_reference(sign_up)], now=work.now)
 
 
 def offer_seats_freed_by_merge(work: MergeContext) -> None:
@@ -277,12 +297,7 @@ def restore_sign_ups_after_unmerge(work: MergeContext) -> None:
         list_upcoming_sign_ups(work.now).filter(person__in=(work.kept, work.other)).select_related("activity__thread")
     )
     merged_at = work.since or work.now  # `since` is always set while a merge is undone
-    best_by_list: dict[tuple[int, int | None], SignUp] = {}
-    for sign_up in sorted(sign_ups, key=_compute_sign_up_sort_key):
-        best_sign_up = best_by_list.setdefault((sign_up.activity_id, sign_up.occasion_id), sign_up)
-        if best_sign_up is sign_up:
-            continue
-
+    for sign_up in _list_duplicate_sign_ups(sign_ups):
         with activity_transaction(sign_up.activity.number, by=SYSTEM, now=work.now) as locked:
             # Cancel it again, so that it does not count as holding a seat, and restore it with the check for room.
             former_state = sign_up.state

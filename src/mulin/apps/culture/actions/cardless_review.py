@@ -66,12 +66,13 @@ def _choose_duplicate_to_close(sign_up: SignUp, twin: SignUp) -> SignUp:
     if sign_up.state == State.PENDING:  # the twin is the person's only place on the list
         return sign_up
 
-    is_twin_trusted = not twin.secret_mac  # made with a card or by a worker
-    is_twin_no_worse = twin.state in (State.IN, State.OFFERED, sign_up.state)
+    is_twin_trusted = not twin.secret_mac  # only a sign-up made without a card has this receipt
+    has_twin_seat_or_offer = twin.state in (State.IN, State.OFFERED)
+    is_twin_no_worse = has_twin_seat_or_offer or twin.state == sign_up.state
     if is_twin_trusted and is_twin_no_worse:
         return sign_up
 
-    # Otherwise the later one is closed, whatever their ranks in the lottery.
+    # In every other case the earlier sign-up stays, even if the later one has a seat or a better rank in the lottery.
     return sign_up if sign_up.pk > twin.pk else twin
 
 
@@ -117,15 +118,14 @@ def _resolve_clashes(locked: ActivityTransaction, sign_up: SignUp, person: Perso
 
 
 def _join_draw_if_signed_up_in_time(locked: ActivityTransaction, sign_up: SignUp) -> None:
-    """Add a sign-up to the draw if it was made before the deadline and is confirmed on the closing day.
+    """Let an attendee's sign-up that was made before the deadline join the draw, if that is still possible.
 
-    A sign-up that was still PENDING at the deadline missed the draw's list, so it is WAITING once it is confirmed.
-    Paper sign-ups typed in after the deadline have the same problem, and their function serves for both. It does
-    nothing for a sign-up in another state, or on another day.
+    A sign-up that was still PENDING at the deadline was left out of the draw, so confirming it makes it WAITING.
     """
     closes_at = locked.activity.closes_at
     signed_up_in_time = closes_at and sign_up.signed_at < closes_at
     if signed_up_in_time and not sign_up.occasion:
+        # This changes WAITING to ENTERED, but only until the end of the day on which the list was closed.
         paper_sign_ups.add_sign_ups_to_lottery(locked, [sign_up.code])
 
 
@@ -133,13 +133,16 @@ def _assign_sign_up_to_person(locked: ActivityTransaction, sign_up: SignUp, gues
     """Mark a sign-up as checked, and merge its guest into the person if they are two records."""
     by = locked.writer.by
     now = locked.writer.now
-    sign_up.person = person  # not saved here: the merge repoints the row
     sign_up.unchecked = False
     if not person.guest:
         sign_up.door = ""  # the typed address is kept only for a guest
     sign_up.save(update_fields=["unchecked", "door"])
+
+    # `merge_people` changes `person` in the database only, and the caller goes on to notify `sign_up.person`.
+    sign_up.person = person
     if person != guest:
         merge_people(keep=person, other=guest, by=by, now=now)
+        # A merge also advances the waiting lists of the person's activities, which can change this activity's row.
         locked.activity.refresh_from_db()
 
     if person.guest:  # the worker has decided that this is none of the residents of that name

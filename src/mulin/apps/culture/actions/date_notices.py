@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from datetime import datetime, timedelta
 
-from django.db.models import Q
+from django.db.models import Q, QuerySet
 from django.urls import reverse
 
 from mulin.apps.culture.actions.locking import ActivityTransaction, format_leader_vacancy_key
-from mulin.apps.culture.models import Activity, Occasion
+from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.apps.culture.queries.activities import ACTIVE
 from mulin.core.dates import to_local_date
 from mulin.core.groups.models import Membership, Office
@@ -136,13 +136,28 @@ def format_leader_vacancy_message(title: str) -> str:
     return f"“{title}”：老师或带队人无法继续带班，社区正在安排接替人员。时间地点有变会另行通知。"
 
 
+def _cancel_unsent_vacancy_messages(sign_ups: QuerySet[SignUp], title: str, now: datetime) -> None:
+    """Cancel the "leader has left" messages that were queued for these people when the departure was recorded.
+
+    They are stored under a reference of the departure's own, so they are found by their text, which quotes `title`.
+    """
+    vacancy_notifications = Notification.objects.filter(
+        person__in=sign_ups.values("person"), text=format_leader_vacancy_message(title)
+    )
+    delivery_records.expire_pending_notifications(vacancy_notifications, now)
+
+
 def notify_leader_changed(locked: ActivityTransaction, former_title: str) -> None:
     """Tell an activity's participants that it has a new leader, replacing any unsent message about the leader.
 
+    The edit that changed the leader may also have renamed the activity; `former_title` is its title before that edit.
     The message leaves out the leader's name, which is not public.
     """
     activity = locked.activity
     now = locked.writer.now
+
+    # A reference is the label by which queued messages are found again. This one is the same for every change of this
+    # activity's leader, so an unsent message about an earlier change is cancelled here.
     reference = arrangement_checks.format_setback_reference(format_leader_vacancy_key(activity))
     private_notices.cancel_pending_private_notices([reference], now=now)
     if activity.leader is None or not locked.list_upcoming_occasions().exists():
@@ -152,10 +167,7 @@ def notify_leader_changed(locked: ActivityTransaction, former_title: str) -> Non
     people = (
         Person.with_guests.filter(pk__in=active_sign_ups.values("person")).exclude(pk=activity.leader.pk).order_by("pk")
     )
-    vacancy_notifications = Notification.objects.filter(
-        person__in=active_sign_ups.values("person"), text=format_leader_vacancy_message(former_title)
-    )
-    delivery_records.expire_pending_notifications(vacancy_notifications, now)
+    _cancel_unsent_vacancy_messages(active_sign_ups, former_title, now)
     locked.notify_people((person, reference, "老师或带队人已调整，活动已安排妥当。") for person in people)
 
 

@@ -7,6 +7,9 @@ A sign-up is ENTERED until the seats are allotted. It is then IN if it has a sea
 list. A waiting sign-up is OFFERED while it may accept a seat that became free. A cancelled one is GONE.
 A party is a group of people who signed up together. `slips` is a sign-up's number of lottery tickets. They are given
 out when the list closes, so a sign-up that was GONE at that moment has none and is not in the draw.
+
+Some seats can be reserved, and are not part of the draw. `Activity.kept` is their number, and `SignUp.kept` is true
+for a sign-up that has one of them.
 """
 
 from __future__ import annotations
@@ -94,8 +97,9 @@ def _restore_waiting_list_position(
 ) -> str:
     """Put a sign-up back on the waiting list at its own rank.
 
-    Offers made while it was cancelled may have gone to parties behind it. Those not yet delivered are withdrawn, so
-    that the seats are offered again in the right order. Delivered offers stay, as this sign-up had no seat to reclaim.
+    Offers made while it was cancelled may have gone to parties behind it. All of the undelivered ones are withdrawn,
+    whatever their rank, because the caller then offers the seats again in order of rank. Delivered offers stay, as
+    this sign-up had no seat to reclaim.
 
     `lost` records that the sign-up lost the draw, which earns the person an extra ticket in later lotteries.
     """
@@ -106,20 +110,22 @@ def _restore_waiting_list_position(
 
 
 def _restore_activity_seat(
-    locked: ActivityTransaction, sign_up: SignUp, state: str, since: datetime, offered: Collection[int]
+    locked: ActivityTransaction, sign_up: SignUp, former_state: str, since: datetime, offered: Collection[int]
 ) -> str:
-    """Give a sign-up back the seat that it had, had won or had been offered, or else put it first in line.
+    """Find an unreserved seat for a sign-up that had, won or was offered a seat, or else put it first in line."""
+    # Before the draw, a sign-up gets here if it had a reserved seat and none of those is left. The other seats are
+    # still empty, but they are for the winners.
+    is_draw_pending = locked.activity.stage == Stage.CLOSED
+    is_seat_free = not is_draw_pending and _try_to_free_seat(locked, since, offered)
+    if not is_seat_free:
+        return _save_sign_up_state(sign_up, state=State.WAITING, kept=False, rank=SignUp.FIRST_IN_LINE)
 
-    To free a seat, even a delivered offer is withdrawn. A seat that somebody has accepted stays that person's. While
-    the draw is still to come, the empty seats are for its winners, so the sign-up can only be put first in line.
-    """
-    are_seats_held_for_draw = locked.activity.stage == Stage.CLOSED
-    if not are_seats_held_for_draw and _try_to_free_seat(locked, since, offered):
-        # The cancellation cut short the time to answer an offer. Such a sign-up goes back to WAITING, so that it is
-        # offered the seat with a new deadline when the caller advances the list.
-        new_state = State.WAITING if state == State.OFFERED else State.IN
-        return _save_sign_up_state(sign_up, state=new_state, kept=False)
-    return _save_sign_up_state(sign_up, state=State.WAITING, kept=False, rank=SignUp.FIRST_IN_LINE)
+    if former_state == State.OFFERED:
+        # The person never accepted the seat, so it has to be offered again with a new deadline. The sign-up keeps
+        # the rank that earned it the first offer, and the caller offers the free seats in order of rank.
+        return _save_sign_up_state(sign_up, state=State.WAITING, kept=False)
+
+    return _save_sign_up_state(sign_up, state=State.IN, kept=False)
 
 
 def _has_won_seat_lottery(activity: Activity, sign_up: SignUp) -> bool:
@@ -169,7 +175,7 @@ def _withdraw_mistaken_seat_offer(locked: ActivityTransaction, party: list[SignU
 
 
 def _try_to_free_seat(locked: ActivityTransaction, since: datetime, offered: Collection[int]) -> bool:
-    """Return whether an activity has a free seat, withdrawing unaccepted offers if that frees one."""
+    """Return whether an activity has a free seat, withdrawing new offers, even delivered ones, if that frees one."""
     free_seats = sign_up_lists.count_free_seats(locked.activity)
     parties_to_withdraw = []
     for party in _list_parties_newly_offered_seats(locked.activity, offered):

@@ -140,7 +140,10 @@ def _start_seat_offer_answer_period(message: Notification, now: datetime) -> Non
 
 
 def record_seat_offer_notified(*, number: str, code: str, by: Viewer, now: datetime, key: str = "") -> None:
-    """Record that an organiser told waiting people of the seats offered, which starts their time to answer."""
+    """Record that an organiser told a party of the seats offered, which starts its time to answer.
+
+    `code` is the sign-up code that the party shares. A repeated submission finds nobody `untold` and changes nothing.
+    """
     with activity_transaction(number, by=by, now=now, key=key) as locked:
         party = list(locked.activity.sign_ups.filter(code=code, state=State.OFFERED, untold=True))
         if party:
@@ -176,39 +179,41 @@ def _has_undelivered_offer_message(sign_up: SignUp) -> bool:
 def _expire_or_renew_seat_offer(
     locked: ActivityTransaction, party: list[SignUp], last_start: datetime, new_deadline: datetime
 ) -> None:
-    """Let an offer of a seat lapse, or renew its deadline if the people are not yet told or the dates changed.
-
-    `last_start` is when the activity's last date begins. A deadline is never set later than that. If `last_start` now
-    lies before the offer's deadline, the activity's dates must have been cancelled or moved since the offer.
-    """
+    """Bring a party's open offer of a seat up to date; `last_start` is when the activity's last date begins."""
     now = locked.writer.now
-    is_seat_of_use = now < last_start
-    if party[0].untold:
-        if is_seat_of_use:
-            _renew_untold_offer(locked, party, new_deadline)
-        else:
-            _withdraw_seat_offers(party, now)
-        return
+    deadline = party[0].offer_until or last_start
 
-    until = party[0].offer_until or last_start
-    has_deadline_passed = until <= now
-    if has_deadline_passed:
-        update_sign_ups(party, state=State.LAPSED)
-        _cancel_pending_messages(party, now)
-        if is_seat_of_use:
-            locked.notify_people(
-                (sign_up.person, format_sign_up_reference(sign_up), "因未按时收到您的答复，名额已顺延给下一位。")
-                for sign_up in party
-            )
-    elif not is_seat_of_use:
-        # No date is left, although there was still time to answer. The party goes back on the waiting list and keeps
-        # its turn, in case the dates are put back.
-        _withdraw_seat_offers(party, now)
-    elif last_start < until:
-        # A date is left, but it begins before the deadline. The party must be told of an earlier deadline.
+    if last_start <= now:
+        _end_offer_after_last_start(party, deadline, now)
+    elif party[0].untold:
+        _renew_untold_offer(locked, party, new_deadline)
+    elif deadline <= now:
+        _lapse_seat_offer(party, now)
+        locked.notify_people(
+            (sign_up.person, format_sign_up_reference(sign_up), "因未按时收到您的答复，名额已顺延给下一位。")
+            for sign_up in party
+        )
+    elif last_start < deadline:
+        # Dates were moved or cancelled, and the last one now begins before the deadline that the party was given.
         update_sign_ups(party, untold=True, offer_until=new_deadline)
         _notify_of_seat_offer(locked, party, new_deadline)
-    # Otherwise the offer stands as it is.
+
+
+def _end_offer_after_last_start(party: list[SignUp], deadline: datetime, now: datetime) -> None:
+    """End an offer whose seat is of no use, because the activity's last date has begun.
+
+    A party that did not get its full time to answer goes back on the waiting list and keeps its turn.
+    """
+    has_missed_deadline = not party[0].untold and deadline <= now
+    if has_missed_deadline:
+        _lapse_seat_offer(party, now)
+    else:
+        _withdraw_seat_offers(party, now)
+
+
+def _lapse_seat_offer(party: list[SignUp], now: datetime) -> None:
+    update_sign_ups(party, state=State.LAPSED)
+    _cancel_pending_messages(party, now)
 
 
 def _renew_untold_offer(locked: ActivityTransaction, party: list[SignUp], new_deadline: datetime) -> None:
@@ -251,7 +256,8 @@ def _compute_reserved_seats_release_time(locked: ActivityTransaction) -> datetim
 def _offer_free_seats(locked: ActivityTransaction, until: datetime) -> datetime | None:
     """Offer free seats to the next waiting parties that fit, and unused reserved seats too once they are released.
 
-    Return the time of that release if it is still to come, and otherwise None.
+    If people are waiting and unused reserved seats are not released yet, return the time of the release, so that the
+    list is processed again then. Otherwise return None.
     """
     activity = locked.activity
     waiting_sign_ups = activity.sign_ups.filter(state=State.WAITING).select_related("person")
@@ -261,13 +267,13 @@ def _offer_free_seats(locked: ActivityTransaction, until: datetime) -> datetime 
 
     # This counts only unreserved seats. It is negative only if the activity is overbooked, which should not happen.
     free_seats = sign_up_lists.count_free_seats(activity)
-    unused_kept = 0
+    unused_reserved_seats = 0
     if activity.kept:
-        unused_kept = activity.kept - activity.sign_ups.filter(kept=True, state=State.IN).count()
+        unused_reserved_seats = activity.kept - activity.sign_ups.filter(kept=True, state=State.IN).count()
 
-    release_at = _compute_reserved_seats_release_time(locked) if unused_kept else None
-    are_kept_released = release_at is not None and release_at <= locked.writer.now
-    seats_left = free_seats + unused_kept if are_kept_released else free_seats
+    release_at = _compute_reserved_seats_release_time(locked) if unused_reserved_seats else None
+    are_reserved_seats_released = release_at is not None and release_at <= locked.writer.now
+    seats_left = free_seats + unused_reserved_seats if are_reserved_seats_released else free_seats
 
     offered_sign_ups: list[SignUp] = []
     for party in parties:
@@ -287,14 +293,13 @@ def _offer_free_seats(locked: ActivityTransaction, until: datetime) -> datetime 
         update_sign_ups(offered_sign_ups, state=State.OFFERED, untold=True, offer_until=until)
         _notify_of_seat_offer(locked, offered_sign_ups, until)
 
-    return None if are_kept_released else release_at
+    return None if are_reserved_seats_released else release_at
 
 
 def advance_waiting_list(locked: ActivityTransaction) -> datetime | None:
     """End expired offers of seats and make new ones; return when the activity next needs processing."""
     activity = locked.activity
     now = locked.writer.now
-    open_offers = activity.sign_ups.filter(state=State.OFFERED)
     if not activity.sign_ups.filter(state__in=(State.OFFERED, State.WAITING)).exists():
         return None
 
@@ -303,14 +308,17 @@ def advance_waiting_list(locked: ActivityTransaction) -> datetime | None:
         withdraw_all_seat_offers(locked)
         return None
 
+    # This deadline is provisional: it is computed again when the party is told. `rung` gives the longer time to answer.
     new_deadline = deadlines.compute_response_deadline(ANSWER_ALLOWANCE, now, rung=True, latest=last_start)
-    for party in sign_up_lists.group_sign_ups_into_parties(open_offers.select_related("person").order_by("pk")):
+    earlier_offers = activity.sign_ups.filter(state=State.OFFERED).select_related("person").order_by("pk")
+    for party in sign_up_lists.group_sign_ups_into_parties(earlier_offers):
         _expire_or_renew_seat_offer(locked, party, last_start, new_deadline)
 
     release_at = _offer_free_seats(locked, new_deadline) if last_start > now else None
     tonight = end_of_day(to_local_date(now))
     next_times = [release_at] if release_at else []
-    for until, untold in open_offers.values_list("offer_until", "untold"):
+    offers_now_open = activity.sign_ups.filter(state=State.OFFERED)
+    for until, untold in offers_now_open.values_list("offer_until", "untold"):
         if until:
             # An offer that has not been passed on yet is looked at again by tonight.
             next_times.append(min(until, tonight) if untold else until)

@@ -39,15 +39,17 @@ def build_textarea_field(label: Any, max_length: int, rows: int = 2, **options: 
     return forms.CharField(label=label, max_length=max_length, widget=forms.Textarea(attrs={"rows": rows}), **options)
 
 
-def _strip_phone_and_marker(typed: str) -> str:
-    """Return a typed name without a telephone number or the marker 不在册: "王芳，不在册 13800001234" gives "王芳"."""
-    name, _phone = guests.split_name_and_phone(typed)
-    before_marker, _marker, _rest = name.partition(UNREGISTERED)
-    return before_marker.rstrip("，,")
+def _extract_single_name(typed: str) -> str:
+    """Return a typed name without a telephone number or a guest marker; refuse a text that names several people.
 
+    For example, "王芳，不在册 13800001234" and "王芳（不在册）" both give "王芳".
+    """
+    without_phone, _phone = guests.split_name_and_phone(typed)
+    before_marker, _marker, _rest = without_phone.partition(UNREGISTERED)
+    name = before_marker.rstrip("，,")
+    require(not NAME_SEPARATORS.search(name), _("此处只能填写一人。"))
 
-def _clean_guest_name(name: str) -> str:
-    """Remove what `_strip_phone_and_marker` can leave: the English marker, or the bracket of "王芳（不在册）"."""
+    # The name may still end in the English marker, or in the bracket that opened the Chinese one.
     return parse_unregistered_name(name) or name.rstrip(" （(")
 
 
@@ -116,7 +118,7 @@ class NameResolver:
         if namesakes:
             return namesakes[0]
 
-        self._refuse_unknown_name(typed, strangers=strangers)
+        self._refuse_unknown_name(typed, is_roll_call=strangers)
         return typed
 
     def _search_for_resident(self, typed: str) -> Person | None:
@@ -129,30 +131,27 @@ class NameResolver:
         # This is called for its refusal, which lists the doors of namesakes and asks for one of them.
         return people.get_person_by_typed_name(typed, self.viewer)
 
-    def _refuse_unknown_name(self, typed: str, *, strangers: bool) -> None:
-        if not self._may_keep_unmatched_text(typed, strangers=strangers):
+    def _refuse_unknown_name(self, typed: str, *, is_roll_call: bool) -> None:
+        if not self._may_keep_unmatched_text(typed, is_roll_call=is_roll_call):
             message = _("未找到“%(text)s”。请核对姓名、门牌或卡号；无居民档案的，在姓名后加“不在册”。")
             raise Refusal(message % {"text": typed[:_MAX_QUOTED_LENGTH]})
 
-    def _may_keep_unmatched_text(self, typed: str, *, strangers: bool) -> bool:
+    def _may_keep_unmatched_text(self, typed: str, *, is_roll_call: bool) -> bool:
         """Return whether a text that matched nobody may be passed on as it was typed."""
-        # A name has no digits, so a text with digits contains a door or a card number.
-        has_digits = any(character.isdigit() for character in typed)
+        is_name_only = not any(character.isdigit() for character in typed)  # no door or card number
 
-        # A worker's search has found no such resident. A roll call takes the name anyway; elsewhere the worker must
-        # correct it or add the guest marker. A text that is all ASCII is taken for a failed search by initials.
+        # A worker's search covers all residents of their places. Only a roll call records a name that it missed.
         if self.searches:
-            return strangers and not has_digits and not typed.isascii()
+            looks_like_initials = typed.isascii()
+            return is_roll_call and is_name_only and not looks_like_initials
 
-        # Other viewers find only a few people, so an unmatched name may well be right, and is accepted.
-        if not has_digits:
-            return True
+        # Other viewers find only a few people, so an unmatched name may well be right.
+        if self.runs or is_roll_call:
+            return is_name_only
 
-        # With digits, only one case is accepted: an ordinary resident who signs up a neighbour by name and door, as in
-        # "王芳 3-201". That resident cannot search, so the sign-up action looks the neighbour up.
-        is_ordinary_sign_up = not self.runs and not strangers
+        # A resident may also sign up a neighbour by name and door, as in "王芳 3-201". The action looks that up.
         starts_with_chinese = not typed[:1].isascii()
-        return is_ordinary_sign_up and starts_with_chinese
+        return is_name_only or starts_with_chinese
 
     def resolve_names(self, text: str, *, strangers: bool) -> list[Person | GuestDetails | str]:
         """Resolve several names separated by line breaks, commas or spaces."""
@@ -187,7 +186,9 @@ class NameResolver:
         residents, _is_certain = person_lookup.find_people_by_typed_text(typed, self.viewer)
         if residents:
             return person_lookup.resolve_person_field(form, field_name, self.viewer)
-        return None if has_phone else self._find_only_guest_named(typed)
+        if has_phone:  # a known guest of this name may be somebody else, with another number
+            return None
+        return self._find_only_guest_named(typed)
 
     def resolve_field(self, form: forms.Form, name: str, phone: str = "") -> Person | GuestDetails | str:
         """Resolve the form field `name`, which holds a single person, to a resident, a guest or the typed text.
@@ -196,16 +197,16 @@ class NameResolver:
         guest, unless a worker's search finds a resident or the text is a neighbour card's number.
         """
         typed: str = form.cleaned_data[name]
-        may_search = self.searches and parse_unregistered_name(typed) is None
-        if may_search and (person := self._search_for_person_in_field(form, name, has_phone=bool(phone))):
-            return person
+        is_marked_as_guest = parse_unregistered_name(typed) is not None
+        if self.searches and not is_marked_as_guest:
+            person = self._search_for_person_in_field(form, name, has_phone=bool(phone))
+            if person:
+                return person
 
-        bare_name = _strip_phone_and_marker(typed)
-        require(not NAME_SEPARATORS.search(bare_name), _("此处只能填写一人。"))
+        person_name = _extract_single_name(typed)
         if phone and not person_lookup.find_scanned_or_typed_card(typed):
-            return GuestDetails(_clean_guest_name(bare_name), phone)
+            return GuestDetails(person_name, phone)
 
-        # The remaining cases are the same as for a name in a list. If a search failed above, it fails there again.
         return self.resolve_name(typed, strangers=False)
 
     def resolve_leader(self, form: forms.Form, name: str) -> Person | GuestDetails | None:
