@@ -103,26 +103,32 @@ class FillPreview:
         self._log_people_added_or_removed()
 
     def _log_people_in_shown_rows(self) -> None:
-        # An item's `person` is the resident whom it is about, if any; `people` are all whose data it shows, as uuids.
-        opened = self.opened
         difference_lines = [difference.line for difference in (*self.differences, *self.age_changes)]
         shown_items = [line.item for line in (*self.shown_lines, *difference_lines)]
-        residents = list(dict.fromkeys(item.person for item in shown_items if item.person))
-        if record_type := opened.source:  # set if the rows are an app's records, such as hotline tickets
-            subjects = {person_uuid for item in shown_items for person_uuid in item.people}
-            log_person_access(
-                subjects, field=record_type.field, purpose=row_subjects.PURPOSE, viewer=opened.viewer, now=opened.now
-            )
-        elif residents:
-            self._log_fields_read_by_form(residents)
+        if record_type := self.opened.source:  # set if the rows are an app's records, such as hotline tickets
+            self._log_people_in_records(shown_items, field=record_type.field)
+        else:
+            self._log_residents(shown_items)
 
-    def _log_fields_read_by_form(self, residents: list[Person]) -> None:
-        """Log the sensitive fields that the form reads about these residents.
+    def _log_people_in_records(self, records: list[RowSubject], *, field: str) -> None:
+        """Log one access to `field` for everybody whose data the records show."""
+        opened = self.opened
+        uuids = {person_uuid for record in records for person_uuid in record.people}
+        log_person_access(uuids, field=field, purpose=row_subjects.PURPOSE, viewer=opened.viewer, now=opened.now)
 
-        Only the row loader knows which fields those are, so it is run with `log=True` and its rows are discarded.
-        Despite its name, `one_row_per_household` only stops it from adding the residents' other household members.
+    def _log_residents(self, items: list[RowSubject]) -> None:
+        """Log the sensitive fields that the form reads about the residents whom `items` are about.
+
+        The row loader logs each such field as it reads it, so the rows are loaded again and then discarded.
         """
-        row_subjects.load_person_or_household_rows(self.opened, residents, log=True, one_row_per_household=True)
+        residents = list(dict.fromkeys(item.person for item in items if item.person))
+        if not residents:
+            return
+        # A form that lists whole households would otherwise also load, and log, members who are not in `residents`.
+        skip_other_members = True
+        row_subjects.load_person_or_household_rows(
+            self.opened, residents, log=True, one_row_per_household=skip_other_members
+        )
 
     def _log_household_members_on_form(self) -> None:
         """Log the fields of the small table of household members that a form about one person may have."""
@@ -168,7 +174,8 @@ class FillPreview:
         if not slot.column:
             return False
         total_rows = self.opened.layout.total_rows if self.opened.layout else ()
-        return slot.column.formula or any(row.number == line.row and not row.open for row in total_rows)
+        sheet_row_number = line.row
+        return slot.column.formula or any(row.number == sheet_row_number and not row.open for row in total_rows)
 
     def _shows_serial_number(self, slot: Slot) -> bool:
         if self.opened.setup.get(slot).source == SERIAL:
@@ -275,8 +282,8 @@ class FillPreview:
             return False
         return any(line.is_filled(slot) for line in self.plan.lines)
 
-    def _keeps_typed_values(self, slot: Slot) -> bool:
-        """Return whether the roll does not fill a column in which the uploaded file holds values."""
+    def _keeps_uploaded_values(self, slot: Slot) -> bool:
+        """Return whether a column has no data source but already holds values in the uploaded file."""
         layout = self.opened.layout
         if not (layout and slot.column and self.opened.setup.get(slot).source == EMPTY):
             return False
@@ -284,36 +291,58 @@ class FillPreview:
 
     def _expects_value(self, slot: Slot) -> bool:
         """Return whether the worker should be told if a form field stays empty."""
-        setup = self.opened.setup
         has_heading = bool(slot.heads)
         if not (slot.writable and has_heading):
             return False
+        if self.opened.layout:
+            return self._expects_value_in_form_with_table(slot)
+        return self._expects_value_in_form_without_table(slot)
 
-        is_to_be_typed = setup.get(slot).source == TYPED
-        if not self.opened.layout:
-            # Without a table, the blanks are the form. Of repeated lines, as for family members, the first is enough.
-            is_repeated_line = slot.blank is not None and slot.blank.line > 1
-            return is_to_be_typed or not is_repeated_line
-
-        if slot.blank is not None:  # a blank beside a table is an extra, unless it is meant to get a typed text
-            return is_to_be_typed
+    def _expects_value_in_form_with_table(self, slot: Slot) -> bool:
+        setup = self.opened.setup
+        is_outside_table = slot.blank is not None
+        if is_outside_table:  # such a field is optional, unless it is set to take a text that the worker types
+            return setup.get(slot).source == TYPED
         if slot.column:
             return True
-        return slot.key in setup.slots  # a count table's row matters once a source was proposed or chosen for it
+        # What remains is a labelled row of a count table, such as "Party members". It expects a value only if a data
+        # source was proposed or chosen for it, which puts its key in `setup.slots`.
+        return slot.key in setup.slots
+
+    def _expects_value_in_form_without_table(self, slot: Slot) -> bool:
+        # A form may repeat a line of fields, such as one for each family member. Only the first line is expected to be
+        # filled, unless a later field is set to take a text that the worker types.
+        is_to_be_typed = self.opened.setup.get(slot).source == TYPED
+        is_repeated_line = slot.blank is not None and slot.blank.line > 1
+        return is_to_be_typed or not is_repeated_line
+
+    def _find_complete_column_keys(self) -> set[str]:
+        """Return the keys of the columns that have no cell left to fill, and so need no data source.
+
+        This can only be so if the table was uploaded with people already in it, and no rows are being added.
+        """
+        came_with_people = self.opened.has_rows
+        adds_rows = self.plan.update is not None and bool(self.plan.update.added)
+        if adds_rows or not came_with_people:
+            return set()
+
+        uploaded_rows = self.opened.layout.rows if self.opened.layout else ()
+        columns_with_empty_cell = {column_number for row in uploaded_rows for column_number in row.open}
+        return {
+            slot.key
+            for slot in self.slots.values()
+            if slot.column and slot.column.number not in columns_with_empty_cell
+        }
 
     @property
     def empty_slots(self) -> list[tuple[str, bool]]:
         """Return the label of each form field that nothing fills, with whether the form requires it."""
-        rows = self.opened.layout.rows if self.opened.layout else ()
-        open_columns = {number for row in rows for number in row.open}
-        adds_rows = self.plan.update is not None and bool(self.plan.update.added)
-        has_only_old_rows = self.opened.has_rows and not adds_rows
-
+        complete_column_keys = self._find_complete_column_keys()
         labels = []
         for slot in filter(self._expects_value, self.slots.values()):
-            # A column needs no source if every uploaded row already has a value in it and no rows are being added.
-            came_complete = has_only_old_rows and slot.column and slot.column.number not in open_columns
-            if self._is_unassigned(slot) and not came_complete and not self._is_answered(slot):
+            if slot.key in complete_column_keys:
+                continue
+            if self._is_unassigned(slot) and not self._is_answered(slot):
                 labels.append((slot.label, _is_required_column(slot)))
         return labels
 
@@ -480,11 +509,11 @@ class FillPreview:
         assignment = opened.setup.get(slot)
         if not slot.writable:
             description = _("不修改")
-        elif assignment.source.startswith((AS_LABELLED, COUNT)):
+        elif assignment.source.startswith((AS_LABELLED, COUNT)):  # it counts whom its label names, or a chosen group
             description = self.plan.measure_descriptions.get(slot.key) or _("留空")
         elif self._is_answered(slot):
             description = _("上门采集的信息")
-        elif self._keeps_typed_values(slot):
+        elif self._keeps_uploaded_values(slot):
             description = _("保留表中内容")
         elif self.is_counts and assignment.fact in opened.catalogue:
             description = str(opened.catalogue[assignment.fact].label)

@@ -105,7 +105,8 @@ class LayoutForm(forms.Form):
                 example_rows=None,
                 kind="",
                 others=other_sheets,
-                update_rows=False,  # the choice to bring existing rows up to date was made for the former sheet
+                # Bringing existing rows up to date, and replacing the printed title, were chosen for the former sheet.
+                update_rows=False,
                 title="",
             )
 
@@ -184,27 +185,20 @@ class ColumnsForm(forms.Form):
             self.assignments[slot.key] = self._clean_assignment(index, slot)
 
     def _clean_assignment(self, index: int, slot: Slot) -> SlotAssignment:
-        """Return a column's assignment: its data source, or one text for all rows if the source is TYPED.
-
-        A worker may type a new text and forget to choose TYPED. It is then chosen for them if the column is set to stay
-        empty, or still has an earlier source that is no `fact` (a field of a resident's record), such as today's date.
-        A text beside a fact, or beside a source that was only just chosen, is contradictory and is an error.
-        """
-        old_assignment = self.opened.setup.get(slot)
+        """Return what fills a field: the chosen data source, or one text for all rows if the source is TYPED."""
+        saved = self.opened.setup.get(slot)
         text_field = f"text_{index}"
-        source = self.cleaned_data.get(f"source_{index}", EMPTY)
+        chosen_source = self.cleaned_data.get(f"source_{index}", EMPTY)
         text = collapse_whitespace(self.cleaned_data.get(text_field, ""))
 
-        is_newly_typed = bool(text) and text != old_assignment.text
-        if is_newly_typed and source != TYPED:
-            is_unchanged_non_fact = source == old_assignment.source and not old_assignment.fact
-            text_may_replace_source = source == EMPTY or is_unchanged_non_fact
-            if not text_may_replace_source:
-                self.add_error(text_field, _("如需统一填写此列，请在左侧选择“统一填写”。"))
-            source = TYPED  # also after that error, so that the text itself is validated below
+        has_new_text = bool(text) and text != saved.text
+        if has_new_text and _conflicts_with_new_text(chosen_source, saved):
+            self.add_error(text_field, _("如需统一填写此列，请在左侧选择“统一填写”。"))
 
+        # A worker may type a text and forget to choose TYPED, so a new text is always validated as if they had.
+        source = TYPED if has_new_text else chosen_source
         fixed_text = self._validate_fixed_text(text_field, slot, text) if source == TYPED else ""
-        codes = old_assignment.codes if source == old_assignment.source else {}
+        codes = saved.codes if source == saved.source else {}
         return SlotAssignment(source, fixed_text, codes)
 
     def _validate_fixed_text(self, name: str, slot: Slot, text: str) -> str:
@@ -215,6 +209,16 @@ class ColumnsForm(forms.Form):
                 return matching_choice
             self.add_error(name, _("此列只能填写：%(choices)s") % {"choices": _("、").join(slot.choices[:20])})
         return text
+
+
+def _conflicts_with_new_text(chosen_source: str, saved: SlotAssignment) -> bool:
+    """Return whether it is an error to submit a newly typed text together with this data source."""
+    if chosen_source in {TYPED, EMPTY}:
+        return False
+    if chosen_source != saved.source:  # the worker chose another source and typed a text at once
+        return True
+    # A text may replace a source such as today's date, but not a `fact`: a field of a resident's data, such as a phone.
+    return bool(saved.fact)
 
 
 def format_form_field_label(slot: Slot) -> str:
@@ -238,17 +242,18 @@ class CodesForm(forms.Form):
         super().__init__(*args, **kwargs)
         self.opened = opened
         slots = {slot.key: slot for slot in opened.slots}
-        # `plan.codes` is keyed by a slot's key and a resident's value (the word). Show them by column, then by word.
+        # A word is a value as the resident data spells it, and its code is what the form wants instead: for example,
+        # "2" for the word 女. `plan.codes` is keyed by (slot key, word). The fields go by column, then by word.
         positions = {key: index for index, key in enumerate(slots)}
         sorted_words = sorted((positions[key], word, key) for key, word in plan.codes)
         self.words = [(key, word) for _position, word, key in sorted_words[:_MOST_CODE_FIELDS]]
 
         for key, word in self.words:
             slot = slots[key]
-            value = plan.codes[key, word].value
+            proposed_code = plan.codes[key, word].value
             field_options: dict[str, Any] = {"label": f"{slot.label}：{word}", "required": False}
-            # For a blank with boxes to tick, the value is a list that holds the one box to be ticked.
-            field_options["initial"] = value[0] if isinstance(value, list) else value
+            # For a field with boxes to tick, the code is a list that holds the one box to be ticked.
+            field_options["initial"] = proposed_code[0] if isinstance(proposed_code, list) else proposed_code
 
             name = self._build_field_name(key, word)
             if slot.choices:

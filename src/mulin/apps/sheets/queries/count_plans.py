@@ -1,7 +1,12 @@
 """Building the plan of a count table's figures.
 
+A count table is an uploaded form that asks for numbers of residents. A `Slot` is a part of it that can be filled: a
+column, a labelled row (such as an age band), or a "blank", which is a single space outside any table.
+
 A measure is whom a label counts, or None if the label is not understood. A cell combines the measures of the
 title, its row and its column.
+
+The `formatter` is passed around for what it holds: the form (`opened`) and the `plan` that is being built.
 """
 
 from __future__ import annotations
@@ -95,45 +100,60 @@ def _write_figure(line: PlannedRow, slot: Slot, figure: CountCell) -> None:
 def plan_count_table(formatter: CellFormatter) -> None:
     """Plan a figure for each row and column of a count table, in `formatter.plan`."""
     opened = formatter.opened
-    plan = formatter.plan
-    counter = count_tables.ResidentCounter(formatter.opened)
+    layout = opened.layout  # the table as it stands in the file, or None if the form has only blanks
+    counter = count_tables.ResidentCounter(opened)
     # A column's `source` says what fills it. A counted column has the source `AS_LABELLED` if its label says whom it
     # counts, or `COUNT` followed by a query string if a worker has chosen that.
     columns = [
         slot for slot in list_writable_columns(opened) if opened.setup.get(slot).source.startswith((AS_LABELLED, COUNT))
     ]
-    rows = [slot for slot in opened.slots if slot.row]
+    label_slots = [slot for slot in opened.slots if slot.row]  # one for each labelled row
 
     column_measures = counter.parse_axis_measures(columns)
-    row_measures = counter.parse_axis_measures(rows)
+    row_measures = counter.parse_axis_measures(label_slots)
     _ask_about_title(formatter, depends_on_title=counter.depends_on_title(column_measures, row_measures))
+    _note_how_labels_were_read(formatter, counter, columns + label_slots, column_measures + row_measures)
 
-    slot_keys = [slot.key for slot in columns + rows]
-    measures = dict(zip(slot_keys, column_measures + row_measures, strict=True))
-    plan.questions += _list_label_questions(counter, columns + rows, measures)
-    # The rows and columns about other communities or grids:
-    plan.elsewhere_keys = {key for key, measure in measures.items() if counter.is_elsewhere(measure)}
-
-    # The labels can show that the table covers more people than its title names, so they affect the title's measure.
+    # A title about people over 60 normally narrows every cell to them. The labels can overrule that, as when one
+    # column is "over 60" and another is "total".
     title_measure = counter.get_title_measure([*column_measures, *row_measures])
-    # Whom the title and each label were read as, in words:
-    plan.scope_description = counter.describe_measure(title_measure)
-    plan.measure_descriptions = {key: counter.describe_measure(measure) for key, measure in measures.items()}
+    formatter.plan.scope_description = counter.describe_measure(title_measure)
 
     row_counter = _RowCounter(formatter, counter, title_measure, columns, column_measures)
-    # The table has labelled rows, such as one for each age band.
-    if rows and opened.layout:
-        for slot, measure, sheet_row in zip(rows, row_measures, list_count_table_rows(opened.layout), strict=True):
-            line = PlannedRow(RowSubject(slot.label, url=""), row=slot.row)
-            row_counter.fill_counts(line, measure, row_label=slot.label, sheet_row=sheet_row)
-            _add_manually_entered_counts(formatter, line, slot, sheet_row)
-            plan.lines.append(line)
-    # The table has no row labels, but it came with filled rows (the kind "rows") because a community completed the
-    # file itself and is submitting it. Those rows hold the community's own figures, so none are computed.
-    elif opened.layout and opened.layout.kind == "rows" and opened.setup.is_submission:
-        plan.lines = [PlannedRow(RowSubject(label="", url=""), row=row.number) for row in opened.layout.rows]
+    came_filled_in = layout is not None and layout.kind == "rows"
+    if layout and label_slots:
+        for slot, measure, sheet_row in zip(label_slots, row_measures, list_count_table_rows(layout), strict=True):
+            _plan_labelled_row(row_counter, slot, measure, sheet_row)
+    elif layout and came_filled_in and opened.setup.is_submission:
+        _plan_submitted_rows(formatter, layout.rows)
     else:
         _plan_area_rows(formatter, row_counter)
+
+
+def _note_how_labels_were_read(
+    formatter: CellFormatter, counter: ResidentCounter, slots: Sequence[Slot], measures: Sequence[Measure | None]
+) -> None:
+    """Add to the plan whom each label counts, in words, and a question about the labels that are unclear."""
+    plan = formatter.plan
+    measures_by_key = {slot.key: measure for slot, measure in zip(slots, measures, strict=True)}
+    plan.questions += _list_label_questions(counter, slots, measures_by_key)
+    # A label is "elsewhere" if it is about another community or grid.
+    plan.elsewhere_keys = {key for key, measure in measures_by_key.items() if counter.is_elsewhere(measure)}
+    plan.measure_descriptions = {key: counter.describe_measure(measure) for key, measure in measures_by_key.items()}
+
+
+def _plan_labelled_row(row_counter: _RowCounter, slot: Slot, measure: Measure | None, sheet_row: Row) -> None:
+    """Plan the figures of a row whose label says whom it counts, such as an age band."""
+    formatter = row_counter.formatter
+    line = PlannedRow(RowSubject(slot.label, url=""), row=slot.row)
+    row_counter.fill_counts(line, measure, row_label=slot.label, sheet_row=sheet_row)
+    _add_manually_entered_counts(formatter, line, slot, sheet_row)
+    formatter.plan.lines.append(line)
+
+
+def _plan_submitted_rows(formatter: CellFormatter, sheet_rows: Sequence[Row]) -> None:
+    """List the rows of a table that a community filled in itself, with no cells to write, so that its figures stay."""
+    formatter.plan.lines = [PlannedRow(RowSubject(label="", url=""), row=sheet_row.number) for sheet_row in sheet_rows]
 
 
 def _plan_area_rows(formatter: CellFormatter, row_counter: _RowCounter) -> None:
@@ -152,6 +172,7 @@ def _plan_area_rows(formatter: CellFormatter, row_counter: _RowCounter) -> None:
 def _list_areas(counter: ResidentCounter) -> list[tuple[Measure, RowSubject]]:
     """Return the rows of a table that names none: one for each community or grid, or one for the whole place."""
     opened = counter.opened
+    # A column that is filled with the name of a grid, or of a community, shows that the form wants a row for each.
     by_grid = opened.find_column_by_source(FACT + "grid")
     by_community = opened.find_column_by_source(FACT + "community")
     areas = [count_tables.AreaRow(Measure(), opened.place.name)]
@@ -161,7 +182,10 @@ def _list_areas(counter: ResidentCounter) -> list[tuple[Measure, RowSubject]]:
     subdistrict = find_subdistrict()
     rows = []
     for measure, community, grid in areas:
-        item = RowSubject(f"{community} {grid}".strip(), "", {FACT + "community": community, FACT + "grid": grid})
+        # The values are keyed by data source, and fill the form's columns for the community, grid and subdistrict.
+        item = RowSubject(label=f"{community} {grid}".strip(), url="")
+        item.values[FACT + "community"] = community
+        item.values[FACT + "grid"] = grid
         item.values[FACT + "street"] = subdistrict.name if subdistrict else None
         rows.append((measure, item))
     return rows
@@ -204,11 +228,12 @@ def _list_label_questions(
     """
     unclear_slots = [slot for slot in slots if measures[slot.key] is None and counter.opened.setup.get(slot).guessed]
     unclear_keys = {slot.key for slot in unclear_slots}
-    whole_keys = {whole.slot.key for whole in counter.wholes.values()}
+    wholes_by_part_key = counter.wholes
+    whole_keys = {whole.slot.key for whole in wholes_by_part_key.values()}
 
     unclear_labels = []
     for slot in unclear_slots:
-        whole = counter.wholes.get(slot.key)
+        whole = wholes_by_part_key.get(slot.key)
         if whole and whole.slot.key in unclear_keys:  # the answer about its whole may settle it
             continue
         is_part_or_whole = whole or slot.key in whole_keys
@@ -241,7 +266,7 @@ def _add_manually_entered_counts(formatter: CellFormatter, line: PlannedRow, row
         if row_value is not None:
             for column in fillable_columns:
                 line.cells[column.key] = row_value
-                line.figures.pop(column.key, None)
+                line.figures.pop(column.key, None)  # or the preview would show the count instead of the typed value
         return
 
     is_about_other_place = any(figure.is_elsewhere for figure in line.figures.values())
