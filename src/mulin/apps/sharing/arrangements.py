@@ -53,18 +53,34 @@ def _list_borrowers(station: Station) -> list[Person]:
     return list(Person.with_guests.filter(pk__in=open_loans.values("person")))
 
 
+def _has_holder_moved_away(office: Office) -> bool:
+    """Return whether an office's holder is known to have left the community.
+
+    A holder who is not in the residents' records has only a `holder_name` and no `person`, and is assumed to be here.
+    """
+    return office.person is not None and bool(office.person.left_on)
+
+
 def _has_active_station_keeper(group: Group, offices: Sequence[Office], day: date) -> bool:
+    """Return whether the group that runs a station has somebody to staff it on `day`.
+
+    `offices` are the group's posts, such as chairperson, each held by one person between two dates.
+    """
     if group.ended_on and group.ended_on <= day:
         return False
-    # A group without any office has always been served by the community's workers.
-    if group.kind not in VOLUNTEER_GROUP_KINDS or not offices:
+
+    has_own_staff = group.kind not in VOLUNTEER_GROUP_KINDS
+    is_served_by_community_workers = not offices
+    if has_own_staff or is_served_by_community_workers:
         return True
 
+    # A group of volunteers depends on the people who hold its offices.
     current_offices = (office for office in offices if office.starts_on <= day <= (office.ends_on or day))
-    return any(office.person is None or not office.person.left_on for office in current_offices)
+    return any(not _has_holder_moved_away(office) for office in current_offices)
 
 
 def _find_station_obstacle(station: Station, offices: Sequence[Office], today: date) -> Obstacle | None:
+    """Return an obstacle if a station has closed for good, or will have no keeper tomorrow."""
     station_name = station.facility.name
     if is_permanently_closed(station.facility, today):
         text = f"{station_name}已停用，请暂勿前往。如需归还或领取，请致电社区。"
@@ -78,10 +94,12 @@ def _find_station_obstacle(station: Station, offices: Sequence[Office], today: d
 
 
 def _list_station_arrangements(today: date) -> Iterator[Arrangement]:
+    """Yield an arrangement, which is a service that people were promised, for each station with open loans."""
+    # A request for several dates has one loan for each date. These share a `series`, so each series is one request.
     open_loan_totals = (
         Loan.objects.filter(state__in=OPEN_STATES)
         .values_list("station")
-        .annotate(Count("series", distinct=True), Min("due_on"))
+        .annotate(request_count=Count("series", distinct=True), first_due_on=Min("due_on"))
     )
     totals_by_station = {
         station_id: (request_count, first_due_on) for station_id, request_count, first_due_on in open_loan_totals
@@ -110,12 +128,14 @@ def _list_station_arrangements(today: date) -> Iterator[Arrangement]:
             detail=format_lazy("{} {}", _("未结束的借用"), request_count),
             day=max(first_due_on, today),
             place_path=station.place_path,
-            url=reverse(view_name, args=[station.uuid]),
+            url=reverse(view_name, args=[station.uuid]),  # the page on which staff fix the obstacle
+            # Whoever changes one of these records is shown this arrangement.
             rests_on={(Facility, station.facility_id), (Group, station.group_id), *office_keys},
             obstacle=obstacle,
             people=partial(_list_borrowers, station),
+            # This is sent to those who were warned, once the obstacle has gone.
             all_clear=_build_obstacle_message(all_clear_text, "已恢复开放，可正常借还", station_name),
-            link=reverse("sharing:mine"),
+            link=reverse("sharing:mine"),  # the page to which the borrowers' messages link
         )
 
 
@@ -178,8 +198,36 @@ def _list_copies_to_fetch(stock: _ItemStock, station_id: int, *, has_local_copie
     return free_elsewhere
 
 
+def _find_elsewhere_obstacle(
+    stock: _ItemStock, loan: Loan, position: int, *, has_local_copies: bool
+) -> Obstacle | None:
+    """Return an obstacle if the reader at `position` (from 0) of the queue needs a copy from another station.
+
+    The copies that can be fetched go to the queue in order. For example, with two such copies, the first two readers
+    are each told where theirs is. The third waits for a local copy to be returned or, if the station has none, is
+    told only that the book is elsewhere.
+    """
+    station_name = loan.station.facility.name
+    copies_to_fetch = _list_copies_to_fetch(stock, loan.station_id, has_local_copies=has_local_copies)
+    if position < len(copies_to_fetch):
+        other_station_name = copies_to_fetch[position].station.facility.name
+        text = f"您预约的书目前在{other_station_name}，社区会设法调回{station_name}并为您预留，您也可以直接前往借阅。"
+        short = ShortMessage("书在别处，调回后为您预留", title="您预约的书", note=f"目前在{other_station_name}")
+        return Obstacle(Cause.ELSEWHERE, MessageWording(text, short))
+
+    if has_local_copies:
+        return None
+
+    text = f"您预约的书目前不在{station_name}，社区会设法调回并为您预留。"
+    return Obstacle(Cause.ELSEWHERE, _build_obstacle_message(text, "您预约的书在别处，调回后预留", station_name))
+
+
 def _find_book_obstacle(stock: _ItemStock, loan: Loan, position: int, today: date) -> Obstacle | None:
-    """Return why the reader at `position` (from 0) of a station's queue cannot get the book."""
+    """Return why the reader at `position` (from 0) of a station's queue cannot get the book.
+
+    A free copy at the station is held for the next reader, who then leaves the queue. Those still in the queue
+    therefore wait either for a copy from another station or for a lent copy. A lent one is an obstacle only if late.
+    """
     station_name = loan.station.facility.name
     usable_copies = [copy for copy in stock.copies if copy.state in {Copy.State.KEPT, Copy.State.TRAVELLING}]
     if not usable_copies:
@@ -194,16 +242,8 @@ def _find_book_obstacle(stock: _ItemStock, loan: Loan, position: int, today: dat
     local_copies = [
         copy for copy in usable_copies if copy.station_id == loan.station_id and copy.state == Copy.State.KEPT
     ]
-    free_elsewhere = _list_copies_to_fetch(stock, loan.station_id, has_local_copies=bool(local_copies))
-    if position < len(free_elsewhere):
-        other_station_name = free_elsewhere[position].station.facility.name
-        text = f"您预约的书目前在{other_station_name}，社区会设法调回{station_name}并为您预留，您也可以直接前往借阅。"
-        short = ShortMessage("书在别处，调回后为您预留", title="您预约的书", note=f"目前在{other_station_name}")
-        return Obstacle(Cause.ELSEWHERE, MessageWording(text, short))
-
-    if not local_copies:
-        text = f"您预约的书目前不在{station_name}，社区会设法调回并为您预留。"
-        return Obstacle(Cause.ELSEWHERE, _build_obstacle_message(text, "您预约的书在别处，调回后预留", station_name))
+    if obstacle := _find_elsewhere_obstacle(stock, loan, position, has_local_copies=bool(local_copies)):
+        return obstacle
 
     due_by_copy = {lent.copy_id: lent.due_on for lent in stock.loans_out}
     are_all_overdue = all(copy.pk in due_by_copy and due_by_copy[copy.pk] + GRACE < today for copy in local_copies)
@@ -274,6 +314,7 @@ def _find_reservation_obstacle(
     def is_copy_left_after(other_loans: list[Loan]) -> bool:
         return count_spare_copies(lendable_count, other_loans, needed_from, needed_until, now) > 0
 
+    # A reservation is accepted only while a copy is spare, so a shortage now is put down to a damaged or lost copy.
     if not is_copy_left_after(loans_ahead):
         text = f"您预约的“{title}”因损坏、遗失或下架，可能无法借出。前来领取前请先致电{station_name}。"
         return Obstacle(Cause.NO_COPY, _build_obstacle_message(text, "可能无法借出，请先来电确认", title))

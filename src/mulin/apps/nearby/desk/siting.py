@@ -212,9 +212,12 @@ def _get_form_token_maker() -> Any:
 
 
 def _build_staff_study_context(study: Study, now: datetime) -> dict[str, Any]:
-    """Return a study's context with the figures of all communities; a public page omits those with very few people."""
-    is_public_page = False
-    return build_siting_study_context(study, now, everybody=is_public_page)
+    """Return a study's template context for an audience of staff.
+
+    `everybody` says who reads the page. True means the general public, from whom communities with very few people are
+    hidden. Staff see those communities too.
+    """
+    return build_siting_study_context(study, now, everybody=False)
 
 
 def _build_siting_study_staff_page(study: Study) -> Record:
@@ -341,7 +344,7 @@ def rerun_siting_study_with_constraint(request: Request, number: str) -> HttpRes
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION)
 def try_alternative_site(request: Request, number: str, site: int) -> HttpResponse:
-    """Show how walking times change when one of a study's sites is moved by hand."""
+    """Show how walking times change when one of a study's sites is moved to a clicked point or a typed address."""
     study = _get_staff_siting_study_or_404(request, number)
     now = timezone.now()
     walking_map = load_walking_map(now)
@@ -355,9 +358,9 @@ def try_alternative_site(request: Request, number: str, site: int) -> HttpRespon
     original_point = tuple(answer["sites"][site_index]["at"])
     picker = build_map_picker(walking_map, request.GET, start=original_point, points=[original_point])
     typed_address = request.GET.get("door", "").replace("\x00", "")[:LONGEST]
+    was_map_used = picker.apply_map_input(request.GET)  # applies a click, zoom or undo to `picker`
     with catch_refusal() as address_search:
-        is_map_click = picker.apply_map_input(request.GET)
-        if typed_address.strip() and not is_map_click:
+        if typed_address.strip() and not was_map_used:
             picker.points = [geocode_address(study.place.path, typed_address)]
             picker.centre = picker.points[0]
 
@@ -365,9 +368,9 @@ def try_alternative_site(request: Request, number: str, site: int) -> HttpRespon
 
     context = _build_staff_study_context(study, now) | {
         "placing": picker,
-        "number": site,
+        "number": site,  # the site's number within the study
         "door": typed_address if address_search.refusal else "",  # an address that was not found stays in its field
-        "wrong": address_search.why,
+        "wrong": address_search.why,  # the error message of the address field
         "spot": f"{lon},{lat}",
         "tried": convert_walking_times_to_minutes(evaluate_moved_site(walking_map, study, site_index, (lon, lat), now)),
         "key": _get_form_token_maker(),

@@ -37,19 +37,30 @@ def compute_value_digest(fact_key: str, text: str, salt: str = "") -> str:
 
 
 def is_shown_value(digest: str, fact_key: str, text: str) -> bool:
-    """Return whether a page that sent this digest showed this text; a page that showed none sends none."""
-    return not digest or digest == compute_value_digest(fact_key, text, digest[:SALT_LENGTH])
+    """Return whether the value that a page showed, known by its `digest`, matches the roll's `text`.
+
+    The caller uses this to detect that the roll changed after the page was rendered. A page that showed no value
+    sends an empty digest. It cannot have shown an outdated value, so it passes the check.
+    """
+    if not digest:
+        return True
+    return digest == compute_value_digest(fact_key, text, salt=digest[:SALT_LENGTH])
 
 
 def describe_value(question: RoundQuestion, fact: Fact | None, value: str) -> str:
-    """Return an answer's value, or a masked text of the roll, in the reader's language."""
+    """Return an answer's value, or a masked text of the roll, in the reader's language.
+
+    `translate_wording` translates the wordings that come with the product, and returns any other text, such as a masked
+    telephone number, unchanged.
+    """
     choices = dict(list_fact_choices(fact)) if fact else {}
     if value in choices:
         return str(choices[value])
     if question.kind == MANY:
         return SEPARATOR.join(map(translate_wording, value.split(SEPARATOR)))
-    is_ready_made = question.kind == ONE or question.fact or value in NO_VALUE
-    return translate_wording(value) if is_ready_made else value
+    is_declined_or_unsure = value in NO_VALUE
+    may_be_built_in_wording = question.kind == ONE or question.fact or is_declined_or_unsure
+    return translate_wording(value) if may_be_built_in_wording else value
 
 
 def describe_answers(round_: Round, answers: Iterable[Answer], facts: Mapping[str, Fact]) -> str:
@@ -110,22 +121,45 @@ class RollValues:
         return describe_value(question, self.facts.get(question.fact), value)
 
 
+def _load_person_texts(
+    stops: Sequence[Stop], facts: dict[str, Fact], viewer: Viewer, now: datetime, *, log: bool
+) -> dict[int, dict[str, str]]:
+    """Return the texts of `facts` for the stops whose target is a person, by stop id and fact key."""
+    people = {stop.person.pk: stop.person for stop in stops if stop.person}
+    if not people:
+        return {}
+
+    values_by_person = load_fact_values(people.values(), facts, viewer=viewer, now=now, purpose=PURPOSE, log=log)
+    return {
+        stop.pk: {key: format_fact_text(value) for key, value in values_by_person[stop.person_id].items()}
+        for stop in stops
+        if stop.person_id
+    }
+
+
+def _load_door_texts(stops: Sequence[Stop]) -> dict[int, dict[str, str]]:
+    """Return the texts for the stops whose target is a place, by stop id and fact key.
+
+    The only fact that a round may ask about a place is `DOOR_USE`, which says how a dwelling is used.
+    """
+    door_id_by_stop = {stop.pk: stop.place_id for stop in stops if stop.place_id}
+    if not door_id_by_stop:
+        return {}
+
+    use_by_door = dict(Dwelling.objects.filter(door__in=door_id_by_stop.values()).values_list("door", "use"))
+    return {stop_id: {DOOR_USE.key: use_by_door.get(door_id, "")} for stop_id, door_id in door_id_by_stop.items()}
+
+
 def load_roll_values(stops: Sequence[Stop], viewer: Viewer, now: datetime, *, log: bool = True) -> RollValues:
-    """Load the facts that these stops ask for; without `log` no value may be shown."""
+    """Load the roll's values of the facts that these stops ask for.
+
+    Reading a sensitive fact is recorded in the person's access log. A caller may pass `log=False` to skip that only if
+    it shows none of the values, or writes the log itself.
+    """
     stops_with_facts = [stop for stop in stops if any(question.fact for question in stop.round.questions)]
     facts = get_asked_facts(question for stop in stops_with_facts for question in stop.round.questions)
-    texts = {}
 
-    people = {stop.person.pk: stop.person for stop in stops_with_facts if stop.person}
-    if people:
-        values = load_fact_values(people.values(), facts, viewer=viewer, now=now, purpose=PURPOSE, log=log)
-        for stop in stops_with_facts:
-            if stop.person_id:
-                texts[stop.pk] = {key: format_fact_text(value) for key, value in values[stop.person_id].items()}
-
-    door_ids = {stop.pk: stop.place_id for stop in stops_with_facts if stop.place_id}
-    if door_ids:
-        door_uses = dict(Dwelling.objects.filter(door__in=door_ids.values()).values_list("door", "use"))
-        texts |= {stop_id: {DOOR_USE.key: door_uses.get(door_id, "")} for stop_id, door_id in door_ids.items()}
-
-    return RollValues(facts, texts)
+    # A stop's target is either a person or a place, so no stop is in both dictionaries.
+    person_texts = _load_person_texts(stops_with_facts, facts, viewer, now, log=log)
+    door_texts = _load_door_texts(stops_with_facts)
+    return RollValues(facts, person_texts | door_texts)

@@ -155,6 +155,19 @@ def _renew_scanned_loan(loan: Loan, now: datetime, *, override: bool) -> LendRes
     return LendResult(renewed_loan, already_borrowed=True, objections=objections)
 
 
+def _is_renewal_scan(current_loan: Loan, item: Item, person: Person, open_loans: list[Loan], now: datetime) -> bool:
+    """Return whether scanning a copy that is out on `current_loan` asks to renew that loan.
+
+    It does if `person` is the one who has the copy. The exception is a borrower whose next reservation of the item is
+    due: they get a new loan for that reservation.
+    """
+    return current_loan.person_id == person.pk and not _find_due_reservation(item, person, open_loans, now)
+
+
+def _is_recorded_in_stock_at(copy: Copy, station: Station) -> bool:
+    return copy.station_id == station.pk and copy.state == Copy.State.KEPT
+
+
 def lend_copy(
     *,
     copy: Copy,
@@ -165,32 +178,35 @@ def lend_copy(
     override: bool = False,
     condition_note: str = "",
 ) -> LendResult:
-    """Lend a scanned copy, first returning it if somebody else has it; the borrower's own loan is renewed."""
+    """Lend a copy that a keeper has scanned at the counter for `person`.
+
+    If the copy is still recorded as on loan, the scan is a renewal, a clash with a scan at another counter, or else
+    a return followed by a new loan.
+    """
     require_station_keeper(by, station, now)
     with transaction.atomic():
         copy = _lock_scanned_copy(copy, station)
         open_loans = _list_item_and_borrower_loans(copy.item, person)
         current_loan = _find_current_loan(copy, open_loans)
+        was_on_loan = current_loan is not None
         if current_loan:
-            is_own_loan = current_loan.person_id == person.pk
-            # A borrower whose next reservation is due gets a new loan for it, and no renewal.
-            if is_own_loan and not _find_due_reservation(copy.item, person, open_loans, now):
+            if _is_renewal_scan(current_loan, copy.item, person, open_loans, now):
                 return _renew_scanned_loan(current_loan, now, override=override)
-            if not is_own_loan and _was_just_lent(current_loan, now):
+            if current_loan.person_id != person.pk and _was_just_lent(current_loan, now):
                 return _handle_simultaneous_scan(copy.item, person, station, open_loans, now)
             _end_loan(current_loan, now)
 
-        # The copy is at the counter, so whatever the records say, it has come back and is at this station.
-        is_recorded_on_shelf = not current_loan and copy.station_id == station.pk and copy.state == Copy.State.KEPT
-        if not is_recorded_on_shelf:
+        # The copy is at the counter, so records that place it anywhere else are corrected before it is lent.
+        if was_on_loan or not _is_recorded_in_stock_at(copy, station):
             _put_copy_on_shelf(copy, station, now)
             assign_free_copies(copy.item, now)
+            # Reload the loans, because one may have ended and the copy may now be held for a waiting reader.
             open_loans = _list_item_and_borrower_loans(copy.item, person)
 
         lend_result = _check_out_copy(
             copy, person, station, open_loans, now, override=override, condition_note=condition_note
         )
-        lend_result.was_returned_first = current_loan is not None
+        lend_result.was_returned_first = was_on_loan
         return lend_result
 
 
@@ -214,6 +230,8 @@ def _find_due_reservation(item: Item, person: Person, open_loans: list[Loan], no
 
     tomorrow = to_local_date(now) + DAY
     next_open_day = OpenDays().find_next_open_day(item.station.facility, tomorrow) or tomorrow
+    # For example, on a Friday this covers reservations that start by Saturday, or by Sunday if the station is shut
+    # until Monday.
     latest_start = max(end_of_day(tomorrow), start_of_day(next_open_day))
 
     due_reservations = []
@@ -403,6 +421,16 @@ def _is_awaited_by_other_readers(loan: Loan, other_loans: list[Loan]) -> bool:
     return loan.station_id in stations_with_queue or home_station_id in stations_with_queue
 
 
+def _fit_longer_period(loan: Loan, other_loans: list[Loan], last_day: date, now: datetime) -> _LoanPeriod | None:
+    """Return a period up to `last_day` that ends before the next reservation, or None if the loan would gain no day."""
+    fitted_dates = fit_due_date_around_reservations(loan.item, loan.station, other_loans, last_day, now)
+    if not fitted_dates:  # not even today is free
+        return None
+
+    fitted_due_on, fitted_last_day = fitted_dates
+    return _LoanPeriod(last_day=fitted_last_day, due_on=fitted_due_on) if fitted_due_on > loan.due_on else None
+
+
 def _try_loan_renewal(loan: Loan, now: datetime, *, override: bool) -> list[str]:
     """Restart a loan's period from today, or return the objections to that.
 
@@ -428,11 +456,8 @@ def _try_loan_renewal(loan: Loan, now: datetime, *, override: bool) -> list[str]
         objections.append(_("已有其他读者预约此书。"))
 
     if not item.is_book:
-        # The period is shortened to end before the next reservation, and must still gain at least a day.
-        # `fitted_dates` is the new `(due_on, last_day)`, or None if not even today is free.
-        fitted_dates = fit_due_date_around_reservations(item, loan.station, other_loans, last_day, now)
-        if fitted_dates and fitted_dates[0] > loan.due_on:
-            due_on, last_day = fitted_dates
+        if fitted_period := _fit_longer_period(loan, other_loans, last_day, now):
+            last_day, due_on = fitted_period.last_day, fitted_period.due_on
         else:
             objections.append(_("后续时段已被他人预约。"))
 
