@@ -11,7 +11,7 @@ for filling it in. A label with 其中 ("of which") counts a part of an earlier 
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from typing import NamedTuple
@@ -128,6 +128,25 @@ def _find_unit(slot: Slot) -> str:
     return match["unit"]
 
 
+def _list_narrowing_heads(slot: Slot, shared_head_count: int) -> list[str]:
+    """Return a slot's headings without the shared ones, and without captions such as 特殊群体 (special groups)."""
+    *upper_heads, last_head = slot.heads
+    return [head for head in upper_heads[shared_head_count:] if not labels.GROUP.fullmatch(head)] + [last_head]
+
+
+def _find_definite_ids(area_ids: set[int], all_matches: Iterable[_Matches]) -> set[int]:
+    """Return the residents of an area who are known to meet every condition."""
+    return area_ids.intersection(*(matches.met for matches in all_matches))
+
+
+def _find_possible_ids(community_ids: set[int], all_matches: Iterable[_Matches]) -> set[int]:
+    """Return the residents whom no condition rules out.
+
+    They are sought in the whole community, because a resident without a recorded door may live in any of its grids.
+    """
+    return community_ids.intersection(*(matches.met | matches.unknown for matches in all_matches))
+
+
 class ResidentCounter:
     """A counter of residents for one form's table, which queries the roll once per distinct condition."""
 
@@ -153,7 +172,7 @@ class ResidentCounter:
 
     @cached_property
     def homes_with_marks(self) -> set[str]:
-        """Return the communities that record resident tags; elsewhere a missing one means nothing."""
+        """Return the paths of the communities in which some resident has a mark, a tag such as 独居 (lives alone)."""
         marks = gate.filter_visible(Mark.objects.all(), self.opened.viewer, "list")
         paths = marks.values_list("person__place_path", flat=True)
         return {get_community_path(path) for path in paths.order_by().distinct()}
@@ -255,8 +274,8 @@ class ResidentCounter:
         if whole is None:
             return Measure()
 
-        # A column 女 (women) after 党员 (party members), without 其中, could mean the women among them or all women.
-        # The whole is certain only if the table repeats that 女 heading, as it does when every group has its own.
+        # A whole can also be guessed without 其中. If a table's only 女 (women) column follows 党员 (party members),
+        # it may mean the women among them or all women. Nothing is counted on such a guess.
         if not whole.is_certain:
             return None
         return self._parse_whole(whole.slot)
@@ -284,19 +303,17 @@ class ResidentCounter:
     def _list_label_texts(self, slot: Slot, shared_head_count: int) -> list[str]:
         """Return all that narrows a label: its headings, brackets and hints, and its definition in the notes.
 
-        The first `shared_head_count` headings only repeat those of the slot's whole, and are skipped. So is an upper
-        heading that merely groups columns, such as 特殊群体 (special groups), which `labels.GROUP` matches.
+        The first `shared_head_count` headings only repeat those of the slot's whole, and are skipped.
         """
         form = self.opened.form
-        *upper_heads, last_head = slot.heads
-        own_heads = upper_heads[shared_head_count:]
-        heads = [head for head in own_heads if not labels.GROUP.fullmatch(head)] + [last_head]
+        heads = _list_narrowing_heads(slot, shared_head_count)
         is_about_age = re.search("年龄|老年人|老人|高龄", "".join((form.title, *slot.heads)))
         if is_about_age:
             heads[-1] = labels.add_age_unit(heads[-1])
 
-        hint = f"({slot.hint})" if _NARROWING_HINT.search(slot.hint) else ""
-        qualifiers = labels.list_bracketed_qualifiers(slot.printed + hint, slot.heads)
+        # A hint such as 不含低保 (excluding welfare recipients) is read like a bracket in the label: 老年人(不含低保).
+        bracketed_hint = f"({slot.hint})" if _NARROWING_HINT.search(slot.hint) else ""
+        qualifiers = labels.list_bracketed_qualifiers(slot.printed + bracketed_hint, slot.heads)
         definitions = [text for head in heads for text in labels.find_definitions(head, form.notes)]
         return [*heads, *qualifiers, *definitions]
 
@@ -411,31 +428,21 @@ class ResidentCounter:
     def _count_within_area(
         self, measure: Measure, area_ids: set[int], matches_by_condition: dict[Condition, _Matches]
     ) -> CountCell:
-        """Count those among an area's residents who meet every condition, and those who may but cannot be told.
+        """Count the residents of the cell's area (`area_ids`) who meet every condition, or count their households.
 
-        `area_ids` are the residents known to live in the cell's area. `community_ids` are all residents of the
-        communities in which that area lies.
+        Residents who might belong in the cell, but for whom the roll cannot tell, are reported as `uncounted`.
         """
-        communities = {self.residents[pk].community for pk in area_ids}
-        community_ids = self._list_community_residents(frozenset(communities))
-
-        # The fact is recorded for nobody in these communities, so 0 would be a false figure.
-        fact_matches = (matches for condition, matches in matches_by_condition.items() if condition.key not in AREAS)
-        if any(community_ids <= matches.unknown for matches in fact_matches):
-            return CountCell(blank_reason=_("档案中尚未登记此项"))
-        counts_marks = any(condition.key.startswith("mark") for condition in matches_by_condition)
-        if counts_marks and not communities & self.homes_with_marks:
+        community_paths = frozenset(self.residents[pk].community for pk in area_ids)
+        if self._asks_for_unrecorded_data(community_paths, matches_by_condition):
             return CountCell(blank_reason=_("档案中尚未登记此项"))
 
-        all_matches = matches_by_condition.values()
-        met_ids = area_ids.intersection(*(matches.met for matches in all_matches))
-        # A resident without a recorded door may live in any grid of the community, and is not in `area_ids`. Those
-        # who possibly meet every condition are therefore sought in the whole community.
-        possible_ids = community_ids.intersection(*(matches.met | matches.unknown for matches in all_matches))
-        number = len(met_ids)
-        uncounted = len(possible_ids - met_ids)
+        definite_ids = _find_definite_ids(area_ids, matches_by_condition.values())
+        community_ids = self._list_community_residents(community_paths)
+        possible_ids = _find_possible_ids(community_ids, matches_by_condition.values())
+        number = len(definite_ids)
+        uncounted = len(possible_ids - definite_ids)
         if measure.households:
-            household_keys = [self.residents[pk].household for pk in met_ids]  # None where the household is not known
+            household_keys = [self.residents[pk].household for pk in definite_ids]  # None for an unknown household
             number = len(set(household_keys) - {None})
             uncounted += household_keys.count(None)
             if household_keys and not number:
@@ -443,6 +450,20 @@ class ResidentCounter:
 
         selection = self.opened.select_residents(*measure.conditions)
         return CountCell(SelectionCount(number, uncounted, selection.url, selection.uncounted_url))
+
+    def _asks_for_unrecorded_data(
+        self, community_paths: frozenset[str], matches_by_condition: dict[Condition, _Matches]
+    ) -> bool:
+        """Return whether a condition tests something that these communities do not record, so that 0 would mislead."""
+        community_ids = self._list_community_residents(community_paths)
+        for condition, matches in matches_by_condition.items():
+            if condition.key not in AREAS and community_ids <= matches.unknown:  # unknown for every resident
+                return True
+
+        # A mark is a tag on a resident, and a condition on one has a key such as "mark.alone". If nobody in these
+        # communities has any mark, a missing mark says nothing about a resident.
+        tests_a_mark = any(condition.key.startswith("mark") for condition in matches_by_condition)
+        return tests_a_mark and community_paths.isdisjoint(self.homes_with_marks)
 
     def _list_community_residents(self, community_paths: frozenset[str]) -> set[int]:
         matches = self._get_matching_residents(Condition("community", tuple(sorted(community_paths))))
@@ -452,29 +473,35 @@ class ResidentCounter:
         """Return the title's conditions that apply to the table's cells; `measures` are those of all its labels.
 
         Normally the title narrows every cell: under a title about people over 60, 女性 counts the women over 60.
-        There are two exceptions, in which the labels show that the table covers more people than the title says.
+        Some labels show that the table covers more people than that, and conditions are then dropped.
         """
-        conditions = Selection.from_query(self.opened.setup.query or "").conditions
+        # `setup.query` is a query string such as "age=60..". It is proposed from the title, and a worker may change it.
+        title_conditions = Selection.from_query(self.opened.setup.query or "").conditions
+        label_measures = [measure for measure in measures if measure]
 
-        # One label repeats the title (60岁以上人数) beside a grand total (总人数). The title then describes only that
-        # label, and the total means everybody, so none of the title's conditions apply.
+        # In the columns 总人数 | 60岁以上人数 (total | over 60), a title "over 60" describes only the second.
         has_grand_total = any(map(_GRAND_TOTAL_LABEL.fullmatch, self._labels))
-        if has_grand_total and any(measure and measure.conditions == conditions for measure in measures):
+        label_repeats_title = any(measure.conditions == title_conditions for measure in label_measures)
+        if has_grand_total and label_repeats_title:
             return Measure()
 
-        # A label counts the whole population (总人口). The title's condition on an attribute, such as age, is then
-        # dropped if the labels set conditions on that attribute themselves; its other conditions stay.
-        counts_whole_population = any(map(EVERYBODY.search, self._labels))
-        if counts_whole_population:
-            label_keys = {condition.key for measure in measures if measure for condition in measure.conditions}
-            return Measure(tuple(condition for condition in conditions if condition.key not in label_keys))
+        if not self._has_label_for_everybody():
+            return Measure(tuple(title_conditions))
 
-        return Measure(tuple(conditions))
+        # In the columns 总人口 | 80岁以上 (population | over 80), the title's age must not narrow 总人口. An attribute
+        # that any label tests is therefore dropped from the title for all cells, not only for that label's.
+        label_keys = {condition.key for measure in label_measures for condition in measure.conditions}
+        return Measure(tuple(condition for condition in title_conditions if condition.key not in label_keys))
+
+    def _has_label_for_everybody(self) -> bool:
+        return any(map(EVERYBODY.search, self._labels))
 
     def depends_on_title(self, across: Sequence[Measure | None], down: Sequence[Measure | None]) -> bool:
-        """Return whether the table's title must say who is counted, as some cell gives only place, sex or age.
+        """Return whether only the title can say who is counted in some cell.
 
-        A label that says that all residents are meant makes the title unnecessary.
+        A label is generic if it names nothing but a place, sex or age. The cell in the generic column 女 (women) and
+        the generic row 一网格 (grid 1) could count all women there, or only those of the group that the title names.
+        `across` are the columns' measures. `down` are the rows', and is empty if the table has no row labels.
         """
 
         def has_generic_label(measures: Sequence[Measure | None]) -> bool:
@@ -483,8 +510,9 @@ class ResidentCounter:
                 for measure in measures
             )
 
-        counts_everybody = any(map(EVERYBODY.search, self._labels))
-        return not counts_everybody and has_generic_label(across) and (not down or has_generic_label(down))
+        if self._has_label_for_everybody():
+            return False
+        return has_generic_label(across) and (not down or has_generic_label(down))
 
     def parse_section_label(self, label: str) -> Measure | None:
         """Parse the label of a list's section into the residents that it denotes; None if not understood."""

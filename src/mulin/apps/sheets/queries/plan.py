@@ -112,6 +112,18 @@ class FillPlan:
         }
 
 
+def _find_alternative_slot_keys(opened: OpenForm) -> set[str]:
+    """Return the keys of the slots that test the same fact as another slot, as the columns 男 and 女 both test sex.
+
+    Of such alternatives, the one that applies gets a tick and the others stay empty. This holds even without
+    `column.tick`, which says that the form itself wants ticks in a column.
+    """
+    assignments = [(slot, opened.setup.get(slot)) for slot in opened.slots]
+    condition_slots = [(slot, assignment.fact) for slot, assignment in assignments if assignment.source.startswith(IS)]
+    slot_counts = Counter(fact for _slot, fact in condition_slots)
+    return {slot.key for slot, fact in condition_slots if slot_counts[fact] > 1 and not slot.choices}
+
+
 class CellFormatter:
     """A formatter of the values for one form's fields, which notes missing values and codes in the fill plan."""
 
@@ -126,15 +138,7 @@ class CellFormatter:
         self.optional_sources = {FACT + column.key for column in columns if column.optional}
         self.private_keys = {column.key for column in columns if column.private}
         self.has_entrance_field = opened.setup.uses_source(FACT + "entrance")
-
-        # A single column that tests a condition gets 是 or 否. If several test the same fact, as 男 and 女 do, the one
-        # that applies gets a tick and the others stay empty.
-        assignments = [(slot, opened.setup.get(slot)) for slot in opened.slots]
-        condition_slots = [
-            (slot, assignment.fact) for slot, assignment in assignments if assignment.source.startswith(IS)
-        ]
-        slot_counts = Counter(fact for _slot, fact in condition_slots)
-        self.tick_slot_keys = {slot.key for slot, fact in condition_slots if slot_counts[fact] > 1 and not slot.choices}
+        self.tick_slot_keys = _find_alternative_slot_keys(opened)
 
     def get_constant_value(self, slot: Slot) -> WrittenValue:
         """Return a form field's value that is the same in every row: typed text, today's date or the place name."""
@@ -163,9 +167,10 @@ class CellFormatter:
         if slot.key in self.withheld_slot_keys:  # the viewer may not read its fact, or a public list may not show it
             return None
 
-        # `item.values` is keyed by source, and may have one that is no fact, such as the household's serial number.
-        reads_roll = bool(assignment.fact) or assignment.source in {MARKS, *item.values}
-        if not reads_roll:
+        # `item.values` is keyed by what fills a slot: a fact such as "fact:phone", or the household's serial number.
+        has_loaded_value = assignment.source in item.values
+        varies_by_row = bool(assignment.fact) or assignment.source == MARKS or has_loaded_value
+        if not varies_by_row:
             return self.get_constant_value(slot)
         return self._format_roll_value(item, slot, assignment, report=report)
 
@@ -246,15 +251,18 @@ class CellFormatter:
         return answer if roll_value is None else None
 
     def _format_door_answer(self, slot: Slot, answer: str | bool) -> WrittenValue:  # noqa: FBT001 - a value
-        """Format an answer from a door-to-door round. A text is written as it is, except in a column for ticks."""
-        is_tick_column = slot.column and slot.column.tick
-        if isinstance(answer, str):
-            was_declined = not answer  # this leaves the cell empty in any column
-            if was_declined or not is_tick_column:
-                return answer if answer in slot.choices else value_formats.parse_typed_cell_value(answer)
+        """Format an answer from a door-to-door round: a bool, a text, or "" if the resident declined to answer."""
+        if not isinstance(answer, str):
+            return self._format_yes_or_no(slot, is_yes=answer is True)
 
-        # What is left is a yes or a no: a bool, or a text such as 是 or 否 in a tick column.
-        is_yes = answer is True or answer in value_formats.YES
+        is_tick_column = slot.column and slot.column.tick
+        if answer and is_tick_column:
+            return self._format_yes_or_no(slot, is_yes=answer in value_formats.YES)
+        if answer in slot.choices:
+            return answer
+        return value_formats.parse_typed_cell_value(answer)  # "3" becomes a number, and "" an empty cell
+
+    def _format_yes_or_no(self, slot: Slot, *, is_yes: bool) -> WrittenValue:
         return value_formats.format_value_for_form_field(is_yes, slot, self.opened.setup.get(slot)).value
 
     def _is_private_column(self, slot: Slot) -> bool:
@@ -295,11 +303,17 @@ class CellFormatter:
         return masks.hide_text
 
     def mask_for_preview(self, slot: Slot, value: object) -> object:
-        """Mask a value for the web page; identity, phone and account numbers are whole only in the file."""
+        """Mask a value for the web page; identity, phone and account numbers are whole only in the file.
+
+        The page uses the same masks as a list that is posted in public.
+        """
+        # `setup.get(slot)` would return an empty assignment for a read-only slot, whose value must be masked too.
         key = self.opened.setup.slots[slot.key].fact if slot.key in self.opened.setup.slots else ""
         fact = self.opened.catalogue.get(key)
         is_masked_fact = fact is not None and fact.is_masked_on_pages
-        is_hidden = key in self.private_keys if self.opened.source else is_masked_fact
+        is_private_column = key in self.private_keys
+        rows_are_residents = not self.opened.source
+        is_hidden = is_masked_fact if rows_are_residents else is_private_column
 
         if is_hidden and isinstance(value, str | date) and not value_formats.is_masked(str(value)):
             return self._get_mask(key)(value)

@@ -5,6 +5,7 @@ a detail such as the grade. Each column of a form has a source, a string that sa
 
 - `FACT`, as in "fact:phone": the resident's own fact.
 - `HEAD`, as in "head:phone": that of the head of the resident's household.
+- `MEMBER`, as in "member:phone": that of a household member who is listed on the resident's form.
 - `OR_NO` and a mark's key: the mark, with 否 (no) where none is recorded.
 - `IS`, as in "is:sex:female": whether the resident meets a condition on sex or age.
 - `MARKS`: all the resident's marks.
@@ -90,16 +91,16 @@ def list_withheld_form_fields(opened: OpenForm) -> set[str]:
     if opened.setup.mode in {RowMode.SOURCE, RowMode.COUNTS}:
         return set()
 
-    is_public = opened.setup.wall
-    withheld_keys = set()
+    is_posted_publicly = opened.setup.wall  # as on a notice wall
+    withheld_slot_keys = set()
     for slot in opened.slots:
         assignment = opened.setup.get(slot)
-        # The fact "mark" stands for all marks together.
-        key = "mark" if assignment.source == MARKS else assignment.fact
-        fact = opened.catalogue.get(key)  # the catalogue holds only the facts that the viewer may read
-        if key and (fact is None or (is_public and fact.is_withheld_from_walls)):
-            withheld_keys.add(slot.key)
-    return withheld_keys
+        # `MARKS` names no single fact. The catalogue's entry "mark" stands for all marks together.
+        fact_key = "mark" if assignment.source == MARKS else assignment.fact
+        fact = opened.catalogue.get(fact_key)  # the catalogue holds only the facts that the viewer may read
+        if fact_key and (fact is None or (is_posted_publicly and fact.is_withheld_from_walls)):
+            withheld_slot_keys.add(slot.key)
+    return withheld_slot_keys
 
 
 def _list_form_data_sources(opened: OpenForm) -> set[str]:
@@ -107,13 +108,16 @@ def _list_form_data_sources(opened: OpenForm) -> set[str]:
     return {opened.setup.get(slot).source for slot in opened.slots if slot.key not in withheld}
 
 
-def _list_needed_fact_keys(opened: OpenForm, sources: Collection[str], *prefixes: str) -> set[str]:
-    """Return the keys of the facts that must be loaded for the sources with one of these prefixes."""
-    keys = {SlotAssignment(source).fact for source in sources if source.startswith(prefixes)}
-    keys |= {key.removesuffix(DETAIL) for key in keys}  # a mark's detail needs the mark too
-    # `MARKS` has no prefix. It is about the row's own resident, so it is loaded together with the `FACT` sources.
-    loads_own_facts = FACT in prefixes
-    if MARKS in sources and loads_own_facts:
+def _list_named_fact_keys(sources: Iterable[str]) -> set[str]:
+    """Return the keys of the facts that these sources name, such as "sex" for "is:sex:female"."""
+    keys = {SlotAssignment(source=source).fact for source in sources}
+    return keys | {key.removesuffix(DETAIL) for key in keys}  # a mark's detail needs the mark too
+
+
+def _list_own_fact_keys(opened: OpenForm, sources: Collection[str]) -> set[str]:
+    """Return the keys of the facts to load about the row's own resident, as opposed to the head or other members."""
+    keys = _list_named_fact_keys(source for source in sources if source.startswith((FACT, OR_NO, IS)))
+    if MARKS in sources:
         keys |= {key for key, fact in opened.catalogue.items() if fact.type == FactType.YES_NO}
     return keys
 
@@ -161,7 +165,10 @@ def _map_data_sources_to_values(
 def _map_form_sources_to_values(
     opened: OpenForm, read_source_by_form_source: Mapping[str, str], roll_values: Mapping[str, facts.Value]
 ) -> dict[str, Value]:
-    """Return a value for each of the form's sources, reading it through the source that stands in for it."""
+    """Return one resident's value for each of the form's sources, some of which are read under another name.
+
+    For example, with {"head:phone": "fact:phone"}, the resident's own phone is returned under the key "head:phone".
+    """
     values = _map_data_sources_to_values(opened, read_source_by_form_source.values(), roll_values)
     return {form_source: values.get(read_source) for form_source, read_source in read_source_by_form_source.items()}
 
@@ -177,7 +184,7 @@ def _load_facts(
 def load_person_rows(opened: OpenForm, people: Sequence[Person], *, log: bool) -> list[RowSubject]:
     """Return each person's values for a form's row. With `log`, access to sensitive values is logged."""
     sources = _list_form_data_sources(opened)
-    own_values = _load_facts(opened, people, _list_needed_fact_keys(opened, sources, FACT, OR_NO, IS), log=log)
+    own_values = _load_facts(opened, people, _list_own_fact_keys(opened, sources), log=log)
     items = [build_empty_row_for_person(person) for person in people]
     for person, item in zip(people, items, strict=True):
         item.values = _map_data_sources_to_values(opened, sources, own_values[person.pk])
@@ -198,7 +205,7 @@ def _add_values_of_heads(
             head_by_member |= {member.pk: household.head for member in household.chosen}  # those among `people`
 
     heads = set(head_by_member.values())
-    head_values = _load_facts(opened, heads, _list_needed_fact_keys(opened, head_sources, HEAD), log=log)
+    head_values = _load_facts(opened, heads, _list_named_fact_keys(head_sources), log=log)
     for person, item in zip(people, items, strict=True):
         if head := head_by_member.get(person.pk):
             item.people += (head.uuid,)
@@ -211,7 +218,7 @@ def load_member_rows(opened: OpenForm, members: Sequence[Person], *, log: bool) 
     """Return each member's values for the lines of a form's small table."""
     sources = [source for source in _list_form_data_sources(opened) if source.startswith(MEMBER)]
     own_sources = {source: source.replace(MEMBER, FACT) for source in sources}  # to each member, its facts are its own
-    keys = _list_needed_fact_keys(opened, own_sources.values(), FACT)
+    keys = _list_named_fact_keys(own_sources.values())
     roll_values = _load_facts(opened, members, keys, log=log)
 
     items = [build_empty_row_for_person(member) for member in members]
@@ -242,7 +249,7 @@ def load_household_rows(opened: OpenForm, people: Sequence[Person], *, log: bool
         for source in sources
         if source == MARKS or source.startswith((FACT, HEAD, OR_NO, IS))
     }
-    keys = _list_needed_fact_keys(opened, read_source_by_form_source.values(), FACT, OR_NO, IS)
+    keys = _list_own_fact_keys(opened, read_source_by_form_source.values())
     roll_values = facts.load_household_values(
         households, keys, viewer=opened.viewer, now=opened.now, day=opened.day, purpose=PURPOSE, log=log
     )
@@ -280,9 +287,10 @@ def load_person_or_household_rows(
     """Return the rows for the chosen people, according to the form's mode.
 
     - HOUSEHOLDS: one row for each of their households.
-    - MEMBERS: one row for each member of their households. With `one_row_per_household`, the other members are not
-      added, and the rows are exactly `people`.
+    - MEMBERS: one row for each member of their households, including the members who are not in `people`.
     - Any other mode: one row for each of `people`.
+
+    Despite its name, `one_row_per_household` does not merge rows. It only stops MEMBERS from adding other members.
     """
     if opened.setup.mode == RowMode.HOUSEHOLDS:
         return load_household_rows(opened, people, log=log)

@@ -15,12 +15,13 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import date
 from decimal import Decimal
+from typing import NamedTuple
 
 from django.utils.translation import gettext as _
 
 from mulin.apps.sheets.queries.form_loading import OpenForm, list_columns_or_blanks
 from mulin.apps.sheets.queries.plan import FillPlan, PlannedRow
-from mulin.apps.sheets.rules.parts import find_wholes
+from mulin.apps.sheets.rules.parts import Whole, find_wholes
 from mulin.apps.sheets.rules.setup import FACT, HEAD, MEMBER, SERIAL, RowMode, Slot, SlotAssignment
 from mulin.apps.sheets.rules.value_formats import matches_resident_roll_value
 from mulin.core.parsing.identity_numbers import extract_birth_date, parse_identity_number
@@ -53,7 +54,11 @@ def check_plan_for_sense(opened: OpenForm, plan: FillPlan) -> None:
 
 
 def _read_final_value(line: PlannedRow, slot: Slot, rows: Mapping[int, Row]) -> object:
-    """Return what a cell will hold: the planned value, or else what the file came with."""
+    """Return what a cell will hold once the file is written.
+
+    `line.changed_cells` overwrite what the file came with, as when an age is brought up to date. `line.cells` are
+    the other planned values. Where neither has a value, the cell keeps what it has in `rows`, the uploaded rows.
+    """
     if slot.key in line.changed_cells:
         return line.changed_cells[slot.key]
 
@@ -118,35 +123,55 @@ def _index_uploaded_count_rows(opened: OpenForm) -> dict[int, Row]:
     return rows
 
 
-_Cell = tuple[PlannedRow, Slot]  # a row of the plan, and the column in it
+class _Cell(NamedTuple):
+    line: PlannedRow
+    column: Slot
 
 
-def _list_cells_with_wholes(opened: OpenForm, plan: FillPlan) -> list[tuple[_Cell, _Cell]]:
+class _PartAndWhole(NamedTuple):
+    """Two cells of a count table, such as 其中:女 (of which women) and the 老年人 (the elderly) that include them."""
+
+    part: _Cell
+    whole: _Cell
+
+
+def _is_upper_limit(whole: Whole) -> bool:
+    """Return whether a part may not exceed this whole; one that is only guessed or counts households sets no limit."""
+    return whole.is_certain and not _counts_households(whole.slot)
+
+
+def _pair_cells_of_part_columns(columns: Sequence[Slot], plan: FillPlan) -> Iterator[_PartAndWhole]:
+    """Yield the two cells to compare in every row, for each column that counts a part of another."""
+    wholes = find_wholes(columns)
+    for column in columns:
+        whole = wholes.get(column.key)
+        if whole and _is_upper_limit(whole):
+            for line in plan.lines:
+                yield _PartAndWhole(part=_Cell(line, column), whole=_Cell(line, whole.slot))
+
+
+def _pair_cells_of_part_rows(
+    row_slots: Sequence[Slot], columns: Sequence[Slot], plan: FillPlan
+) -> Iterator[_PartAndWhole]:
+    """Yield the two cells to compare in every column of figures, for each row that counts a part of another."""
+    # The plan has one line for each named row of the table, in the same order. A table that names no rows has lines
+    # but no row slots, hence the zip is not strict.
+    line_by_key = dict(zip((slot.key for slot in row_slots), plan.lines, strict=False))
+    for part_key, whole in find_wholes(row_slots).items():
+        if not _is_upper_limit(whole):
+            continue
+        for column in columns:
+            if not _is_label(column):
+                yield _PartAndWhole(
+                    part=_Cell(line_by_key[part_key], column), whole=_Cell(line_by_key[whole.slot.key], column)
+                )
+
+
+def _list_cells_with_wholes(opened: OpenForm, plan: FillPlan) -> list[_PartAndWhole]:
     """Return each cell of a count table that counts a part (其中), together with the cell that counts its whole."""
     columns = list_columns_or_blanks(opened)
     row_slots = [slot for slot in opened.slots if slot.row]
-    cell_pairs: list[tuple[_Cell, _Cell]] = []
-
-    # A column that is a part of another: compare the two in every row.
-    column_wholes = find_wholes(columns)
-    for slot in columns:
-        whole = column_wholes.get(slot.key)
-        if whole and whole.is_certain and not _counts_households(whole.slot):
-            cell_pairs += [((line, slot), (line, whole.slot)) for line in plan.lines]
-
-    # A row that is a part of another: compare the two in every column of figures.
-    # The plan has one line for each named row of the table, in the same order. A table that names no rows has lines
-    # but no row slots, hence the zip is not strict.
-    line_by_slot = dict(zip((slot.key for slot in row_slots), plan.lines, strict=False))
-    for key, whole in find_wholes(row_slots).items():
-        if whole.is_certain and not _counts_households(whole.slot):
-            for slot in columns:
-                if not _is_label(slot):
-                    part_cell = (line_by_slot[key], slot)
-                    whole_cell = (line_by_slot[whole.slot.key], slot)
-                    cell_pairs.append((part_cell, whole_cell))
-
-    return cell_pairs
+    return [*_pair_cells_of_part_columns(columns, plan), *_pair_cells_of_part_rows(row_slots, columns, plan)]
 
 
 def _check_parts(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
@@ -188,40 +213,58 @@ def _is_own_identity_source(assignment: SlotAssignment) -> bool:
     return assignment.source.startswith(FACT) and assignment.fact in _IDENTITY_FACTS
 
 
+def _asks_only_for_head_name(opened: OpenForm) -> bool:
+    """Return whether the form has a field for the name of the household's head, but none for the resident's own."""
+    return opened.setup.is_about_household
+
+
 def _list_misplaced_identity_slots(opened: OpenForm) -> list[Slot]:
     """Return the fields that are set to a resident's own sex, age or number, but seem to ask for the head's."""
-    setup = opened.setup
-    names_only_the_head = setup.is_about_household
-    if names_only_the_head:
-        return [slot for slot in opened.slots if _is_own_identity_source(setup.get(slot))]
+    identity_slots = [slot for slot in opened.slots if _is_own_identity_source(opened.setup.get(slot))]
+    if _asks_only_for_head_name(opened):
+        return identity_slots
+    return [slot for slot in identity_slots if _is_repeated_after_head_name(opened, slot)]
 
-    # With both names on the form, a field is misplaced if it follows the head's name and repeats one of the resident's.
-    # In "name | sex | head's name | sex", that is the second "sex".
-    misplaced_slots = []
-    follows_head_name = False  # whether the nearest name before a field is the head's
-    residents_sources = set()
-    for slot in opened.slots:
-        assignment = setup.get(slot)
-        if assignment.source in _NAME_SOURCES:
-            follows_head_name = assignment.source == FACT + "head_name"
-        elif _is_own_identity_source(assignment):
-            if not follows_head_name:
-                residents_sources.add(assignment.source)
-            elif assignment.source in residents_sources:
-                misplaced_slots.append(slot)
-    return misplaced_slots
+
+def _is_repeated_after_head_name(opened: OpenForm, slot: Slot) -> bool:
+    """Return whether a field follows the head's name and asks for what the form already asked about the resident.
+
+    In "name | sex | head's name | sex", the second "sex" must be the head's. In "name | head's name | sex", the only
+    "sex" may well be the resident's.
+    """
+    if not _follows_head_name(opened, slot):
+        return False
+    source = opened.setup.get(slot).source
+    return any(
+        opened.setup.get(earlier_slot).source == source and not _follows_head_name(opened, earlier_slot)
+        for earlier_slot in _list_slots_before(opened, slot)
+    )
+
+
+def _follows_head_name(opened: OpenForm, slot: Slot) -> bool:
+    """Return whether the nearest name before a field is that of the household's head."""
+    for earlier_slot in reversed(_list_slots_before(opened, slot)):
+        source = opened.setup.get(earlier_slot).source
+        if source in _NAME_SOURCES:
+            return source == FACT + "head_name"
+    return False
+
+
+def _list_slots_before(opened: OpenForm, slot: Slot) -> Sequence[Slot]:
+    return opened.slots[: opened.slots.index(slot)]
 
 
 def _is_every_line_about_head(opened: OpenForm) -> bool:
     """Return whether each line of the plan is filled for the head of a household, and never for another member."""
-    setup = opened.setup
-    if setup.mode == RowMode.HOUSEHOLDS:
+    if opened.setup.mode == RowMode.HOUSEHOLDS:
         return True
+    if not _asks_only_for_head_name(opened):
+        return False
 
-    # If the head's name is the only name on the form, rows that the file came with (`has_rows`) are matched to
-    # residents by that name, and a form without a table is filled once for each head.
-    names_only_the_head = setup.is_about_household
-    return names_only_the_head and (opened.has_rows or setup.mode == RowMode.ONE)
+    # Rows that the file came with are matched to residents by name, and the only name in them is the head's.
+    completes_uploaded_rows = opened.has_rows
+    is_one_copy_per_head = opened.setup.mode == RowMode.ONE
+    return completes_uploaded_rows or is_one_copy_per_head
 
 
 def _check_owners(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
@@ -245,7 +288,8 @@ def _check_owners(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
 
 
 def _is_head(line: PlannedRow) -> bool:
-    return line.item.values.get(FACT + "head_name") == line.item.label
+    resident_name = line.item.label
+    return line.item.values.get(FACT + "head_name") == resident_name
 
 
 def _check_identity_numbers(opened: OpenForm, plan: FillPlan, rows: Mapping[int, Row]) -> Iterator[str]:
@@ -276,13 +320,25 @@ def _contradicts_identity_number(line: PlannedRow, slots: Mapping[str, Slot], ro
     if not number:
         return False
 
-    named_sexes = [word for word in _SEXES.values() if word in str(values.get("sex"))]
-    has_other_sex = len(named_sexes) == 1 and named_sexes != [_SEXES[parse_sex_from_identity_number(number)]]
+    has_other_sex = _contradicts_sex(values.get("sex"), number)
+    has_other_birth_date = _contradicts_birth_date(values.get("birth_date"), number)
+    return has_other_sex or has_other_birth_date
 
-    birth_date = values.get("birth_date")
-    is_a_day = isinstance(birth_date, date) or re.match(r"(?:19|20)\d\d", str(birth_date))
-    # A spreadsheet stores 1940年10月 as the first of the month.
-    if isinstance(birth_date, date) and birth_date.day == 1:
-        birth_date = birth_date.strftime("%Y-%m")
-    has_other_birth_date = is_a_day and not matches_resident_roll_value(birth_date, extract_birth_date(number))
-    return has_other_sex or bool(has_other_birth_date)
+
+def _contradicts_sex(cell_value: object, identity_number: str) -> bool:
+    """Return whether a cell names exactly one sex, and the identity number encodes the other."""
+    named_sexes = [word for word in _SEXES.values() if word in str(cell_value or "")]
+    return len(named_sexes) == 1 and named_sexes[0] != _SEXES[parse_sex_from_identity_number(identity_number)]
+
+
+def _contradicts_birth_date(cell_value: object, identity_number: str) -> bool:
+    """Return whether a cell holds a date, or a text that starts with a year, that the identity number contradicts."""
+    looks_like_date = isinstance(cell_value, date) or re.match(r"(?:19|20)\d\d", str(cell_value or ""))
+    if not looks_like_date:
+        return False
+
+    birth_date = extract_birth_date(identity_number)
+    # A spreadsheet stores 1940年10月 as the first of the month, so only the year and month of such a date are compared.
+    if isinstance(cell_value, date) and cell_value.day == 1:
+        return not matches_resident_roll_value(cell_value.strftime("%Y-%m"), birth_date)
+    return not matches_resident_roll_value(cell_value, birth_date)
