@@ -1,7 +1,15 @@
 """Tasks of self-government: a demanded meeting, and the meetings that are due each quarter, half-year or year.
 
 A `body` is the kind of meeting, such as "assembly". How often it must meet is the `every_months` of its procedure. The
-sub-district sets that in a `ProcedureVersion`, and a community may set its own in `LocalFigures`.
+sub-district sets that as the `facts` of a `ProcedureVersion`. A community may set its own as the `figures` of a
+`LocalFigures`.
+
+The task for a regular meeting is made in two steps, because SQL cannot compute its deadline. First a query gives a raw
+task for each community. Then the to-do list passes that task, and no other data of the row, to the `refine` hook. So
+the raw task carries the hook's inputs in two of its fields:
+
+- `due` is the day of the last meeting, or `NEVER`.
+- `key` is "<sub-district's months>,<community's months>:<place code>", such as "6,3:<place code>".
 """
 
 from __future__ import annotations
@@ -34,6 +42,7 @@ TITLES = {"assembly": _("召开村民会议"), "delegates": _("召开代表会�
 
 def _list_demands_awaiting_meeting(viewer: Viewer, _now: datetime) -> QuerySet[Demand]:
     meetings = queries.list_demanded_meetings(OuterRef("thread__number"), OuterRef("body"))
+    # These have no date: a "wanted" meeting awaits one, and an "inquorate" one is put off because too few came.
     is_meeting_called = Exists(meetings.exclude(state__in=["wanted", "inquorate"]))
     return Demand.objects.filter(
         viewer.build_scope_filter(PERMISSION, "place__path"), ~is_meeting_called, state=Demand.State.REACHED
@@ -41,10 +50,7 @@ def _list_demands_awaiting_meeting(viewer: Viewer, _now: datetime) -> QuerySet[D
 
 
 def _list_communities_with_meeting_intervals(body: str, viewer: Viewer, now: datetime) -> QuerySet[Place]:
-    """Return the viewer's communities, each with its task's key as `task`, such as "6,3:<place code>".
-
-    The key is "<sub-district's months>,<community's months>:<place code>". The hook that computes the deadline is given
-    only the task, so it reads the intervals back from the key with `_parse_meeting_interval_key`.
+    """Return the viewer's communities, each with its raw task's key as `task`.
 
     The sub-district office gets no such tasks; it has one overview instead.
     """
@@ -57,15 +63,17 @@ def _list_communities_with_meeting_intervals(body: str, viewer: Viewer, now: dat
     code_by_place_kind = rules.PROCEDURES[body]
     procedure_code = Case(*(When(kind=kind, then=Value(code)) for kind, code in code_by_place_kind.items()))
     communities = list_communities().filter(path__in=paths).alias(procedure_code=procedure_code)
+    return communities.alias(task=_build_meeting_interval_key(to_local_date(now)))
 
-    is_in_force = Q(code=OuterRef("procedure_code"), starts_on__lte=to_local_date(now))
+
+def _build_meeting_interval_key(today: date) -> Concat:
+    """Build the expression for a raw task's key, for a query of communities that has the alias `procedure_code`."""
+    is_in_force = Q(code=OuterRef("procedure_code"), starts_on__lte=today)
     subdistrict_versions = ProcedureVersion.objects.filter(is_in_force)
     community_versions = LocalFigures.objects.filter(is_in_force, place=OuterRef("pk"))
     subdistrict_months = _build_meeting_interval_subquery(subdistrict_versions, column="facts")
     community_months = _build_meeting_interval_subquery(community_versions, column="figures")
-
-    task_key = Concat(subdistrict_months, Value(","), community_months, Value(":"), "code", output_field=TextField())
-    return communities.alias(task=task_key)
+    return Concat(subdistrict_months, Value(","), community_months, Value(":"), "code", output_field=TextField())
 
 
 def _build_meeting_interval_subquery(versions: QuerySet[Any], column: str) -> Subquery:
@@ -85,23 +93,21 @@ def _parse_meeting_interval_key(key: str) -> tuple[int, str]:
     return months, place_code
 
 
-def _compute_regular_meeting_task_deadline(task: tasks.Task, today: date) -> tasks.Task | None:
-    """Turn the query's raw task into the one to show, or return None if no meeting is due in this period.
-
-    The to-do list calls this as the task type's `refine` hook. The query cannot compute the deadline, so the raw task
-    carries its inputs: `due` is the day of the last meeting, and `key` holds the intervals. In the returned task,
-    `due` is the next meeting's deadline and `key` is the place code.
-    """
-    months, place_code = _parse_meeting_interval_key(task.key)
+def _compute_regular_meeting_task_deadline(raw_task: tasks.Task, today: date) -> tasks.Task | None:
+    """Return the task to show for a raw task, or None if no meeting is due in this period (the `refine` hook)."""
+    months, place_code = _parse_meeting_interval_key(raw_task.key)
     if not months:
         return None
 
-    since = get_feature_switches().get_enabled_since("governance", task.place)
-    last_meeting_day = None if task.due == NEVER.date() else task.due
-    deadline = rules.compute_next_meeting_deadline(last_meeting_day, months, today, since=since)
+    has_never_met = raw_task.due == NEVER.date()
+    last_meeting_day = None if has_never_met else raw_task.due
+
+    # No meeting is owed for a period that ended before the community switched this feature on.
+    enabled_since = get_feature_switches().get_enabled_since("governance", raw_task.place)
+    deadline = rules.compute_next_meeting_deadline(last_meeting_day, months, today, since=enabled_since)
     if deadline > rules.compute_period_end(today, months):
         return None
-    return replace(task, key=place_code, due=deadline)
+    return replace(raw_task, key=place_code, due=deadline)
 
 
 def register_tasks() -> None:

@@ -19,32 +19,39 @@ _FULL_DATE = re.compile(r"(?<!\S)\d{4}[-/.年]\d{1,2}[-/.月]\d{1,2}日?(?!\d)")
 
 # The ways of writing one time of day, which `_CLOCK` joins.
 _COLON_TIME = r"(?<!\d)\d{1,2}:\d\d(?::\d\d|分)?"  # 18:55, 18:55:30, 18:55分
-# 7 or 七; a Chinese number must begin a word or follow a part of the day, as in 晚上七
-_SPOKEN_HOUR = rf"(?:(?<!\d)\d{{1,2}}|(?<![^\s,，、;；午上晚早]){_CHINESE_NUMBER})"
+# At the start of the line, after a separator, or after the last character of a part of the day such as 下午 or 晚上.
+_AT_WORD_START = r"(?<![^\s,，、;；午上晚早])"
+_SPOKEN_HOUR = rf"(?:(?<!\d)\d{{1,2}}|{_AT_WORD_START}{_CHINESE_NUMBER})"  # 7 or 七
 _MINUTE_NUMBER = rf"(?:\d{{1,2}}|{_CHINESE_NUMBER})"
 _SPOKEN_MINUTES = rf"半|[13一三]刻|{_MINUTE_NUMBER}(?:分)?|钟|整"  # 半, 一刻, 20分, 整
 _SPOKEN_TIME = rf"{_SPOKEN_HOUR}[点时](?:{_SPOKEN_MINUTES})?"  # 7点, 七点半
 # Straight after a door that is complete, such as "3-201 ", "12号 " or "201室 ".
 _AFTER_WHOLE_DOOR = r"(?:(?<=\d{3} )|(?<=[号室] ))"
-# 18.55 and 1855 are times only in that position, since elsewhere they may be part of a door. Four digits from 1900 to
-# 2029 are never a time, since they may be a year of birth.
-_BARE_TIME = rf"{_AFTER_WHOLE_DOOR}(?:\d{{1,2}}\.|(?!19|20[0-2])[012]\d)\d\d(?![-/幢栋室号])"
+_DOTTED_HOUR = r"\d{1,2}\."  # the "18." of 18.55
+_UNDOTTED_HOUR = r"(?!19|20[0-2])[012]\d"  # the "18" of 1855; not 1900 to 2029, which may be a year of birth
+_NO_DOOR_SUFFIX = r"(?![-/幢栋室号])"  # 1855室 is a door
+# 18.55 and 1855 could also be part of a door, so they count as times only if a whole door stands before them.
+_BARE_TIME = rf"{_AFTER_WHOLE_DOOR}(?:{_DOTTED_HOUR}|{_UNDOTTED_HOUR})\d\d{_NO_DOOR_SUFFIX}"
 _CLOCK = rf"(?:{parsing.DAY_PART_PATTERN})?(?:{_COLON_TIME}|{_SPOKEN_TIME}|{_BARE_TIME})(?: ?[ap]m)?"
 
-# The words around a time. A leaving word marks one time as the departure; in each of these lines that is 20:30.
-#
-#     18:55 20:30走           the word belongs to the time before it,
-#     18:55 离开20:30         unless a digit follows it directly,
-#     18:55 离开 20:30        or it stands between spaces and a time follows,
-#     20:30 离开 18:55到      provided that this time has no arriving word of its own.
+# A time may have a word beside it that says whether the person arrived or left.
 _LEAVING_WORDS = "走了|走|离开|离场|退场|早退|签退"
 _ARRIVING_WORDS = "签到|[来到至]"
+
+# A leaving word before its time, as in "离开20:30" or "离开 20:30".
+_LEAVING_BEFORE = rf"(?P<leaving_before>(?<!\S)(?:{_LEAVING_WORDS}):? ?)"
+
+# A leaving word with a space on each side could belong to either neighbour. In "18:55 离开 20:30" it belongs to the
+# next time. In "20:30 离开 18:55到" it does not, because the next time has an arriving word of its own.
 # `(?>...)` takes the whole time, so that the test for an arriving word is made at its end.
 _TIME_WITHOUT_ARRIVING_WORD = rf"(?>{_CLOCK})(?! ?(?:{_ARRIVING_WORDS}))"
-_WORD_FOR_NEXT_TIME = rf"(?<= )(?:{_LEAVING_WORDS}):? {_TIME_WITHOUT_ARRIVING_WORD}"  # 离开 20:30
-_LEAVING_BEFORE = rf"(?P<leaving_before>(?<!\S)(?:{_LEAVING_WORDS}):? ?)"
+_WORD_FOR_NEXT_TIME = rf"(?<= )(?:{_LEAVING_WORDS}):? {_TIME_WITHOUT_ARRIVING_WORD}"
+
+# A leaving word after its time, as in "20:30走". In "18:55 离开20:30" a digit follows the word, so it is not 18:55's.
 _LEAVING_AFTER = rf"(?!{_WORD_FOR_NEXT_TIME})(?P<leaving_after>{_LEAVING_WORDS})(?!:?\d)"
 _WORD_AFTER = rf"(?:{_LEAVING_AFTER}|{_ARRIVING_WORDS})"
+
+# One time together with its word. The groups are "clock", and "leaving_before" or "leaving_after" for a departure.
 _RANGE_DASH = r"[-–—~～ ]*"  # as in 18:55-20:30
 _TIME = re.compile(rf"{_LEAVING_BEFORE}?(?P<clock>{_CLOCK})(?!\d) ?{_WORD_AFTER}?{_RANGE_DASH}", re.IGNORECASE)
 
@@ -76,7 +83,9 @@ class ParsedSignInLine:
 
 
 def _split_name_and_door_number(words: str) -> tuple[str, str]:
-    parts = [part for part in _SEPARATORS.split(extract_name_and_door(words) or words) if part]
+    # `extract_name_and_door` only drops the other columns: "1. 王桂芳 女 3-201" becomes "王桂芳 3-201".
+    name_and_door = extract_name_and_door(words) or words
+    parts = [part for part in _SEPARATORS.split(name_and_door) if part]
     if len(parts) == 1 and (joined_match := _NAME_JOINED_TO_DOOR.fullmatch(parts[0])):
         name, door = joined_match.groups()
         if address.parse_address(door):
@@ -90,7 +99,7 @@ def _split_name_and_door_number(words: str) -> tuple[str, str]:
 def _extract_arrival_departure_times(line: str) -> tuple[str, list[_WrittenTime]]:
     """Return a line without its dates and times, and the times.
 
-    For example, "王桂芳 3-201 18:55 离开20:30" leaves the name and door, and gives (18:55, False) and (20:30, True).
+    For example, "王桂芳 3-201 18:55 离开20:30" leaves the name and door. Its times are 18:55 and the departure 20:30.
     """
     text = _FULL_DATE.sub(" ", line)
     times = []

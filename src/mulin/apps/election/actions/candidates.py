@@ -65,11 +65,15 @@ def list_candidates_in_same_family(
 def _record_eligibility_check(
     locked: ElectionTransaction, candidate: Candidate, checker: str, kin: Sequence[int] = ()
 ) -> None:
-    candidate.checker = clean_required_line(checker, max_length=80, missing_message=_("请填写审查人。"))
-    candidate.save(update_fields=["checker"])
+    """Record that `checker` (one or more typed names) found a candidate eligible.
 
-    # No checker may be a candidate or live at the same door as one. A write-in (a name that a voter added to a ballot)
-    # counts as a candidate only once it has a checker. That is saved above, so a write-in cannot check themselves.
+    `kin` holds the `order` numbers of candidates who are close relatives. If it is empty, the relatives on record stay
+    as they are. Otherwise these are added to them, together with the candidates who live at the same door.
+    """
+    candidate.checker = clean_required_line(checker, max_length=80, missing_message=_("请填写审查人。"))
+    # `require_no_conflict` refuses a checker who is a candidate or lives with one. It ignores a write-in (a name that a
+    # voter added to a ballot) whose `checker` is empty. Saving first therefore stops a write-in checking themselves.
+    candidate.save(update_fields=["checker"])
     for name in ballot_marks.split_typed_names(candidate.checker):
         locked.require_no_conflict(name)
 
@@ -77,6 +81,11 @@ def _record_eligibility_check(
     if kin:
         payload["kin"] = list_candidates_in_same_family(locked, candidate, kin)
     locked.apply_entry("candidate_checked", payload)
+
+
+def _is_in_candidate_household(name: str, candidate: Candidate) -> bool:
+    """Return whether `name` is the candidate's own, or that of somebody who lives at the same door."""
+    return list_household_candidacies(name).filter(pk=candidate.pk).exists()
 
 
 def _cancel_conflicted_eligibility_checks(locked: ElectionTransaction, candidate: Candidate) -> None:
@@ -87,11 +96,12 @@ def _cancel_conflicted_eligibility_checks(locked: ElectionTransaction, candidate
     conflicted_checkers = set()
     for checker in {rival.checker for rival in checked_candidates}:
         checker_names = ballot_marks.split_typed_names(checker)
-        if any(list_household_candidacies(name).filter(pk=candidate.pk).exists() for name in checker_names):
+        if any(_is_in_candidate_household(name, candidate) for name in checker_names):
             conflicted_checkers.add(checker)
 
     for rival in checked_candidates:
         key = str(rival.order)
+        # A cancelled check leaves `checker` on the row, so only the state tells whether the check still holds.
         if rival.checker in conflicted_checkers and locked.state.candidates[key].checked and key not in elected_keys:
             locked.apply_entry("candidate_check_lapsed", {"key": key})
             message = f"因审查人{rival.checker}或其家人成为候选人，您的资格将由他人重新审查，提名仍然有效。"
@@ -287,7 +297,8 @@ def update_candidate_profile(
 
         candidate_key = str(order)
         relatives = list_candidates_in_same_family(locked, candidate, kin)
-        only_note_changed = (
+        # Once voters have voted on a candidate, the rules accept this entry only if nothing but the note differs.
+        is_unchanged_apart_from_note = (
             candidate.speech == old_speech
             and cleaned_pledges == old_pledges
             and woman == locked.state.candidates[candidate_key].woman
@@ -298,7 +309,7 @@ def update_candidate_profile(
             "woman": woman,
             "kin": relatives,
             "digest": compute_candidate_digest(candidate, new_pledges),
-            "note_only": only_note_changed,
+            "note_only": is_unchanged_apart_from_note,
         }
         locked.apply_entry("candidate_described", payload)
 

@@ -83,8 +83,8 @@ def rule_on_result_objection(
         if objection is None:
             raise Http404
 
-        # The reason is stored twice. An objection's `ruling` is always a sealed text, which the objector's own page
-        # shows. The election's public state is rebuilt from the entries alone, and takes the reason from "reason".
+        # The objector's own page shows `objection.ruling`, which is always a sealed text; "text" is the entry's
+        # reference to it. The public state is rebuilt from the entries alone, so "reason" has the words in plain.
         objection.ruling, sealed_payload = store_sealed_text(cleaned_reason)
         locked.apply_entry(
             "result_ruled",
@@ -102,6 +102,13 @@ def rule_on_result_objection(
         locked.notify_people([objection.person], f"您对结果的异议{verdict}：{cleaned_reason}")
 
 
+def _delete_or_shorten_term(office: Office) -> None:
+    """Delete a term of office. If another record protects it, end it on the day after its start instead."""
+    Office.objects.filter(pk=office.pk).update(ends_on=office.starts_on + ONE_DAY)
+    with suppress(ProtectedError):
+        office.delete()
+
+
 def _end_newly_elected_terms(locked: ElectionTransaction, today: date) -> list[int]:
     """End the newly elected's terms as of yesterday, and return the ids of their offices."""
     yesterday = today - ONE_DAY
@@ -114,14 +121,11 @@ def _end_newly_elected_terms(locked: ElectionTransaction, today: date) -> list[i
             continue
 
         locked.notify_people([office.person], f"选举结果已撤销，您的{office.title}职务从今天起终止。")
-        if office.starts_on < yesterday:
+        can_end_yesterday = office.starts_on < yesterday  # a term's `ends_on` must be later than its `starts_on`
+        if can_end_yesterday:
             Office.objects.filter(pk=office.pk).update(ends_on=yesterday)
         else:
-            # A term must end after the day it starts, so this one cannot end yesterday and is deleted. Another record
-            # may protect it from deletion, so it is first cut to the shortest term allowed.
-            Office.objects.filter(pk=office.pk).update(ends_on=office.starts_on + ONE_DAY)
-            with suppress(ProtectedError):
-                office.delete()
+            _delete_or_shorten_term(office)
 
     return office_ids
 
@@ -195,10 +199,13 @@ def _invalidate_election_result(
         verb, {"reason": cleaned_reason, "body": _get_viewer_election_authority(locked), **extra_payload}
     )
 
+    # `candidate.stands` is false for a write-in (a name added to a ballot) whose eligibility is unchecked. Such a
+    # candidate may still have won, so the winners are told as well.
     elected_keys: set[str] = set()
     for vote in locked.state.votes:
         if vote.result:
-            elected_keys.update(*vote.result.seated.values())
+            for post_winner_keys in vote.result.seated.values():
+                elected_keys.update(post_winner_keys)
 
     people = [
         candidate.person for key, candidate in locked.candidates.items() if candidate.stands or key in elected_keys

@@ -1,4 +1,8 @@
-"""The next step of an election, as a sentence and as the page's primary button."""
+"""The next step of an election, as a sentence and as the page's primary button.
+
+An election's `step` is the stage that it has reached. In order, these are "list" (the voter list), "candidates",
+"ballots" (printing), "boxes" (voting), "count", "result" and "offices" (the elected take office).
+"""
 
 from __future__ import annotations
 
@@ -13,6 +17,8 @@ from mulin.apps.election.queries.eligibility import list_obstacles_to_taking_off
 from mulin.apps.election.rules.state import ElectionState, Vote
 from mulin.core.workbench import Link
 
+_MAIN_PAGE = "keep"  # the name of an election's main staff page
+
 
 @dataclass(frozen=True)
 class NextStep:
@@ -23,11 +29,7 @@ class NextStep:
 
 
 def _find_next_voter_list_step(desk: ElectionDesk) -> NextStep:
-    """Return the next step while some problem with the voter list still prevents a vote.
-
-    The possible problems are an open objection, an empty list, a list that is not posted or was posted too late, and a
-    posting of the list, the rulings or the proxies that is missing or out of date.
-    """
+    """Return the next step while some problem with the voter list still prevents a vote."""
     file = desk.file
     state = desk.file.state
     has_open_objection = any(objection.upheld is None for objection in state.list_objections.values())
@@ -44,16 +46,16 @@ def _find_next_voter_list_step(desk: ElectionDesk) -> NextStep:
         is_elected_by_residents = not is_elected_by_representatives and not state.rules.party
         return _build_voter_registration_step(desk, page="many" if is_elected_by_residents else "register")
 
-    # Every remaining problem concerns a posting.
     if is_elected_by_representatives:
+        # With nobody to register, posting the list is the only step offered, whatever the problem is.
         return _build_voter_list_posting_step(desk, _("张贴选民名单。"))
 
     has_current_posting = state.find_first_posting_date("list") and "list" not in state.outdated_notices
     if not has_current_posting:
         return _build_voter_list_posting_step(desk, _("核对“选民名单”，登记完成后打印张贴。"))
 
-    # For example, the list was posted too late, or the proxies are not posted yet. No step is specific to these
-    # problems, so the button opens the voter list's page.
+    # The list is posted, but has another problem, such as having been posted too late. Such problems have no step of
+    # their own, so the general step for the voter list is shown.
     return _build_voter_registration_step(desk, page="register")
 
 
@@ -62,7 +64,7 @@ def _build_voter_registration_step(desk: ElectionDesk, page: str) -> NextStep:
 
 
 def _build_voter_list_posting_step(desk: ElectionDesk, text: str) -> NextStep:
-    return NextStep(text, Link(_("登记公告张贴"), desk.build_page_url("keep", do="notice", kind="list")))
+    return NextStep(text, Link(_("登记公告张贴"), desk.build_page_url(_MAIN_PAGE, do="notice", kind="list")))
 
 
 def _find_next_candidate_step(desk: ElectionDesk) -> NextStep:
@@ -95,13 +97,17 @@ def _find_next_ballot_printing_step(state: ElectionState) -> NextStep:
 
 
 def _find_next_ballot_box_step(state: ElectionState, vote: Vote) -> NextStep:
+    # `state.boxes` has every ballot box, and `vote.boxes` those that have been opened in this vote.
     are_all_boxes_opened = vote.boxes.keys() == state.boxes.keys()
     if are_all_boxes_opened:
-        return NextStep(_("各票箱已开箱，核对票数后开始计票。"), "begin")
-    if not state.rules.in_hall and len(vote.seals) < len(state.boxes):
-        return NextStep(_("当众验箱、封箱，登记封条号。"), "custody")
+        return NextStep(_("各票箱已开箱，核对票数后开始计票。"), "begin")  # begin the count
+
+    needs_seals = not state.rules.in_hall  # in a hall, everybody votes into one box that stays in sight
+    if needs_seals and len(vote.seals) < len(state.boxes):
+        return NextStep(_("当众验箱、封箱，登记封条号。"), "custody")  # seal a box
+
     text = _("发放并填写推荐票，然后开箱清点。") if vote.recommending else _("发放选票、投票，然后开箱清点。")
-    return NextStep(text, "papers")
+    return NextStep(text, "papers")  # open a box and enter its number of ballots
 
 
 def _find_next_vote_counting_step(desk: ElectionDesk, vote: Vote, section: str) -> NextStep:
@@ -165,7 +171,7 @@ def _find_next_preparation_step(desk: ElectionDesk, step: str) -> NextStep:
     return _find_next_ballot_printing_step(desk.file.state)
 
 
-def find_election_next_step(desk: ElectionDesk, step: str, section: str = "keep") -> NextStep:
+def find_election_next_step(desk: ElectionDesk, step: str, section: str = _MAIN_PAGE) -> NextStep:
     """Return an election's next step, which is empty only once the election is over and handed over.
 
     `step` is the stage that the election has reached, and `section` the name of the page being shown.
@@ -180,6 +186,7 @@ def find_election_next_step(desk: ElectionDesk, step: str, section: str = "keep"
         return NextStep(_("上一届向新一届移交工作。"), "handed") if state.awaits_handover else NextStep("")
 
     has_winners = any(state.seated.values())
+    # `may_leave_vacant` means that a further vote for the open seats has been tried, so they may now stay empty.
     if step == "offices" or (state.may_leave_vacant and has_winners):
         return _find_next_inauguration_step(desk)
     return _find_next_preparation_step(desk, step)

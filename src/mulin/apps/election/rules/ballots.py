@@ -18,7 +18,11 @@ from mulin.engines import tally
 
 
 def _list_active_candidates_for_post(state: ElectionState, post: str, since: int = 0) -> list[str]:
-    """Return the keys of a post's candidates who were nominated after at least `since` votes had been decided."""
+    """Return the keys of a post's candidates.
+
+    With `since=1`, only those are returned who were nominated after the election's first vote was decided; with
+    `since=2`, after its second vote, and so on.
+    """
     return [
         key
         for key, candidate in state.candidates.items()
@@ -54,9 +58,10 @@ def _group_reserves_by_rank(
     state: ElectionState, result: tally.Result, post: str, reserves: list[str]
 ) -> list[list[str]]:
     """Group reserves of equal rank, the best first: those who stood for this post lead, then the votes decide."""
-    # The outcomes for this post come last, so they override a candidate's votes for another post.
-    outcomes = sorted(result.outcomes, key=lambda outcome: outcome.post == post)
-    votes_by_key = {outcome.name: outcome.votes for outcome in outcomes}
+    # Somebody with an outcome for this post is ranked by those votes, and anybody else by those for their last post.
+    votes_for_other_posts = {outcome.name: outcome.votes for outcome in result.outcomes if outcome.post != post}
+    votes_for_this_post = {outcome.name: outcome.votes for outcome in result.outcomes if outcome.post == post}
+    votes_by_key = votes_for_other_posts | votes_for_this_post
 
     reserves_by_rank: dict[tuple[bool, int], list[str]] = {}
     for key in reserves:
@@ -66,30 +71,38 @@ def _group_reserves_by_rank(
     return [reserves_by_rank[rank] for rank in sorted(reserves_by_rank, reverse=True)]
 
 
-def _select_runoff_candidates(state: ElectionState, last_vote: Vote, post: str, seats: int) -> list[str]:
-    """Return the keys of a post's runoff candidates: the engine's choice, less withdrawals, plus later nominees.
+def _fill_up_from_reserves(
+    state: ElectionState, result: tally.Result, post: str, seats: int, chosen_keys: list[str], *, women_only: bool
+) -> list[str]:
+    """Return `chosen_keys` followed by the best reserves, until there are more candidates than seats."""
+    reserves = _list_runoff_reserves(state, chosen_keys, women_only=women_only)
+    keys = list(chosen_keys)
+    for equal_reserves in _group_reserves_by_rank(state, result, post, reserves):
+        if len(keys) > seats:
+            break
+        keys += equal_reserves  # reserves of equal rank join together
+    return keys
 
-    If these are too few, the next best fill up: first those who stood for this post, then those who lost
-    another. Later nominees are added last, so that a new nomination never costs anybody else their place.
+
+def _select_runoff_candidates(state: ElectionState, last_vote: Vote, post: str, seats: int) -> list[str]:
+    """Return the keys of a post's candidates in a runoff, which is a further vote for the seats left open.
+
+    The tally proposes candidates from the last vote's result. If these are too few, reserves fill up. Anybody who was
+    nominated for the post since the last vote stands as well.
     """
     assert last_vote.result is not None  # noqa: S101  only counted votes are passed
     second_ballot = tally.second_vote(last_vote.ballot, state.rules.counting, last_vote.result, women=state.women)
     proposed_keys = _find_names_for_post(second_ballot, post) if second_ballot else ()
-    chosen_keys = [key for key in proposed_keys if not state.candidates[key].withdrawn]
+    remaining_keys = [key for key in proposed_keys if not state.candidates[key].withdrawn]
 
     # `kept_for_women` is how many open seats only a woman can take. They belong to the lowest post, which is the last
     # on the ballot. If they are all of that post's open seats, only women can fill up.
     are_all_seats_kept = last_vote.result.kept_for_women >= seats
     women_only = are_all_seats_kept and post == last_vote.posts[-1].key
-    reserves = _list_runoff_reserves(state, chosen_keys, women_only=women_only)
+    chosen_keys = _fill_up_from_reserves(state, last_vote.result, post, seats, remaining_keys, women_only=women_only)
 
-    # Reserves of equal rank join together, until there are more candidates than seats.
-    for equal_reserves in _group_reserves_by_rank(state, last_vote.result, post, reserves):
-        if len(chosen_keys) <= seats:
-            chosen_keys += equal_reserves
-
-    later_nominees = _list_active_candidates_for_post(state, post, since=len(state.decided_votes))
-    return [*chosen_keys, *(key for key in later_nominees if key not in chosen_keys)]
+    nominated_since_last_vote = _list_active_candidates_for_post(state, post, since=len(state.decided_votes))
+    return [*chosen_keys, *(key for key in nominated_since_last_vote if key not in chosen_keys)]
 
 
 def build_next_ballot(state: ElectionState) -> tally.Ballot:
@@ -110,11 +123,7 @@ def build_next_ballot(state: ElectionState) -> tally.Ballot:
 
 
 def describe_candidate_shortages(state: ElectionState, ballot: tally.Ballot) -> Iterator[str]:
-    """Yield the reasons why a ballot's remaining candidates are too few.
-
-    A ballot needs at least one candidate more than it has seats. For the first vote only, `rules.surplus` can
-    demand a share more instead: with a fifth, 7 seats need 9 candidates. `rules.margin` applies to every vote.
-    """
+    """Yield the reasons why a ballot has too few candidates: in all, for one post, or for lack of a woman."""
     is_first_vote = ballot.vote == 1
     # With `blank_lines`, voters write in whom they recommend, so that ballot needs no printed names.
     if state.recommending and state.blank_lines:
@@ -125,15 +134,19 @@ def describe_candidate_shortages(state: ElectionState, ballot: tally.Ballot) -> 
     rules = state.rules
     seats = sum(post.seats for post in ballot.posts)
     standing_keys = {key for _post, key in ballot.lines} - ballot.struck  # `struck` withdrew after printing
+
+    # The ballot as a whole needs one candidate more than it has seats. For the first vote, the rules may instead ask
+    # for a fraction more (`surplus`). For example, 5 seats with a surplus of 2/5 need 5 + 2 = 7 candidates.
     surplus = rules.surplus if is_first_vote else None
     minimum = tally.fewest_standing(seats, surplus)
     if len(standing_keys) < minimum:
         counts = {"seats": seats, "least": minimum, "have": len(standing_keys)}
         yield _("应选 %(seats)s 名，候选人至少需 %(least)s 名，现有 %(have)s 名。") % counts
 
+    # The `margin` says where the extra candidate is needed: on the ballot as a whole ("total"), or for "each" post.
+    needs_extra_for_each_post = rules.margin == "each"
     for post in ballot.posts:
-        # With the margin "each", every post needs more candidates than seats, and not only the ballot as a whole.
-        minimum = post.seats + 1 if rules.margin == "each" else post.seats
+        minimum = post.seats + 1 if needs_extra_for_each_post else post.seats
         candidate_count = len(standing_keys.intersection(post.names))
         if post.seats and candidate_count < minimum:
             message = _("%(post)s候选人至少需 %(least)s 名，现有 %(have)s 名。")

@@ -51,11 +51,11 @@ def _replace_last_vote(state: ElectionState, vote: Vote, **changes: Any) -> Elec
 
 
 def _reset_nominations_after_set_aside_votes(state: ElectionState) -> dict[str, CandidateState]:
-    """Return the candidates with `votes_before_nomination` capped at the number of decided votes that still stand.
+    """Return the candidates with `votes_before_nomination` no longer counting votes that have been set aside.
 
-    A runoff ballot takes in every newcomer: anybody whose `votes_before_nomination` is at least the number of decided
-    votes. Say that Li is nominated after the first vote, and so has 1. If that vote is annulled, Li stands in the new
-    first vote. Unless the 1 becomes 0 when that ballot is printed, Li would also enter its runoff as a newcomer.
+    That field is the number of votes that had been decided when the candidate was nominated. It tells a runoff ballot
+    who was nominated since the last vote. For example, Li is nominated after the first vote, and so has 1. If that vote
+    is annulled and held again, Li was nominated before the new first vote, and so must have 0.
     """
     decided_count = len(state.decided_votes)
     return {
@@ -194,7 +194,9 @@ def apply_ballot_count_begun(state: ElectionState, fact: Fact, at: datetime) -> 
     require(is_recount or vote.boxes.keys() == state.boxes.keys(), _("还有票箱未开启。"))
     _require_ballots_accounted_for(vote)
     if is_recount:
-        # The entry has today's numbers of voters, but a recount is judged by those of the original vote.
+        # The entry has today's numbers of voters, but a recount is judged by those of the original vote, which
+        # `vote.entitled` and `vote.present` have copied. Without a meeting, the attendance is the number of ballots
+        # issued. A recount may correct that number, so None is passed to have it taken again.
         is_at_meeting = fact["present"] is not None
         original_present = vote.present if is_at_meeting else None
         vote = compute_turnout_and_faults(state, vote, due=vote.entitled, present=original_present)
@@ -338,11 +340,13 @@ def apply_result_announced(state: ElectionState, fact: Fact, at: datetime) -> El
     obstacle = describe_obstacle_to_announcing_result(vote)
     require(not obstacle, obstacle)
 
+    # A pile is the published totals of one counting table, or of several small ones together.
     vote = replace(vote, piles=tuple(map(_parse_table_group_totals, fact["piles"])))
     require(vote.sums.papers == vote.papers.returned, _("票数合计不符。"))
 
     photos = {int(table): sha256 for table, sha256 in fact.get("photos", {}).items()}
     require(vote.on_paper <= photos.keys(), _("采用纸面计票的各桌，均须上传已签字的计票单照片。"))
+    # "joined" maps the digest of a misspelt write-in name to the key of the candidate who gets its votes.
     vote = replace(vote, photos=photos, write_in_merges=fact.get("joined", {}))
 
     candidates = dict(state.candidates)
@@ -352,9 +356,11 @@ def apply_result_announced(state: ElectionState, fact: Fact, at: datetime) -> El
     state = replace(state, candidates=candidates, outdated_notices=state.outdated_notices | {"result"})
     result = None  # stays None for a recommendation round, which has totals but no winners
     if not vote.recommending:
-        # Two close relatives may not both serve. Under the rule "post", the tally seats only the one with the higher
-        # post, or with more votes for the same post. Otherwise both can win, and one must withdraw afterwards.
-        conflicting_relatives = state.relatives if state.rules.relatives == "post" else ()
+        # `state.relatives` are the pairs of candidates who are close relatives, and so may not both serve. Under the
+        # rule "post", the tally seats only the one with the higher post, or with more votes for the same post.
+        # Otherwise both can win, and one must withdraw afterwards.
+        tally_seats_one_relative = state.rules.relatives == "post"
+        conflicting_relatives = state.relatives if tally_seats_one_relative else ()
         result = tally.decide(
             vote.ballot,
             state.rules.counting,
@@ -365,5 +371,6 @@ def apply_result_announced(state: ElectionState, fact: Fact, at: datetime) -> El
             ineligible=[key for key, candidate in candidates.items() if candidate.withdrawn],
         )
 
-    # `candidate_count` is kept so that this vote's write-ins are never matched to somebody nominated later.
+    # When this vote is read again later, its write-in names are matched only to the first `candidate_count` candidates.
+    # That leaves out anybody who was nominated afterwards.
     return _replace_last_vote(state, vote, phase="counted", result=result, candidate_count=len(candidates), ended_at=at)
