@@ -58,18 +58,19 @@ class MatterActions:
 
     def build_permitted_actions(self) -> Actions:
         """Return the actions that the viewer is permitted, in menu order."""
-        # The permissions without a dot are checked on the matter. The responsible unit, and the workers who may act
-        # for it, have all four. Other units have:
-        # - "owe" if they have an open commitment on the matter;
-        # - "finish" if they have "owe", or if they worked on the matter before it was reopened and it is unassigned;
-        # - "reply" if they have ever made a commitment on the matter or answered it;
-        # - never "answer".
+        # Each group of actions needs one permission. Those named "matter.…" come from the viewer's roles. The others
+        # depend on the viewer's part in this matter; the responsible unit and workers acting for it have them all.
         groups: tuple[tuple[str, Callable[[], Actions]], ...] = (
-            (reminders.STEER_PERMISSION, self._build_supervision_actions),
+            (reminders.STEER_PERMISSION, self._build_supervision_actions),  # "matter.steer"
+            # Any unit that has ever made a commitment on the matter, or answered it, may also reply.
             ("reply", self._build_reply_actions),
             ("matter.open", self._build_matter_dispatch_actions),
+            # No other unit may answer for the matter.
             ("answer", self._build_acceptance_actions),
+            # A unit with an open commitment may also finish. So may one that worked on the matter before it was
+            # reopened, while no unit is assigned.
             ("finish", self._build_finishing_actions),
+            # A unit with an open commitment also owes work.
             ("owe", self._build_delivery_actions),
             ("answer", self._build_defer_or_decline_actions),
             ("matter.open", partial(build_editing_actions, self.matter, self.kwargs)),
@@ -80,8 +81,9 @@ class MatterActions:
             if gate.has_permission(self.viewer, permission, self.matter):
                 actions |= build_group()
 
-        # The permission "take" (answering a handover) exists only while a handover is pending. Whoever may "answer"
-        # gets the action at other times too, hidden, so that a form sent too late is refused with a message.
+        # "take" is the permission to accept or refuse a handover to another unit, and nobody has it unless one is
+        # pending. Whoever may "answer" still gets the action, with `offered=False`, so that a form sent too late is
+        # refused with a message.
         may_answer_matter = gate.has_permission(self.viewer, "answer", self.matter)
         if may_answer_matter or gate.has_permission(self.viewer, "take", self.matter):
             actions["take"] = self._build_handover_answer_action()
@@ -93,11 +95,13 @@ class MatterActions:
         def run_and_redirect(form: Any) -> str:
             action.run(form)
             matter = find_matter_by_number(self.kwargs["number"])
-            if matter and gate.has_permission(self.viewer, "work", matter):
+            may_still_open_page = matter and gate.has_permission(self.viewer, "work", matter)
+            if may_still_open_page:
                 return ""  # no URL of its own: back to the matter's page
             return reverse("voice:unit")
 
         def build_form(*data: Any) -> Any:
+            # A worker who records a unit's answer for it is also asked who in the unit gave it, and when.
             return relayed_answers.add_who_answered_fields(action.form(*data), name, self.matter, self.viewer)
 
         hotline_due = self.matter.ticket_due_at
@@ -106,9 +110,8 @@ class MatterActions:
             hotline_note = _("热线时限为 %(day)s，延期和挂起均不影响该时限。") % {"day": format_deadline(hotline_due)}
             note = f"{hotline_note} {note}"
 
-        success = action.success  # empty where the action adds its own message
-        if success:
-            success = _("已保存：%(what)s") % {"what": action.label}
+        adds_own_message = not action.success
+        success = action.success if adds_own_message else _("已保存：%(what)s") % {"what": action.label}
 
         wrapped = replace(
             action,
@@ -389,16 +392,16 @@ class MatterActions:
             data = form.cleaned_data
             unit_actions.accept_or_refuse_handover(**self.kwargs, agreed=data["agreed"] == "yes", text=data["text"])
 
-        # The permission "take" belongs to the unit that is asked to take over, and to workers who may act for any unit.
-        # Such a worker may be a member of the unit that asks, and is then not offered the answer, unless they are a
-        # member of the asked unit too.
-        is_in_asked_unit = self.matter.handover in self.viewer.groups  # `handover` is that unit's UUID
-        is_own_offer = self.is_holder and not is_in_asked_unit
+        # In a handover, the responsible (current) unit asks another (receiving) unit to take the matter over. Community
+        # workers may answer for the receiving unit, but are not offered that if they belong only to the current one.
+        is_in_current_unit = self.is_holder
+        is_in_receiving_unit = self.matter.handover in self.viewer.groups  # `handover` is that unit's UUID
+        is_own_request = is_in_current_unit and not is_in_receiving_unit
         return Action(
             _("答复转派"),
             save_handover_answer,
             matter_handling.AnswerHandoverForm,
-            offered=gate.has_permission(self.viewer, "take", self.matter) and not is_own_offer,
+            offered=gate.has_permission(self.viewer, "take", self.matter) and not is_own_request,
             note=_("签收后由该单位负责，反映人将收到通知，办理时限不变。10 分钟内可撤回。"),
             icon="check",
             group=self.unit_group,

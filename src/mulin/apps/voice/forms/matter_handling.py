@@ -20,11 +20,15 @@ from mulin.core.places.models import Place
 from mulin.engines.text.stock_phrases import STOCK_PHRASES
 
 
+def _is_telling_word(word: str) -> bool:
+    """Return whether a word is worth showing: it has several characters, and none is a particle such as 的 or 了."""
+    # The entries of `STOCK_PHRASES` that are one character long include those particles.
+    return len(word) > 1 and not any(character in STOCK_PHRASES for character in word)
+
+
 def _describe_category_suggestion(suggestion: CategorySuggestion) -> str:
-    """Name a suggested category with the words that speak for it, leaving out single characters."""
-    # Besides phrases, `STOCK_PHRASES` holds single grammatical characters such as 的 and 了. `isdisjoint` goes through
-    # a word's characters, and so drops any word that contains one of those.
-    words = [word for word in suggestion.words if len(word) > 1 and STOCK_PHRASES.isdisjoint(word)]
+    """Name a suggested category with the words that speak for it."""
+    words = [word for word in suggestion.words if _is_telling_word(word)]
     if not words:
         return suggestion.name
     return gettext("%(name)s（%(words)s）") % {"name": suggestion.name, "words": gettext("、").join(words)}
@@ -298,7 +302,11 @@ class ProgressForm(TokenForm):
 
 
 class _CommitmentsField(forms.TypedMultipleChoiceField):
-    """A choice of commitments that leaves it to the action to say which are still open, as on a second press."""
+    """A choice of commitments that also accepts those which are not among its choices.
+
+    The choices are the open commitments. If the form is submitted twice, those that the first submission finished are
+    no longer among them. The field lets them through, and the action that receives them decides.
+    """
 
     widget = forms.CheckboxSelectMultiple
 
@@ -324,12 +332,14 @@ class DeliverForm(TokenForm):
         field = self.fields["commitment"]
         field.choices = commitments  # type: ignore[attr-defined]
         field.initial = list(own)
-        is_unambiguous = len(commitments) == len(own) and len(own) <= 1  # none at all, or only one of its own
-        if is_unambiguous:
+        has_own = bool(own)
+        has_other_units = len(commitments) != len(own)
+        has_choice_to_make = has_other_units or len(own) > 1
+        if not has_choice_to_make:
             field.widget = forms.MultipleHiddenInput()
-        elif own:
+        elif has_own:
             field.required = True
-        else:
+        else:  # all are other units' commitments, and the viewer may report their own part without ticking any
             field.help_text = _("以上为其他单位的承诺。仅办结本单位部分的，无需勾选。")
 
 

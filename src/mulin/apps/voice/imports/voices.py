@@ -174,8 +174,8 @@ def ask_about_confidential_callers(draft: ImportDraft) -> None:
         if answer in {_OMIT_CALLER, KEEP}:
             for line in lines:
                 draft.set_text(line, SECRET, answer)
-        declined_lines = set(lines) if answer == SKIP else set()
-        skip_declined_rows(draft, declined_lines)
+        elif answer == SKIP:
+            skip_declined_rows(draft, set(lines))
 
 
 def read_ticket_replies(draft: ImportDraft) -> None:
@@ -208,13 +208,12 @@ def _get_ordinal_among_identical_rows(written_time: str, earlier_times: list[str
 
 
 def _needs_nth(message: ImportedMessage) -> bool:
-    """Return whether only `nth` can keep a message apart from identical ones.
-
-    Without `nth`, identical rows share a key and are imported once. That is right if the same known caller says the
-    same in the same minute. An undated message with an "id" cell needs no `nth` either, as that cell is in its key.
-    """
-    is_undated_with_id = message.has_only_row_number
-    return not (message.has_caller_and_time or is_undated_with_id)
+    """Return whether a message needs `nth` in its key, so that identical rows are imported as separate messages."""
+    if message.has_caller_and_time:  # the same caller saying the same in the same minute is one message
+        return False
+    # A message without a date has its number, such as the serial number 17, in its key, which keeps it apart already.
+    is_keyed_by_number = message.has_only_row_number
+    return not is_keyed_by_number
 
 
 class VoicesImport:
@@ -303,8 +302,10 @@ class VoicesImport:
     def _plan_message_row(self, row: ImportRow) -> str:
         """Return "same" for a known message and "new" for one to record, or "" if the row has errors."""
         text = join_title_and_text(row.text("title"), row.text("words"))
-        if not row.text("words"):  # the title may say it
+        # Reading the row may have left a fault on an empty "words" cell. A title alone is enough, so that is dropped.
+        if not row.text("words"):
             row.faults.pop("words", None)
+        # A "number" is one of Mulin's own register numbers, as found in a list that Mulin exported.
         if earlier := find_by_register_number(row.text("number")):
             is_erased = earlier.words is None
             if not is_erased and earlier.words != normalize_for_comparison(text):
@@ -490,39 +491,42 @@ def _collect_earlier_identical_rows(full_sheet: Sheet, part: Sheet, mapped: Mapp
 def find_rounded_ticket_number_rows(sheet: Sheet, mapped: Mapped) -> frozenset[int]:
     """Return the lines whose ticket number a spreadsheet rounded because it took it for a number.
 
-    A spreadsheet keeps only 15 digits of a number. It turns the further digits into zeros, or shows 2.02511E+13.
-    `cell.fault` is the message with which the file's reader marks a damaged cell. It marks a rounded number if it is
-    written with "E+", or if the file stores it as a number of more than 15 digits.
-
-    A long number without a fault may have been rounded before it was saved as text. If all such numbers have only
-    zeros after the 15th digit, they count as rounded. If even one has other digits there, the column was never
-    rounded, and the zeros in the rest are real.
+    A spreadsheet keeps only 15 digits of a number. It shows 2.02511E+13, or turns the further digits into zeros.
     """
     column = mapped.get("id")
     if column is None:
         return frozenset()
 
-    surely_rounded = set()
-    unmarked_long_numbers = {}
+    rounded_lines = set()
+    long_numbers_by_line = {}
     for line in sheet.lines:
         cell = line.cells[column]
-        is_long = len(cell.text) > SPREADSHEET_PRECISION
-        if is_long and cell.text.isdigit():
-            if cell.fault:
-                surely_rounded.add(line.number)
-            else:
-                unmarked_long_numbers[line.number] = cell.text
-            continue
+        if _is_visibly_rounded(cell):
+            rounded_lines.add(line.number)
+        elif _is_long_number(cell.text):
+            long_numbers_by_line[line.number] = cell.text
 
-        # The reader gives "2.02511E+13" a fault, but not the lower-case "2.02511e+13". A short "1E5" is left alone.
-        may_be_rounded = cell.fault or "e+" in cell.text or is_long
-        if may_be_rounded and _SCIENTIFIC_NOTATION.fullmatch(cell.text):
-            surely_rounded.add(line.number)
+    # The other long numbers may have been rounded before they were saved as text. That is assumed if every one has
+    # only zeros after its 15th digit. If even one has other digits there, the zeros in the rest are real.
+    if all(not number[SPREADSHEET_PRECISION:].strip("0") for number in long_numbers_by_line.values()):
+        rounded_lines.update(long_numbers_by_line)
+    return frozenset(rounded_lines)
 
-    all_end_in_zeros = all(not text[SPREADSHEET_PRECISION:].strip("0") for text in unmarked_long_numbers.values())
-    if all_end_in_zeros:
-        return frozenset(surely_rounded.union(unmarked_long_numbers))
-    return frozenset(surely_rounded)
+
+def _is_long_number(text: str) -> bool:
+    return len(text) > SPREADSHEET_PRECISION and text.isdigit()
+
+
+def _is_visibly_rounded(cell: SheetCell) -> bool:
+    """Return whether a cell by itself shows that its number was rounded."""
+    # The file's reader sets `fault` on a cell written with "E+", or stored as a number of more than 15 digits.
+    is_marked_by_reader = bool(cell.fault)
+    if _is_long_number(cell.text):
+        return is_marked_by_reader
+    if not _SCIENTIFIC_NOTATION.fullmatch(cell.text):
+        return False
+    # The reader misses "2.02511e+13" and "2.02511030000123E17". A short "1E5" is left alone.
+    return is_marked_by_reader or "e+" in cell.text or len(cell.text) > SPREADSHEET_PRECISION
 
 
 def _clear_rounded_ticket_numbers(sheet: Sheet, mapped: Mapped, lines: Collection[int]) -> Sheet:

@@ -64,7 +64,7 @@ def select_past_rating_count(until: datetime, *, pleased: bool) -> Combinable:
         lowest_counted_rating = 1
 
     later_ratings = Evaluation.objects.filter(
-        Q(at__gte=until) | Q(rated_at__gte=until),
+        Q(at__gte=until) | Q(rated_at__gte=until),  # `rated_at` is set if the rating was added after the evaluation
         matter=OuterRef("matter"),
         round=OuterRef("number"),
         satisfied__gte=lowest_counted_rating,
@@ -82,28 +82,32 @@ def select_past_rating_count(until: datetime, *, pleased: bool) -> Combinable:
 def select_past_round_result(until: datetime) -> Combinable:
     """Return an expression for a round's result at a past moment, ignoring later recounts, recurrences and merges.
 
-    A round is one attempt at a matter, and stores only today's result. For `until` on 31 March:
-
-    - A round that ended on 20 March, of a matter that changed in April, may have been recounted since. Its result is
-      read from the matter's last closing entry up to March.
-    - A round that ended in April by being merged was still RUNNING in March.
-    - Any other round keeps today's result. That includes one that was closed in April, as a month's figures count only
-      the rounds that ended in it.
+    A round is one attempt at a matter, and stores only today's result. Two kinds of round are wound back, as described
+    below for `until` on 31 March. Every other round keeps today's result, even if it was closed after `until`.
     """
-    closures = Entry.objects.filter(thread__matter=OuterRef("matter"), verb__in=("settled", "recounted"), at__lt=until)
-    last_outcome = _select_first_payload_value(exclude_undone_verdicts(closures).order_by("-seq"), "outcome")
-
-    # The matter's last closure by then belongs to this round only if no further round had begun.
+    # 1. The round ended by March and its matter has changed since, so its result may have changed too. The result is
+    # read from the matter's last closure up to March. If a next round had begun by then, that closure might be the next
+    # round's, so it is not used.
     next_round = Round.objects.filter(matter=OuterRef("matter"), number=OuterRef("number") + 1, started_at__lt=until)
     may_have_changed = _match_ended_rounds_changed_since(until) & ~Q(result=RoundResult.MERGED) & ~Exists(next_round)
+
+    # 2. The round's matter was merged into another in April, so in March the round was still running.
     was_merged_later = Q(result=RoundResult.MERGED, ended_at__gte=until)
 
     return Case(
-        When(may_have_changed, then=last_outcome),
+        When(may_have_changed, then=_select_last_closing_outcome(until)),
         When(was_merged_later, then=Value(str(RoundResult.RUNNING))),
         default=F("result"),
         output_field=CharField(),
     )
+
+
+def _select_last_closing_outcome(until: datetime) -> Subquery:
+    """Return a subquery for the outcome with which a round's matter was last closed, or recounted, before a moment."""
+    closures = Entry.objects.filter(thread__matter=OuterRef("matter"), verb__in=("settled", "recounted"), at__lt=until)
+    # A closure (a "verdict") is undone when a resident takes back the evaluation that led to it.
+    standing_closures = exclude_undone_verdicts(closures)
+    return _select_first_payload_value(standing_closures.order_by("-seq"), "outcome")
 
 
 def match_matters_merged_before(until: datetime) -> Exists:
