@@ -157,8 +157,8 @@ def delete_loan_reminders(loans: Sequence[Loan]) -> None:
     """Delete the reminders of loans that are being anonymised.
 
     A reminder refers to a station and a due day, and a loan's due day may have changed since, so its own reminders
-    cannot be picked out. All of the borrower's reminders that were finished with when the loan closed are deleted
-    instead. A loan that was never handed out (no `out_at`) has had none.
+    cannot be picked out. Instead, every reminder to the borrower that had left the sending queue (`done_at`) by the
+    loan's `closed_at` is deleted. A loan that was never handed out (no `out_at`) has had none.
     """
     for loan in loans:
         if loan.person_id and loan.out_at and loan.closed_at:
@@ -215,45 +215,68 @@ def _select_loan_if_unchanged(loan: Loan) -> QuerySet[Loan]:
 
 
 def _should_move_day(facility: Facility, day: date, today: date, open_days: OpenDays) -> bool:
-    """Return whether a station is shut on a due or collection day, and moving that day would still be of use."""
+    """Return whether the loans that are due or collected on `day` need their days worked out again.
+
+    They do if the station is shut on that day and has not been open since.
+    """
     if open_days.is_open_on(facility, day):
         return False
 
     next_open_day = open_days.find_next_open_day(facility, day)
-    if next_open_day is None:  # no open day is in sight, so only a day that is still to come counts
+    if next_open_day is None:  # a due day then stays as it is, but a coming collection can still be brought forward
         return day >= today
-    # If the station has been open again since, moving the day would only give another day in the past.
-    return next_open_day >= today
+
+    has_been_open_since = next_open_day < today
+    return not has_been_open_since
+
+
+def _list_loans_with_station_visits(today: date) -> QuerySet[Loan]:
+    """Return the open loans for which the borrower has to come to the station on or by a certain day.
+
+    - A loan that is out is returned by `due_on`.
+    - A held book is collected by `due_on`, and has no `fetch_on`.
+    - A reserved tool or vehicle is collected on `fetch_on` and returned by `due_on`.
+    """
+    # A held book has no deadline while the reader has yet to be told (`untold`), or if it is delivered (`to_door`).
+    held_books = Q(state=State.READY, item__kind=ItemKind.BOOK, untold=False, to_door=False)
+    # A day that has just passed counts too: the hours may have been put right only afterwards.
+    current_loans = Loan.objects.filter(state__in=OPEN_STATES, due_on__gte=today - LONGEST_BREAK)
+    return current_loans.filter(Q(state=State.OUT) | held_books | DAILY_RESERVATIONS)
+
+
+def _collect_visit_days(loans: QuerySet[Loan]) -> set[tuple[int, date]]:
+    """Return each station's id with each day that is the `due_on` or `fetch_on` of one of its `loans`."""
+    visit_days: set[tuple[int, date]] = set()
+    for station_id, due_on, fetch_on in loans.values_list("station", "due_on", "fetch_on").distinct():
+        visit_days.add((station_id, due_on))
+        if fetch_on:
+            visit_days.add((station_id, fetch_on))
+    return visit_days
+
+
+def _build_closed_days_filter(visit_days: set[tuple[int, date]], today: date, open_days: OpenDays) -> Q:
+    """Check the opening hours, which SQL cannot do, and return a filter for the loans on the days that must move."""
+    facilities = {station.pk: station.facility for station in Station.objects.select_related("facility")}
+    on_closed_day = Q(pk__in=[])
+    for station_id, day in visit_days:
+        if _should_move_day(facilities[station_id], day, today, open_days):
+            on_closed_day |= Q(Q(due_on=day) | Q(fetch_on=day), station=station_id)
+    return on_closed_day
 
 
 def _list_loans_on_closed_days(today: date, open_days: OpenDays) -> list[Loan]:
-    """Return the loans whose due or collection day falls on a day when their station is shut.
+    """Return the loans whose `due_on` or `fetch_on` falls on a day when their station is shut.
 
-    Reservations of tools and vehicles that have no collection day (`fetch_on`) yet are returned too, to be given one.
+    Reservations of tools and vehicles that have no `fetch_on` yet are returned too, to be given one.
     """
-    # Books held for collection with a running deadline. There is none while the reader has yet to be told (`untold`),
-    # or if a neighbour delivers the book (`to_door`).
-    held_books = Q(state=State.READY, item__kind=ItemKind.BOOK, untold=False, to_door=False)
-    # A day that has just passed counts too: the hours may have been put right only afterwards.
-    loans = Loan.objects.filter(
-        Q(state=State.OUT) | held_books | DAILY_RESERVATIONS, state__in=OPEN_STATES, due_on__gte=today - LONGEST_BREAK
-    )
-    loan_days = list(loans.values_list("station", "due_on", "fetch_on").distinct())
-    if not loan_days:
+    loans = _list_loans_with_station_visits(today)
+    visit_days = _collect_visit_days(loans)
+    if not visit_days:
         return []
 
-    facilities = {station.pk: station.facility for station in Station.objects.select_related("facility")}
-    station_days: set[tuple[int, date]] = set()
-    for station_id, due_on, fetch_on in loan_days:
-        station_days.update((station_id, day) for day in (due_on, fetch_on) if day)
-
-    # Opening hours are checked in Python, so each affected pair of station and day is added to the filter.
-    needs_new_days = DAILY_RESERVATIONS & Q(fetch_on=None)
-    for station_id, day in station_days:
-        if _should_move_day(facilities[station_id], day, today, open_days):
-            needs_new_days |= Q(Q(due_on=day) | Q(fetch_on=day), station=station_id)
-
-    loans = loans.filter(needs_new_days).exclude(station__facility__ends_on__lt=today)
+    lacks_collection_day = DAILY_RESERVATIONS & Q(fetch_on=None)
+    on_closed_day = _build_closed_days_filter(visit_days, today, open_days)
+    loans = loans.filter(lacks_collection_day | on_closed_day).exclude(station__facility__ends_on__lt=today)
     return list(loans.select_related(*JOINS).order_by("item", "due_on", "pk"))
 
 
@@ -311,7 +334,10 @@ def move_loans_to_open_days(now: datetime, open_days: OpenDays) -> None:
 
         moved_loans = []
         for loan, fetch_on, due_on in moves:
-            must_tell_borrower = _store_rescheduled_loan_dates(loan, fetch_on, due_on, now)
+            if not _select_loan_if_unchanged(loan).exists():
+                continue
+            must_tell_borrower = _would_days_surprise_borrower(loan, fetch_on, due_on)
+            _store_rescheduled_loan_dates(loan, fetch_on, due_on, now)
             if must_tell_borrower:
                 moved_loans.append(loan)
         _queue_reminders([loan for loan in moved_loans if loan.state == State.OUT], now)
@@ -337,18 +363,17 @@ def _notify_of_moved_pickups(moved_loans: Sequence[Loan], now: datetime, open_da
     private_notices.queue_personal_notes(notes, now=now)
 
 
-def _store_rescheduled_loan_dates(loan: Loan, fetch_on: date | None, due_on: date, now: datetime) -> bool:
-    """Store a loan's new collection and due days; return whether the borrower needs to be told."""
-    if not _select_loan_if_unchanged(loan).exists():
-        return False
-
-    # A reservation that gets its first collection day is compared with the day on which it begins.
-    old_fetch_on = loan.fetch_on
-    if old_fetch_on is None and fetch_on:
+def _would_days_surprise_borrower(loan: Loan, fetch_on: date | None, due_on: date) -> bool:
+    """Return whether the new collection or due day differs from the one that the borrower expects."""
+    if loan.fetch_on is None and fetch_on:
+        # No collection day was set before, so the borrower expects to collect on the first day that they asked for.
         starts_at, _ends_at = get_requested_loan_period(loan)
-        old_fetch_on = to_local_date(starts_at)
-    old_days = (old_fetch_on, loan.due_on)
+        return fetch_on != to_local_date(starts_at) or due_on != loan.due_on
+    return fetch_on != loan.fetch_on or due_on != loan.due_on
 
+
+def _store_rescheduled_loan_dates(loan: Loan, fetch_on: date | None, due_on: date, now: datetime) -> None:
+    """Set the new collection and due days on `loan`, and save it."""
     # Withdraw the unsent reminder of a loan that is out, or the notice of a held book: both name the old day.
     if loan.state == State.OUT:
         withdraw_loan_reminder(loan, now)
@@ -363,7 +388,6 @@ def _store_rescheduled_loan_dates(loan: Loan, fetch_on: date | None, due_on: dat
     loan.fetch_on = fetch_on
     loan.due_on = due_on
     loan.save(update_fields=["fetch_on", "due_on", "ends_at", "reminder"])
-    return old_days != (fetch_on, due_on)
 
 
 def _build_rescheduled_pickup_messages(loans: Sequence[Loan]) -> list[private_notices.PersonalNote]:

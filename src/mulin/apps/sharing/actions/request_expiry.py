@@ -24,20 +24,24 @@ from mulin.core.places.open_days import OpenDays
 
 State = Loan.State
 Why = Loan.Why
+_NO_MESSAGE = ""
 
 
 def _build_expiry_filter(today: date) -> Q:
-    # A weekly reservation must be confirmed by `confirm_by`. That concerns only its dates after that day, since the
-    # earlier ones are approved already.
-    confirmation_is_over = Q(confirm_by__lt=today)
-    reminder_is_due = Q(confirm_by__lte=today + CONFIRMATION_NOTICE, reminded=False)
-    unconfirmed = (confirmation_is_over | reminder_is_due) & Q(due_on__gt=F("confirm_by"))
+    """Return a filter for the waiting loans that must be closed, or whose borrower must be asked to confirm them."""
+    borrower_has_left = Q(person__left_on__isnull=False)
+    room_closes_first = Q(item__facility__ends_on__lt=F("due_on"))
+
+    # A weekly reservation is approved up to `confirm_by`. Its later dates are kept only if the borrower confirms them.
+    needs_confirmation = Q(due_on__gt=F("confirm_by"))
+    must_ask_to_confirm = needs_confirmation & Q(confirm_by__lte=today + CONFIRMATION_NOTICE, reminded=False)
+    was_not_confirmed = needs_confirmation & Q(confirm_by__lt=today)
 
     to_be_brought = Q(state=State.READY, to_door=True)  # the borrower is not to blame for a missed delivery
     has_lapsed = Q(due_on__lt=today) & ~to_be_brought
-    borrower_has_left = Q(person__left_on__isnull=False)
-    room_closes_first = Q(item__facility__ends_on__lt=F("due_on"))
-    return Q(state__in=WAITING_STATES) & (has_lapsed | borrower_has_left | room_closes_first | unconfirmed)
+    return Q(state__in=WAITING_STATES) & (
+        borrower_has_left | room_closes_first | must_ask_to_confirm | was_not_confirmed | has_lapsed
+    )
 
 
 def expire_loan_requests(*, now: datetime) -> None:
@@ -60,7 +64,7 @@ def expire_loan_requests(*, now: datetime) -> None:
                     loans_to_notify.setdefault((loan.series, outcome), loan)
 
             for (_series, outcome), loan in loans_to_notify.items():
-                if outcome == response_deadlines.CONFIRM:
+                if outcome == response_deadlines.CONFIRM:  # this message has no fixed text, as it names the deadline
                     response_deadlines.notify_of_deadline(loan, now)
                 else:
                     notices.notify_borrower(loan, text=outcome, now=now)
@@ -97,43 +101,50 @@ def _does_room_close_before_loan(loan: Loan) -> bool:
 
 
 def _start_confirmation_period(loan: Loan, now: datetime) -> None:
-    # Even if the server was off for a long time, the borrower gets the full period to answer.
+    """Give the borrower the full period to confirm, counted from when the request to do so reaches them.
+
+    The deadline set here is provisional. While the loan is `untold`, `response_deadlines` keeps extending it, and
+    fixes it when the message has been delivered.
+    """
     loan.confirm_by = response_deadlines.compute_response_deadline(loan, now)
     loan.reminded = True
-    loan.untold = True  # that period begins only when the notice has arrived
+    loan.untold = True
     loan.save()
 
 
+def _decline_request_for_closed_room(loan: Loan, now: datetime) -> None:
+    """Decline a request as a keeper would, with the room's closure as the `answer` that gives the reason."""
+    with override("zh-hans"):
+        loan.answer = str(notices.CLOSED)
+    close_loan(loan, State.MISSED, now, Why.DECLINED)
+
+
 def _advance_waiting_loan_request(loan: Loan, today: date, now: datetime) -> str | Promise:
-    """Close or advance a loan that `_build_expiry_filter` has selected, and return what the borrower must be told.
+    """Close a loan that is over, or start its confirmation period; return which message the borrower gets.
 
-    The filter selects a loan for one of four reasons, which are tried in turn: the borrower has left, the room closes
-    first, a confirmation is due, or `due_on` has passed.
-
-    The result is a message from `notices`, or "" for none, or the code `response_deadlines.CONFIRM` if the borrower
-    must be asked to confirm. That message names the deadline, so it is worded separately.
+    `notices.MISSED` is the message for any unsuccessful request: "Your reservation did not succeed", followed by the
+    loan's `why` and `answer`. `response_deadlines.CONFIRM` stands for the request to confirm.
     """
     if loan.person and loan.person.left_on:
         close_loan(loan, State.DROPPED, now, Why.LEFT)
-        return ""
+        return _NO_MESSAGE
 
     if _does_room_close_before_loan(loan):
-        with override("zh-hans"):
-            loan.answer = str(notices.CLOSED)
-        close_loan(loan, State.MISSED, now, Why.DECLINED)
+        _decline_request_for_closed_room(loan, now)
         return notices.MISSED
 
     needs_confirmation = loan.confirm_by is not None and loan.confirm_by < loan.due_on
-    if needs_confirmation and not loan.reminded:
+    must_ask_to_confirm = needs_confirmation and not loan.reminded
+    if must_ask_to_confirm:
         _start_confirmation_period(loan, now)
         return response_deadlines.CONFIRM
 
-    confirmation_is_over = loan.confirm_by is not None and loan.confirm_by < today
-    if needs_confirmation and confirmation_is_over:
+    was_not_confirmed = needs_confirmation and loan.confirm_by is not None and loan.confirm_by < today
+    if was_not_confirmed:
         close_loan(loan, State.DROPPED, now, Why.SILENT)
         return notices.MISSED
 
-    # Only the filter's last reason remains: `due_on` has passed.
+    # Any other loan that `_build_expiry_filter` selects is past its `due_on`.
     return _close_lapsed_loan_request(loan, now)
 
 
@@ -146,11 +157,13 @@ def _close_lapsed_loan_request(loan: Loan, now: datetime) -> str | Promise:
     if loan.item.kind == ItemKind.ROOM:  # the room counts as used, whether or not the key was collected
         loan.out_at = loan.starts_at
         close_loan(loan, State.BACK, now)
-        return ""
+        return _NO_MESSAGE
 
     close_loan(loan, State.DROPPED, now, Why.LAPSED)
-    if not loan.item.is_book:
-        return ""
+    if not loan.item.is_book:  # an uncollected tool or vehicle lapses without a message
+        return _NO_MESSAGE
+
+    # An unsent "your book is ready" is no longer true. `UNFETCHED` says that the book is not held any more.
     notices.withdraw_loan_notices(loan, now)
     return notices.UNFETCHED
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections import Counter
+from collections import Counter, defaultdict
 from datetime import datetime
 from typing import NamedTuple
 
@@ -42,19 +42,23 @@ _LONGEST_NAME = 120  # of an author or a publisher
 _LONGEST_TITLE = 200
 
 
-class _BarcodeUse(NamedTuple):
-    """The title that has a barcode, and the line of the sheet that last gave it; 0 if no line has yet."""
+class _StockKey(NamedTuple):
+    """One book at one station. `item_key` is `Item.key`, which is made from the title and the edition."""
 
-    title: str
-    line: int = 0
+    station_id: int
+    item_key: str
+
+
+def _build_stock_key(new_copy: NewCopy) -> _StockKey:
+    return _StockKey(new_copy.station.pk, new_copy.details.compute_key(new_copy.station))
 
 
 class BooksImport:
     """The importer of library books; a repeated import adds only the missing copies.
 
     A copy is known by its barcode. Rows without one say how many copies of a title there are, alone or together.
-    They are compared by "stock key", which is the station with the item's key. Each row uses up as many catalogued
-    copies as it lists, and only the rest are new. For example, with 3 copies in the catalogue, two rows of 2 add 1.
+    Each row is matched with as many catalogued copies of its book and station as it lists, and only the rest are new.
+    No copy is matched twice. For example, with 3 copies in the catalogue, two rows of 2 add 1.
 
     A row that lists lost, withdrawn or broken copies is "ended". `row.text(ENDED)` is then that `Copy.State`, and
     `row.text(ENDED_WORDS)` is the text of the cell that said so.
@@ -71,34 +75,37 @@ class BooksImport:
         self._stations = list(usable_stations)
         self._new_copies: list[NewCopy] = []
         self._state_changes: list[tuple[Copy, str]] = []
-        self._barcode_uses: dict[tuple[int, str], _BarcodeUse] = {}  # by station and barcode
-        # Catalogued copies that no row has matched yet, by stock key: the station and the item's key.
-        self._unmatched = Counter[tuple[int, str]]()
-        # The lost, withdrawn and broken copies that no ended row has matched yet, by stock key and state.
-        self._unmatched_ended = Counter[tuple[int, str, str]]()
-        self._catalogued_keys: set[tuple[int, str]] = set()  # the stock keys before the import
+        self._catalogued_titles: dict[tuple[int, str], str] = {}  # by station id and barcode
+        self._lines_seen: dict[tuple[int, str], int] = {}  # the sheet's line numbers, by station id and barcode
+        self._catalogued_keys: set[_StockKey] = set()
+        # How many catalogued copies, in any state, no row has matched yet.
+        self._unmatched = Counter[_StockKey]()
+        # For each of `ENDED_STATES`, how many catalogued copies in that state no ended row has matched yet.
+        self._unmatched_by_state: defaultdict[str, Counter[_StockKey]] = defaultdict(Counter)
         self._row_numbers: set[str] = set()  # values of the barcode column that are no barcodes
 
     def _load_catalogue(self) -> None:
         """Load the barcodes and the counts of copies with which the rows are compared."""
         copies = Copy.objects.filter(home__in=self._stations)
         barcodes = copies.values_list("home", "barcode", "item__title")
-        self._barcode_uses = {(station_id, barcode): _BarcodeUse(title) for station_id, barcode, title in barcodes}
+        self._catalogued_titles = {(station_id, barcode): title for station_id, barcode, title in barcodes}
 
-        copy_counts = copies.values_list("home", "item__key").annotate(Count("pk"))
-        self._unmatched = Counter({(station_id, item_key): count for station_id, item_key, count in copy_counts})
+        self._unmatched = Counter()
+        for station_id, item_key, count in copies.values_list("home", "item__key").annotate(Count("pk")):
+            self._unmatched[_StockKey(station_id, item_key)] = count
         self._catalogued_keys = set(self._unmatched)
 
         ended_copies = copies.filter(state__in=ENDED_STATES)
         ended_counts = ended_copies.values_list("home", "item__key", "state").annotate(Count("pk"))
-        self._unmatched_ended = Counter(
-            {(station_id, item_key, state): count for station_id, item_key, state, count in ended_counts}
-        )
+        self._unmatched_by_state = defaultdict(Counter)
+        for station_id, item_key, state, count in ended_counts:
+            self._unmatched_by_state[state][_StockKey(station_id, item_key)] = count
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found; keep the changes for `write`."""
         self._new_copies = []
         self._state_changes = []
+        self._lines_seen = {}
         self._load_catalogue()
         self._row_numbers = self._find_row_numbers_in_barcodes(sheet, mapped)
 
@@ -118,35 +125,37 @@ class BooksImport:
     def _find_row_numbers_in_barcodes(self, sheet: Sheet, mapped: Mapped) -> set[str]:
         """Return the barcode column's values that only number the sheet's rows and must not become barcodes.
 
-        A short number such as 17 may be a row number, or a real barcode of a small library. The values are taken for
-        row numbers only if they include 1, and are either written as a spreadsheet counts (1, 2 rather than 001, 002)
-        or are known in the catalogue as barcodes of other books.
+        A short number such as 17 may be a row number, or a real barcode of a small library.
         """
         if "barcode" not in mapped:
             return set()
 
-        titles_by_number = {}
-        for line in reversed(sheet.lines):  # of two rows with one number, the first has it
+        titles_by_number: dict[str, str] = {}
+        for line in sheet.lines:
             title = codes.normalize_book_title(line.cells[mapped["title"]].text)
-            titles_by_number[line.cells[mapped["barcode"]].text] = build_name_key(title)
+            titles_by_number.setdefault(line.cells[mapped["barcode"]].text, build_name_key(title))
 
-        # `find_row_numbers` keeps the values that are short or form a series.
-        numbers = {number for number in find_row_numbers(titles_by_number.keys()) if number.isdecimal()}
-        includes_one = 1 in map(int, numbers)  # also when padded, as in 001
-        if not includes_one:
+        # The candidates are numbers of up to four digits, and longer ones too if the column has both a 1 and a 2.
+        candidates = {text for text in find_row_numbers(titles_by_number.keys()) if text.isdecimal()}
+
+        # Row numbers begin at 1, which may be written 001.
+        if not any(int(text) == 1 for text in candidates):
             return set()
 
-        is_unpadded = {"1", "2"} <= numbers
-        if is_unpadded or self._are_barcodes_of_other_books(numbers, titles_by_number):
-            return numbers
-        return set()
+        # Without leading zeros, they are taken for the spreadsheet's own numbering.
+        if "1" in candidates and "2" in candidates:
+            return candidates
+
+        # 001, 002 could be either. A real barcode names the same book in the sheet as in the catalogue, so if 001 is
+        # one title here and another there, the sheet is only counting its rows.
+        return candidates if self._are_barcodes_of_other_books(candidates, titles_by_number) else set()
 
     def _are_barcodes_of_other_books(self, numbers: set[str], titles_by_number: dict[str, str]) -> bool:
         """Return whether, of the numbers that are catalogued barcodes, at least half have another title there."""
         station_ids = {station.pk for station in self._list_community_stations()}
         stored_titles = {
-            code: build_name_key(use.title)
-            for (station_id, code), use in self._barcode_uses.items()
+            code: build_name_key(title)
+            for (station_id, code), title in self._catalogued_titles.items()
             if code in numbers and station_id in station_ids
         }
         return compare_names_by_number(titles_by_number, stored_titles).is_another_list
@@ -190,38 +199,35 @@ class BooksImport:
 
         return self._plan_copies_in_stock(NewCopy(details, station), count)
 
+    def _match_catalogued_copies(self, stock_key: _StockKey, count: int) -> int:
+        """Mark up to `count` catalogued copies as matched, so that no later row gets them; return how many."""
+        matched_count = min(count, self._unmatched[stock_key])
+        self._unmatched[stock_key] -= matched_count
+        return matched_count
+
     def _plan_copies_in_stock(self, new_copy: NewCopy, count: int) -> str:
         """Plan a row of copies without barcodes: match them with catalogued copies, and add only the surplus."""
-        stock_key = (new_copy.station.pk, new_copy.details.compute_key(new_copy.station))
-        matched_count = min(count, self._unmatched[stock_key])
-        new_count = count - matched_count
-        self._unmatched[stock_key] -= matched_count
+        new_count = count - self._match_catalogued_copies(_build_stock_key(new_copy), count)
         self._new_copies += [new_copy] * new_count
         return "new" if new_count else "same"
 
     def _plan_lost_or_withdrawn_copies(self, new_copy: NewCopy, count: int, row: ImportRow) -> str:
-        """Plan the import of a row of book copies without barcodes that are lost, withdrawn or broken.
+        """Plan a row of copies without barcodes that are lost, withdrawn or broken."""
+        _require_one_state_for_all_copies(row, count)
 
-        A title that is not in the catalogue is added in that state. For a catalogued title, the row is unchanged
-        if enough copies are in that state already. Otherwise some copy would have to change its state, and without
-        a barcode nobody can tell which, so the row is an error.
-        """
-        if count > 1 and _PARTIAL_COUNT.search(row.text(ENDED_WORDS)):
-            message = _("“%(text)s”仅涉及部分册数，请将这几册另列一行。")
-            raise Wrong("count", message % {"text": row.text(ENDED_WORDS)[:20]})
-
-        stock_key = (new_copy.station.pk, new_copy.details.compute_key(new_copy.station))
-        is_catalogued_title = stock_key in self._catalogued_keys
-        if not is_catalogued_title:
+        stock_key = _build_stock_key(new_copy)
+        if stock_key not in self._catalogued_keys:
             self._new_copies += [new_copy] * count
             return "new"
-        if self._unmatched_ended[*stock_key, new_copy.state] < count:
+
+        # The row may only repeat what the catalogue says. If it lists 2 lost copies and the catalogue has 1, another
+        # copy would have to be marked as lost, and without a barcode nobody can tell which.
+        unmatched_in_state = self._unmatched_by_state[new_copy.state]
+        if count > unmatched_in_state[stock_key]:
             raise Wrong("barcode", _("该书已登记，无法确定是哪一册，请填写条码。"))
 
-        # These copies are now accounted for, so that a later row cannot match them again. `_unmatched` counts copies in
-        # every state, so an earlier row of copies in stock may have used it up already; it stops at 0.
-        self._unmatched_ended[*stock_key, new_copy.state] -= count
-        self._unmatched[stock_key] = max(0, self._unmatched[stock_key] - count)
+        unmatched_in_state[stock_key] -= count
+        self._match_catalogued_copies(stock_key, count)
         return "same"
 
     def _plan_copy_state_change(self, new_copy: NewCopy, row: ImportRow) -> str:
@@ -241,17 +247,18 @@ class BooksImport:
         return "changed"
 
     def _plan_barcoded_book_import(self, new_copy: NewCopy, row: ImportRow) -> str:
+        """Plan a row with a barcode: a new copy, or a catalogued one, which the row may report as ended."""
         barcode_key = (new_copy.station.pk, new_copy.barcode)
-        known_title, earlier_line = self._barcode_uses.get(barcode_key, _BarcodeUse(title=""))
-        if earlier_line:
-            raise Wrong("barcode", _("条码与第 %(line)s 行重复。") % {"line": earlier_line})
-        if known_title and build_name_key(known_title) != build_name_key(new_copy.details.title):
-            raise Wrong("barcode", _("该条码已用于《%(title)s》。") % {"title": known_title})
+        if barcode_key in self._lines_seen:
+            raise Wrong("barcode", _("条码与第 %(line)s 行重复。") % {"line": self._lines_seen[barcode_key]})
 
-        self._barcode_uses[barcode_key] = _BarcodeUse(new_copy.details.title, line=row.line)
-        if known_title:  # the copy is already in the catalogue
-            stock_key = (new_copy.station.pk, new_copy.details.compute_key(new_copy.station))
-            self._unmatched[stock_key] = max(0, self._unmatched[stock_key] - 1)
+        catalogued_title = self._catalogued_titles.get(barcode_key)
+        if catalogued_title and build_name_key(catalogued_title) != build_name_key(new_copy.details.title):
+            raise Wrong("barcode", _("该条码已用于《%(title)s》。") % {"title": catalogued_title})
+
+        self._lines_seen[barcode_key] = row.line
+        if catalogued_title:
+            self._match_catalogued_copies(_build_stock_key(new_copy), count=1)
             return self._plan_copy_state_change(new_copy, row) if row.text(ENDED) else "same"
 
         self._new_copies.append(new_copy)
@@ -265,6 +272,13 @@ class BooksImport:
 
         items, copies = add_copies_to_catalogue(lines=self._new_copies, by=self._by, now=self._now, imported=True)
         journal.track_created([*items, *copies])
+
+
+def _require_one_state_for_all_copies(row: ImportRow, count: int) -> None:
+    """Refuse a row of several copies whose remark is about only some of them, such as 丢失1本 ("1 lost")."""
+    if count > 1 and _PARTIAL_COUNT.search(row.text(ENDED_WORDS)):
+        message = _("“%(text)s”仅涉及部分册数，请将这几册另列一行。")
+        raise Wrong("count", message % {"text": row.text(ENDED_WORDS)[:20]})
 
 
 def _parse_item_details(row: ImportRow) -> ItemDetails:

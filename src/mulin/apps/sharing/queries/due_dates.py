@@ -41,33 +41,34 @@ def fit_due_date_around_reservations(
 ) -> tuple[date, date] | None:
     """Return a loan's due date and the last day on which it blocks the item; None if it is reserved even today.
 
-    The loan may run until `last_day`, but is shortened so that it does not get in the way of `other_loans`. The item
-    may come back on the first reserved day, when the next borrower collects it; it does not block that day.
-
-    For example, for a long loan from a station that is closed at weekends:
-
-        reserved from    due on       blocks until
-        Thursday         Wednesday    Wednesday
-        Monday           Monday       Sunday
-        Sunday           Friday       Friday
+    The loan may run until `last_day`, but is shortened so that it does not get in the way of `other_loans`.
     """
     # A due date on a closed day moves on to the next open day, so reservations matter up to that later day.
-    unshortened_due_on = compute_due_date(station, last_day, now)
-    last_free_day = _find_last_unreserved_day(item, other_loans, unshortened_due_on, now)
+    search_until = compute_due_date(station, last_day, now)
+    last_free_day = _find_last_unreserved_day(item, other_loans, search_until, now)
     if last_free_day is None:
         return None
 
-    due_on = compute_due_date(station, min(last_free_day, last_day), now)
-    due_on = _pull_back_if_past_reservation(due_on, last_free_day, station, now)
-    last_blocked_day = min(due_on, last_free_day)
-    return due_on, last_blocked_day
+    due_on = _choose_return_day(station, last_day=last_day, last_free_day=last_free_day, now=now)
+    # An item that comes back on the first reserved day goes straight to the next borrower, and does not block that day.
+    blocks_until = min(due_on, last_free_day)
+    return due_on, blocks_until
 
 
-def _pull_back_if_past_reservation(due_on: date, last_free_day: date, station: Station, now: datetime) -> date:
-    """Return `due_on`, or an earlier open day if closed days have pushed it beyond the first reserved day."""
+def _choose_return_day(station: Station, *, last_day: date, last_free_day: date, now: datetime) -> date:
+    """Return the day on which the item must be back, which is the first reserved day at the latest.
+
+    The examples are for a long loan from a station that is closed at weekends.
+    """
     first_reserved_day = last_free_day + DAY
-    if due_on <= first_reserved_day:
-        return due_on
+    loan_ends_on = min(last_free_day, last_day)
 
+    # Normally it is due on the first open day from the loan's end. If it is reserved from Thursday, that is Wednesday.
+    # If it is reserved from Monday, the loan ends on Sunday and is due on Monday, which is just in time.
+    usual_due_on = compute_due_date(station, loan_ends_on, now)
+    if usual_due_on <= first_reserved_day:
+        return usual_due_on
+
+    # If it is reserved from Sunday, Monday is too late, so it is due on the Friday before.
     last_open_day = OpenDays().find_last_open_day(station.facility, to_local_date(now), last_free_day)
     return last_open_day or last_free_day

@@ -1,7 +1,8 @@
 """A community's submission of a collected form, and the office's joining of all submissions into one file.
 
 A community answers in one of two ways. It has Mulin fill in the office's blank form from the residents' records, or it
-uploads a copy that it has completed itself. `setup.is_submission` is true only in the second case.
+uploads a copy that it has completed itself. Both are submitted here, but the flag `setup.is_submission` marks only the
+second kind, and is read as "completed by the community".
 
 The community's file is not passed on. The office gets its own blank form, filled from what each fill has stored:
 
@@ -57,11 +58,51 @@ def _store_submitted_content(
     fill.save(update_fields=["file", "figures", "submitted_rows", "gaps"])
 
 
-def _build_rows_for_office(office_blank: OpenForm, opened: OpenForm, plan: FillPlan) -> list[PlannedRow]:
+def _compute_submitted_values(opened: OpenForm) -> FillPlan:
+    """Return the values that Mulin writes into the community's form, or refuse if it cannot be filled in yet."""
+    # `log` records the reading of sensitive values in the access log. For a file that the community completed, they
+    # are read now and stored. Otherwise they are read, and logged, when the office downloads the joined file.
+    is_completed_by_community = opened.setup.is_submission
+    plan = compute_form_fill_values(opened, log=is_completed_by_community)
+    require(not plan.refusal, plan.refusal)
+    return plan
+
+
+def _build_rows_for_office(
+    collection: Collection, opened: OpenForm, plan: FillPlan, *, by: Viewer, now: datetime
+) -> list[PlannedRow]:
     """Return the rows that the office receives: the values of the `plan`, and all that the community typed itself."""
+    office_blank = submissions.open_collected_form(collection, by, now)
     rows = submissions.list_submitted_rows(office_blank, opened, plan)
     _write_joined_file(office_blank, rows)  # a trial run, which refuses any value that the office's file cannot take
     return rows
+
+
+def _build_final_setup(fill: Fill, setup: FormSetup, plan: FillPlan) -> FormSetup:
+    """Return the setup to store: addressed to the office, with Mulin's guesses about the columns marked as accepted."""
+    subdistrict = find_subdistrict()
+    office_name = subdistrict.name if subdistrict else ""
+    return replace(confirm_proposed_setup(setup, plan), recipient=office_name, purpose=fill.title)
+
+
+def _lock_open_answer(fill: Fill) -> Answer:
+    """Lock and return the community's `Answer`, which points to the fill that it has submitted, if any."""
+    answer = Answer.objects.select_for_update().filter(collection=fill.collection, place=fill.place).first()
+    if answer is None or answer.collection.closed_at:
+        raise Refusal(_("街道已结束收表。"))
+    return answer
+
+
+def _log_handover_to_office(opened: OpenForm, office_rows: list[PlannedRow], final_setup: FormSetup) -> None:
+    """Log whose data the office receives, and in which columns, including those that the community typed itself."""
+    log_form_handover(opened, FillPlan(lines=office_rows), final_setup.recipient, final_setup.purpose)
+
+
+def _replace_submitted_fill(answer: Answer, fill: Fill) -> None:
+    _delete_submitted_rows(answer)
+    answer.fill = fill
+    answer.returned_for = ""
+    answer.save(update_fields=["fill", "returned_for"])
 
 
 def submit_requested_form_to_office(*, fill: Fill, opened: OpenForm, by: Viewer, now: datetime) -> None:
@@ -70,38 +111,21 @@ def submit_requested_form_to_office(*, fill: Fill, opened: OpenForm, by: Viewer,
     if fill.collection is None:
         raise Refusal(_("街道已结束收表。"))
 
-    # `log` records the reading of sensitive values in the access log. For a file that the community completed, they
-    # are read now and stored. Otherwise they are read, and logged, when the office downloads the joined file.
-    is_completed_by_community = opened.setup.is_submission
-    plan = compute_form_fill_values(opened, log=is_completed_by_community)
-    require(not plan.refusal, plan.refusal)
+    plan = _compute_submitted_values(opened)
+    office_rows = _build_rows_for_office(fill.collection, opened, plan, by=by, now=now)
+    final_setup = _build_final_setup(fill, opened.setup, plan)
+    gaps = submissions.summarize_gaps(fill, opened, plan, office_rows)
 
-    office_blank = submissions.open_collected_form(fill.collection, by, now)
-    rows = _build_rows_for_office(office_blank, opened, plan)
-
-    subdistrict = find_subdistrict()
-    confirmed_setup = replace(
-        confirm_proposed_setup(opened.setup, plan),
-        recipient=subdistrict.name if subdistrict else "",
-        purpose=fill.title,
-    )
-    gaps = submissions.summarize_gaps(fill, opened, plan, rows)
     with transaction.atomic():
-        answer = Answer.objects.select_for_update().filter(collection=fill.collection, place=fill.place).first()
-        if answer is None or answer.collection.closed_at:
-            raise Refusal(_("街道已结束收表。"))
+        answer = _lock_open_answer(fill)
         if answer.fill_id == fill.pk:  # submitted already
             return
 
-        # The log names every column that the office receives, so it is written from `rows` and not from `plan`.
-        log_form_handover(opened, FillPlan(lines=rows), confirmed_setup.recipient, confirmed_setup.purpose)
-        mark_form_fill_done(fill, replace(opened, setup=confirmed_setup, now=now), plan)
-        _store_submitted_content(fill, confirmed_setup, rows, gaps)
-
-        _delete_submitted_rows(answer)
-        answer.fill = fill
-        answer.returned_for = ""
-        answer.save(update_fields=["fill", "returned_for"])
+        _log_handover_to_office(opened, office_rows, final_setup)
+        # This copies the form's `setup` and `now` to `fill.setup` and `fill.done_at`.
+        mark_form_fill_done(fill, replace(opened, setup=final_setup, now=now), plan)
+        _store_submitted_content(fill, final_setup, office_rows, gaps)
+        _replace_submitted_fill(answer, fill)
 
 
 def return_submitted_form_to_community(*, answer: Answer, reason: str, by: Viewer) -> None:
@@ -117,6 +141,7 @@ def return_submitted_form_to_community(*, answer: Answer, reason: str, by: Viewe
 
 def _delete_submitted_rows(answer: Answer) -> None:
     """Delete the rows of a submission that is replaced or sent back; the community has its own file."""
+    # The subquery finds the fill that is submitted now, even if `answer` was loaded before another submission.
     Fill.objects.filter(pk__in=Answer.objects.filter(pk=answer.pk).values("fill")).update(submitted_rows=b"")
 
 
@@ -170,18 +195,19 @@ def _write_joined_file(blank: OpenForm, rows: list[PlannedRow]) -> Filled:
 def _add_figures(joined_rows: list[PlannedRow], rows: Sequence[PlannedRow]) -> None:
     """Add one community's `rows` of counts to `joined_rows`, in place.
 
-    `row.row` is the number of a row that the blank form prints, such as "aged 60 to 69". Rows with the same number
-    are added up cell by cell. A row that the community named itself has the number 0, and is appended.
+    `row.row` is the number of a row in the blank form's worksheet, and `row.cells` holds its figures by column.
+    Figures in the same row and column are added up. A row that the community named itself has the number 0, and is
+    appended.
     """
     joined_by_number = {row.row: row for row in joined_rows if row.row}
     for row in rows:
-        if row.row in joined_by_number:
+        if not row.row:
+            joined_rows.append(row)
+        elif row.row in joined_by_number:
             _add_cells(joined_by_number[row.row], row)
         else:
             joined_rows.append(row)
-            # A table printed in two halves, side by side, has two labels on one row, so its number can come again.
-            if row.row:
-                joined_by_number[row.row] = row
+            joined_by_number[row.row] = row
 
 
 def _add_cells(joined_row: PlannedRow, row: PlannedRow) -> None:

@@ -50,7 +50,11 @@ _MAX_ROW_NUMBER_DIGITS = 6
 
 
 class SheetCorrections:
-    """The corrections of one sheet's selection, columns, codes, rows and layout."""
+    """The corrections of one sheet's selection, columns, codes, rows and layout.
+
+    A `form` parameter is the Django form that the worker posted. `opened.form` is the parsed spreadsheet, and
+    `fill.form` is the database record of the form, which its fills share.
+    """
 
     def __init__(self, request: Request, fill: Fill, opened: OpenForm, plan: FillPlan) -> None:
         self.request = request
@@ -72,36 +76,45 @@ class SheetCorrections:
         self.change(setup=setup, day=day, place=form.cleaned_data.get("place"), answers=form.answers)
 
     def _propose_title(self, new_setup: FormSetup, day: date) -> FormSetup:
-        """Return `new_setup` with the title that suits its change from the stored setup.
+        """Return `new_setup` with its `title`, which overrides the one printed in the file, set to suit `day`.
 
-        `setup.title` replaces the title printed in the file, and "" keeps the printed one. Bringing a list up to date
-        moves the month in its title, so that "Allowances for May" becomes "Allowances for June".
+        For example, when a list headed "Allowances for May" is brought up to date in June, the override is
+        "Allowances for June". An empty `title` means no override.
         """
         was_updating = self.setup.update_rows
-        ends_update = was_updating and not new_setup.update_rows
-        if ends_update:
+        will_update = new_setup.update_rows
+        if was_updating and not will_update:
             return replace(new_setup, title="")
 
-        starts_update = new_setup.update_rows and not was_updating
-        # A title that replaces the printed one follows the reference date. A printed title does not.
-        follows_new_day = new_setup.title and day != self.opened.day
-        if starts_update or follows_new_day:
-            last_fill = list_completed_form_fills(self.fill.form, self.fill.place).exclude(pk=self.fill.pk).first()
-            title = propose_title(self.opened.form.title, day, last_fill, is_update=new_setup.update_rows)
-            return replace(new_setup, title=title)
+        starts_update = will_update and not was_updating
+        is_override_outdated = bool(new_setup.title) and day != self.opened.day
+        if starts_update or is_override_outdated:
+            return replace(new_setup, title=self._build_title_override(day, is_update=will_update))
 
         return new_setup
 
+    def _build_title_override(self, day: date, *, is_update: bool) -> str:
+        """Return the printed title with its month moved to suit `day`, or "" if it needs no change."""
+        last_fill = list_completed_form_fills(self.fill.form, self.fill.place).exclude(pk=self.fill.pk).first()
+        printed_title = self.opened.form.title
+        return propose_title(printed_title, day, last_fill, is_update=is_update)
+
     def start_update(self, _form: object) -> None:
         """Bring the list that the file came with up to date."""
-        opened = self.opened
-        # If the reference date is a past one that the file prints, it normally moves on to this month. It stays if
-        # the office has set it for a collected form, or if this is a further sheet, which shares the first one's date.
-        keeps_day = self.fill.collection_id or opened.is_other_sheet
-        printed_day = opened.form.day
-        day = opened.day if keeps_day else propose_update_date(opened.day, printed_day, today=to_local_date(opened.now))
+        day = self._choose_update_day()
         setup = replace(self.setup, update_rows=True, replace_rows=False)
         self.change(setup=self._propose_title(setup, day), day=day)
+
+    def _choose_update_day(self) -> date:
+        """Return the reference date to which the list is brought up to date."""
+        opened = self.opened
+        # The office sets the date of a collected form, and a further sheet shares the date of the first one.
+        if self.fill.collection_id or opened.is_other_sheet:
+            return opened.day
+
+        # If `opened.day` is still the date printed in the file, and is past, it moves on: on 10 July, 31 May becomes
+        # 31 July. Any other date stays.
+        return propose_update_date(opened.day, printed=opened.form.day, today=to_local_date(opened.now))
 
     def cancel_update(self, _form: object) -> None:
         """Keep every row that the file came with, and only fill its empty cells."""
@@ -118,11 +131,12 @@ class SheetCorrections:
         """Read the worksheet again with the chosen sheet, header rows and mode, and store the setup that follows."""
         reopened, title = self._reopen_with_layout(form)
 
-        # Another sheet or other header rows (`first` to `last`) amount to another table. Unless the worker has also
-        # chosen its mode, that is inferred anew, and the answers, which refer to the old table's rows, are cleared.
+        # Another sheet or other header rows (`first` to `last`) amount to another table, so its mode is inferred anew
+        # and the answers are cleared. If the worker has changed the mode as well, that mode and the answers are kept.
         has_header_moved = any(name in form.changed_data for name in ("sheet", "first", "last"))
         if has_header_moved and "mode" not in form.changed_data:
             proposed_setup = propose_form_setup(reopened, title)
+            # `change` merges the answers into the stored ones, so each has to be overwritten with "".
             cleared_answers = dict.fromkeys(self.opened.answers, "")
         else:
             proposed_setup = propose_form_setup(reopened, title, mode=form.cleaned_data["mode"])
