@@ -45,8 +45,8 @@ def _is_listed_as_overdue(matter: Matter, span: NewsPeriod) -> bool:
     return not span.past and matter.phase in LIVE and matter.due_at is not None and matter.due_at <= span.until
 
 
-def _build_matter_stories(span: NewsPeriod) -> Iterator[Story]:
-    """Yield a story, told from the beginning, for each matter with a newsworthy step in the period."""
+def _list_matters_with_news(span: NewsPeriod) -> list[Matter]:
+    """Return the public matters with a newsworthy entry in the period, the most recently changed first."""
     newsworthy = Entry.objects.filter(
         thread__kind="matter",
         thread__public=True,
@@ -55,10 +55,16 @@ def _build_matter_stories(span: NewsPeriod) -> Iterator[Story]:
         at__gt=span.since,
         at__lte=span.until,
     )
+    # A verdict is a closing or a reopening. It is undone if the resident takes back the evaluation that caused it.
     with_news = Matter.objects.filter(thread__in=exclude_undone_verdicts(newsworthy).values("thread")).exclude(
         phase=Phase.MERGED
     )
-    matters = list(with_news.select_related("thread").order_by("-thread__changed_at", "-pk")[:MAX_STORIES])
+    return list(with_news.select_related("thread").order_by("-thread__changed_at", "-pk")[:MAX_STORIES])
+
+
+def _build_matter_stories(span: NewsPeriod) -> Iterator[Story]:
+    """Yield a story, told from the beginning, for each matter with news in the period."""
+    matters = _list_matters_with_news(span)
     threads = [matter.thread_id for matter in matters]
 
     entries_by_thread: dict[int, list[Entry]] = defaultdict(list)
@@ -73,38 +79,34 @@ def _build_matter_stories(span: NewsPeriod) -> Iterator[Story]:
 
     for matter in matters:
         history = parse_entry_rows(entries_by_thread[matter.thread_id])
-        # The SQL above has excluded the steps that a resident undid by taking back an evaluation. Staff can also take
-        # back a result, by a correction, and `_list_lines_to_retell` drops those. A story cannot be written without
-        # any newsworthy step, so one must remain, though it need not lie in the period.
-        has_step_to_tell = any(line.verb in NEWSWORTHY_EVENT_TYPES for line in _list_lines_to_retell(history))
-        if has_step_to_tell:
+        # If the matter's only news was a result that has been taken back, nothing is left to tell.
+        has_news_to_tell = any(entry.verb in NEWSWORTHY_EVENT_TYPES for entry in _list_lines_to_retell(history))
+        if has_news_to_tell:
             yield _build_matter_story(matter, history, photos[matter.thread_id], span)
 
 
 def _list_lines_to_retell(history: Sequence[EntryData]) -> list[EntryData]:
     """Return a matter's entries as corrected, without a result that was taken back and the closing that it caused.
 
-    A step is an entry with its corrections applied. `step.versions` holds positions in `history`: first that of the
-    entry itself, then that of each correction. For an `undone` step, the last of these took it back.
-
-    For example, in "delivered", "settled", correction (undoing the delivery), the matter was closed while the wrong
-    result stood, and so because of it. Both the delivery and the closing are left out.
+    For example, if `history` is "delivered", "settled" and a correction that takes back the delivery, the matter was
+    closed because of the wrong result. Both "delivered" and "settled" are left out.
     """
+    # A step is an entry with its corrections applied. `step.versions` holds positions in `history`: first that of the
+    # entry itself, then that of each correction.
     steps = list_steps(history)
-    undone_ranges = []
+    positions_under_wrong_result: set[int] = set()
     for step in steps:
         if step.undone:
             reported_position, taken_back_position = step.versions[0], step.versions[-1]
-            undone_ranges.append(range(reported_position, taken_back_position))
+            positions_under_wrong_result.update(range(reported_position, taken_back_position))
 
-    lines = []
+    entries = []
     for step in steps:
-        position = step.versions[0]
-        is_undone_closing = step.entry.verb == "settled" and any(position in undone for undone in undone_ranges)
-        if not step.undone and not is_undone_closing:
-            lines.append(step.entry)
+        is_wrong_closing = step.entry.verb == "settled" and step.versions[0] in positions_under_wrong_result
+        if not step.undone and not is_wrong_closing:
+            entries.append(step.entry)
 
-    return lines
+    return entries
 
 
 def _build_matter_story(
@@ -112,20 +114,20 @@ def _build_matter_story(
 ) -> Story:
     """Build a matter's story; `entries` are those up to the end of the period, plus any later corrections."""
     number = matter.thread.number
-    corrected_lines = _list_lines_to_retell(entries)
+    corrected_entries = _list_lines_to_retell(entries)
     entries_until_period_end = [entry for entry in entries if entry.at <= span.until]
     story_text = news_text.write_matter_story(
         number,
         matter.title,
         matter.details,
-        corrected_lines,  # what the story tells
+        corrected_entries,  # what the story tells
         voices=matter.speaker_count,
         today=to_local_date(span.until),
         overdue=_is_listed_as_overdue(matter, span),
         history=entries_until_period_end,  # replayed to find the commitments that were open at the end of the period
     )
 
-    photo_digests = [digest for line in corrected_lines for digest in line.payload.get("photos", ())]
+    photo_digests = [digest for entry in corrected_entries for digest in entry.payload.get("photos", ())]
     story_photos = [photos[digest] for digest in photo_digests if digest in photos]
 
     weight = story_text.weight
@@ -187,8 +189,8 @@ def _compute_commitment_statuses(
         status = news_text.compute_commitment_status(
             commitment.due_on, _find_commitment_delivery_day(commitment, span.until), to_local_date(span.until)
         )
-        # Rounds count from 1, and each reopening ends one.
-        was_reopened_since = commitment.round <= reopen_counts[commitment.matter.thread_id]
+        current_round = 1 + reopen_counts[commitment.matter.thread_id]  # each reopening starts a new round
+        was_reopened_since = commitment.round < current_round
         if was_reopened_since:
             yield news_text.UNSOLVED
         elif status.tone != "late" and _is_listed_as_overdue(commitment.matter, span):

@@ -6,6 +6,7 @@ import uuid
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
+from typing import Any, NamedTuple
 
 from django.utils.translation import gettext as _
 
@@ -45,6 +46,7 @@ from mulin.core.places.queries import find_community_of_path, get_community_path
 from mulin.core.records import idempotency
 from mulin.core.records import search as search_index
 from mulin.core.records.audio import ValidatedRecording
+from mulin.core.records.models import Sealed
 from mulin.core.records.sealed_texts import erase_sealed_text, store_sealed_text
 from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Refusal
@@ -167,6 +169,34 @@ def _get_person_acted_for(by: Viewer, speaker: Speaker) -> str:
     return person_ref if is_staff and by.person != person_ref else ""
 
 
+class _Report(NamedTuple):
+    """The values of a new voice that can reveal who spoke."""
+
+    speaker: Speaker
+    text: str
+    place: Place
+    words_public: bool
+
+
+def _make_report_confidential(report: _Report) -> _Report:
+    """Return the report without its link to the person's record and home, and with a text that names no caller."""
+    speaker = _detach_speaker_from_record(report.speaker)
+    return _Report(
+        speaker=speaker,
+        text=redact_caller_details(report.text, *speaker.get_contact_for_voice()),
+        place=find_community_of_path(report.place.path) or report.place,
+        words_public=False,
+    )
+
+
+def _store_first_words(
+    text: str, voice_number: str, build_placeholder: Callable[[str], str] | None
+) -> tuple[Sealed, dict[str, Any]]:
+    """Store a new voice's text, or a placeholder if it has none; return the row and the reference for an entry."""
+    build_placeholder = build_placeholder or format_recording_placeholder
+    return store_sealed_text(text or build_placeholder(voice_number))
+
+
 def record_voice(
     *,
     by: Viewer,
@@ -216,61 +246,57 @@ def record_voice(
         The recording is invalid.
     """
     checked_recording = recordings.validate_optional_audio_recording(recording)
-    text, heard_time = _clean_first_words(words, heard_at, now, has_file=bool(checked_recording or name_file))
-    words_public = words_public and bool(text)
+    will_file_follow = name_file is not None
+    text, heard_time = _clean_first_words(words, heard_at, now, has_file=bool(checked_recording) or will_file_follow)
+    report = _Report(speaker=speaker, text=text, place=place, words_public=words_public and bool(text))
 
     location = ProblemLocation(where) if isinstance(where, str) else where
     location_fields = location.to_voice_fields()
     due = _compute_first_response_deadline(ticket_due_at, now)
 
     if confidential:
-        # A confidential voice is not linked to the person's record or home, and its text does not name the caller.
-        # Everything below uses only these reduced values.
-        speaker = _detach_speaker_from_record(speaker)
-        text = redact_caller_details(text, *speaker.get_contact_for_voice())
-        place = find_community_of_path(place.path) or place
-        words_public = False
+        report = _make_report_confidential(report)
         location_fields["for_unit"] = False  # `for_unit` lets the responsible unit read the location and see the photos
 
-    name, telephone = speaker.get_contact_for_voice()
-    if words_public:
-        require_guardian_consent(speaker.person, now)
+    name, telephone = report.speaker.get_contact_for_voice()
+    if report.words_public:
+        require_guardian_consent(report.speaker.person, now)
 
-    with write_to_register(by=by, now=now, on_behalf_of=_get_person_acted_for(by, speaker)) as writer:
+    place_path = report.place.path
+    with write_to_register(by=by, now=now, on_behalf_of=_get_person_acted_for(by, report.speaker)) as writer:
         earlier_number = idempotency.claim_form_token(key, now=now)
         if earlier_number is not None:
             return _load_earlier_receipt(earlier_number, key, with_slip=with_slip)
 
         thread = writer.open_thread(
             kind="voice",
-            place_code=_get_community_code(place.path),
-            place_path=place.path,
+            place_code=_get_community_code(place_path),
+            place_path=place_path,
             state=Voice.State.WAITING,
             year=to_local_date(now).year,
             due=due,
         )
 
-        build_placeholder = name_file or format_recording_placeholder
-        sealed, words_ref = store_sealed_text(text or build_placeholder(thread.number))
+        sealed, words_ref = _store_first_words(report.text, thread.number, build_placeholder=name_file)
         voice = Voice.objects.create(
             thread=thread,
             words=sealed,
             kind=kind,
             channel=channel,
-            place=place,
-            place_path=place.path,
-            address=clean_limited_text(speaker.home, MAX_LOCATION_LENGTH),
+            place=report.place,
+            place_path=place_path,
+            address=clean_limited_text(report.speaker.home, MAX_LOCATION_LENGTH),
             **location_fields,
-            speaker=speaker.person,
-            speaker_group=speaker.group,
-            spoken_by=speaker.through,
+            speaker=report.speaker.person,
+            speaker_group=report.speaker.group,
+            spoken_by=report.speaker.through,
             speaker_name=name,
             speaker_phone=telephone,
             recorded_by=by.ref,
             heard_at=heard_time,
             recorded_at=now,
             due_at=due,
-            words_public=words_public,
+            words_public=report.words_public,
             stack=stack,
             ticket=ticket,
             ticket_due_at=ticket_due_at,
@@ -287,9 +313,9 @@ def record_voice(
                 "words": words_ref,
                 "channel": channel,
                 "kind": kind,
-                "place": get_community_path(place.path),
+                "place": get_community_path(place_path),
                 "heard_at": heard_time.isoformat(),
-                **_build_speaker_payload(speaker, words_public=words_public),
+                **_build_speaker_payload(report.speaker, words_public=report.words_public),
                 **store_resident_photos(thread, photos, role="said", now=now),
                 **recordings.build_recording_payload(checked_recording),
             },
@@ -297,17 +323,17 @@ def record_voice(
 
         search_text = search.join_search_text(sealed.text, location_fields["where"])
         search_index.index_search_text(
-            search.VOICE, voice.pk, search_text, marks=search.build_community_search_tags(place.path)
+            search.VOICE, voice.pk, search_text, marks=search.build_community_search_tags(place_path)
         )
         if not has_ended:
-            # The property `only_aloud` recognises the placeholder text of a recording, which may arrive only later.
-            has_recording = checked_recording is not None or voice.only_aloud
-            words_and_place = f"{text}。{location_fields['where']}"
+            has_recording_placeholder = voice.only_aloud  # also true while the recording has yet to arrive
+            has_recording = checked_recording is not None or has_recording_placeholder
+            words_and_place = f"{report.text}。{location_fields['where']}"
             attention.note_first_words(voice, words_and_place, recording=has_recording, urgent=urgent, now=now)
 
         receipt = receipts.issue_receipt(writer, voice, key=key) if with_slip else Receipt(voice, "")
         idempotency.store_form_token_result(key, thread.number)
-        publish_event(VoiceHeard(thread.number, place.path, channel, now))
+        publish_event(VoiceHeard(thread.number, place_path, channel, now))
         recordings.store_audio_recording(thread, checked_recording, role=REPORT_RECORDING, now=now)
     return receipt
 
@@ -326,8 +352,8 @@ def add_voice_supplement(
 ) -> Correction | None:
     """Add a supplement to one's own voice, keeping the original; return None if the form token was already used.
 
-    `for_unit` means the speaker was told beforehand that the unit reads the supplement. It becomes a worker's task
-    in any state of the voice; words of danger, or `urgent`, make that an urgent one.
+    Every supplement becomes a worker's task, in any state of the voice. Words of danger, or `urgent`, make the task
+    urgent. `for_unit` means the speaker was told beforehand that the unit reads the supplement.
 
     Despite their names, the model `Correction` and the verb "corrected" stand for such a supplement. The corrections
     that staff make to a record are entries with other verbs.
@@ -360,11 +386,11 @@ def add_voice_supplement(
         writer.add_entry(voice.thread, "corrected", payload, on_behalf_of=get_represented_speaker(by, voice))
         idempotency.store_form_token_result(key, number)
 
-        correction = Correction.objects.create(voice=voice, words=sealed, at=now, by=by.ref, for_unit=for_unit)
+        supplement = Correction.objects.create(voice=voice, words=sealed, at=now, by=by.ref, for_unit=for_unit)
         attention.note_later_words(voice, text, recording=checked_recording is not None, urgent=urgent, now=now)
         search_index.refresh_search_index(search.VOICE, [voice.pk])
         recordings.store_audio_recording(voice.thread, checked_recording, role=ADDITION_RECORDING, now=now)
-        return correction
+        return supplement
 
 
 def confirm_transcribed_voice_text(*, number: str, by: Viewer, now: datetime) -> Voice:

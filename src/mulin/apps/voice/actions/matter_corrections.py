@@ -317,6 +317,26 @@ def _restore_commitment_rows(locked: MatterTransaction) -> list[str]:
     return open_ids
 
 
+def _reset_follow_up_calls(locked: MatterTransaction) -> None:
+    """Forget the calls made in this round of work to ask the speakers for their evaluation.
+
+    A link ties one resident's report to the matter, and also records the calls to that resident.
+    """
+    locked.matter.links.filter(rung_round=locked.state.round).update(
+        rung_round=None,
+        tries=None,
+        rung_at=None,  # the last call
+        ring_at=None,  # when to call again
+        declined_at=None,
+    )
+
+
+def _list_closing_times_since(step: Step, entries: Sequence[EntryData]) -> list[datetime]:
+    """Return when the matter was closed after a result, as happens if the time to evaluate it runs out."""
+    result_position = step.versions[0]
+    return [entry.at for entry in entries[result_position:] if entry.verb == "settled"]
+
+
 def take_back_unit_result(
     *, number: str, report: str, reason: str, by: Viewer, now: datetime, based_on: str = "", key: str = ""
 ) -> Matter:
@@ -341,20 +361,17 @@ def take_back_unit_result(
         publish_event(DeliveryTakenBack(number, tuple(reopened_ids), now))
 
         # The calls about the wrong result must not count against the right one.
-        links = locked.matter.links.filter(rung_round=locked.state.round)
-        links.update(rung_round=None, tries=None, rung_at=None, ring_at=None, declined_at=None)
+        _reset_follow_up_calls(locked)
         # Unsent messages that say that the result can still be evaluated no longer apply.
         delivery_records.expire_pending_notifications(
             Notification.objects.filter(about=number, kind=KEPT_SAY_KIND), now
         )
 
+        # Both the wrong result and any closing that followed it were announced, and both messages are retracted.
+        closing_times = _list_closing_times_since(step, entries)
         wrong_news = "“已办好”" if step.entry.verb == "delivered" else "“无法办理”"
-        # Nobody judged the result, but its time may have run out, and the closing was announced too.
-        result_position = step.versions[0]
-        entries_since_result = entries[result_position:]
-        closings = [entry.at for entry in entries_since_result if entry.verb == "settled"]
         retracting.retract_notifications(
-            correcting.list_notifications_of_step(number, step, entries, also_at=closings),
+            correcting.list_notifications_of_step(number, step, entries, also_at=closing_times),
             text=f"“{locked.matter.title}”：此前通知的{wrong_news}有误。事情仍在办理，期限不变，暂时不用评价。",
             now=now,
         )

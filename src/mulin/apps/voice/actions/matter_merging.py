@@ -4,7 +4,11 @@ A voice is one resident's report, and a matter is the problem that one or more v
 changes a voice's words, receipt or recording time. The speaker of a voice normally evaluates the matter's result. The
 speakers of `state.follower_voices` are only kept informed.
 
-A matter's state has `hotline_deadlines`, by voice number, and `own_due`, its deadline apart from those.
+In a merge, the `source` is the matter that is absorbed and the `target` is the one that survives. An unmerge uses the
+same names. A merged source's `state.voices` goes on listing the voices that moved to the target.
+
+A matter's state has `hotline_deadlines`, by voice number. `state.own_due` is its deadline apart from those, and
+`state.due` is its deadline with them.
 """
 
 from __future__ import annotations
@@ -62,35 +66,32 @@ def _list_voices_by_number(numbers: Sequence[str]) -> list[Voice]:
 
 
 def _forbid_merge_losing_commitment(source: MatterTransaction, target: MatterTransaction, now: datetime) -> None:
-    """Refuse a merge that would hide a missed date, postpone one, or drop a commitment that a meeting resolved.
-
-    This covers a source for which a day has been promised. `merge_matters` itself checks the other case, in which the
-    source still waits for the unit's answer.
-    """
-    source_state = source.state
-    target_state = target.state
-    into = target.matter.thread.number
-    due = source_state.own_due
-    if source_state.phase not in PHASES_WITH_DUE_DATE or due is None:
+    """If a day has been promised for the source, refuse a merge that would weaken that promise."""
+    promised_due = source.state.own_due
+    if source.state.phase not in PHASES_WITH_DUE_DATE or promised_due is None:
         return
 
-    resolved_ids = {
-        entry.payload["id"]
-        for entry in source.writer.list_thread_entries(source.matter.thread)
-        if _is_resolution_commitment(entry)
-    }
-    if any(commitment.id in resolved_ids for commitment in source_state.open_commitments):
+    into = target.matter.thread.number
+    if _has_open_commitment_from_meeting(source):
         raise Refusal(
             _("该事项有会议决定且未办结的承诺，不能合并到其他事项。可将 %(into)s 合并到本事项。") % {"into": into}
         )
 
-    # After the merge, only the target's deadline counts. If the target has a promised day too, that later day would
-    # replace the source's. If it has none yet, the merge is refused only if the source's day has been missed.
-    is_due_first = target_state.own_due is None or due < target_state.own_due
-    target_has_promised_day = target_state.phase in PHASES_WITH_DUE_DATE
-    would_hide_missed_date = due <= now
-    if is_due_first and (target_has_promised_day or would_hide_missed_date):
-        raise _build_merge_delays_deadline_refusal(due, into)
+    # After the merge, only the target's deadline counts. If that is no later, nothing is lost.
+    target_due = target.state.own_due
+    if target_due is not None and target_due <= promised_due:
+        return
+
+    would_replace_promised_day = target.state.phase in PHASES_WITH_DUE_DATE
+    would_hide_missed_day = promised_due <= now
+    if would_replace_promised_day or would_hide_missed_day:
+        raise _build_merge_delays_deadline_refusal(promised_due, into)
+
+
+def _has_open_commitment_from_meeting(locked: MatterTransaction) -> bool:
+    entries = locked.writer.list_thread_entries(locked.matter.thread)
+    resolved_ids = {entry.payload["id"] for entry in entries if _is_resolution_commitment(entry)}
+    return any(commitment.id in resolved_ids for commitment in locked.state.open_commitments)
 
 
 def _is_resolution_commitment(entry: EntryData) -> bool:
@@ -174,25 +175,28 @@ def _restore_state_before_merge(source: MatterTransaction, reason: str) -> None:
 
 
 def _restore_evaluators(source: MatterTransaction, target: MatterTransaction) -> None:
-    """Let the speakers who gained the right to evaluate while in the target keep it in the source.
+    """Let the followers who gained the right to evaluate while in the target keep it in the source."""
+    followers_before_merge = source.state.follower_voices
+    # A follower is taken out of this set on gaining the right to evaluate, but not on leaving the matter.
+    still_followers = target.state.follower_voices
+    new_evaluators = followers_before_merge - still_followers
+    speaker_marks.update_matter_evaluator_flags(source, judge=new_evaluators)
 
-    A voice stays in a matter's `follower_voices` when it leaves that matter, so both sets can still be compared.
+
+def _mark_evaluator_flags_unsaved(locked: MatterTransaction) -> None:
+    """Make `save_and_notify` write again to the `VoiceLink` rows which speakers may not evaluate.
+
+    It normally writes only the values that differ from `saved_marks`, which would miss newly created links.
     """
-    followers_at_merge = source.state.follower_voices
-    followers_at_unmerge = target.state.follower_voices
-    speaker_marks.update_matter_evaluator_flags(source, judge=followers_at_merge - followers_at_unmerge)
-
-    # Each voice's link row also stores whether it may evaluate, and the returning voices have new, blank links.
-    # `saved_marks` is what `save_and_notify` takes to be stored already, so it is emptied to have everything written.
-    source.saved_marks = {}
+    locked.saved_marks = {}
 
 
 def unmerge_matter(*, number: str, by: Viewer, now: datetime, reason: str) -> Matter:
     """Undo a merge of two matters, even after delivery and evaluation, restoring reports and both deadlines.
 
     The matter returns to its earlier phase, with its commitments. A voice that was unlinked meanwhile stays
-    out. Its speakers' evaluations of the other matter stay in the register but no longer count there: the
-    remaining speakers decide.
+    out. Evaluations that the returning speakers gave in the target stay in the register but no longer count there:
+    the target's remaining speakers decide.
     """
     reason = reason.strip()
     if not reason:
@@ -224,6 +228,7 @@ def unmerge_matter(*, number: str, by: Viewer, now: datetime, reason: str) -> Ma
         _copy_hotline_deadlines_back(source, target, voices)
         _restore_state_before_merge(source, reason)
         _restore_evaluators(source, target)
+        _mark_evaluator_flags_unsaved(source)
 
         has_lost_evaluations = evaluation_count_before != len(target.state.evaluations_by_speaker)
         if has_lost_evaluations or target.state.phase in JUDGING:
@@ -278,6 +283,7 @@ def split_matter(
         if Matter.objects.filter(thread__in=[voice.thread_id for voice in split_voices]).exists():
             raise Refusal(_("所选诉求中有事项的原始诉求，不能单独拆分。"))
 
+        # `apply_entry` refuses to unlink a voice that has evaluated, or the matter's last voice.
         for voice in split_voices:
             source.apply_entry("unlinked", build_voice_unlink_payload(source, voice, reason))
 

@@ -2,6 +2,10 @@
 
 A voice is one resident's report, and its speaker is that resident. `voice.links` tie it to matters, the cases on which
 units work. `voice.words.shredded_at` is set once the speaker's personal data has been erased.
+
+A voice's history is a list of entries, which are never edited: a correction is a further entry. A `Step` is an entry
+as it reads after its corrections. `based_on` is the version of the history that the submitted form was opened with,
+and a correction is refused if somebody has changed the record since.
 """
 
 from __future__ import annotations
@@ -28,7 +32,7 @@ from mulin.apps.voice.queries.corrections import find_voice_ending, list_voice_p
 from mulin.apps.voice.queries.voices import build_speaker_page
 from mulin.apps.voice.rules import corrections
 from mulin.apps.voice.rules.attachment_roles import REPLACED_PHOTO
-from mulin.apps.voice.rules.corrections import VOICE_CORRECTED, Corrected
+from mulin.apps.voice.rules.corrections import VOICE_CORRECTED, Corrected, Step
 from mulin.apps.voice.rules.state import JUDGING, LIVE
 from mulin.apps.voice.rules.text_cleaning import clean_limited_text
 from mulin.core import gate
@@ -42,7 +46,7 @@ from mulin.core.people.phone import extract_phone_digits
 from mulin.core.records import idempotency
 from mulin.core.records.models import Attachment, Thread
 from mulin.core.records.sealed_texts import store_sealed_text
-from mulin.core.records.writing import load_thread_entries, write_to_register
+from mulin.core.records.writing import RegisterWriter, load_thread_entries, write_to_register
 from mulin.core.refusals import Refusal, require
 from mulin.core.takedowns.actions import keep_words_hidden
 
@@ -58,9 +62,10 @@ def correct_voice_ending(
     based_on: str = "",
     key: str = "",
 ) -> Voice:
-    """Replace a voice's answer or referral with `text`; with `back`, the voice waits to be handled again.
+    """Correct a voice's ending, which is the answer or referral with which a worker closed it.
 
-    The speaker is always told, having usually heard the wrong answer on the spot.
+    The ending is replaced with `text`. If `back` is true, it is instead taken back, and the voice waits to be handled
+    again. The speaker is always told, having usually heard the wrong answer on the spot.
     """
     correcting.require_reason(reason)
     with write_to_register(by=by, now=now) as writer:
@@ -71,37 +76,47 @@ def correct_voice_ending(
             return voice
         entries = writer.list_thread_entries(voice.thread)
         correcting.require_unchanged(entries, based_on)
-        # Entries are never edited. A step is an entry as it reads after the later entries that corrected it.
-        step = find_voice_ending(voice, entries)
-        if step is None:
+        wrong_ending = find_voice_ending(voice, entries)
+        if wrong_ending is None:
             raise Refusal(_("该诉求没有可更正的答复或转办记录。"))
 
-        old_text = read_voice_ending(step)
+        old_text = read_voice_ending(wrong_ending)
         # Words that were taken down from the old text are replaced by their placeholders if they are typed again.
         new_text = keep_words_hidden(clean_limited_text(text), [old_text])
         require(back or new_text, _("请填写更正后的内容。"))
         require(back or new_text != old_text, _("内容没有变化。"))
 
-        # Either way, the wrong ending is undone first.
-        what = Corrected.ANSWER if step.entry.verb == "answered" else Corrected.REFERRAL
-        payload = correcting.build_correction_payload(what, reason, step=step, was=old_text) | {"undone": True}
-        if back:
-            payload["back"] = True
-        correction = writer.add_entry(voice.thread, VOICE_CORRECTED, payload)
-        delivery_records.expire_pending_notifications(correcting.list_notifications_of_step(number, step, entries), now)
+        undo_payload = _build_undo_payload(wrong_ending, reason, old_text=old_text, returns_to_waiting=back)
+        undo_entry = writer.add_entry(voice.thread, VOICE_CORRECTED, undo_payload)
+        outdated_messages = correcting.list_notifications_of_step(number, wrong_ending, entries)
+        delivery_records.expire_pending_notifications(outdated_messages, now)
 
         if back:
             return_voice_to_waiting(writer, voice, payload={})
-            notifying.notify_voice_speaker(voice, correction, writer)
+            notifying.notify_voice_speaker(voice, undo_entry, writer)
         else:
-            ending = writer.add_entry(voice.thread, step.entry.verb, _store_new_ending_text(step.entry.verb, new_text))
-            writer.update_thread(voice.thread)
-            notifying.notify_voice_speaker(voice, ending, writer)
+            _add_new_ending(writer, voice, verb=wrong_ending.entry.verb, text=new_text)
     return voice
 
 
+def _build_undo_payload(wrong_ending: Step, reason: str, *, old_text: str, returns_to_waiting: bool) -> dict[str, Any]:
+    """Build the payload of the entry that declares an ending void."""
+    what = Corrected.ANSWER if wrong_ending.entry.verb == "answered" else Corrected.REFERRAL
+    payload = correcting.build_correction_payload(what, reason, step=wrong_ending, was=old_text) | {"undone": True}
+    if returns_to_waiting:
+        payload["back"] = True  # selects the wording of the history and of the speaker's message
+    return payload
+
+
+def _add_new_ending(writer: RegisterWriter, voice: Voice, *, verb: str, text: str) -> None:
+    """Record the right answer or referral, and tell the speaker."""
+    entry = writer.add_entry(voice.thread, verb, _store_new_ending_text(verb, text))
+    writer.update_thread(voice.thread)  # sets only `changed_at`
+    notifying.notify_voice_speaker(voice, entry, writer)
+
+
 def _store_new_ending_text(verb: str, text: str) -> dict[str, Any]:
-    """Return the payload of an answer or referral that replaces a wrong one (`anew`); an answer's text is sealed."""
+    """Return the payload of a replacement answer or referral; "anew" has it worded as a correction wherever shown."""
     if verb == "answered":
         _sealed_row, text_reference = store_sealed_text(text)
         return {"text": text_reference, "anew": True}
@@ -145,11 +160,13 @@ def _list_messages_for_new_phone(voice: Voice) -> list[Notification]:
 
     # A message is matched to the entry that it reports by the thread's number and the entry's time.
     outdated_entries = {(thread.number, at) for thread in threads for at in _list_replaced_entry_times(thread)}
-    return [
-        message
-        for message in messages
-        if message.done_at is None or (message.about, message.at) not in outdated_entries
-    ]
+    messages_to_send = []
+    for message in messages:
+        is_unsent = message.done_at is None
+        is_still_true = (message.about, message.at) not in outdated_entries
+        if is_unsent or is_still_true:
+            messages_to_send.append(message)
+    return messages_to_send
 
 
 def correct_voice_phone(
@@ -178,7 +195,7 @@ def correct_voice_phone(
         require(voice.words.shredded_at is None, _("相关个人信息已删除，不能再添加电话。"))
         _forbid_redirecting_own_evaluation(by, voice, locked_matter)
 
-        old_phone = voice.telephone
+        old_phone = voice.telephone  # `speaker_phone` if set, and otherwise a number from the resident records
         new_phone = clean_phone_number(phone)
         require(new_phone, _("请填写正确的电话。"))
         require(extract_phone_digits(new_phone) != extract_phone_digits(old_phone), _("该号码与现有号码相同。"))
@@ -197,13 +214,23 @@ def correct_voice_phone(
 
         payload = correcting.build_correction_payload(Corrected.PHONE, reason, was=old_phone, right=new_phone)
         writer.add_entry(voice.thread, VOICE_CORRECTED, payload, on_behalf_of=get_represented_speaker(by, voice))
-        # Each link records the follow-up calls to the speaker about its matter. Those went to the wrong number.
-        voice.links.update(rung_round=None, tries=None, rung_at=None, ring_at=None, declined_at=None)
+        _reset_follow_up_calls(voice)
         # Text messages go only to the number in the resident record. At any other number, a worker calls instead.
         _tell_again_at_new_phone(voice, by_text_message=record_has_new_phone, now=now)
         # Who may evaluate a matter depends on who its speakers are, so that is worked out again.
         speakers.refresh_matter_evaluators([voice], writer)
     return voice
+
+
+def _reset_follow_up_calls(voice: Voice) -> None:
+    """Forget the calls that asked the speaker for an evaluation, since they went to the wrong number."""
+    voice.links.update(
+        rung_round=None,  # the matter's round of work in which the calls were made
+        tries=None,
+        rung_at=None,  # the last call
+        ring_at=None,  # when to call again
+        declined_at=None,
+    )
 
 
 def _tell_again_at_new_phone(voice: Voice, *, by_text_message: bool, now: datetime) -> None:
