@@ -136,14 +136,15 @@ def _choose_parts_to_hide(sizes: dict[str, int], hidden: set[str]) -> set[str]:
 
     `sizes` gives the number of people in each part. The total less the shown parts is the sum of the others, so there
     must be at least two others, with at least ten people together. For example, of 60, 25, 11 and 4, both 4 and 11 are
-    hidden, and subtraction gives only 15. The result may include `_REST` and parts that are in `hidden` already.
+    hidden, and subtraction gives only 15.
+
+    The callers have hidden the small parts already, and add the result to those. It may include `_REST`.
     """
-    # The rest is never shown. If it has ten people, then it is itself the second part that covers any hidden one.
+    # The rest is never shown. With a rest of 30 and a hidden 4, subtraction gives only 34, so nothing more is hidden.
     if sizes.get(_REST, 0) >= MIN_SAMPLE_SIZE:
         return set()
 
-    # `cover_list` flags the sizes from 1 to 9, and then the next smallest until the rule above holds. A large part that
-    # is hidden already needs the same cover, so it is passed with the largest size that is still flagged.
+    # `cover_list` protects only sizes under ten. A hidden part of 25 needs protection too, so it is passed as 9.
     largest_small_size = MIN_SAMPLE_SIZE - 1
     counts = [min(size, largest_small_size) if place in hidden else size for place, size in sizes.items()]
     must_hide = cover_list(counts, MIN_SAMPLE_SIZE)
@@ -168,9 +169,11 @@ def _count_smallest_group(indicator: IndicatorDefinition, good: int, total: int)
 def _select_history_rows(
     month: date, indicators: Collection[IndicatorDefinition], *, series: bool
 ) -> QuerySet[Measured]:
-    """Return the rows up to a month: every survey, two years of what is summed or charted, else two months.
+    """Return the stored rows, up to `month`, that these indicators and the population (`RESIDENTS`) need.
 
-    Those two are the month itself and the same month a year earlier.
+    - A survey (`ASKED`) needs all its rows.
+    - An indicator that adds up twelve months (`SUMMED`) needs the last 24. With `series`, so does every other one.
+    - Anything else needs `month` itself and the same month a year earlier.
     """
     survey_keys = [indicator.key for indicator in indicators if indicator.shape is Aggregation.ASKED]
     two_year_keys = [indicator.key for indicator in indicators if series or indicator.shape is Aggregation.SUMMED]
@@ -282,6 +285,7 @@ class IndicatorHistory:
         if indicator.shape is not Aggregation.ASKED:
             return self.find_current_count(indicator, shift_month(self.month, -YEAR))
 
+        # A current survey is the newest stored one, so this skips it. Without one, the newest counts as the previous.
         for count in reversed(self.counts[indicator.key].values()):
             if count is not current_count:
                 return count
@@ -354,9 +358,12 @@ class IndicatorHistory:
         villages = [place for place, kinds in self._estate_kinds_by_community.items() if VILLAGE in kinds]
         urban_communities = [place for place in self._estate_kinds_by_community if place not in villages]
 
-        # The villages add up to their own total. Surveys have no such total, so a village's size is simply its `n`.
-        hidden_villages = _choose_parts_to_hide({place: count[place].n for place in villages}, hidden)
-        # The urban communities add up to the sub-district less the villages.
+        # The villages add up to their own total. Only a survey's figure reveals groups smaller than `n` (those who said
+        # yes, and the others). Surveys have no total of villages and never get here, so `n` is the size to protect.
+        village_sizes = {place: count[place].n for place in villages}
+        hidden_villages = _choose_parts_to_hide(village_sizes, hidden)
+
+        # The urban half has no total of its own. It is the sub-district less the villages, which may leave a rest.
         hidden_urban = self._cover_breakdown(indicator, count, urban_communities, hidden, subtracted_first=villages)
         return hidden_villages | hidden_urban
 
@@ -398,23 +405,32 @@ class IndicatorHistory:
         return sizes
 
     def _leaves_small_remainder(self, estate: str, count: IndicatorCount, hidden_places: set[str]) -> bool:
-        """Return whether a kind of estate differs by only a few people from the communities that have it."""
-        kinds_by_community = self._estate_kinds_by_community
-        estate_size = count[estate].n
+        """Return whether a kind of estate has just a few people more or fewer than the communities with it."""
+        remainders = (
+            self._count_estate_beyond_shown_communities(estate, count, hidden_places),
+            self._count_communities_beyond_estate(estate, count),
+        )
+        return any(0 < abs(remainder) < MIN_SAMPLE_SIZE for remainder in remainders)
 
-        # A reader can subtract the shown communities that have only this kind. If old estates have 54 people and those
-        # communities 50, the other 4 are revealed.
-        shown_pure_communities = [
-            place for place, kinds in kinds_by_community.items() if kinds == {estate} and place not in hidden_places
+    def _count_estate_beyond_shown_communities(self, estate: str, count: IndicatorCount, hidden: set[str]) -> int:
+        """Return the people in a kind of estate, less those in the shown communities that have no other kind.
+
+        For example, if old estates have 54 people and those communities 50, a reader can work out the other 4.
+        """
+        communities = [
+            place
+            for place, kinds in self._estate_kinds_by_community.items()
+            if kinds == {estate} and place not in hidden
         ]
-        in_other_communities = estate_size - sum(count[place].n for place in shown_pure_communities)
+        return count[estate].n - sum(count[place].n for place in communities)
 
-        # The estate can also be subtracted from all communities that have it; hidden ones are included in this check.
-        # If they have 57 people, the 3 outside the old estates are revealed.
-        communities_with_estate = [place for place, kinds in kinds_by_community.items() if estate in kinds]
-        outside_estate = sum(count[place].n for place in communities_with_estate) - estate_size
+    def _count_communities_beyond_estate(self, estate: str, count: IndicatorCount) -> int:
+        """Return the people in all communities that have a kind of estate, less those in that kind.
 
-        return any(0 < abs(remainder) < MIN_SAMPLE_SIZE for remainder in (in_other_communities, outside_estate))
+        For example, if those communities have 57 people and old estates 54, a reader can work out the other 3.
+        """
+        communities = [place for place, kinds in self._estate_kinds_by_community.items() if estate in kinds]
+        return sum(count[place].n for place in communities) - count[estate].n
 
     def list_monthly_counts(self, indicator: IndicatorDefinition, place: str) -> list[tuple[IndicatorCount, bool]]:
         """Return an indicator's stored months at one place, latest first, each with whether it may be shown."""

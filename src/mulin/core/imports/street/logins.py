@@ -76,7 +76,7 @@ def _build_role_lookup() -> dict[str, str]:
 
 
 def is_role_name(text: str) -> bool:
-    """Return whether a text consists only of role names or job titles."""
+    """Return whether one word of a typed line is a role name or job title, or several joined as in "书记兼主任"."""
     known_words = _build_role_lookup().keys() | _DIRECTOR
     return all(build_name_key(word) in known_words for word in re.split("[/+兼]", text))
 
@@ -167,18 +167,21 @@ class LoginsImport:
         One account may have several rows, for example for roles at two communities. An account that an earlier row has
         planned is found like a stored one, but has no `login` yet.
         """
-        # The second argument of `parse_field` is its result if the cell is refused.
-        name = row.parse_field("name", "", clean_place_name, row.text("name"), _MAX_NAME_LENGTH)
-        roles: list[str] = row.parse_field("role", [], _parse_roles, row.text("role"))
-        username = row.parse_field("username", "", clean_username, row.text("username")) if row.text("username") else ""
+        name = row.parse_field("name", otherwise="", clean=lambda: clean_place_name(row.text("name"), _MAX_NAME_LENGTH))
+        roles: list[str] = row.parse_field("role", otherwise=[], clean=lambda: _parse_roles(row.text("role")))
+        username = ""
+        if row.text("username"):
+            username = row.parse_field("username", otherwise="", clean=lambda: clean_username(row.text("username")))
         resolve_workplace = self._resolve_unit if UNIT in roles else self._resolve_workplace
-        workplace = row.parse_field("community", None, resolve_workplace, row, roles)
+        workplace = row.parse_field("community", otherwise=None, clean=lambda: resolve_workplace(row, roles))
         if row.faults or workplace is None:
             return ""
 
-        account = self._find_existing_account(name, username, workplace, ended=bool(row.text(ENDED)))
+        # The text `ENDED` is filled if the list says that the person has left, and the user has chosen to act on that.
+        should_disable = bool(row.text(ENDED))
+        account = self._find_existing_account(name, username, workplace, ended=should_disable)
         self._require_manage_permission(workplace, account)
-        if row.text(ENDED):
+        if should_disable:
             return self._plan_account_disabling(row, account)
 
         path = _get_place_path(workplace)
@@ -191,12 +194,15 @@ class LoginsImport:
 
         account.roles |= {(role, path) for role in new_roles}
         self._planned_accounts.append((account, new_roles, workplace))
-        # A unit's account has no roles, so its change shows the label of `UNIT`.
-        role_labels = _("、").join(get_role_labels()[role] for role in new_roles or roles)
+        shown_roles = [UNIT] if UNIT in roles else new_roles
+        self._note_new_roles(row, name, shown_roles, workplace)
+        return "changed" if account.login else "new"
+
+    def _note_new_roles(self, row: ImportRow, name: str, roles: list[str], workplace: Place | Group) -> None:
+        role_labels = _("、").join(get_role_labels()[role] for role in roles)
         row.note_change(
             name, _("角色"), "", _("%(role)s（%(place)s）") % {"role": role_labels, "place": workplace.title}
         )
-        return "changed" if account.login else "new"
 
     def _add_new_account(self, name: str, username: str, workplace: Place | Group) -> _Account:
         """Return a new account and reserve its username, so that later rows find it."""
@@ -293,14 +299,16 @@ class LoginsImport:
         if only_street and build_name_key(text) in _STREET:
             return only_street
 
-        body_places = {group.place for group in self._find_groups_by_name(text) if group.kind in OWN_BODIES}
         place = self._atlas.find_place_by_name(text, (Kind.STREET, *COMMUNITIES))
         if place:
             return place
+
+        body_places = {group.place for group in self._find_groups_by_name(text) if group.kind in OWN_BODIES}
         if len(body_places) == 1:
             return body_places.pop()
-        # `find_place_by_name` also returns None if several places match, such as a community that has the name of its
-        # sub-district. `get_community` looks only at communities, and rejects the row unless exactly one matches.
+
+        # A name that a community shares with its sub-district was ambiguous above, and is taken as the community here.
+        # For any other text, this rejects the row.
         return self._atlas.get_community(text, field="community")
 
     def _choose_default_workplace(self, roles: list[str], only_street: Place | None) -> Place:

@@ -43,27 +43,39 @@ RETRACTION_PREFIX = "开会通知有误："
 def notify_meeting_changes(
     meeting: Meeting, before: rules.MeetingState, after: rules.MeetingState, now: datetime
 ) -> None:
-    """Notify the people concerned of the changes that one action made to a meeting."""
-    number = meeting.thread.number
-    if before.starts_at and _get_phase_time_and_room(before) != _get_phase_time_and_room(after):
-        # Pending notices would announce a date that no longer holds. Those that `appointments` queues have a `kind`,
-        # and it corrects them itself; any without one can only be expired.
-        delivery_records.expire_pending_notifications(_list_meeting_date_notifications(number).filter(kind=""), now)
+    """Notify the people concerned of the changes that one action made to a meeting.
 
+    A meeting is in the phase `NOTICED` while it is announced and still to be held.
+    """
+    _expire_outdated_date_notices(meeting.thread.number, before, after, now)
     _expire_notices_to_removed_names(before.roll.keys() - after.roll.keys(), now)
 
-    if after.phase is MeetingPhase.NOTICED and _has_announcement_changed(before, after):
+    is_announced = after.phase is MeetingPhase.NOTICED
+    if is_announced and _has_announcement_changed(before, after):
         _notify_meeting_time_and_room(meeting, before, after, now)
 
     dropped_thread_numbers = _list_thread_numbers_on_agenda(before) - _list_thread_numbers_on_agenda(after)
     if dropped_thread_numbers:
         _retract_needless_meeting_notices(meeting, before, after, now)
-    if after.phase is not before.phase and after.phase is not MeetingPhase.NOTICED:
+
+    has_phase_changed = after.phase is not before.phase
+    if has_phase_changed and not is_announced:
         _withdraw_meeting_notices(meeting, before, after, now)
 
     for order, item in after.items.items():
         if order in before.items and item.disposition != before.items[order].disposition:
             _notify_agenda_item_result(meeting, after, order, now)
+
+
+def _expire_outdated_date_notices(
+    number: str, before: rules.MeetingState, after: rules.MeetingState, now: datetime
+) -> None:
+    """Expire the pending notices of a date that no longer holds, if they have no `kind`.
+
+    The notices with a `kind` are left to the `appointments` module, which corrects them.
+    """
+    if before.starts_at and _get_phase_time_and_room(before) != _get_phase_time_and_room(after):
+        delivery_records.expire_pending_notifications(_list_meeting_date_notifications(number).filter(kind=""), now)
 
 
 def _expire_notices_to_removed_names(removed_line_uuids: set[str], now: datetime) -> None:
@@ -194,7 +206,8 @@ def retract_meeting_notice_by_name(meeting: Meeting, state: rules.MeetingState, 
     draft = bare_names.build_name_only_addressee(line.uuid, meeting.place_path)
     if delivery_records.list_delivered_notifications([number]).filter(number=draft.number).exists():
         text = f"{_format_please_tell_prefix(line.name)}“{shorten_title(state.title)}”的参会名单已调整，本人无需到会。"
-        # A namesake who stays on the roll must not count as this person being put back.
+        # A `STRUCK_OFF` notice is dropped if somebody of that name is on the roll, as if the person had been put back.
+        # A namesake who stays on the roll would cause that too, so the notice then gets no kind.
         has_namesake = meeting.roll.filter(name=line.name).exclude(uuid=line.uuid).exists()
         kind = "" if has_namesake else STRUCK_OFF.name
         details = MessageDetails(kind=kind, until=state.starts_at)
@@ -219,9 +232,10 @@ def _announce_schedule_change(
         number, MEETING_WORDING, shorten_title(title), reverse("deliberation:meeting", args=[number])
     )
     notices = [DateChangeNotice(recipient.draft, subject, change, recipient.app) for recipient in recipients]
-    # Somebody who is no longer a recipient may still have an unsent message with the old date (`change.before`).
-    # `bystanders` takes the changes with which such messages are corrected too.
-    changes_for_bystanders = [(subject, change)] if change.before else []
+    # `appointments` looks up the unsent messages about this meeting. Some may be for people who are no longer among the
+    # `recipients`, whom it calls bystanders. It corrects the old date in their messages with the changes given here.
+    has_old_date = bool(change.before)
+    changes_for_bystanders = [(subject, change)] if has_old_date else []
     appointments.announce_date_changes(notices, now=now, bystanders=changes_for_bystanders)
 
 
@@ -233,19 +247,24 @@ def _notify_meeting_time_and_room(
     new_slot = _get_meeting_time_slot(after)
     if new_slot is None:
         return
-    if new_slot.starts <= now and (old_slot is None or old_slot.starts <= now):
+    is_past = new_slot.starts <= now
+    was_upcoming = old_slot is not None and old_slot.starts > now
+    if is_past and not was_upcoming:
         return  # a past meeting that is being entered from paper
 
     recipients = audience.list_meeting_date_recipients(meeting, after)
-    if _get_phase_time_and_room(before) == _get_phase_time_and_room(after):
+    is_schedule_unchanged = _get_phase_time_and_room(before) == _get_phase_time_and_room(after)
+    if is_schedule_unchanged:
         recipients = _drop_already_notified(recipients, meeting, new_slot.starts, after.room)
-        old_slot = None  # for those who are left, this is the first notice
     elif old_slot is not None:
         # Followers promised to come to the old time and place, so their promises are cleared.
         Follow.objects.filter(thread=meeting.thread).update(comes=False)
 
-    reason = "" if new_slot.starts > now else "该会议已召开"
-    change = DateChange(key="sitting", before=old_slot, after=new_slot, why=reason)
+    # If the schedule is unchanged, the remaining recipients have not been told any slot yet.
+    slot_told_before = None if is_schedule_unchanged else old_slot
+    # People still expect an upcoming meeting whose time was changed to the past, so they are told that it was held.
+    reason = "该会议已召开" if is_past else ""
+    change = DateChange(key="sitting", before=slot_told_before, after=new_slot, why=reason)
     _announce_schedule_change(meeting, after.title, recipients, change, now)
 
 

@@ -67,19 +67,19 @@ class MeetingTransaction(FoldedTransaction[rules.MeetingState]):
 class _MeetingBatch:
     """A cache of the meeting's state for the actions inside `batch_meeting_actions`.
 
-    Each action normally locks the meeting and replays all of its entries. In a batch, an action that ends leaves its
-    transaction in `last`, and the next action starts from that instead.
+    Each action normally locks the meeting and replays all of its entries. In a batch, that state is handed on instead:
+    the batch offers its own transaction first, and each action takes what is offered and offers its own when it ends.
+    An action nested in another one finds nothing on offer, and so reads the state in the normal way.
     """
 
     number: str  # the meeting's register number
     saved_entry_count: int  # how many of the meeting's entries were in the database when the batch began
-    last: MeetingTransaction | None = None  # None while an action is running
+    offered: MeetingTransaction | None = None
 
     def reuse_last_transaction(self, writer: RegisterWriter) -> MeetingTransaction | None:
-        """Return a transaction with the state that the previous action left, or None if that state cannot be used."""
-        previous = self.last
-        # The action that starts now will change the state, so an action nested in it must not start from `previous`.
-        self.last = None
+        """Take the offered state and return a new transaction with it; None if there is none or it is out of date."""
+        previous = self.offered
+        self.offered = None
         if previous is None or self._has_missed_entries(previous, writer):
             return None
         return MeetingTransaction(writer, previous.state, previous.meeting, lines=previous.lines)
@@ -178,14 +178,23 @@ def meeting_transaction(
             notify_meeting_changes(locked.meeting, before, locked.state, now)
 
     if batch is not None:
-        batch.last = locked
+        batch.offered = locked
+
+
+def _start_batch(number: str, locked: MeetingTransaction) -> _MeetingBatch:
+    # `locked.lines` are the saved entries, followed by any that an enclosing action has queued but not saved yet.
+    unsaved_entries = _list_unsaved_meeting_entries(locked.writer, locked.meeting)
+    return _MeetingBatch(number, saved_entry_count=len(locked.lines) - len(unsaved_entries))
 
 
 @contextmanager
 def batch_meeting_actions(number: str, *, by: Viewer, now: datetime) -> Iterator[MeetingTransaction]:
     """Run several actions on one meeting atomically, locking it and computing its state only once.
 
-    Catch refusals outside the block. Yields the meeting's initial state, for reading only.
+    Yields the meeting's initial state, for reading only. A batch inside another for the same meeting joins that one.
+
+    The actions in the block have no savepoints, so a refused one cannot be rolled back alone. Refusals must therefore
+    be caught outside the block.
     """
     outer_batch = _find_meeting_action_batch(number)
     with action_transaction(
@@ -195,14 +204,9 @@ def batch_meeting_actions(number: str, *, by: Viewer, now: datetime) -> Iterator
         now=now,
         savepoint=outer_batch is None,
     ) as locked:
-        batch = outer_batch
-        if batch is None:
-            # `locked.lines` ends with any entries that an enclosing action has queued but not saved yet.
-            unsaved_entries = _list_unsaved_meeting_entries(locked.writer, locked.meeting)
-            batch = _MeetingBatch(number, saved_entry_count=len(locked.lines) - len(unsaved_entries))
-
+        batch = outer_batch or _start_batch(number, locked)
         token = _current_batch.set(batch)
-        batch.last = locked  # the first action in the block starts from this state
+        batch.offered = locked  # the first action in the block starts from this state
         try:
             yield locked
         finally:

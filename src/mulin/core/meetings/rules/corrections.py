@@ -19,12 +19,20 @@ def _get_undecided_agenda_item(state: MeetingState, order: int) -> AgendaItemSta
     return item
 
 
+def _find_posted_version(state: MeetingState, item: AgendaItemState) -> tuple[str, str, str] | None:
+    """Return an item's title, `about` and purpose as on the posted notice, or None if it is on no notice."""
+    if item.as_posted:  # saved by an earlier correction
+        return item.as_posted
+
+    is_on_notice = bool(state.notices) and not item.unannounced
+    return (item.title, item.about, item.purpose) if is_on_notice else None
+
+
 def apply_agenda_item_corrected(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Change an agenda item; while it differs from the posted notice it may be discussed but not voted on.
 
-    A version of an item is what the notice says about it: its title, the register number of the record that it is
-    `about`, and its purpose. `subject`, the item's category, is not part of a version. The action that writes the entry
-    works it out, and it is stored here as given.
+    A version of an item is what a notice says about it: its title, the register number of the record that it is
+    `about`, and its purpose. The item's category (`subject`) is not part of a version.
     """
     payload = entry.payload
     item = _get_undecided_agenda_item(state, payload["order"])
@@ -39,13 +47,9 @@ def apply_agenda_item_corrected(state: MeetingState, entry: MeetingEntry) -> Mee
     other_numbers = (other_item.about for order, other_item in state.items.items() if order != payload["order"])
     require(not about or about not in other_numbers, _("该事项已列入议题。"))
 
-    # The version on the posted notice is remembered, so that an item corrected back to it can be voted on again.
-    if item.as_posted:  # an earlier correction has remembered it
-        posted_version = item.as_posted
-    elif state.notices and not item.unannounced:  # this is the first correction since the notice was posted
-        posted_version = old_version
-    else:  # no notice has been posted, or the item was added after it
-        posted_version = None
+    # The posted version is saved in `as_posted`, so that an item corrected back to it can be voted on again.
+    posted_version = _find_posted_version(state, item)
+    differs_from_notice = bool(state.notices) and new_version != posted_version
 
     corrected_item = replace(
         item,
@@ -54,7 +58,7 @@ def apply_agenda_item_corrected(state: MeetingState, entry: MeetingEntry) -> Mee
         purpose=purpose,
         subject=payload["subject"],
         as_posted=posted_version,
-        unannounced=bool(state.notices) and new_version != posted_version,
+        unannounced=differs_from_notice,
     )
     return replace(state, items={**state.items, payload["order"]: corrected_item})
 
@@ -81,7 +85,10 @@ def _pass_on_household_vote(seats: dict[str, Seat], removed_uuid: str) -> None:
 
 
 def apply_sign_in_removed(state: MeetingState, entry: MeetingEntry) -> MeetingState:
-    """Remove a mistaken sign-in from every headcount, including those of earlier votes."""
+    """Remove a mistaken sign-in from every headcount, including those of earlier votes.
+
+    Headcounts are computed from `state.seats` when they are needed, so deleting the seat is enough.
+    """
     seat_uuid = entry.payload["seat"]
     seat = get_signed_in_attendee(state, seat_uuid)
 
@@ -100,5 +107,6 @@ def apply_sign_in_removed(state: MeetingState, entry: MeetingEntry) -> MeetingSt
     seats = {other_uuid: other_seat for other_uuid, other_seat in state.seats.items() if other_uuid != seat_uuid}
     _pass_on_household_vote(seats, removed_uuid=seat_uuid)
 
+    # Attendees are numbered in the order of signing in, skipping `struck_seats`. So the others keep their numbers.
     struck_seat = (state.sitting, state.seat_numbers[seat_uuid])
     return replace(state, seats=seats, struck_seats=state.struck_seats | {struck_seat})
