@@ -88,6 +88,7 @@ def _list_weighted_answers_with_origins(survey: Survey) -> list[tuple[CountedAns
     if not entries:
         return []
 
+    # The source of an answer is the worker who entered it or, without one, its community.
     sources_and_times = [(worker or path, at) for worker, path, at, _proxy in entries]
     rushed_indices = _find_suspiciously_rapid_answers(sources_and_times)
     origins = [
@@ -101,28 +102,40 @@ def _list_weighted_answers_with_origins(survey: Survey) -> list[tuple[CountedAns
 
 
 def _list_sampled_household_observations(survey: Survey) -> list[tuple[CountedAnswer | None, Observation]]:
-    """Return each sampled household's answers, if any, with the observation that the four indicators share.
+    """Return each sampled household's answer, or None, with the observation that the four indicators share.
 
-    An `Observation` is one item that an indicator counts.
+    An `Observation` is one item that an indicator counts. Its `good` says whether the household answered yes. That
+    depends on the indicator's question, so it is None here and `_list_question_indicator_observations` sets it.
     """
-    group_questions = ((NEWCOMERS, yearly.RESIDENCE_QUESTION), (LANDLESS, yearly.LAND_QUESTION))
-    observations: list[tuple[CountedAnswer | None, Observation]] = []
-    for answer, origin in _list_weighted_answers_with_origins(survey):
-        observation = Observation(
-            path=answer.place,
-            good=0,  # `_list_question_indicator_observations` replaces this for each indicator's own question
-            noted=origin.is_by_proxy,
-            rushed=origin.is_rushed,
-            weight=answer.weight,
-            unseen=answer.nonresponse_share,  # the part of the household's stratum that did not answer, in millionths
-            groups=tuple(group for group, question in group_questions if _answered_yes(answer, question.key)),
-        )
-        observations.append((answer, observation))
+    observations: list[tuple[CountedAnswer | None, Observation]] = [
+        (answer, _build_answer_observation(answer, origin))
+        for answer, origin in _list_weighted_answers_with_origins(survey)
+    ]
 
+    # A household that did not answer has no part in the percentage, so it needs no weight. It is listed so that the
+    # page can say how many such households there were.
     unanswered = survey.invitations.exclude(stratum="").exclude(outcome=Invitation.Outcome.ANSWERED)
     unanswered_paths = unanswered.values_list("place_path", flat=True)
     observations.extend((None, Observation(path, good=None)) for path in unanswered_paths)
     return observations
+
+
+def _build_answer_observation(answer: CountedAnswer, origin: _AnswerOrigin) -> Observation:
+    """Return the observation of a household that answered, with `good` still to be set.
+
+    `weight` is how much the answer counts in the percentage. `unseen`, the part of its sampling stratum that did not
+    answer, only affects the confidence interval. The `noted` and `rushed` answers are also counted separately.
+    """
+    group_questions = ((NEWCOMERS, yearly.RESIDENCE_QUESTION), (LANDLESS, yearly.LAND_QUESTION))
+    return Observation(
+        path=answer.place,
+        good=None,
+        noted=origin.is_by_proxy,  # somebody noted it down for the respondent
+        rushed=origin.is_rushed,
+        weight=answer.weight,
+        unseen=answer.nonresponse_share,
+        groups=tuple(group for group, question in group_questions if _answered_yes(answer, question.key)),
+    )
 
 
 def _answered_yes(answer: CountedAnswer, key: str) -> bool:
@@ -176,14 +189,15 @@ def register_survey_indicators() -> None:
                     "答卷按当地户数和家中成年人数加权，因此与直接计算的比例略有不同。"
                 ),
                 count=partial(_list_question_indicator_observations, yearly.OUTCOMES[heading].key),
-                shape=Aggregation.ASKED,
+                shape=Aggregation.ASKED,  # a survey's figure, kept in the month in which the survey ended
                 chance=True,  # it comes from a random sample, so it has an interval
                 about=_get_survey_period,  # the number and dates of the survey that it comes from
                 version=yearly.EDITION,
                 # Links to something to do about the figure; the first that the visitor may open is offered.
+                # `name` is a URL name, and `verb` the permission that the link needs.
                 doors=(
-                    IndicatorLink(_("就此召开恳谈会"), "meetings:new", "meeting.call", "way=talk"),
-                    IndicatorLink(_("说说您的看法"), "voice:say"),
+                    IndicatorLink(_("就此召开恳谈会"), name="meetings:new", verb="meeting.call", query="way=talk"),
+                    IndicatorLink(_("说说您的看法"), name="voice:say"),
                 ),
             )
         )

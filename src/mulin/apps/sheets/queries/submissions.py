@@ -31,7 +31,8 @@ from mulin.core.places.models import Place
 from mulin.core.refusals import require
 from mulin.engines.workbook import Layout, Row
 
-_OPTIONAL_COLUMN_LABEL = re.compile("备注|说明")
+_OPTIONAL_COLUMN_LABEL = re.compile("备注|说明")  # "remarks" or "explanation"
+_NEW_ROW = 0  # the number of a planned row that is not in the file yet
 
 
 class SubmissionGaps(NamedTuple):
@@ -99,7 +100,7 @@ def list_submitted_rows(blank: OpenForm, opened: OpenForm, plan: FillPlan) -> li
     rows = {row.number: row for row in layout.rows}
     submitted_rows = []
     for line in plan.lines:
-        is_existing_row = line.row != 0  # a row that the plan adds has no number in the file yet
+        is_existing_row = line.row != _NEW_ROW
         if is_existing_row:
             cells = read_row_cells(opened, rows[line.row], line)
             part = find_part_of_row(layout, line.row)
@@ -113,13 +114,16 @@ def list_submitted_rows(blank: OpenForm, opened: OpenForm, plan: FillPlan) -> li
 def _map_keys_to_column_numbers(opened: OpenForm, layout: Layout, *, with_label_columns: bool) -> dict[str, int]:
     """Return the number of each column in the community's table of counts, by the column's key.
 
-    The columns that hold the row labels are no slots in the community's copy. If the blank form has no rows, they are
-    ordinary column slots there, so `with_label_columns` adds them under such a slot's key: its headings joined by "/".
+    Normally these are the columns that are slots, which leaves out a column of row labels such as "age group". But if
+    the community wrote its own rows, their labels have to be handed in too. `with_label_columns` therefore includes
+    every column of the table, under the key that a slot would have: its headings joined by "/".
     """
-    column_numbers: dict[str, int] = {}
-    if with_label_columns:
-        column_numbers = {"/".join(column.heads): column.number for column in layout.columns}
-    return column_numbers | {slot.key: slot.column.number for slot in opened.slots if slot.column}
+    slot_columns = {slot.key: slot.column.number for slot in opened.slots if slot.column}
+    if not with_label_columns:
+        return slot_columns
+
+    all_columns = {"/".join(column.heads): column.number for column in layout.columns}
+    return all_columns | slot_columns
 
 
 def _read_count_cells(
@@ -139,9 +143,11 @@ def _read_count_cells(
 def _list_submitted_counts(blank: OpenForm, opened: OpenForm, layout: Layout, plan: FillPlan) -> list[PlannedRow]:
     """Return the rows of a community's table of counts, ready to be put into the office's blank form.
 
-    A blank form may print its row labels, such as "aged 60-69". Each row then gets the number that it has in that form.
-    Or it has only column headings, and every community writes its own rows. These get the number 0, which means a new
-    row, and the community's total row is left out, as it would stand among them like one more row of figures.
+    `layout` is the table in the community's copy, `opened`. There are two kinds of blank form:
+
+    - One prints its row labels, such as "aged 60-69". Each submitted row gets the number that it has in that form.
+    - The other has only column headings, and every community writes its own rows. These are submitted as new rows.
+      The community's total row is left out, as it would stand among them like one more row of figures.
     """
     blank_row_numbers = {slot.key: slot.row for slot in blank.slots if slot.row}
     writes_own_rows = not blank_row_numbers
@@ -158,19 +164,36 @@ def _list_submitted_counts(blank: OpenForm, opened: OpenForm, layout: Layout, pl
 
         cells = _read_count_cells(file_row, line, column_numbers, replace_rows=opened.setup.replace_rows)
         kept_cells = _keep_cells_for(blank, cells, plan)
-        submitted_rows.append(PlannedRow(line.item, kept_cells, row=blank_row_numbers.get(row_slot.key, 0)))
+        row_number = blank_row_numbers.get(row_slot.key, _NEW_ROW)
+        submitted_rows.append(PlannedRow(line.item, kept_cells, row=row_number))
     return submitted_rows
 
 
 def _keep_cells_for(blank: OpenForm, cells: dict[str, Any], plan: FillPlan) -> dict[str, WrittenValue]:
-    """Keep the cells that the blank form takes, and that are about this community."""
-    keys = {slot.key for slot in blank.slots if slot.column and not (slot.column.formula or slot.column.locked)}
-    keys -= {slot.key for slot in blank.slots if blank.setup.get(slot).source == SERIAL}
-    return {key: value for key, value in cells.items() if key in keys - plan.elsewhere_keys}
+    """Keep the cells that the blank form takes, and that are about this community.
+
+    A table of counts may have a row or a column for each community. `plan.elsewhere_keys` holds the keys of the rows
+    and columns that are about the other communities.
+    """
+    open_keys = {slot.key for slot in blank.slots if slot.column and not (slot.column.formula or slot.column.locked)}
+    serial_number_keys = {slot.key for slot in blank.slots if blank.setup.get(slot).source == SERIAL}
+    kept_keys = open_keys - serial_number_keys - plan.elsewhere_keys
+    return {key: value for key, value in cells.items() if key in kept_keys}
 
 
 def summarize_gaps(fill: Fill, opened: OpenForm, plan: FillPlan, rows: list[PlannedRow]) -> SubmissionGaps:
     """Count a submission's empty cells, and the residents who meet the office's conditions and are not listed."""
+    return SubmissionGaps(
+        empty=_count_empty_cells(opened, rows), unlisted=_count_unlisted_residents(fill, opened, plan)
+    )
+
+
+def _count_empty_cells(opened: OpenForm, rows: list[PlannedRow]) -> dict[str, int]:
+    """Return the number of empty cells by column label, for the columns that have any.
+
+    In a `tick` column, "yes" is written as √ and "no" as an empty cell, so an empty cell there is not a gap. A row's
+    `cells` leave out what is not to be handed in, such as a formula, so only a cell that is present and None counts.
+    """
     writable_slots = [slot for slot in opened.slots if slot.heads and slot.writable]
     expected_slots = [
         slot
@@ -181,16 +204,19 @@ def summarize_gaps(fill: Fill, opened: OpenForm, plan: FillPlan, rows: list[Plan
         slot.label: sum(slot.key in row.cells and row.cells[slot.key] is None for row in rows)
         for slot in expected_slots
     }
+    return {label: count for label, count in empty_counts.items() if count}
 
-    # Unlisted residents are counted only if the community's file came with its own rows (`has_rows`). Then the
-    # comparison is with the residents who meet the conditions today, and `new` are those of them who are not in it.
-    # With the mode SOURCE, the rows are other records than residents.
-    is_typed_list_of_residents = opened.has_rows and opened.setup.mode != RowMode.SOURCE
-    changes = compare_with_previous_list(fill, opened, plan) if is_typed_list_of_residents else None
-    return SubmissionGaps(
-        empty={label: count for label, count in empty_counts.items() if count},
-        unlisted=len(changes.new) if changes else 0,
-    )
+
+def _count_unlisted_residents(fill: Fill, opened: OpenForm, plan: FillPlan) -> int:
+    """Return how many residents meet the office's conditions but are missing from a list that the community typed."""
+    lists_other_records = opened.setup.mode == RowMode.SOURCE  # its rows are not residents
+    if not opened.has_rows or lists_other_records:
+        return 0
+
+    # For a file that came with rows, the "previous list" is those rows. They are compared with the residents who meet
+    # the conditions today, so `changes.new` are the residents whom the file lacks.
+    changes = compare_with_previous_list(fill, opened, plan)
+    return len(changes.new) if changes else 0
 
 
 def _encode_value(value: object) -> dict[str, str]:

@@ -68,7 +68,8 @@ def parse_uploaded_form(data: bytes, head_row: int | None, place: Place, viewer:
 def _is_own_list(form: RememberedForm | None, last_fill: Fill | None) -> bool:
     """Return whether the upload continues a list that the place keeps in Mulin from one period to the next.
 
-    That is so if the place filled the list from a blank form, or has brought it up to date before.
+    That is so if the place has filled the form before, and either Mulin has kept an empty copy of its file
+    (`form.blank`, which is b"" otherwise) or that last fill was itself an update of the list.
     """
     if not (form and last_fill):
         return False
@@ -103,24 +104,41 @@ def propose_uploaded_form(opened: OpenForm, file_title: str, *, is_stored_blank:
     """
     title = _choose_title(opened, file_title)
 
-    # A remembered form with the same headings lends its setup. It is the same form only if its title matches too.
-    similar_form = initial_setup.find_remembered_form(opened, title)
-    has_same_title = similar_form and similar_form.title_key == strip_dates_from_title(title)
-    same_form = similar_form if has_same_title else None
-    fill_of_same_form = initial_setup.list_completed_form_fills(same_form, opened.place).first()  # None without one
-    proposed = _apply_first_setup(opened, similar_form, title, fill_of_same_form)
+    # Any remembered form with the same headings lends its setup, but it is the same form only if its title matches too.
+    form_with_same_headings = initial_setup.find_remembered_form(opened, title)
+    same_form = _keep_if_same_title(form_with_same_headings, title)
 
-    # A filled file may be an earlier download whose columns have changed, so that only its title identifies it.
-    fill_with_same_title = None
-    if fill_of_same_form is None and proposed.came_filled:
-        fill_with_same_title = _find_last_fill_by_title(title, opened.place)
-    if fill_with_same_title:
-        proposed = _take_over_selection(proposed, FormSetup.from_json(fill_with_same_title.setup))
+    # `last_fill` is None if there is no `same_form`, or if this place has never completed it.
+    last_fill = initial_setup.list_completed_form_fills(same_form, opened.place).first()
+    proposed = _apply_first_setup(opened, form_with_same_headings, title, last_fill)
 
-    last_fill = fill_of_same_form or fill_with_same_title
-    is_own_list = fill_with_same_title is not None or _is_own_list(same_form, fill_of_same_form)
-    proposed = _move_to_next_period(proposed, last_fill, is_own_list=is_own_list, is_stored_blank=is_stored_blank)
-    return Proposal(proposed, title, same_form)
+    if last_fill is None and proposed.came_filled:
+        proposed = _continue_list_found_by_title(proposed, title, is_stored_blank=is_stored_blank)
+    else:
+        is_own_list = _is_own_list(same_form, last_fill)
+        proposed = _move_to_next_period(proposed, last_fill, is_own_list=is_own_list, is_stored_blank=is_stored_blank)
+    return Proposal(proposed, title, form=same_form)
+
+
+def _keep_if_same_title(form: RememberedForm | None, title: str) -> RememberedForm | None:
+    """Return the form if it has this title, apart from any dates, and otherwise None."""
+    if form and form.title_key == strip_dates_from_title(title):
+        return form
+    return None
+
+
+def _continue_list_found_by_title(opened: OpenForm, title: str, *, is_stored_blank: bool) -> OpenForm:
+    """Move a filled file to the next period, when its headings lead to no earlier fill by this place.
+
+    A worker may have downloaded a list and added columns, so that only its title still identifies it. The search by
+    title covers only forms with an empty copy, so any fill that it finds meets the test of `_is_own_list`.
+    """
+    last_fill = _find_last_fill_by_title(title, opened.place)
+    if last_fill is None:
+        return _move_to_next_period(opened, last_fill=None, is_own_list=False, is_stored_blank=is_stored_blank)
+
+    opened = _take_over_selection(opened, FormSetup.from_json(last_fill.setup))
+    return _move_to_next_period(opened, last_fill, is_own_list=True, is_stored_blank=is_stored_blank)
 
 
 def _apply_setup_from_headings(opened: OpenForm, title: str) -> OpenForm:
@@ -165,7 +183,8 @@ def _follow_last_fill_in_all_sheets(opened: OpenForm, last_fill: Fill | None, *,
 def _follow_last_fill(opened: OpenForm, last_fill: Fill | None, *, is_stored_blank: bool) -> FormSetup:
     """Return the setup of a sheet from an earlier month: its list is updated, and the month in its title moves on."""
     setup = opened.setup
-    is_update = opened.came_filled and setup.mode in LISTS and setup.query is not None
+    has_chosen_residents = setup.query is not None  # the query "" is a choice too: all residents
+    is_update = opened.came_filled and setup.mode in LISTS and has_chosen_residents
     if is_update:
         setup = replace(setup, update_rows=True, replace_rows=False)
 
@@ -218,18 +237,29 @@ def _apply_remembered_setup(opened: OpenForm, form: RememberedForm, title: str, 
 def _adapt_setup_to_file(stored_setup: FormSetup, opened: OpenForm) -> FormSetup:
     """Return a stored setup with this file's sheet and header rows, and without what held for the earlier file."""
     setup = replace(_forget_last_month(stored_setup), sheet=opened.setup.sheet, head_rows=opened.setup.head_rows)
-    if stored_setup.sheet and stored_setup.sheet != opened.form.sheet:
+
+    # A setup's `sheet` is the name that was asked for, or "" to let the parser choose. `form.sheet` is the one it read.
+    is_another_sheet = stored_setup.sheet and stored_setup.sheet != opened.form.sheet
+    if is_another_sheet:
         setup = replace(setup, query=None)  # another sheet with the same headings lists other people
 
-    # `checked` means that a worker has reviewed the parser's doubts, such as whether a row is only an example. The
-    # earlier file's example rows may hold real people in this one, so their numbers are forgotten. If any of them has
-    # content now, or the parser doubts a row itself, the worker has to review the file again.
-    if opened.layout and opened.layout.kind == "rows" and setup.example_rows:
-        has_content_in_old_examples = any(row.number in setup.example_rows for row in opened.layout.rows)
-        setup = replace(setup, checked=setup.checked and not has_content_in_old_examples, example_rows=None)
-    if opened.layout and "example" in opened.layout.doubts:
-        setup = replace(setup, checked=False)
+    return _reset_review_of_examples(setup, opened.layout) if opened.layout else setup
 
+
+def _reset_review_of_examples(setup: FormSetup, layout: Layout) -> FormSetup:
+    """Return a stored setup that does not take this file's rows for examples without a worker's review.
+
+    A form may print an example row, which is removed when it is filled. `setup.example_rows` has the numbers of such
+    rows in the earlier file. `setup.checked` says that a worker has reviewed the parser's doubts, and hides them.
+    """
+    # In a list that came filled, the rows with those numbers may now hold real people.
+    is_filled_list = layout.kind == "rows"  # as opposed to a blank list or a table of counts
+    if is_filled_list and setup.example_rows:
+        is_old_example_now_data = any(row.number in setup.example_rows for row in layout.rows)
+        setup = replace(setup, checked=setup.checked and not is_old_example_now_data, example_rows=None)
+
+    if "example" in layout.doubts:  # the parser is unsure whether a row of this file is an example
+        setup = replace(setup, checked=False)
     return setup
 
 
@@ -264,7 +294,11 @@ def propose_completed_form(
 
 
 def _open_completed_copy(data: bytes, blank: OpenForm, place: Place) -> OpenForm:
-    """Parse a community's completed file with the setup of the office's blank form."""
+    """Parse a community's completed file with the setup of the office's blank form.
+
+    The setup's `kind` makes the parser read the file as a table of counts or as a filled list, instead of guessing.
+    `checked=True` hides the parser's doubts from the worker. They are shown only if one is about an example row.
+    """
     kind = "counts" if blank.setup.mode == RowMode.COUNTS else "rows"
     setup = replace(blank.setup, kind=kind, example_rows=None, is_submission=True, replace_rows=False)
     opened = replace(blank, data=data, form=_parse_completed_sheet(data, blank, setup), place=place)

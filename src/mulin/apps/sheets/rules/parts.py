@@ -51,7 +51,11 @@ def find_wholes(slots: Sequence[Slot]) -> dict[str, Whole]:
 
 
 def _find_enclosing_row(slot: Slot, earlier_slots: Sequence[Slot]) -> Whole | None:
-    """Return the row under which a row is indented or says 其中; its headings begin with that row's."""
+    """Return the row under which a row is indented or says 其中.
+
+    The parser has already put the enclosing row's headings in front of such a row's own. For example, a row 女 that is
+    indented below 党员 has the heads ("党员", "女").
+    """
     for other in reversed(earlier_slots):
         depth = len(other.heads)
         if depth < len(slot.heads) and slot.heads[:depth] == other.heads:
@@ -66,45 +70,52 @@ def _find_marked_whole(slot: Slot, earlier_slots: Sequence[Slot], wholes: dict[s
 
     In the columns 老年人 | 其中:男 | 其中:女, the whole of both parts is 老年人.
     """
-    # The level is the index in `heads` of the heading that says 其中. The headings above must be the previous one's.
-    level = next((level for level, head in enumerate(slot.heads) if _OF_WHICH.match(head)), None)
+    # The headings above the one that says 其中 must be the previous column's too. For example, ("党员", "其中:女") has
+    # one such heading, and ("其中:女",) has none.
+    shared_head_count = next((index for index, head in enumerate(slot.heads) if _OF_WHICH.match(head)), None)
     previous = earlier_slots[-1]
-    if level is None or previous.heads[:level] != slot.heads[:level]:
+    if shared_head_count is None or previous.heads[:shared_head_count] != slot.heads[:shared_head_count]:
         return None
 
-    # If the previous column is certainly a part itself, this one shares its whole, unless its 其中 is at a lower level.
-    # For example, these four columns follow one another:
-    #
-    #     heads                    level  whole
-    #     ("老年人",)              none   none
-    #     ("其中:60-69岁",)        0      老年人
-    #     ("70-79岁",)             0      老年人 (found by `_find_unmarked_whole`)
-    #     ("70-79岁", "其中:女")   1      70-79岁
     previous_whole = wholes.get(previous.key)
-    if previous_whole and previous_whole.is_certain:
-        level_of_previous_part = previous_whole.shared_head_count
-        is_beside_previous_part = level <= level_of_previous_part
-        if is_beside_previous_part:
-            return Whole(previous_whole.slot, shared_head_count=level)
-    return Whole(previous, shared_head_count=level)
+    if previous_whole is None or not previous_whole.is_certain:
+        return Whole(previous, shared_head_count)
+
+    # The previous column is a part itself. If this column's 其中 stands lower in the header than that part's own
+    # heading, it divides that part further. For example, in 老年人 | 其中:60-69岁 | 70-79岁, a next column with
+    # the heads ("70-79岁", "其中:女") counts the women among those aged 70-79.
+    is_below_previous_part = shared_head_count > previous_whole.shared_head_count
+    if is_below_previous_part:
+        return Whole(previous, shared_head_count)
+
+    # Otherwise the two are parts of the same whole, like 其中:男 and 其中:女.
+    return Whole(previous_whole.slot, shared_head_count)
 
 
 def _find_unmarked_whole(slot: Slot, previous: Slot, wholes: dict[str, Whole], *, is_repeated: bool) -> Whole | None:
-    """Return the whole of a slot that does not say 其中, but only names a sex or an age band."""
+    """Return the whole of a slot that does not say 其中, but only names a sex or an age band.
+
+    In the examples, "|" separates neighbouring columns, and the last one is `slot`.
+    """
     previous_whole = wholes.get(previous.key)
-    upper_head_count = len(slot.heads) - 1
+    # Only the innermost heading names the part. In ("党员", "女") that is 女, and 党员 is shared with the whole.
+    shared_head_count = len(slot.heads) - 1
 
-    # In 党员 | 其中:男 | 女, the 其中 also applies to 女, so it has the same whole as 其中:男.
+    # In "party members | of which: men | women", the "of which" also applies to the women.
     if previous_whole and _continues_breakdown(slot, previous):
-        return previous_whole._replace(shared_head_count=upper_head_count)
+        return Whole(previous_whole.slot, shared_head_count, is_certain=previous_whole.is_certain)
 
-    # In 党员 | 女, the 女 probably means the women among 党员. That is taken as certain if the table repeats the
-    # heading, as in 党员 | 女 | 残疾人 | 女.
-    if _is_sex_after_category(slot, previous):
-        # If the category is a part itself, as in 党员 | 其中:预备党员 | 女, then 女 is read as one more part of 党员.
-        whole_slot = previous_whole.slot if previous_whole else previous
-        return Whole(whole_slot, shared_head_count=upper_head_count, is_certain=is_repeated)
-    return None
+    if not _is_sex_after_category(slot, previous):
+        return None
+
+    # A sex after a category probably counts a part of it. That is taken as certain only if the table repeats the
+    # heading (`is_repeated`), as in "party members | women | disabled | women".
+    if previous_whole is None:
+        return Whole(previous, shared_head_count, is_certain=is_repeated)
+
+    # In "party members | of which: probationary | women", the category is a part itself. The list of parts is taken to
+    # go on, so the women are those among all party members.
+    return Whole(previous_whole.slot, shared_head_count, is_certain=is_repeated)
 
 
 def _get_plain_heading(slot: Slot) -> str:

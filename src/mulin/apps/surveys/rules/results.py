@@ -64,16 +64,19 @@ def compute_answer_weights(
     represents, raked (adjusted in turns) to the known figures by age and by place.
     """
     answers_by_stratum = Counter(answer.stratum for answer in answers)
-    # The least common multiple of the strata's answer counts keeps every base weight an integer.
+    # Only the ratios between weights matter. So instead of dividing by a stratum's number of answers, each weight is
+    # multiplied by `scale` divided by that number, which is always an integer.
     scale = math.lcm(*answers_by_stratum.values())
 
     base_weights = [
         known.households.get(answer.stratum, 1) * (scale // answers_by_stratum[answer.stratum]) * answer.adults
         for answer in answers
     ]
-    margins = _list_margins(answers, known)
-    unseen_shares = [_compute_unseen_share(answer, known, answers_by_stratum[answer.stratum]) for answer in answers]
-    return sample.weigh(base_weights, margins), unseen_shares
+    raking_targets = _list_margins(answers, known)
+    nonresponse_shares = [
+        _compute_unseen_share(answer, known, answers_by_stratum[answer.stratum]) for answer in answers
+    ]
+    return sample.weigh(base_weights, raking_targets), nonresponse_shares
 
 
 def _list_margins(answers: Sequence[CountedAnswer], known: PopulationTotals) -> list[tuple[list[str], dict[str, int]]]:
@@ -94,16 +97,17 @@ def _list_margins(answers: Sequence[CountedAnswer], known: PopulationTotals) -> 
 
 
 def _compute_unseen_share(answer: CountedAnswer, known: PopulationTotals, answered_count: int) -> int:
-    """Return the part of an answer's stratum that did not answer, in millionths, rounded up.
+    """Return an answer's `nonresponse_share`: the part of its stratum that did not answer, in millionths, rounded up.
 
-    Each answer comes from one person, who stands for the `adults` of their household. The stratum's people are
-    estimated as if all its households were of that size. For example, with 100 households, 20 answers and 2 adults,
-    180 of 200 people did not answer. Where households are counted, `adults` is 1.
+    Only one adult answers in each household, so the other adults there count as not having answered. The stratum's
+    adults are estimated as if every household had as many as this answer's. For example, 100 households of 2 adults
+    are 200 people. If 20 answered, 180 did not, and the result is 900,000. Where households are counted, `adults` is 1.
     """
     household_count = max(known.households.get(answer.stratum, 0), answered_count)
     estimated_people = household_count * answer.adults
-    unseen_count = estimated_people - answered_count
-    return -(-sample.MILLION * unseen_count // estimated_people)  # negating twice makes `//` round up
+    unanswered_count = estimated_people - answered_count
+    millionths, remainder = divmod(sample.MILLION * unanswered_count, estimated_people)
+    return millionths + 1 if remainder else millionths
 
 
 def tabulate_all_questions(
@@ -144,15 +148,29 @@ def _hide_revealing_follow_up_results(
     if "by" not in tabulated:  # "by" holds the tables by group
         return dict(tabulated)
 
-    safe_tables = {}
-    for name, table in tabulated["by"].items():
-        condition_table = condition_result.get("by", {}).get(name)
-        if not condition_table:
-            continue
-        condition_rows = (condition_table["cells"][condition_table["labels"].index(label)] for label in labels)
-        if not any(_HIDDEN in cells for cells in condition_rows):
-            safe_tables[name] = table
+    condition_tables = condition_result.get("by", {})
+    safe_tables = {
+        grouping: table
+        for grouping, table in tabulated["by"].items()
+        if _are_options_shown_for_all_groups(condition_tables.get(grouping), labels)
+    }
     return tabulated | {"by": safe_tables}
+
+
+def _are_options_shown_for_all_groups(table: dict[str, Any] | None, labels: Sequence[str]) -> bool:
+    """Return whether a table by group shows the options with these labels without suppressing any of their cells.
+
+    A table that could not be published is None. It shows nothing, so all its cells count as suppressed.
+    """
+    if not table:
+        return False
+
+    for label in labels:
+        option_index = table["labels"].index(label)
+        share_in_each_group = table["cells"][option_index]
+        if _HIDDEN in share_in_each_group:
+            return False
+    return True
 
 
 Option = tuple[str, Callable[[Sequence[int]], bool]]
@@ -254,10 +272,10 @@ def _build_option_percentage_row(
         "label": label,
         "count": count,
         "permille": share.permille,
-        "low": share.low,
+        "low": share.low,  # "low" and "high" are the ends of the 95% confidence interval, in permille
         "high": share.high,
-        "points": share.points,
-        "sure": share.sure,
+        "points": share.points,  # the margin of error in percentage points
+        "sure": share.sure,  # False if there are too few answers to state the interval
     }
 
 
@@ -369,52 +387,67 @@ def _is_count_safe_to_publish(count: int, total: int) -> bool:
     return all(part == 0 or part >= MIN_CELL_SIZE for part in (count, total - count))
 
 
+class _GroupedOption(NamedTuple):
+    """An option of a question, and for each group whether each of its answers chose the option."""
+
+    label: str
+    chosen_by_group: list[list[bool]]
+
+
+def _split_by_group(values: Sequence[Any], answer_groups: Sequence[str], names: Sequence[str]) -> list[list[Any]]:
+    """Split one value per answer into a list for each group in `names`; `answer_groups` has each answer's group."""
+    return [[value for value, group in zip(values, answer_groups, strict=True) if group == name] for name in names]
+
+
+def _compute_option_cells(option: _GroupedOption, weights_by_group: list[list[int]], mask: list[bool]) -> list[int]:
+    """Return an option's weighted share of each group in permille, or `_HIDDEN` where `mask` is True."""
+    cells = []
+    for weights, chosen, is_hidden in zip(weights_by_group, option.chosen_by_group, mask, strict=True):
+        share = sample.share(weights, chosen)
+        cells.append(_HIDDEN if is_hidden else share.permille)
+    return cells
+
+
 def _tabulate_by_group(
     question: Question,
     answers: Sequence[CountedAnswer],
     choices_by_option: Sequence[tuple[str, Sequence[bool]]],
-    hidden_options: Sequence[bool],
+    hidden_flags: Sequence[bool],
     group: Callable[[CountedAnswer], str],
 ) -> dict[str, Any] | None:
-    """Tabulate weighted shares by group, with suppressed cells as -1; None if nothing can be shown."""
+    """Tabulate weighted shares by group, with suppressed cells as -1; None if nothing can be shown.
+
+    `hidden_flags` says of each option whether it is suppressed overall. Such an option is left out of the table.
+    """
     answer_groups = merge_small_groups([group(answer) for answer in answers])
     names = sorted(set(answer_groups), key=lambda name: (name == MERGED_GROUP, name))  # the merged group comes last
     if len(names) < 2:
         return None
 
-    shown_options = [
-        (label, chosen)
-        for (label, chosen), is_hidden in zip(choices_by_option, hidden_options, strict=True)
+    options = [
+        _GroupedOption(label, _split_by_group(chosen, answer_groups, names))
+        for (label, chosen), is_hidden in zip(choices_by_option, hidden_flags, strict=True)
         if not is_hidden
     ]
-    # For each group, the positions of its answers in `answers` and in an option's `chosen`.
-    indices_by_group = [
-        [index for index, answer_group in enumerate(answer_groups) if answer_group == name] for name in names
-    ]
-    sizes = [len(indices) for indices in indices_by_group]
+    weights_by_group = _split_by_group([answer.weight for answer in answers], answer_groups, names)
+    sizes = [len(weights) for weights in weights_by_group]
 
-    # `counts`, `masks` and `cells` all have a line for each shown option and a column for each group.
-    counts = []
-    for _label, chosen in shown_options:
-        counts.append([sum(chosen[index] for index in indices) for indices in indices_by_group])
-
-    masks: list[list[bool]] | None
-    if question.kind == MANY:
-        masks = [_mask_multi_select_cells(line, sizes) for line in counts]
-    else:
-        masks = _mask_single_select_cells(counts, sizes)
+    masks = _mask_option_cells(question, options, sizes)
     if masks is None:
         return None
 
-    cells = []
-    for (_label, chosen), mask in zip(shown_options, masks, strict=True):
-        line = []
-        for indices, is_hidden in zip(indices_by_group, mask, strict=True):
-            share = sample.share([answers[index].weight for index in indices], [chosen[index] for index in indices])
-            line.append(_HIDDEN if is_hidden else share.permille)
-        cells.append(line)
+    cells = [_compute_option_cells(option, weights_by_group, mask) for option, mask in zip(options, masks, strict=True)]
+    return {"groups": names, "n": sizes, "labels": [option.label for option in options], "cells": cells}
 
-    return {"groups": names, "n": sizes, "labels": [label for label, _chosen in shown_options], "cells": cells}
+
+def _mask_option_cells(
+    question: Question, options: Sequence[_GroupedOption], sizes: Sequence[int]
+) -> list[list[bool]] | None:
+    """Return for each option whether to suppress its cell in each group; None if the table cannot be shown."""
+    counts = [[sum(chosen) for chosen in option.chosen_by_group] for option in options]
+    if question.kind == MANY:
+        return [_mask_multi_select_cells(line, sizes) for line in counts]
+    return _mask_single_select_cells(counts, sizes)
 
 
 def _mask_single_select_cells(counts: list[list[int]], sizes: Sequence[int]) -> list[list[bool]] | None:
