@@ -149,33 +149,38 @@ def _assign_values_to_columns(row: ImportRow, columns: Mapping[str, object]) -> 
     values = dict(row.values)
     _move_place_to_most_precise_column(row, values)
     _spread_point_over_columns(values, has_lon_column="lon" in columns)
-    values.pop("words", None)  # a report's text, which is kept word for word
+    # "words" is the text of a resident's report. Without a parsed value, the preview goes by the cell's text.
+    values.pop("words", None)
     return values
 
 
-def _format_parsed_cell_value(row: ImportRow, code: str, cell_text: str, formatted_value: str | None) -> str:
-    """Return what the preview shows beside a cell, or "" if the cell is imported just as it is written.
+def _get_imported_text(row: ImportRow, code: str, formatted_value: str | None) -> str:
+    """Return what is imported from a cell, as a text; "" means that nothing is.
 
-    A cell passes through three stages. For example, the file says "3栋201" (`cell_text`), the import's steps may
-    rewrite or empty that text (`row.text`), and parsing gives a door, whose name is `formatted_value`. The last stage
-    is shown.
+    Before a cell is parsed, the import's steps may rewrite or empty it, and `row.text` is what they leave.
+    `formatted_value` is the parsed value as a text, or None if there is none to display.
     """
+    text_to_parse = row.text(code)
+    if not text_to_parse:
+        return ""
+    return text_to_parse if formatted_value is None else formatted_value
+
+
+def _format_parsed_cell_value(row: ImportRow, code: str, cell_text: str, formatted_value: str | None) -> str:
+    """Return the remark beside a cell in the preview; there is none if the cell is imported just as it is written."""
     if code in row.faults:
         return UNREAD
 
-    rewritten_text = row.text(code)
-    # `formatted_value` is None if the field has no parsed value, or none that can be displayed.
-    imported_text = rewritten_text if formatted_value is None else formatted_value
-
-    is_dropped = not rewritten_text or not imported_text
-    if is_dropped:
-        return _("不予导入") if cell_text else ""
-    return "" if imported_text == cell_text else imported_text
+    imported_text = _get_imported_text(row, code, formatted_value)
+    if imported_text == cell_text:
+        return ""
+    return imported_text or _("不予导入")
 
 
 def _build_parsed_cell_previews(
     draft: ImportDraft, line: SheetRow, row: ImportRow, fields: list[ImportField], formatter: _ValueFormatter
 ) -> Iterator[CellReading]:
+    """Yield a reading for each cell of one row; `line` is the row as the file has it, and `row` as it was parsed."""
     values = _assign_values_to_columns(row, draft.mapped)
     for field in fields:
         text = draft.get_raw_text(line, field.code)
@@ -192,14 +197,19 @@ def _build_parsed_cell_previews(
             value=mask_identity_numbers_in_text(shown_value),
         )
 
-    # These columns are read although they belong to no field; each has its own description.
+    yield from _build_extra_column_previews(draft, line)
+
+
+def _build_extra_column_previews(draft: ImportDraft, line: SheetRow) -> Iterator[CellReading]:
+    """Yield a reading for each column that the import uses although it belongs to no field.
+
+    Each has its own `describe` function, which returns what is imported from a cell's text, or "" if nothing is.
+    """
     for column, (label, describe) in sorted(draft.extra_preview_columns.items()):
-        text = line.cells[column].text
-        value = describe(text)
-        if not value:
-            value = _("不予导入") if text else ""
-        shown_value = "" if value == text else value
-        yield CellReading(label, mask_identity_numbers_in_text(text), shown_value)
+        cell_text = line.cells[column].text
+        description = describe(cell_text) or (_("不予导入") if cell_text else "")
+        is_unchanged = description == cell_text
+        yield CellReading(label, mask_identity_numbers_in_text(cell_text), "" if is_unchanged else description)
 
 
 def _summarize_columns(

@@ -84,12 +84,17 @@ def preview_upload(request: Request, uuid: UUID) -> HttpResponse:
 def _choose_worksheets_to_import(
     request: Request, upload: staging.StagedUpload, kind: ImportType, names: tuple[str, ...]
 ) -> HttpResponse:
-    """Offer the sheets of a workbook, or go on to the next sheet when all are being imported."""
+    """Offer the sheets of a workbook, or go on to the next sheet when all are being imported.
+
+    Sheets are imported one at a time, each as an upload of its own. The button "all_sheets" queues their names in
+    `upload.waiting` and starts with the first. After that, the button "next_sheet" posts the name to go on with.
+    """
     sheet_choices = workbooks.list_sheet_choices(names, by=request.viewer, verb=kind.verb)
-    next_sheet = request.POST.get("next_sheet")
     if "all_sheets" in request.POST:
         upload = workbooks.queue_worksheets_for_import(upload, sheet_choices)
-        next_sheet = next(iter(upload.waiting), None)  # the first in the queue
+        next_sheet = next(iter(upload.waiting), None)
+    else:
+        next_sheet = request.POST.get("next_sheet")
 
     if next_sheet in upload.waiting:
         sheet_upload = workbooks.stage_queued_worksheet_as_upload(upload, next_sheet, now=timezone.now())
@@ -123,15 +128,32 @@ def _preview_or_import_worksheet(
         return show_preview(draft=None, plan=None)
 
     draft = _apply_posted_answers(request, upload, sheet, form, last_choices)
-    is_posted = request.method == "POST"
-    if is_posted and _needs_preview_again(request, draft):
-        return redirect(f"{request.path}?{urlencode(form.as_query())}")
-    if not is_posted or draft.open_questions:
-        return show_preview(draft=draft, plan=_build_preview_plan(kind, draft))
+    if request.method == "POST":
+        if _needs_preview_again(request, draft):
+            return redirect(f"{request.path}?{urlencode(form.as_query())}")
+        if not draft.open_questions:
+            return _import_confirmed_list(
+                request, upload, kind, sheet, form=form, last_choices=last_choices, draft=draft
+            )
 
+    return show_preview(draft=draft, plan=_build_preview_plan(kind, draft))
+
+
+def _import_confirmed_list(
+    request: Request,
+    upload: staging.StagedUpload,
+    kind: ImportType,
+    sheet: Sheet,
+    *,
+    form: ColumnMappingForm,
+    last_choices: remembered_choices.RememberedChoices,
+    draft: ImportDraft,
+) -> HttpResponse:
+    """Store the list's valid rows, at once or in a job. Both remember the columns and answers for the next list."""
     _save_choices_with_upload(upload, sheet, draft)
-    # An import type that is `partly` skips invalid rows, and is written by a job however short the list is.
-    if len(draft.sheet.lines) > MAX_INLINE_ROWS or kind.partly:
+
+    type_always_needs_job = kind.partly
+    if len(draft.sheet.lines) > MAX_INLINE_ROWS or type_always_needs_job:
         return _queue_import_job(request, upload, form, draft)
 
     choices_for_next_list = last_choices.with_latest_choices(sheet.head, form.get_column_mapping(), draft)
@@ -142,7 +164,7 @@ def _preview_or_import_worksheet(
     # Nothing was stored. Either no row was valid, and the plan says why, or the import was refused without a plan.
     if plan is None:
         plan = _build_preview_plan(kind, draft)
-    return show_preview(draft=draft, plan=plan)
+    return _render_preview(request, upload, kind, sheet, form=form, last_choices=last_choices, draft=draft, plan=plan)
 
 
 def _render_preview(
@@ -177,8 +199,10 @@ def _render_preview(
 
     if draft and plan:
         context |= _build_plan_context(request, kind, draft, plan)
+        # While several columns could hold one field, the page asks for the columns first. It then shows neither the
+        # questions nor the button that stores the list.
         if not ambiguous_fields:
-            list_has_coordinates = bool(sheet_context["maps"])
+            list_has_coordinates = bool(sheet_context["maps"])  # the first point, once for each coordinate system
             awaits_coordinate_system = list_has_coordinates and not upload.coordinates
             valid_row_count = plan.good
             context["asks"] = bool(draft.asked_questions)  # whether the page shows questions, answered or not
@@ -272,11 +296,16 @@ def _apply_posted_answers(
 
 
 def _needs_preview_again(request: Request, draft: ImportDraft) -> bool:
-    """Return whether to show the preview again, so that only what the user has seen and confirmed is stored."""
+    """Return whether a POST leads back to the preview instead of storing the list.
+
+    The page has two buttons. "check" asks for a new preview, and "store" goes ahead only if the user has seen and
+    confirmed what would be stored. A POST that names neither button goes ahead without these tests.
+    """
     button = get_posted_action(request)
     if button != "store":
         return button == "check"
 
+    # A question that nobody has answered falls back to its default answer, which the user must first confirm.
     if any(question.origin is AnswerOrigin.DEFAULT for question in draft.asked_questions.values()):
         messages.warning(request, _("还有问题待确认，尚未导入。"))
         return True

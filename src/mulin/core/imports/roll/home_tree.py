@@ -18,9 +18,10 @@ from __future__ import annotations
 import json
 import re
 from collections import Counter, defaultdict
+from collections.abc import Iterable
 from contextlib import suppress
 from itertools import combinations
-from typing import Any
+from typing import Any, NamedTuple
 
 from django.utils.translation import gettext as _
 
@@ -46,13 +47,24 @@ from mulin.core.spreadsheet.vocabulary import normalize_heading
 
 LONGEST_ESTATE = 40
 MAX_NAMES_SHOWN = 8
-MOST_COMPARED = 200
+MOST_COMPARED = 200  # estate names; every pair of them is compared
 BACK = "back"  # the answer that rejects the rows in question
 NONE = "none"
 _ESTATE_NAME = re.compile(r"\D{2,12}(?:小区|园|苑|公寓)(?:.期)?")  # 桂花园, 桂花园二期
 _PHASE_OR_ZONE_SUFFIX = re.compile("(?:.期|[^小]区)$")  # 二期, 东区
 Homes = dict[int, ParsedHome]  # by line
 _BuildingKey = tuple[str, str]  # the estate's name, and the building's number or else its name
+
+
+class _EstateCandidates(NamedTuple):
+    """The estates that an address without an estate may be in.
+
+    For example, other lines name 桂花园3幢 and 梅园5幢. The address 3-201 gets only 桂花园, which has a building 3,
+    so `have_same_number` is True. No estate has a building 7, so 7-201 gets both estates and False.
+    """
+
+    estates: tuple[str, ...]
+    have_same_number: bool
 
 
 def plan_places_for_new_addresses(draft: ImportDraft) -> None:
@@ -103,15 +115,7 @@ def _ask_if_worksheet_names_estate(draft: ImportDraft, place_index: PlaceIndex) 
     ):
         return
 
-    # The "door" cell holds a whole address, such as 桂花园3幢201. With a building column it holds only the room, so
-    # no row is then taken to name an estate.
-    has_building_column = "building" in draft.mapped
-    lines_without_estate = []
-    for line in draft.sheet.lines:
-        parsed_address = address.parse_address(draft.get_row_text(line, "door"))
-        is_address_without_estate = parsed_address and not parsed_address.compound
-        if has_building_column or is_address_without_estate:
-            lines_without_estate.append(line.number)
+    lines_without_estate = _list_lines_without_estate(draft)
     if not lines_without_estate:
         return
 
@@ -120,6 +124,20 @@ def _ask_if_worksheet_names_estate(draft: ImportDraft, place_index: PlaceIndex) 
     if draft.ask_question(question) == "yes":
         for line_number in lines_without_estate:
             draft.set_text(line_number, "compound", name)
+
+
+def _list_lines_without_estate(draft: ImportDraft) -> list[int]:
+    """Return the numbers of the lines that are taken to name no estate, in a list that has no column for estates."""
+    # If the building has its own column, the cells are not searched for an estate, and every line counts.
+    if "building" in draft.mapped:
+        return [line.number for line in draft.sheet.lines]
+
+    line_numbers = []
+    for line in draft.sheet.lines:
+        whole_address = address.parse_address(draft.get_row_text(line, "door"))  # 桂花园3幢201, or only 3幢201
+        if whole_address and not whole_address.compound:
+            line_numbers.append(line.number)
+    return line_numbers
 
 
 def _collect_unregistered_homes(draft: ImportDraft, place_index: PlaceIndex) -> dict[Place, Homes]:
@@ -143,13 +161,15 @@ def _collect_unregistered_homes(draft: ImportDraft, place_index: PlaceIndex) -> 
 def _add_word_to_bare_building_number(draft: ImportDraft, row: ImportRow) -> None:
     """Turn a bare number in the row's building cell into 3组 if the heading says so, or 3幢 if the row has no door.
 
-    With a door, the cells are joined to 3-201, which is an address without any word. A 3 alone is not.
+    The building 3 and the door 201 are later joined to 3-201, which parses as an address. Without a door, the lone 3
+    would not parse, so it needs a word.
     """
     if not row.text("building").isdecimal():
         return
 
     heading = normalize_heading(draft.sheet.head[draft.mapped["building"]])
-    if GROUP in heading.replace("楼栋或组", ""):  # a heading that offers both does not say which is meant
+    says_group = GROUP in heading.replace("楼栋或组", "")  # the heading "building or group" does not say which
+    if says_group:
         row.texts["building"] += GROUP
     elif not row.text("door"):
         row.texts["building"] += "幢"
@@ -174,11 +194,14 @@ def _parse_unregistered_address(
         return None, None
 
     street = place_index.by_path[place_index.get_parent_path(community.path)]
-    home = parse_home_address(text, [street.name, community.name])
+    # The address may begin with the names of the sub-district and the community, which the parser then strips.
+    home = parse_home_address(text, above=[street.name, community.name])
     if home is None or _is_too_long(home) or _lacks_building(draft, community, home):
         return None, None
 
-    is_ambiguous = len(registered_matches) > 1 and not (home.estate or home.house)  # validation asks for the estate
+    # If 3幢201 matches a 3幢 in several estates, nothing is planned, and validation asks for the estate. An address
+    # that names its estate or road is planned under that name.
+    is_ambiguous = len(registered_matches) > 1 and not (home.estate or home.house)
     if is_ambiguous:
         return None, None
     return community, home
@@ -223,6 +246,41 @@ def _leaves_out_phase(place_index: PlaceIndex, building: Place, text: str) -> bo
     return phase_match.group() not in named_estate
 
 
+def _confuses_group_and_building(home: ParsedHome, building_name: str) -> bool:
+    """Return whether an address says 3组 (group 3) where the place is named 3幢 (building 3), or the reverse."""
+    if not home.word:
+        return False
+    numbered_word = f"1{home.word}"  # `matches_building_type` recognises the word only after a digit, whichever it is
+    return not address.matches_building_type(numbered_word, building_name)
+
+
+def _describe_home_conflict(home: ParsedHome, building_name: str, *, lacks_unit: bool) -> str:
+    """Return the message that rejects a row's home, or "" if the home can be planned."""
+    if _confuses_group_and_building(home, building_name):
+        message = _("此处的 %(n)s 已登记为“%(name)s”。如为另一地点，请在前面加上小区或自然村名称。")
+        return message % {"n": home.number, "name": building_name}
+    if lacks_unit:
+        message = _("%(house)s的 %(n)s 在其他行填写了单元，本行未填写，请注明单元。")
+        return message % {"house": building_name, "n": home.door}
+    return ""
+
+
+def _index_estates_by_number(homes: Iterable[ParsedHome]) -> dict[str, set[str]]:
+    """Return the estates that have a building of each number: 桂花园3幢 and 梅园3幢 give {"3": {"桂花园", "梅园"}}."""
+    estates_by_number: dict[str, set[str]] = defaultdict(set)
+    for home in homes:
+        if home.estate:
+            estates_by_number[home.number].add(home.estate)
+    return estates_by_number
+
+
+def _find_estate_candidates(number: str, estates_by_number: dict[str, set[str]]) -> _EstateCandidates:
+    if number in estates_by_number:
+        return _EstateCandidates(tuple(sorted(estates_by_number[number])), have_same_number=True)
+    all_estates = {estate for estates in estates_by_number.values() for estate in estates}
+    return _EstateCandidates(tuple(sorted(all_estates)), have_same_number=False)
+
+
 class _CommunityPlanner:
     """A planner of one community's new places.
 
@@ -262,34 +320,31 @@ class _CommunityPlanner:
     def _assign_homes_to_rows(
         self, names: dict[_BuildingKey, str], new_buildings: dict[_BuildingKey, str], *, may_create: bool
     ) -> dict[_BuildingKey, list[ParsedHome]]:
-        """Give each row its planned home, or reject it if that is ambiguous; return the planned homes by building."""
+        """Give each row its planned home, or reject it if that is ambiguous; return the planned homes by building.
+
+        Some homes are in registered buildings by now, as when the user has chosen a registered estate for them.
+        """
         doors_with_unit = {(_get_building_key(home), home.door) for home in self._homes.values() if home.unit}
         homes_by_building: dict[_BuildingKey, list[ParsedHome]] = defaultdict(list)
 
         for line, home in self._homes.items():
             key = _get_building_key(home)
-            name = names[key]
-            if key in new_buildings and not may_create:
-                # Validation looks for a row without a planned home among the registered buildings, and rejects it
-                # if it finds none.
+            building_name = names[key]
+            is_new_building = key in new_buildings
+            if is_new_building and not may_create:
+                continue  # the row is left to validation, which rejects an address that it cannot find
+
+            # If one row has 3幢201 and another 3幢2单元201, only a building's stored doors could tell whether they
+            # are the same door, and a new building has none.
+            lacks_unit = is_new_building and not home.unit and (key, home.door) in doors_with_unit
+            if error := _describe_home_conflict(home, building_name, lacks_unit=lacks_unit):
+                self._draft.reject_row(line, "door", error)
                 continue
 
-            # The row says 3组 where the building is named 3幢, or the reverse. `matches_building_type` recognises
-            # the word only after a number, and any number will do.
-            is_other_type = home.word and not address.matches_building_type(f"1{home.word}", name)
-            # If one row has 3幢201 and another 3幢2单元201, a new building has no stored doors to tell whether
-            # they are the same.
-            lacks_unit = not home.unit and (key, home.door) in doors_with_unit
-            if is_other_type:
-                message = _("此处的 %(n)s 已登记为“%(name)s”。如为另一地点，请在前面加上小区或自然村名称。")
-                self._draft.reject_row(line, "door", message % {"n": home.number, "name": name})
-            elif lacks_unit and key in new_buildings:
-                message = _("%(house)s的 %(n)s 在其他行填写了单元，本行未填写，请注明单元。")
-                self._draft.reject_row(line, "door", message % {"house": name, "n": home.door})
-            else:
-                # A row holds only texts, so the home travels as JSON to `person_columns.py`.
-                self._draft.set_text(line, PLANNED, json.dumps([home.estate, home.number, name, home.unit, home.door]))
-                homes_by_building[key].append(home)
+            # A row holds only texts, so the home travels as JSON to `person_columns.py`.
+            planned_home = [home.estate, home.number, building_name, home.unit, home.door]
+            self._draft.set_text(line, PLANNED, json.dumps(planned_home))
+            homes_by_building[key].append(home)
         return homes_by_building
 
     def _ask_for_community(self, name: str, text: str, choices: list[tuple[str, str]], **options: str) -> str:
@@ -318,7 +373,8 @@ class _CommunityPlanner:
     def _merge_similar_estates(self, names_by_key: dict[str, str], listed_names: list[str]) -> None:
         """Ask about each pair of similar names, and give the later key the earlier name if they are one estate.
 
-        Only a name that the list brings in can be replaced, never a registered one.
+        Only a name that the list brings in can be replaced, never a registered one. Once a key has been given a
+        registered name, it keeps that name in the later pairs.
         """
         listed_keys = set(map(build_estate_key, listed_names))
         for first_key, second_key in combinations(list(names_by_key)[:MOST_COMPARED], 2):
@@ -342,44 +398,35 @@ class _CommunityPlanner:
         default = "other" if self._buildings else ""
         return self._ask_for_community(f"same:{pair}", text, choices, default=default) == "same"
 
-    def _group_lines_without_estate(self) -> dict[tuple[tuple[str, ...], bool], list[int]]:
-        """Group the lines that name no estate by the estates that other lines name and that they may mean.
-
-        Each key is `(estates, is_number_taken)`. For example, the list has 桂花园3幢 and 梅园5幢. A line 3-201 gets
-        `(("桂花园",), True)`, because that estate has a building 3. A line 7-201 gets both estates and False.
-        """
+    def _group_lines_without_estate(self) -> dict[_EstateCandidates, list[int]]:
+        """Group the lines that name no estate by the estates that other lines name and that they may mean."""
         # A village group (3组) can only be in an estate that has groups, and a building in one that has buildings.
-        # So both of these are keyed by `is_group`, and the second also by the building's number.
-        estates_by_kind: dict[bool, set[str]] = defaultdict(set)
-        estates_by_number: dict[tuple[bool, str], set[str]] = defaultdict(set)
-        for home in self._homes.values():
-            if home.estate:
-                estates_by_kind[home.is_group].add(home.estate)
-                estates_by_number[home.is_group, home.number].add(home.estate)
+        estates_of_groups = _index_estates_by_number(home for home in self._homes.values() if home.is_group)
+        estates_of_buildings = _index_estates_by_number(home for home in self._homes.values() if not home.is_group)
 
-        lines_by_candidates: dict[tuple[tuple[str, ...], bool], list[int]] = defaultdict(list)
+        lines_by_candidates: dict[_EstateCandidates, list[int]] = defaultdict(list)
         for line, home in self._homes.items():
-            if home.number and not home.estate and estates_by_kind[home.is_group]:
-                estates_with_number = estates_by_number[home.is_group, home.number]
-                candidates = estates_with_number or estates_by_kind[home.is_group]
-                is_number_taken = bool(estates_with_number)
-                lines_by_candidates[tuple(sorted(candidates)), is_number_taken].append(line)
+            estates_by_number = estates_of_groups if home.is_group else estates_of_buildings
+            if home.number and not home.estate and estates_by_number:
+                candidates = _find_estate_candidates(home.number, estates_by_number)
+                lines_by_candidates[candidates].append(line)
         return lines_by_candidates
 
-    def _ask_which_estate(self, estates: tuple[str, ...], lines: list[int], *, is_number_taken: bool) -> str:
+    def _ask_which_estate(self, candidates: _EstateCandidates, lines: list[int]) -> str:
         """Return the estate chosen for some lines, or `NONE` or `BACK`."""
+        estates = candidates.estates
         text = _("%(n)s 行未填写小区或自然村（首次出现在第 %(line)s 行），请选择其所在位置。")
         choices = [(name, name) for name in estates]
         # If one of `estates` has a building of the lines' number, they are taken to mean such a building. `NONE`
         # is then not offered, as it would create one more building of that number outside any estate.
-        if is_number_taken:
+        if candidates.have_same_number:
             default = estates[0] if len(estates) == 1 else BACK
         else:
             choices.append((NONE, _("都不是，直接登记在社区（村）下")))
             default = NONE
 
         return self._ask_for_community(
-            f"estate:{'|'.join(estates)}:{int(is_number_taken)}",
+            f"estate:{'|'.join(estates)}:{int(candidates.have_same_number)}",
             text % {"n": len(lines), "line": lines[0]},
             [*choices, (BACK, _("退回这些行"))],
             default=default,
@@ -387,8 +434,8 @@ class _CommunityPlanner:
 
     def _ask_about_missing_estates(self) -> None:
         """Ask which estate the rows without one belong to, if other rows do name an estate."""
-        for (estates, is_number_taken), lines in self._group_lines_without_estate().items():
-            answer = self._ask_which_estate(estates, lines, is_number_taken=is_number_taken)
+        for candidates, lines in self._group_lines_without_estate().items():
+            answer = self._ask_which_estate(candidates, lines)
             for line in lines:
                 if answer == BACK:
                     del self._homes[line]
@@ -410,23 +457,31 @@ class _CommunityPlanner:
 
         names = {}
         for key, word_counts in words_by_building.items():
-            _estate, number = key
+            _estate, number_or_name = key
+            is_road_or_house = not number_or_name.isascii()  # 人民路, as opposed to 3
             if key in self._buildings:
                 names[key] = self._buildings[key]
-            elif not number.isascii():  # the name of a road or house
-                names[key] = number
-            elif word_counts:
-                commonest_word, _count = word_counts.most_common(1)[0]
-                names[key] = number + commonest_word
-            elif key in buildings_with_flats or self._community.kind != Kind.VILLAGE:
-                names[key] = number + "幢"
+            elif is_road_or_house:
+                names[key] = number_or_name
             else:
-                text = _("3-12 这类门牌中，前面的数字表示组还是楼栋？")
-                choices = [("group", "3组12号"), ("block", "3幢12")]
-                answer = self._ask_for_community("word", text, choices, default="group")
-                names[key] = number + (GROUP if answer == "group" else "幢")
+                word = self._choose_building_word(word_counts, has_flats=key in buildings_with_flats)
+                names[key] = number_or_name + word
 
         return names
+
+    def _choose_building_word(self, word_counts: Counter[str], *, has_flats: bool) -> str:
+        """Return the word that follows a new building's number, such as 幢 (building) or 组 (village group)."""
+        if word_counts:
+            commonest_word, _count = word_counts.most_common(1)[0]
+            return commonest_word
+        if has_flats or self._community.kind != Kind.VILLAGE:
+            return "幢"
+
+        # The question has the same key for every building, so the user answers it once for the whole village.
+        text = _("3-12 这类门牌中，前面的数字表示组还是楼栋？")
+        choices = [("group", "3组12号"), ("block", "3幢12")]
+        answer = self._ask_for_community("word", text, choices, default="group")
+        return GROUP if answer == "group" else "幢"
 
     def _ask_to_create_buildings(self, new_buildings: dict[_BuildingKey, str]) -> bool:
         full_names = [estate + name for (estate, _number), name in new_buildings.items()]

@@ -1,4 +1,10 @@
-"""Comparison of imported personal details, identity numbers and marks with the stored resident records."""
+"""Comparison of imported personal details, identity numbers and marks with the stored resident records.
+
+A `Mark` is a status tag on a resident, such as 低保 (receives welfare).
+
+A list may be older than the records. `corrections.keeps_stored_value` returns True if a listed value is therefore to be
+ignored: the field was last changed by hand, or the listed value is one of its former values.
+"""
 
 from __future__ import annotations
 
@@ -57,8 +63,8 @@ class StoredDetails:
     """
 
     def __init__(self, sheet: Sheet, *, by: Viewer, now: datetime) -> None:
-        self._by = by
-        self._reader = get_viewer_for_resident_lookups(by)
+        self._by = by  # the importing user, or the system
+        self._reader = get_viewer_for_resident_lookups(by)  # the same, except that the system gets grants to read
         self._now = now
         self._today = to_local_date(now)
 
@@ -76,7 +82,8 @@ class StoredDetails:
         self._people: dict[int, Person] = {}
         self._numbers: dict[int, str] = {}  # also of the new people of this list, by their negative keys
         self._marks: dict[int, list[Mark]] = defaultdict(list)
-        self.foreign_kinds: dict[str, None] = {}  # names of kinds that the community of some row does not keep
+        # The names of the kinds of mark that the community of some row does not keep. The dict is an ordered set.
+        self.foreign_kinds: dict[str, None] = {}
         self._lines: dict[str, int] = {}  # the first line of each identity number
         # By access log field: the people whose stored values the preview may show.
         self._shown: dict[str, list[Person]] = defaultdict(list)
@@ -167,37 +174,50 @@ class StoredDetails:
         """Yield the name and value of each detail that the row changes, itself or through its identity number."""
         listed_values = self._read_listed_values(row, may_see_sensitive=may_see_sensitive)
 
-        # An identity number encodes a birth date and a sex.
-        listed_number = row.text(NUMBER)
-        stored_number = self._numbers.get(person.pk, "") if person else ""
-        number_values = _extract_details_from_number(listed_number or stored_number)
+        # An identity number encodes a birth date and a sex. A person's first number supplies those that the row leaves
+        # out. Once a number is stored, the record may deliberately differ from it, so it supplies nothing.
+        if not self._get_stored_number(person):
+            listed_values = _extract_details_from_number(row.text(NUMBER)) | listed_values
 
-        # A person's first number supplies the details that the row leaves out. Once a number is stored, the record may
-        # deliberately hold another birth date than the number, and an import must not overwrite that.
-        values_from_new_number = {} if stored_number else number_values
-
-        # A row without a number must not contradict the stored one. A row with a number needs no such check: the user
-        # was asked about any conflict between its cells when the list was read.
-        required_values = {} if listed_number else number_values
-
-        for name, value in (values_from_new_number | listed_values).items():
+        encoded_values = self._read_values_fixed_by_stored_number(row, person)
+        for name, value in listed_values.items():
             old_value = getattr(person, name, None) or None
             if value == old_value:
                 continue
-
-            field = former_values.BIRTH if name == "birth_date" else name
-            if person and corrections.keeps_stored_value(person.pk, field, value, person_name, self._facts[name].label):
+            if person and self._is_outdated_detail(person, person_name, name, value, corrections):
                 continue
-            if name in required_values and value != required_values[name]:
-                # The error is shown on "birth_year", the import field that also holds whole dates.
-                raise Wrong("birth_year", _("出生日期或性别与已登记的身份证号不一致，请核对。"))
-            if name == "birth_date" and isinstance(value, date):
-                self._check_birth_date(row, value)
 
+            self._validate_detail(row, name, value, encoded_values)
             if person:
                 fact = self._facts[name]
                 self._note_detail_change(row, person, person_name, fact, old_value=old_value, new_value=value)
             yield name, value
+
+    def _get_stored_number(self, person: Person | None) -> str:
+        return self._numbers.get(person.pk, "") if person else ""
+
+    def _read_values_fixed_by_stored_number(self, row: ImportRow, person: Person | None) -> dict[str, str | date]:
+        """Return the birth date and sex in the stored number, which a row without a number may not contradict."""
+        if row.text(NUMBER):  # the user was asked about conflicts with the row's own number when the list was read
+            return {}
+        return _extract_details_from_number(self._get_stored_number(person))
+
+    def _is_outdated_detail(
+        self, person: Person, person_name: str, name: str, value: str | date, corrections: NewerCorrections
+    ) -> bool:
+        # The history of former values keeps the date and the year of birth under one field, `BIRTH`.
+        history_field = former_values.BIRTH if name == "birth_date" else name
+        return corrections.keeps_stored_value(person.pk, history_field, value, person_name, self._facts[name].label)
+
+    def _validate_detail(
+        self, row: ImportRow, name: str, value: str | date, encoded_values: dict[str, str | date]
+    ) -> None:
+        """Refuse a value that differs from what the stored identity number encodes, or an invalid birth date."""
+        if name in encoded_values and value != encoded_values[name]:
+            # The error is shown on "birth_year", the import field that also holds whole dates.
+            raise Wrong("birth_year", _("出生日期或性别与已登记的身份证号不一致，请核对。"))
+        if name == "birth_date" and isinstance(value, date):
+            self._check_birth_date(row, value)
 
     def _note_detail_change(
         self,
@@ -241,10 +261,7 @@ class StoredDetails:
             stored_marks = [mark for mark in own_marks if mark.kind == kind.code]
             current_mark = self._find_current_mark(stored_marks)
             mark = self._build_resident_mark(imported_mark, kind, current_mark)
-            if mark is None:
-                continue
-            stored_states = map(_get_resident_mark_value_and_dates, stored_marks)
-            if _get_resident_mark_value_and_dates(mark) in stored_states:
+            if mark is None or _is_stored_already(mark, stored_marks):
                 continue
 
             field = former_values.get_mark_field(kind.code)
@@ -285,7 +302,10 @@ class StoredDetails:
         return mark
 
     def log_sensitive_access(self) -> None:
-        """Log access to residents' stored status tags and sensitive details, which the preview may show."""
+        """Log access to residents' stored status tags and sensitive details, which the preview may show.
+
+        The preview shows only the first `FIRST_CHANGES` changes, so no more people than that are logged for a field.
+        """
         for field, people in self._shown.items():
             authorize_sensitive_read(
                 people[:FIRST_CHANGES], field=field, purpose=PURPOSE, viewer=self._by, now=self._now
@@ -300,6 +320,10 @@ def _extract_details_from_number(identity_number: str) -> dict[str, str | date]:
 
 def _get_resident_mark_value_and_dates(mark: Mark) -> tuple[str, date | None, date | None]:
     return mark.value, mark.starts_on, mark.ends_on
+
+
+def _is_stored_already(mark: Mark, stored_marks: Sequence[Mark]) -> bool:
+    return _get_resident_mark_value_and_dates(mark) in map(_get_resident_mark_value_and_dates, stored_marks)
 
 
 def _describe_resident_mark(mark: Mark, kind: MarkKind) -> str:
