@@ -129,6 +129,7 @@ def format_time_slot_as_spoken(slot: Slot, *, end: bool = True, digits: bool = F
     if slot.days:
         return "到".join(map(format_chinese_date, slot.days))
     if digits:
+        # The spaces set the digits apart from the Chinese text around them.
         until = f"到{slot.ends.astimezone(ZONE):%H:%M}" if end and slot.ends else ""
         return f" {format_chinese_date(starts.date())} {starts:%H:%M}{until} "
     if not (end and slot.ends):
@@ -176,30 +177,49 @@ def _format_time_slot_list(slots: Sequence[Slot], format_slot: Callable[[Slot], 
 
 def _choose_date_change_sentence(style: DateWordingStyle, belief: DateBelief, now: datetime) -> _Sentence | None:
     """Return the sentence that corrects what a recipient believes about one date, or None if none is needed."""
-    known_slots = [slot for slot in belief.believed_slots if slot]
+    told_slots = [slot for slot in belief.believed_slots if slot]
     current_slot = belief.current_slot
+    # An appointment that was moved to a time which has passed is, like a cancelled one, no longer to be attended.
     if current_slot is None or current_slot.over_at <= now:
-        cancelled_slots = [slot for slot in known_slots if slot.over_at > now and slot != current_slot]
-        return _Sentence(style.off, TemplateKind.CANCELLED, was=cancelled_slots) if cancelled_slots else None
+        return _build_cancellation_sentence(style, told_slots, now)
 
-    other_times = [slot for slot in known_slots if (slot.starts, slot.ends) != (current_slot.starts, current_slot.ends)]
+    if any(slot != current_slot for slot in told_slots):
+        return _build_move_sentence(style, told_slots, current_slot)
+
+    is_sure_of_current_slot = belief.believed_slots == (current_slot,)
+    if is_sure_of_current_slot:
+        return _build_moved_back_sentence(style, current_slot)
+
+    # The recipient was told no wrong time or place, but may not expect the appointment at all.
+    phrase = style.kept if style.kept and belief.was_heard_before else style.new
+    return _Sentence(phrase, TemplateKind.DATE, when=[current_slot])
+
+
+def _build_cancellation_sentence(style: DateWordingStyle, told_slots: list[Slot], now: datetime) -> _Sentence | None:
+    """Call off the times that the recipient was told and that are not yet over; return None if there are none."""
+    upcoming_slots = [slot for slot in told_slots if slot.over_at > now]
+    return _Sentence(style.off, TemplateKind.CANCELLED, was=upcoming_slots) if upcoming_slots else None
+
+
+def _build_move_sentence(style: DateWordingStyle, told_slots: list[Slot], current_slot: Slot) -> _Sentence:
+    """Correct the wrong times that the recipient was told or, if the time is right, the wrong places."""
+    other_times = [slot for slot in told_slots if (slot.starts, slot.ends) != (current_slot.starts, current_slot.ends)]
     if other_times:
         return _Sentence(style.moved, TemplateKind.MOVED, was=other_times, when=[current_slot])
 
-    other_places = [slot for slot in known_slots if slot != current_slot]
-    if other_places:
-        return _Sentence(style.relocated or style.moved, TemplateKind.MOVED, was=other_places, when=[current_slot])
+    other_places = [slot for slot in told_slots if slot != current_slot]
+    return _Sentence(style.relocated or style.moved, TemplateKind.MOVED, was=other_places, when=[current_slot])
 
-    # A belief exists only for a date that was changed. If the recipient believes just what holds, it was typically
-    # moved and moved back before they heard. That needs no message, unless moving it has made their answer lapse.
-    if belief.believed_slots == (current_slot,):
-        if not style.asks_again:
-            return None
-        return _Sentence(style.moved, TemplateKind.MOVED, was=known_slots, when=[current_slot])
 
-    # No wrong time or place is believed, but `believed_slots` has a None: the recipient may not expect it at all.
-    phrase = style.kept if style.kept and belief.was_heard_before else style.new
-    return _Sentence(phrase, TemplateKind.DATE, when=[current_slot])
+def _build_moved_back_sentence(style: DateWordingStyle, slot: Slot) -> _Sentence | None:
+    """Return the sentence for a date that was moved and then moved back before the recipient heard of it.
+
+    The recipient knows the right time, so normally nothing is sent. With `asks_again`, the move has made their answer
+    lapse, so they get the "moved" sentence, in which the former and the new time are the same.
+    """
+    if not style.asks_again:
+        return None
+    return _Sentence(style.moved, TemplateKind.MOVED, was=[slot], when=[slot])
 
 
 def _get_first_start(sentence: _Sentence) -> datetime:
@@ -212,7 +232,7 @@ def _merge_date_change_sentences(sentences: Iterable[_Sentence]) -> list[_Senten
     sorted_sentences = sorted(sentences, key=_get_first_start)
     sentences_by_key: dict[object, _Sentence] = {}
     for index, sentence in enumerate(sorted_sentences):
-        place = sentence.when[0].place if sentence.when else ""
+        place = sentence.when[0].place if sentence.when else ""  # cancellations have none, so they all share a key
         # A moved date gets a key of its own, so it is never merged.
         key: object = index if sentence.form is TemplateKind.MOVED else (sentence.phrase, place)
 
@@ -268,7 +288,10 @@ def _fill_sentence_templates(sentence: _Sentence, title: str, style: DateWording
 
 
 def _build_short_date_message(sentences: Sequence[_Sentence], news: str, title: str, note: str) -> ShortMessage:
-    """Build the short version of a date-change message; its template fields are filled only for a single date."""
+    """Build the short version of a date-change message, whose text is `news`.
+
+    A message about a single date also gives its time and place as separate fields, for a message template to use.
+    """
     sentence = sentences[0]
     has_several_dates = len(sentences) > 1 or sentence.count > 1
     has_several_former_times = len({slot.starts for slot in sentence.was}) > 1

@@ -26,9 +26,8 @@ class CandidateIndex:
         self._imported_list = listed
         self._by_key: dict[str, tuple[RegisteredPerson, ...]] = {}  # tuples take half the memory of lists
         self._by_door: dict[str, list[RegisteredPerson]] = {}
-        # The people who are absent from the imported list: by door and similarity key, their positions in `_by_door`.
-        # For example, {door: {"1944/ 王": [2]}} says that `_by_door[door][2]` has that key. A door's entry is built
-        # when a row first names it, so that a short list does not index the whole sub-district.
+        # By door and similarity key, the people whose name is not on the imported list. They are held as positions in
+        # `_by_door[door]`, so that those found under several keys can be sorted back into the order they were added.
         self._absent_positions: dict[str, dict[str, list[int]]] = {}
 
     def add(self, person: RegisteredPerson) -> None:
@@ -42,7 +41,8 @@ class CandidateIndex:
 
         if door := get_door_or_building_path(person.path):
             self._by_door.setdefault(door, []).append(person)
-            if door in self._absent_positions:
+            is_door_indexed = door in self._absent_positions
+            if is_door_indexed:
                 self._index_person_absent_from_import(door, position=len(self._by_door[door]) - 1)
 
     def list_at_door(self, door: str) -> Sequence[RegisteredPerson]:
@@ -65,21 +65,30 @@ class CandidateIndex:
 
         Somebody whose own name is on the imported list has a row of their own, so only the others are considered.
         """
-        door = row.path
-        housemates = self.list_at_door(door)
-        if housemates and door not in self._absent_positions:  # the first row that names this door
-            self._absent_positions[door] = {}
-            for position in range(len(housemates)):
-                self._index_person_absent_from_import(door, position)
+        housemates = self.list_at_door(row.path)  # none if the path names only a community
+        if not housemates:
+            return []
 
-        positions_by_key = self._absent_positions.get(door)
+        positions_by_key = self._get_or_build_door_index(row.path)
         if not positions_by_key:
             return []
 
-        positions = {
-            position for key in _list_person_similarity_keys(row) for position in positions_by_key.get(key, ())
-        }
-        return [housemates[position] for position in sorted(positions)]
+        similar_positions: set[int] = set()
+        for key in _list_person_similarity_keys(row):
+            similar_positions.update(positions_by_key.get(key, ()))
+        return [housemates[position] for position in sorted(similar_positions)]
+
+    def _get_or_build_door_index(self, door: str) -> dict[str, list[int]]:
+        """Return, by similarity key, the positions at a door of the people who are not on the imported list.
+
+        For example, {"1944/ 王": [2]} says that the door's third person has that key. A door is indexed on first use,
+        so that a short list does not index the whole sub-district. From then on, `add` keeps its index up to date.
+        """
+        if door not in self._absent_positions:
+            self._absent_positions[door] = {}
+            for position in range(len(self._by_door[door])):
+                self._index_person_absent_from_import(door, position)
+        return self._absent_positions[door]
 
     def _index_person_absent_from_import(self, door: str, position: int) -> None:
         """Enter one person of a door in `_absent_positions`, unless the imported list has their name."""
@@ -92,9 +101,9 @@ class CandidateIndex:
 def _list_person_similarity_keys(person: PersonInRow | RegisteredPerson) -> Iterator[str]:
     """Yield a person's index keys for finding the same person under another name at one door.
 
-    The keys are the list number; the birth year with the telephone; and the year or the telephone with the name.
-    The name is given whole, and also with each of its characters left out in turn. Two names that differ in one
-    character, such as 王芳 and 王方, therefore share a key.
+    The keys have the forms "number" (from a list), "year/phone", "year/ name" and "/phone name", where the year is that
+    of birth. The name is given whole, and also with each of its characters left out in turn. Two names that differ in
+    one character, such as 王芳 and 王方, therefore share a key.
 
     >>> list(_list_person_similarity_keys(PersonInRow("王芳", "BG/GH/3/201/", 1944)))
     ['1944/ 王芳', '1944/ 芳', '1944/ 王']

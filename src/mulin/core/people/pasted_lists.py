@@ -117,25 +117,27 @@ class NewPastedLine:
         return people
 
     def _list_chosen_people(self, answer: str, size: int) -> list[Person | GuestDetails]:
-        """Return the people for the worker's answer: a resident's uuid, `ALL_NAMED`, or else a guest.
-
-        `size` is the head count that the worker confirmed. A guest is normally named after the whole line. For example,
-        "张三 李四 3-201" with a size of 1 is the guest "张三 李四 3-201". With a size of 2, the words are two people:
-        this returns "张三 3-201", who gets the door and the telephone, and `build_party` adds 李四.
-        """
-        written = self.entry.party
-        whole_line_as_guest = GuestDetails(self.guest_name, written.phone)
+        """Return the people for the worker's answer: `ALL_NAMED`, a candidate's uuid, or anything else for a guest."""
         if answer == ALL_NAMED:
-            return self.everybody or [whole_line_as_guest]
+            return self.everybody or [self._build_guest_from_whole_line()]
 
-        for person in self.match.candidates:
-            if str(person.uuid) == answer:
-                return [person]
+        for resident in self.match.candidates:
+            if str(resident.uuid) == answer:
+                return [resident]
 
+        # "张三 李四 3-201" is two guests if the worker confirmed a head count (`size`) of 2, and otherwise one.
         is_party_of_named_guests = self.names and size > 1
         if is_party_of_named_guests:
-            return [GuestDetails(f"{self.names[0]} {written.door}".strip(), written.phone)]
-        return [whole_line_as_guest]
+            return [self._build_first_named_guest()]
+        return [self._build_guest_from_whole_line()]
+
+    def _build_guest_from_whole_line(self) -> GuestDetails:
+        return GuestDetails(self.guest_name, self.entry.party.phone)
+
+    def _build_first_named_guest(self) -> GuestDetails:
+        """Return the first of several named guests, who gets the line's door and telephone: "张三 3-201"."""
+        written = self.entry.party
+        return GuestDetails(f"{self.names[0]} {written.door}".strip(), written.phone)
 
     def build_party(self, answer: str, size: int) -> list[Person | GuestDetails]:
         """Return the people a pasted line signs up: the worker's choice, then other names, then companions."""
@@ -244,7 +246,8 @@ def _preselect_choice_for_pasted_line(
 def _is_guest_name_listed(name: str, door: str, match: LineMatch, listed_name_keys: set[str]) -> bool:
     """Return whether the list already has the name on a line that was not matched to a resident.
 
-    A guest is listed under the name and any door, such as "张三 3-201", so `listed_name_keys` has keys of both forms.
+    A guest is listed under the name and any door, such as "张三" or "张三 3-201". A name key has no spaces, so the
+    second is found as `name + door`.
     """
     if not name:
         return False
@@ -268,30 +271,34 @@ def _could_line_mean_list_member(member: SignUpListMember, entry: SignUpLine, ma
     return bool(name_words) and build_name_key(name_words[0]) in words
 
 
-def _is_line_for_same_people(party: Sequence[SignUpListMember], entry: SignUpLine, match: LineMatch) -> bool:
-    """Return whether an edited line, say with a telephone added, still means exactly these people.
+def _is_line_for_same_people(members: Sequence[SignUpListMember], entry: SignUpLine, match: LineMatch) -> bool:
+    """Return whether an edited line, say with a telephone added, still means exactly these listed members.
 
     An edit is accepted without asking the worker, so the answer is False whenever the line leaves any doubt.
     """
     written = entry.party
-    first_member = party[0]
+    first_member = members[0]
     has_several_names_and_no_resident = written.names and not match.resident
     is_unclear = written.doubt or written.for_another or has_several_names_and_no_resident
-    if is_unclear or written.size != len(party):
+    if is_unclear or written.size != len(members):
         return False
     if match.resident:
         return match.resident == first_member.person
     if match.candidates:  # it may mean one of these residents, which only the worker can decide
         return False
+    return _is_line_for_same_guest(first_member, entry)
 
-    # The line is a guest's. Another telephone number suggests another guest of the same name.
-    stored_phone = first_member.person.phone if first_member.person else ""
+
+def _is_line_for_same_guest(guest: SignUpListMember, entry: SignUpLine) -> bool:
+    written = entry.party
+    # Another telephone number suggests another guest of the same name.
+    stored_phone = guest.person.phone if guest.person else ""
     if written.phone and stored_phone and written.phone != stored_phone:
         return False
 
     # A guest's stored name is the words and the door of the earlier line (see `guest_name`), so parsing it recovers
     # both. The words must be the same; a door may have been added, but not changed.
-    earlier = parse_sign_up_line(first_member.name)
+    earlier = parse_sign_up_line(guest.name)
     return bool(written.words) and written.words == earlier.words and earlier.door in {"", written.door}
 
 
@@ -335,6 +342,21 @@ def _find_edited_lines(
     return old_keys
 
 
+def _preselect_for_possible_rewording(
+    entry: SignUpLine, match: LineMatch, vanished_first_members: Sequence[SignUpListMember]
+) -> _Preselection | None:
+    """Leave the choice to the worker if a new line may be a rewording of one that has vanished; else return None.
+
+    Rewordings that leave no doubt were already recognised by `_find_edited_lines`, and do not count as new lines.
+    """
+    if entry.party.withdrawn:  # a line that calls a sign-up off cannot take that sign-up's place
+        return None
+    if not any(_could_line_mean_list_member(member, entry, match) for member in vanished_first_members):
+        return None
+    remark = _("该行可能被修改过。如需以此行为准，请同时在下方勾选原报名。")
+    return _Preselection(answer="", remark=remark, may_be_void=True)
+
+
 def _build_new_lines(
     entries: Sequence[SignUpLine],
     keys: Sequence[str],
@@ -345,7 +367,11 @@ def _build_new_lines(
     skipped: Collection[str],
     viewer: Viewer,
 ) -> list[NewPastedLine]:
-    """Preselect a choice for each position in `matches`; a line's people count as listed for the lines after it."""
+    """Preselect a choice for each new line of a paste.
+
+    `entries` and `keys` cover the whole paste, and `matches` has the new lines by their position in it. `staying` are
+    the listed members except those whose line has vanished from the paste.
+    """
     listed_people = {member.person for member in staying if member.person}
     listed_name_keys = {build_name_key(member.name) for member in staying}
     numbered = any(entry.number is not None for entry in entries)
@@ -354,14 +380,10 @@ def _build_new_lines(
     for position, match in matches.items():
         entry = entries[position]
         key = keys[position]
-        may_mean_vanished = any(_could_line_mean_list_member(member, entry, match) for member in vanished_first_members)
-        # A line that calls a sign-up off is not offered as its new wording; the worker sees the line's `doubt` instead.
-        may_replace_vanished = may_mean_vanished and not entry.party.withdrawn
         if key in skipped:
             choice = _Preselection(answer=SKIP, remark=_("上次已选择“不加入”。"), may_be_void=True)
-        elif may_replace_vanished:
-            remark = _("该行可能被修改过。如需以此行为准，请同时在下方勾选原报名。")
-            choice = _Preselection(answer="", remark=remark, may_be_void=True)
+        elif rewording_choice := _preselect_for_possible_rewording(entry, match, vanished_first_members):
+            choice = rewording_choice
         else:
             choice = _preselect_choice_for_pasted_line(
                 entry,
@@ -376,6 +398,8 @@ def _build_new_lines(
             position, key, entry, match, answer=choice.answer, remark=choice.remark, may_be_void=choice.may_be_void
         )
         new_lines.append(new_line)
+
+        # Count this line's person as listed, so that a later line for the same person is noticed as a repeat.
         if new_line.answer != SKIP:
             if match.resident:
                 listed_people.add(match.resident)

@@ -73,8 +73,7 @@ def search_people(
 ) -> QuerySet[Person]:
     """Search people by part of a name, initials, door, card number or telephone; empty text finds all.
 
-    Results are ordered by name. `newest` changes that only when the text is searched as part of a name, which may
-    match many people: the most recently registered then come first, and no more rows are examined than are needed.
+    Results are ordered by name. With `newest`, a search for part of a name gives the most recently registered first.
     With `include_departed`, people who moved away or died are found too.
     """
     people = Person.objects.all() if include_departed else list_current_residents()
@@ -84,31 +83,46 @@ def search_people(
     if not key:
         return people.none() if text.strip() else people.order_by(*by_name)
 
-    # The kinds of search are tried in turn: a number or initials, a name with a door, an address, part of a name.
-    by_number_or_initials = _build_card_or_phone_filter(people, text)
-    if by_number_or_initials is None:
-        by_number_or_initials = _build_initials_filter(people, key, _get_single_community_path(viewer, within))
-    if by_number_or_initials is not None:
-        return people.filter(by_number_or_initials).order_by(*by_name)
+    special_filter = _build_special_search_filter(people, text, key, viewer=viewer, within=within)
+    if special_filter is not None:
+        return people.filter(special_filter).order_by(*by_name)
+
+    # Any other text is part of a name, and is looked up in the search index.
+    newest_first = search_index.filter_by_search(
+        people,
+        people_search.PERSON,
+        key,
+        few=True,  # chooses the query that suits rare words, as names mostly are
+        exact=True,  # takes the key literally
+    )
+    return newest_first if newest else newest_first.order_by(*by_name)
+
+
+def _build_special_search_filter(
+    people: QuerySet[Person], text: str, key: str, *, viewer: Viewer, within: str
+) -> Q | None:
+    """Return a `Q` for the first of these that the text is: a number, initials, a name with a door, or an address.
+
+    Return None if it is none of them. `key` is the text normalised as a name.
+    """
+    by_number = _build_card_or_phone_filter(people, text)
+    if by_number is not None:
+        return by_number
+
+    by_initials = _build_initials_filter(people, key, _get_single_community_path(viewer, within))
+    if by_initials is not None:
+        return by_initials
 
     has_several_words = len(_NAME_SEPARATORS.sub(" ", text).split()) > 1
     if has_several_words:
         _name, named = find_people_by_typed_name(text, viewer)
         if named:
-            return people.filter(pk__in=[person.pk for person in named]).order_by(*by_name)
+            return Q(pk__in=[person.pk for person in named])
 
     typed_address = _parse_searched_address(text)
     if typed_address is not None or has_door_with_prefix(key):
-        return people.filter(_build_name_or_home_filter(key, typed_address, within)).order_by(*by_name)
-
-    matches = search_index.filter_by_search(
-        people,
-        people_search.PERSON,
-        key,
-        few=True,  # tells the index that a name matches few rows
-        exact=True,  # takes the key literally
-    )
-    return matches if newest else matches.order_by(*by_name)  # the index gives the newest first
+        return _build_name_or_home_filter(key, typed_address, within)
+    return None
 
 
 def _parse_searched_address(text: str) -> address.Address | None:
@@ -166,8 +180,9 @@ def _build_phone_filter(people: QuerySet[Person], number: str) -> Q:
 def _get_single_community_path(viewer: Viewer, within: str) -> str:
     """Return the one community the search covers, small enough to scan; "" for the whole sub-district."""
     paths = {within} if within else {grant.path for grant in viewer.grants if grant.verb == "people.read"}
+    # A path gains a code and a slash at each level: "BG/" is a sub-district, and "BG/GH/" is a community in it.
     widest_path = min(paths, key=len, default="")
-    is_below_subdistrict = widest_path.count("/") > 1  # each level of a path ends in a slash
+    is_below_subdistrict = widest_path.count("/") > 1
     if is_below_subdistrict and all(path.startswith(widest_path) for path in paths):
         return widest_path
     return ""
@@ -185,7 +200,10 @@ def _build_address_filter(typed_address: address.Address, within: str) -> Q:
 
 
 def build_second_home_filter(at: Q) -> Q:
-    """Return a `Q` for people whose second home, known from a merged record, meets a condition."""
+    """Return a `Q` for people whose second home, known from a merged record, meets a condition.
+
+    `at` is a condition on `Merge`. Its `other` is the record that was merged away, whose address is the second home.
+    """
     return Q(pk__in=Merge.objects.filter(at, two_homes=True).values("other__merged_into"))
 
 
@@ -288,6 +306,7 @@ def narrow_namesakes(people: list[Person], text: str) -> list[Person]:
 
     def fits(person: Person) -> bool:
         place = person.place
+        # The path "BG/GH/3/201/" gives the codes bg, gh, 3 and 201, normalised in the same way as `key`.
         codes = build_name_key(person.place_path).replace("-", "").strip("/").split("/")
         own_code = codes[-1]
         building_and_door = "".join(codes[-2:])  # 3201 is 3-201

@@ -286,10 +286,10 @@ def _find_rule_value_start_date(procedure: Procedure, name: str, earlier: Sequen
 def _build_uncited_figure(
     procedure: Procedure, name: str, title: str, words: str, earlier: Sequence[Procedure]
 ) -> ProcedureFigure:
-    """Return a rule for display whose own source cites no law: it is local, unverified, or named in words.
+    """Return a rule for display whose stored source is not the citation of a law.
 
-    `name` is the rule's field of `Procedure`, such as "notice_days". Only a source that is named in words is shown. A
-    local or unverified rule gets no source text, and is never marked as bound by a law.
+    `name` is the rule's field of `Procedure`, such as "notice_days". Its source is then `LOCAL`, or begins with
+    `UNVERIFIED`, or is free text that says what the rule is based on. Only free text is displayed.
     """
     source = procedure.source(name)
     since = _find_rule_value_start_date(procedure, name, earlier)
@@ -298,7 +298,8 @@ def _build_uncited_figure(
     if source == LOCAL:
         return ProcedureFigure(name, title, words, source="", checked=True, since=since)
 
-    # A named source may have replaced the citation of a binding law. That law still applies, and is shown after it.
+    # Changing a rule's value overwrites its source with the basis given for the change. If the built-in procedure cites
+    # a binding law for the rule, that law still limits the value, so it is shown after the free text.
     source_label = _(source)
     binding_law = _describe_shipped_binding_law(procedure, name)
     if source_label and binding_law:
@@ -310,8 +311,8 @@ def _build_uncited_figure(
 
 def _describe_shipped_binding_law(procedure: Procedure, name: str) -> str:
     """Return the binding law that Mulin's built-in version of a procedure cites for a rule, or "" if there is none."""
-    # A version with `edition` 0 was stored before the built-in procedures were corrected to the laws that they now
-    # cite, so it is not shown as bound by those laws.
+    # `edition` is 0 for a version that was stored before the built-in procedures cited their present laws. Those laws
+    # are not shown for it.
     if not procedure.edition:
         return ""
 
