@@ -185,7 +185,7 @@ def _crash_server_under_load(server: TemporaryPostgres, folder: Path, crash: int
 
 def _bench_crash_recovery(server: TemporaryPostgres, folder: Path, crashes: int) -> Iterator[Figure]:
     """Crash PostgreSQL under eight writers, retry unanswered transfers, and count lost or doubled ones."""
-    lost = doubled = drift = unanswered = acknowledged = 0
+    lost = not_posted_once = audit_findings = unanswered = acknowledged = 0
     rng = random.Random(7)
     for crash in range(crashes):
         log_files = _crash_server_under_load(server, folder, crash, rng)
@@ -206,40 +206,44 @@ def _bench_crash_recovery(server: TemporaryPostgres, folder: Path, crashes: int)
         rows = list(store.rows())
         duplicate_count = len(rows) - len({row.key for row in rows})
         unposted_count = len(unanswered_keys) - len(store.find(unanswered_keys))
-        doubled += duplicate_count + unposted_count  # the transfers that are not there exactly once
-        drift += len(ledger.audit(rows, store.accounts(), store.head()))
+        not_posted_once += duplicate_count + unposted_count
+        audit_findings += len(ledger.audit(rows, store.accounts(), store.head()))
         store.connection.close()
 
     note = f"{acknowledged:,} acknowledged, {unanswered} unanswered and asked again twice"
     yield Figure("crash.lost", float(lost), "", crashes, target=0, note=note)
-    yield Figure("crash.doubled", float(doubled), "", crashes, target=0)
-    yield Figure("crash.drift", float(drift), "", crashes, target=0, note="findings of the audit")
+    yield Figure("crash.doubled", float(not_posted_once), "", crashes, target=0)
+    yield Figure("crash.drift", float(audit_findings), "", crashes, target=0, note="findings of the audit")
+
+
+def _pick_two_personal_accounts(key: str) -> tuple[int, int]:
+    """Return the numbers of two different accounts, which look random but are always the same for a key."""
+    checksum = zlib.crc32(key.encode())
+    other_account_count = ACCOUNTS - 1
+    quotient, accounts_skipped = divmod(checksum, other_account_count)
+
+    # The second account comes after the first, wrapping round at the end. Too few are skipped to reach the first again.
+    first_index = quotient % ACCOUNTS
+    second_index = (first_index + 1 + accounts_skipped) % ACCOUNTS
+    return FIRST + first_index, FIRST + second_index
 
 
 def _build_ledger_transfer_command(key: str, src: int | None = None) -> ledger.Command:
     """Build a transfer whose accounts follow from its key, so that a retry is the same command.
 
-    It is a gift between two people, or with `src` a grant from that account.
+    It is a gift between two people. With `src`, it is a grant from that account to the same receiver.
     """
-    # The key's checksum serves as a repeatable random number, from which two separate numbers are taken. One picks the
-    # giver. The other says how many accounts further on the receiver is, wrapping round after the last account.
-    checksum = zlib.crc32(key.encode())
-    giver_index = checksum // (ACCOUNTS - 1) % ACCOUNTS
-    distance = 1 + checksum % (ACCOUNTS - 1)  # from 1 to ACCOUNTS - 1, so the receiver is never the giver
-    receiver_index = (giver_index + distance) % ACCOUNTS
-
-    kind = "gift" if src is None else "grant"
-    source = FIRST + giver_index if src is None else src
+    giver, receiver = _pick_two_personal_accounts(key)
     return ledger.Command(
         key,
-        kind,
-        src=source,
-        dst=FIRST + receiver_index,
+        "gift" if src is None else "grant",
+        src=giver if src is None else src,
+        dst=receiver,
         minutes=_TRANSFER_MINUTES,
         at=AT,
-        made_by="w1",
+        made_by="w1",  # "w1" and "w2" are two made-up workers
         approved_by="w2",
-        relation="parent",
+        relation="parent",  # gifts may go only to the relatives that `POLICIES` names
     )
 
 

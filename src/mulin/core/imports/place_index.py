@@ -98,11 +98,17 @@ class PlaceIndex:
         return places[0] if len(places) == 1 else None
 
     def _list_places_named(self, key: str, kinds: tuple[str, ...]) -> list[Place]:
-        for ending in ("", "社区", "村", "街道"):  # 桂花新村 is 桂花新村社区, also where a compound bears that name
+        """Return the places of `kinds` (any, if empty) named `key`, or else named `key` plus a usual ending.
+
+        For example, 桂花新村 finds a compound of exactly that name. If there is none, or `kinds` excludes compounds, it
+        finds the community 桂花新村社区.
+        """
+        for ending in ("", "社区", "村", "街道"):
             places = [place for place in self._named.get(f"{key}{ending}", []) if not kinds or place.kind in kinds]
-            # Where a community is installed alone, the street above it has the same name.
-            other_kinds = {place.kind for place in places} - set(COMMUNITIES)
-            if len(places) == 2 and other_kinds == {Kind.STREET}:
+            # Where a community is installed alone, the street above it has the same name. The community is meant.
+            kinds_besides_community = {place.kind for place in places} - set(COMMUNITIES)
+            is_community_and_its_street = len(places) == 2 and kinds_besides_community == {Kind.STREET}
+            if is_community_and_its_street:
                 return [place for place in places if place.kind != Kind.STREET]
             if places:
                 return places
@@ -214,7 +220,10 @@ class PlaceIndex:
         return houses
 
     def _list_doors_ignoring_entrance(self, house: Place, parsed_address: address.Address) -> list[Place]:
-        """Return the registered doors that an address may mean because only one of the two names an entrance."""
+        """Return the registered doors that an address may mean because only one of the two names an entrance.
+
+        In "2-301", the entrance (`unit`) is "2", the number (`door`) is "301", and the whole is the `code`.
+        """
         if not address.has_numbered_entrances(house.name):
             return []
 
@@ -257,11 +266,13 @@ class PlaceIndex:
             houses_of_type = [house for house in houses if address.matches_building_type(text, house.name)]
             return houses_of_type or houses, parsed_address
 
-        # No building has that number. The whole text may be a building's name, or what was parsed as the compound.
+        # No building has that number. The whole text may be a building's name, such as 敬老楼.
         named_house = self._buildings_by_name.get((community.path, build_name_key(normalize_input(text))))
         if named_house:
             return [named_house], address.Address(named_house.code)
 
+        # The text may also start with a building's name. For example, 敬老楼3-201 is parsed as building 3 of a compound
+        # 敬老楼, but means entrance 3, door 201 of the building 敬老楼.
         if parsed_address:
             named_house = self._buildings_by_name.get((community.path, parsed_address.compound))
             if named_house:

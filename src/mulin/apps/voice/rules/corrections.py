@@ -10,7 +10,7 @@ to it and the matter's own deadline waits in `uncapped_due`. `own_due` is the ma
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta
 from enum import StrEnum
@@ -73,6 +73,17 @@ class Step(NamedTuple):
         return f"{self.entry.verb}_{self.nth}"
 
 
+def _move_corrected_facts(correction: Step, wrong: Step) -> tuple[Step, Step]:
+    """Return the correction without its new text, ground and photos, and the wrong step with them in place."""
+    payload = correction.entry.payload
+    right_facts = {name: payload[name] for name in REPLACEABLE_FACTS if name in payload}
+    other_facts = {name: value for name, value in payload.items() if name not in right_facts}
+
+    right_entry = replace(wrong.entry, payload=wrong.entry.payload | right_facts)
+    corrected = Step(right_entry, wrong.nth, (*wrong.versions, *correction.versions), undone="undone" in payload)
+    return correction._replace(entry=replace(correction.entry, payload=other_facts)), corrected
+
+
 def list_steps(entries: Sequence[EntryData]) -> list[Step]:
     """Return a step for each entry of a thread, with the corrected texts and photos in place of the wrong ones."""
     counts = Counter[str]()
@@ -88,14 +99,9 @@ def list_steps(entries: Sequence[EntryData]) -> list[Step]:
         if target not in steps:  # it corrects no step, or one of a type that the caller left out
             continue
 
-        # The right facts move from the correction to the step that it corrects.
-        wrong = steps[target]
-        right_facts = {name: entry.payload[name] for name in REPLACEABLE_FACTS if name in entry.payload}
-        right_entry = replace(wrong.entry, payload=wrong.entry.payload | right_facts)
-        steps[target] = Step(right_entry, wrong.nth, (*wrong.versions, position), undone="undone" in entry.payload)
-
-        other_facts = {name: value for name, value in entry.payload.items() if name not in right_facts}
-        steps[entry.verb, nth] = Step(replace(entry, payload=other_facts), nth, versions=(position,))
+        correction, corrected = _move_corrected_facts(correction=steps[entry.verb, nth], wrong=steps[target])
+        steps[target] = corrected
+        steps[entry.verb, nth] = correction
     return list(steps.values())
 
 
@@ -109,8 +115,8 @@ def iter_standing_entries(entries: Sequence[EntryData]) -> Iterator[tuple[int, E
 def list_current_reports(entries: Sequence[EntryData]) -> list[Step]:
     """Return the results and progress notes of a matter's current round, newest first.
 
-    Speakers evaluate only after a result. So if an evaluation is undone in a round without any report, it is one of the
-    previous round that led to the reopening. Undoing it undoes the reopening, and that round is the current one again.
+    A round is one attempt to solve the matter, and each reopening starts a new one. A speaker may take back the
+    evaluation that reopened the matter, and the previous round is then the current one again.
     """
     reports: list[Step] = []
     previous_round: list[Step] = []
@@ -119,6 +125,7 @@ def list_current_reports(entries: Sequence[EntryData]) -> list[Step]:
             previous_round = reports
             reports = []
         elif step.entry.verb == EVALUATION_UNDONE and not reports:
+            # This round has no result to evaluate yet, so the undone evaluation is one that led to the reopening.
             reports = previous_round
         elif step.entry.verb in REPORT_EVENT_TYPES:
             reports.append(step)
@@ -138,10 +145,10 @@ def _remember_result(before: MatterState, after: MatterState, verb: str) -> Matt
 
 
 def _hold_round_to_missed_deadline(state: MatterState) -> MatterState:
-    """Keep a deadline that passed unanswered before the urgency was corrected as the current round's deadline.
+    """Keep a round late if it had already missed its deadline when the urgency was corrected.
 
-    Every entry sets an unanswered round's `answer_due` to the matter's deadline, which the correction has moved. So
-    `missed_due` is put back after every entry, or a round that was late would count as answered in time.
+    A round's first answer is measured against `answer_due`, which normally follows the matter's deadline after every
+    entry. A correction may move that deadline later, so `answer_due` is set back to `missed_due`, the one missed.
     """
     *earlier, current = state.rounds
     if current.missed_due is None or current.answer_due == current.missed_due:
@@ -238,19 +245,34 @@ def _fit_phase_to_commitments(state: MatterState) -> MatterState:
     return state
 
 
+def _take_back_finishing_result(state: MatterState, result: ReportedResult) -> MatterState:
+    """Take back the result that finished a matter, by returning to the phase and deadline saved just before it."""
+    restored = _remove_result(_resume_handling(state, result.before), result)
+    if restored.open_commitments:
+        return restored  # these were open just before the result too, so the saved phase and deadline fit them
+    return _fit_phase_to_commitments(restored)
+
+
+def _take_back_earlier_result(state: MatterState, result: ReportedResult) -> MatterState:
+    """Take back a result of a matter that a later result has finished.
+
+    The matter runs again as it did just before it was finished. Its phase and deadline of that time did not allow for
+    the commitments that reopen now, so they are worked out again.
+    """
+    finishing_result = state.results[-1]
+    running_again = _resume_handling(state, finishing_result.before)
+    return _fit_phase_to_commitments(_remove_result(running_again, result))
+
+
 def _apply_result_taken_back(state: MatterState, entry: EntryData) -> MatterState:
     """Return a matter's state without one of this round's results."""
     result = _get_result_to_take_back(state, entry)
     is_finished = state.phase in JUDGING | {Phase.CLOSED}
     if not is_finished:
         return _fit_phase_to_commitments(_remove_result(state, result))
-
-    # The last result finished the matter, so it resumes as it ran just before that one, whichever is taken back.
-    last_result = state.results[-1]
-    resumed = _remove_result(_resume_handling(state, last_result.before), result)
-    if result is last_result and resumed.open_commitments:
-        return resumed  # the restored phase and deadline already belong to these commitments
-    return _fit_phase_to_commitments(resumed)
+    if result is state.results[-1]:
+        return _take_back_finishing_result(state, result)
+    return _take_back_earlier_result(state, result)
 
 
 def _shift_unpaused_due(state: MatterState, new_due: datetime) -> datetime | None:
@@ -308,26 +330,35 @@ def _apply_urgency_corrected(state: MatterState, entry: EntryData) -> MatterStat
     )
 
 
-def apply_matter_corrected(state: MatterState, entry: EntryData) -> MatterState:
-    """Return a matter's state after a correction.
-
-    A correction that moves the deadline works on the matter's own deadline, and a hotline's is applied again
-    afterwards. `before=None` makes that last step leave `escalation_steps` as the correction set them.
-    """
-    # `verdict` holds an earlier state to which speakers may return by undoing their evaluation. Returning to it
-    # would lose this correction, so it is dropped.
-    state = replace(state, verdict=None)
+def _apply_to_own_deadline(
+    correct: Callable[[MatterState, EntryData], MatterState], state: MatterState, entry: EntryData
+) -> MatterState:
+    """Lift any hotline's cap from a matter's deadline, apply `correct`, and then cap the new deadline again."""
     uncapped = tickets.restore_matter_own_deadline(state) or state  # never None here; `or state` narrows the type
-    if entry.payload["what"] == Corrected.URGENCY:
-        corrected = _apply_urgency_corrected(uncapped, entry)
-        return tickets.cap_with_hotline_deadline(before=None, after=corrected)
+    # Given the earlier state as `before`, the cap would recount `escalation_steps`, which `correct` has already set.
+    return tickets.cap_with_hotline_deadline(before=None, after=correct(uncapped, entry))
 
+
+def _apply_report_corrected(state: MatterState, entry: EntryData) -> MatterState:
+    """Return a matter's state after a unit's report was reworded, or its result taken back."""
     obstacle = find_obstacle_to_correcting_report(state.phase, state.outcome, judged=bool(state.evaluations_by_speaker))
     require(not obstacle, obstacle)
-    if "undone" not in entry.payload:  # only a report's text or photos change, so the deadline stays capped as it is
-        return state
 
-    # Stricter than above: this includes the evaluations that no longer count, such as those of withdrawn voices.
+    is_taken_back = "undone" in entry.payload
+    if not is_taken_back:
+        return state  # only the report's text or photos change
+
+    # The check above ignores evaluations that no longer count, such as that of a withdrawn voice. Those allow a
+    # rewording, but they still prevent taking a result back.
     require(not state.evaluations_by_voice, _("反映人已评价，不能再更正。如需说明，请使用“答复反映人”。"))
-    corrected = _apply_result_taken_back(uncapped, entry)
-    return tickets.cap_with_hotline_deadline(before=None, after=corrected)
+    return _apply_to_own_deadline(_apply_result_taken_back, state, entry)
+
+
+def apply_matter_corrected(state: MatterState, entry: EntryData) -> MatterState:
+    """Return a matter's state after a correction of its urgency or of a unit's report."""
+    # `verdict` holds a snapshot of the state, which is restored if a speaker takes back an evaluation. Restoring it
+    # would lose this correction, so it is dropped.
+    state = replace(state, verdict=None)
+    if entry.payload["what"] == Corrected.URGENCY:
+        return _apply_to_own_deadline(_apply_urgency_corrected, state, entry)
+    return _apply_report_corrected(state, entry)

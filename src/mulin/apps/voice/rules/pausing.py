@@ -33,7 +33,8 @@ def _require_pause_within_limit(state: MatterState, until: date, days: int) -> N
     days_left = state.pause_limit - state.paused_days
     require(days_left > 0, _("此类事项累计最多挂起 %(most)s 天，已达上限。") % {"most": state.pause_limit})
     text = _("此类事项累计最多挂起 %(most)s 天，剩余 %(left)s 天，最晚可挂起至 %(day)s。")
-    latest_day = until - timedelta(days=days - days_left)
+    excess_days = days - days_left
+    latest_day = until - timedelta(days=excess_days)
     raise Refusal(text % {"most": state.pause_limit, "left": days_left, "day": latest_day})
 
 
@@ -44,8 +45,7 @@ def apply_clock_paused(state: MatterState, entry: EntryData) -> MatterState:
 
     - "until" is the last day of the pause.
     - "due" is the matter's extended deadline. Entries from earlier releases lack it.
-    - "days" maps the id of each open commitment to its extended date, if there are any. The nearest of those dates
-      then becomes the deadline, and "due" is only checked.
+    - "days" has the extended dates of the open commitments, if there are any; see `_reschedule_matter`.
     """
     due = state.due
     if state.phase not in ANSWERING or due is None:
@@ -64,22 +64,28 @@ def apply_clock_paused(state: MatterState, entry: EntryData) -> MatterState:
     else:
         extended_due = deadlines.extend_legacy_deadline(due, at=entry.at, until=until)
 
-    shifted = _shift_commitment_dates(state, entry)
-    has_commitment_dates = "days" in entry.payload
-
     return replace(
-        shifted,
+        _reschedule_matter(state, entry, matter_due=extended_due),
         paused_until=until,
         paused_at=entry.at,
         paused_days=state.paused_days + pause_length,
         unpaused_due=due,
-        due=shifted.nearest_due if has_commitment_dates else extended_due,
         escalation_steps=0,  # no level above has been told that the new deadline was missed
     )
 
 
+def _reschedule_matter(state: MatterState, entry: EntryData, *, matter_due: datetime | None) -> MatterState:
+    """Set a matter's deadline and the dates of its commitments after a pause or resume entry.
+
+    A commitment is a unit's promise to do something by a date. If the payload has "days", which maps commitment ids to
+    their new dates, the nearest commitment sets the deadline. Otherwise the deadline is `matter_due`.
+    """
+    shifted = _shift_commitment_dates(state, entry)
+    has_commitment_dates = "days" in entry.payload
+    return replace(shifted, due=shifted.nearest_due if has_commitment_dates else matter_due)
+
+
 def _shift_commitment_dates(state: MatterState, entry: EntryData) -> MatterState:
-    """Give the commitments the dates set by a pause or resume entry; older entries leave the dates unchanged."""
     new_dates = {promise_id: parse_entry_date(day) for promise_id, day in entry.payload.get("days", {}).items()}
     is_pausing = entry.verb == "paused"
 
@@ -96,12 +102,16 @@ def _shift_commitment_dates(state: MatterState, entry: EntryData) -> MatterState
 def _compute_deadline_after_early_resume(
     state: MatterState, entry: EntryData, paused_due: datetime, until: date
 ) -> datetime:
-    """Return the deadline that an entry's "due" sets; `paused_due` is the one extended by the whole planned pause."""
+    """Return the deadline for a pause that ends early; `paused_due` is the one extended by the whole planned pause.
+
+    The payload's "due" is the shortened deadline. It must lie between the deadline before the pause (`unpaused_due`)
+    and `paused_due`.
+    """
     is_from_earlier_release = "due" not in entry.payload
     if is_from_earlier_release:
         return deadlines.shorten_legacy_deadline(paused_due, at=entry.at, until=until)
 
-    if not entry.payload["due"]:
+    if not entry.payload["due"]:  # "" keeps the deadline, as when a new one was set during the pause
         return paused_due
 
     due = parse_entry_datetime(entry.payload["due"])
@@ -117,33 +127,21 @@ def _count_unused_pause_days(state: MatterState, until: date, resumed_at: dateti
 
 
 def apply_clock_resumed(state: MatterState, entry: EntryData) -> MatterState:
-    """Resume a matter's paused clock, giving back the unused days of the pause.
+    """Resume a matter's paused clock.
 
-    Pausing extended the deadline by the whole planned pause. The payload says what becomes of it:
-
-    - "days" maps commitment ids to their shortened dates. The nearest of those dates becomes the deadline.
-    - Without "days", a date in "due" is the shortened deadline.
-    - Without "days" and with "due" as "", the deadline stays: the pause ran in full, or a new one was set during it.
-    - Entries from earlier releases have neither key, and their shortened deadline is computed here.
+    Pausing extended the deadline by the whole planned pause, so a pause that ends early gives back its unused days.
     """
     require(state.paused_until, _("该事项未挂起。"))
 
     until = state.paused_until or entry.at.date()  # the fallback is only for the type checker
     is_early = end_of_day(until) > entry.at
-    matter_due = state.due
-    unused_days = 0
-    if state.due is not None and is_early:
-        matter_due = _compute_deadline_after_early_resume(state, entry, state.due, until)
-        unused_days = _count_unused_pause_days(state, until, resumed_at=entry.at)
+    if state.due is None or not is_early:  # there is nothing to give back
+        return replace(_reschedule_matter(state, entry, matter_due=state.due), **NO_PAUSE)
 
-    shifted = _shift_commitment_dates(state, entry)
-    has_commitment_dates = "days" in entry.payload
-    return replace(
-        shifted,
-        **NO_PAUSE,
-        paused_days=state.paused_days - unused_days,
-        due=shifted.nearest_due if has_commitment_dates else matter_due,
-    )
+    shortened_due = _compute_deadline_after_early_resume(state, entry, paused_due=state.due, until=until)
+    unused_days = _count_unused_pause_days(state, until, resumed_at=entry.at)
+    rescheduled = _reschedule_matter(state, entry, matter_due=shortened_due)
+    return replace(rescheduled, **NO_PAUSE, paused_days=state.paused_days - unused_days)
 
 
 def apply_overdue_escalated(state: MatterState, entry: EntryData) -> MatterState:

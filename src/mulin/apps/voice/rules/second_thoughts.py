@@ -1,4 +1,9 @@
-"""State transitions that follow a one-press evaluation: taking it back, and answering the other two questions."""
+"""State transitions that follow a one-press evaluation: taking it back, and answering the other two questions.
+
+A matter gathers the reports (voices) of residents (speakers) about one problem. Each attempt to solve it is a round.
+The speakers evaluate the result, and a verdict then ends the round by closing or reopening the matter. While that can
+still be undone, `state.verdict` holds a snapshot of the state from just before it.
+"""
 
 from __future__ import annotations
 
@@ -21,6 +26,19 @@ SECOND_THOUGHTS_TIME = timedelta(hours=24)  # how long a speaker can take back a
 TIME_TO_CHOOSE_AGAIN = timedelta(hours=1)  # left to the speaker even if the evaluation period has just ended
 
 
+def _find_late_evaluating_voice(closed_state: MatterState) -> str | None:
+    """Return the voice whose evaluation arrived after a closed matter's last verdict, or None if none did.
+
+    For example, if the verdict counted two speakers and three have evaluated now, the newest evaluation came late.
+    """
+    speakers_counted_at_verdict = closed_state.rounds[-1].judged
+    if len(closed_state.evaluations_by_speaker) <= speakers_counted_at_verdict:
+        return None
+
+    voices_in_order_of_evaluation = list(closed_state.evaluations_by_voice)  # each new evaluation is added at the end
+    return voices_in_order_of_evaluation[-1]
+
+
 def track_undoable_verdict(before: MatterState | None, entry: EntryData) -> UndoableVerdict | None:
     """Return the verdict that taking back an evaluation would undo; None if `entry` is not such a verdict.
 
@@ -33,15 +51,12 @@ def track_undoable_verdict(before: MatterState | None, entry: EntryData) -> Undo
     if before.phase in JUDGING:  # the evaluation period ends with this verdict, and every evaluation contributed
         return UndoableVerdict(entry.at, frozenset(before.evaluations_by_voice), replace(before, verdict=None))
 
-    # The matter was closed already. Its last round's `judged` is the number of speakers who had evaluated at the
-    # previous verdict, so a higher number now means that a late evaluation caused this one.
-    has_late_evaluation = len(before.evaluations_by_speaker) > before.rounds[-1].judged
-    if not has_late_evaluation:
-        return None  # the problem came back, or a report that had been evaluated was unlinked from the matter
-
-    # A speaker with several voices counts once, but an evaluation is stored, and taken back, under one voice.
-    latest_voice = list(before.evaluations_by_voice)[-1]
-    return UndoableVerdict(entry.at, frozenset({latest_voice}), replace(before, verdict=None))
+    # The matter was closed already, so this verdict revises an earlier one. It can be undone only if a late evaluation
+    # caused it, and not if the problem came back or an evaluated report was unlinked from the matter.
+    late_voice = _find_late_evaluating_voice(before)
+    if late_voice is None:
+        return None
+    return UndoableVerdict(entry.at, frozenset({late_voice}), replace(before, verdict=None))
 
 
 def can_undo_evaluation(state: MatterState, voice: str) -> bool:
@@ -103,19 +118,25 @@ def _add_answers_to_state_before_verdict(
 
 
 def apply_evaluation_completed(state: MatterState, entry: EntryData) -> MatterState:
-    """Add the answers that an evaluation had left out, also to a round that it has ended.
+    """Add the answers "heard" and "satisfied", which a speaker may give after the one-press evaluation.
 
-    The evaluation belongs to the round numbered `payload["round"]`, which is an earlier one if it reopened the matter.
+    By then the evaluation may have caused a verdict. For example, if it reopened the matter, `payload["round"]` is 1
+    while the matter is already in round 2.
     """
     payload = entry.payload
     voice = payload["voice"]
     answers = {name: payload[name] for name in ("heard", "satisfied") if name in payload}
 
-    # The state holds the individual evaluations of the current round only. Of earlier rounds it holds just the counts.
-    if payload["round"] == state.round and voice in state.evaluations_by_voice:
+    # The evaluation itself is kept only as long as its round is the current one.
+    is_evaluation_kept = payload["round"] == state.round and voice in state.evaluations_by_voice
+    if is_evaluation_kept:
         state = _add_answers_to_evaluation(state, voice, answers)
+
+    # A round that has ended has totals of its evaluations.
     if "satisfied" in answers:
         state = _add_satisfaction_to_round(state, payload["round"], answers["satisfied"])
+
+    # The snapshot for undoing a verdict has its own copy of the evaluation.
     if state.verdict:
         state = replace(state, verdict=_add_answers_to_state_before_verdict(state.verdict, voice, answers))
     return state

@@ -92,16 +92,15 @@ def create_staff_login(
 
 
 def link_login_to_resident(login: Login, *, person: Person | None, by: Viewer, now: datetime) -> None:
-    """Record which resident a staff login belongs to, so that she cannot check her own case; None removes the link.
+    """Record that the worker behind a staff login is the resident `person`; None removes the link.
 
-    A login has two foreign keys to a person, and `login.owner` is whichever of them is set:
+    The link keeps a worker from checking her own case. A login has two foreign keys to a person:
 
-    - `login.person` lets that person open the login with her neighbour card, the card by which residents sign in.
-    - `login.resident` only says who the worker is.
+    - `login.resident` only says who the worker is. This function sets it.
+    - `login.person` also lets that person's neighbour card open the login. This function clears it, because a
+      colleague could otherwise issue a card for her and sign in to her staff login.
 
-    This sets `resident` and clears `person`, so that the worker's card opens a separate resident login. Otherwise any
-    colleague could issue a card for her and sign in to her staff login, and what she does as a resident would appear
-    in the public register under her name as a worker.
+    If the login is already linked to `person` by either key, nothing changes.
 
     Raises
     ------
@@ -114,9 +113,11 @@ def link_login_to_resident(login: Login, *, person: Person | None, by: Viewer, n
         require_permission_at(by, "access.manage", person.place_path)
     if login.kind != Login.Kind.STAFF:
         raise BadLogin
-    if login.owner == person:
+
+    linked_resident = login.owner  # whichever of the two foreign keys is set
+    if linked_resident == person:
         return
-    is_changing_own_link = login.owner is not None and by.ref == f"login:{login.uuid}"
+    is_changing_own_link = linked_resident is not None and by.ref == f"login:{login.uuid}"
     if is_changing_own_link:
         raise BadLogin(_("此事与您本人有关，请交由同事办理。"))
 
@@ -124,10 +125,12 @@ def link_login_to_resident(login: Login, *, person: Person | None, by: Viewer, n
         workers = Login.objects.filter(kind=Login.Kind.STAFF, is_active=True)
         if person is not None and workers.filter(Q(person=person) | Q(resident=person)).exists():
             raise BadLogin(_("该居民已有账号。"))
-        if login.person is not None:
-            end_sessions(login)  # one of them may have been opened with the previous resident's card
 
-        login.person = None
+        can_be_opened_by_card = login.person is not None
+        if can_be_opened_by_card:
+            end_sessions(login)  # one of them may have been opened with that card
+
+        login.person = None  # no card opens the login any more
         login.resident = person
         login.save(update_fields=["person", "resident"])
         entries.add_entry("login.linked", login=str(login.uuid))
@@ -177,8 +180,13 @@ def disable_login(login: Login, *, by: Viewer, now: datetime) -> None:
 
 
 def discard_unused_login(login: Login, *, by: Viewer, now: datetime) -> None:
-    """Disable a login whose owner never set a password and free its username; the row stays for the register."""
-    has_own_password = login.has_usable_password() and login.first_until is None  # not an initial one, which expires
+    """Disable a login whose owner never set a password and free its username; the row stays for the register.
+
+    This is called when the import that created the login is undone. The undo revokes imported roles separately, which
+    is why the refusal says that the role was removed.
+    """
+    is_initial_password = login.first_until is not None  # `first_until` is when a printed first password expires
+    has_own_password = login.has_usable_password() and not is_initial_password
     if has_own_password:
         raise BadLogin(_("本人已设置密码，账号保留，角色已移除。"))
     with open_access_register_transaction(login.home, by=by, now=now):
