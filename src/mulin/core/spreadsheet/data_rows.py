@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Collection, Sequence
+from typing import NamedTuple
 
 from django.utils.translation import gettext as _
 
@@ -53,6 +54,13 @@ _SECTION_TITLE = re.compile(
 )
 
 
+class _DownwardMerge(NamedTuple):
+    """A cell that is merged over several rows. The file has its value in the first row; the others get a copy."""
+
+    cell: SheetCell
+    last_row: int
+
+
 def extract_data_rows(
     grid: RawGrid, heads: slice, known: Collection[str]
 ) -> tuple[list[SheetRow], dict[str, str], list[SheetRow], list[str]]:
@@ -71,17 +79,13 @@ def extract_data_rows(
     width = max(len(line.cells) for line in heading_lines)
     merges_by_row, merge_widths = _index_merged_cells(grid)
     detector = UnfilledRowDetector(heading_lines)
-    # A cell that is merged downwards has its value only in its first row, and is copied into the rows below. This holds
-    # the last row and the value of each such cell by column, until `_fill_merged_cells` finds that it has ended.
-    open_merges: dict[int, tuple[int, SheetCell]] = {}
+    merges_by_column: dict[int, _DownwardMerge] = {}  # the latest to have started in each column; it may have ended
 
     data_rows: list[SheetRow] = []
     skipped_rows: list[tuple[str, SheetRow]] = []  # each with its reason
     for line in grid.lines[heads.stop :]:
-        for left, bottom in merges_by_row.get(line.number, ()):
-            # `group` marks all rows that share the merged cell with the number of its first row.
-            merged_cell = line.cells[left]._replace(group=line.number) if left < len(line.cells) else EMPTY
-            open_merges[left] = bottom, merged_cell
+        if line.number in merges_by_row:
+            merges_by_column |= _read_merges_starting_in_row(line, merges_by_row[line.number])
 
         if line.number in grid.hidden:
             skipped_rows.append(("hidden", line))
@@ -89,10 +93,9 @@ def extract_data_rows(
 
         filled_columns = list_filled_columns(line)
         last_row = data_rows[-1] if data_rows else None
-        # A row with only its row number is normally an unused line of a form. It is data if a merged cell gives it a
-        # value, such as a name merged over two rows. A merged place name does not count: forms come with it filled in.
-        continues_row = _continues_merged_row(line, open_merges, detector)
-        if not continues_row and detector.is_unfilled_row(line, filled_columns, last_row):
+        # A row with only its row number is an unused line of a form, unless a merged cell gives it a value.
+        has_merged_value = _has_merged_value(line, merges_by_column, detector)
+        if not has_merged_value and detector.is_unfilled_row(line, filled_columns, last_row):
             skipped_rows.append(("unfilled", line))
             continue
 
@@ -102,8 +105,11 @@ def extract_data_rows(
 
         if reason:
             skipped_rows.append((reason, line))
-        elif open_merges:
-            data_rows.append(_fill_merged_cells(line, open_merges))
+        elif merges_by_column:
+            merges_by_column = {
+                column: merge for column, merge in merges_by_column.items() if line.number <= merge.last_row
+            }
+            data_rows.append(_fill_merged_cells(line, merges_by_column))
         else:
             data_rows.append(line)
 
@@ -171,23 +177,33 @@ def _index_merged_cells(grid: RawGrid) -> tuple[dict[int, list[tuple[int, int]]]
     return merges_by_row, merge_widths
 
 
-def _continues_merged_row(
-    line: SheetRow, open_merges: dict[int, tuple[int, SheetCell]], detector: UnfilledRowDetector
+def _read_merges_starting_in_row(line: SheetRow, extents: Sequence[tuple[int, int]]) -> dict[int, _DownwardMerge]:
+    """Return, by column, the merged cells that start in a row; `extents` has the column and last row of each."""
+    merges = {}
+    for column, last_row in extents:
+        # Every copy of the cell has the same `group`, so that the import can count a merged amount only once.
+        cell = line.cells[column]._replace(group=line.number) if column < len(line.cells) else EMPTY
+        merges[column] = _DownwardMerge(cell, last_row)
+    return merges
+
+
+def _has_merged_value(
+    line: SheetRow, merges_by_column: dict[int, _DownwardMerge], detector: UnfilledRowDetector
 ) -> bool:
-    """Return whether a merged cell other than a place name reaches down into a row."""
+    """Return whether a row is covered by a merged cell with a value, such as a name merged over two rows.
+
+    A merged place name does not count, because blank forms come with it filled in.
+    """
     return any(
-        line.number <= bottom and cell.text and not detector.is_place_column(column)
-        for column, (bottom, cell) in open_merges.items()
+        line.number <= merge.last_row and merge.cell.text and not detector.is_place_column(column)
+        for column, merge in merges_by_column.items()
     )
 
 
-def _fill_merged_cells(line: SheetRow, open_merges: dict[int, tuple[int, SheetCell]]) -> SheetRow:
-    """Return a row with the merged cells from above copied into it; ended merges are removed from `open_merges`."""
+def _fill_merged_cells(line: SheetRow, merges_by_column: dict[int, _DownwardMerge]) -> SheetRow:
+    """Return a row with the merged cells that cover it copied into it."""
     cells = list(line.cells)
-    for column, (bottom, cell) in list(open_merges.items()):
-        if line.number > bottom:
-            del open_merges[column]
-            continue
+    for column, (cell, _last_row) in merges_by_column.items():
         while len(cells) <= column:
             cells.append(EMPTY)
         if cell.text and cells[column].text in {"", cell.text}:  # some programs keep a copy in each covered cell
@@ -219,7 +235,8 @@ def _classify_non_data_row(
     if width < 2:
         return ""  # in a list of one column, a lone text is an ordinary entry
 
-    begins_like_note = filled_columns[0] == 0 and _NOTE.match(first_text)
+    starts_at_left_edge = filled_columns[0] == 0
+    begins_like_note = starts_at_left_edge and _NOTE.match(first_text)
     if begins_like_note and _is_laid_out_as_note(other_cells, width, merge_width):
         return "note"
     if not other_cells and _is_lone_text_a_title(first_text, width, merge_width):
@@ -265,10 +282,10 @@ def _is_total_row(first_text: str, other_cells: Sequence[tuple[int, str]], data_
     else:
         return False
 
-    return all(_is_total_of_rows_above(column, text, data_rows) for column, text in count_cells)
+    return all(_is_plausible_as_total(column, text, data_rows) for column, text in count_cells)
 
 
-def _is_total_of_rows_above(column: int, text: str, data_rows: Sequence[SheetRow]) -> bool:
+def _is_plausible_as_total(column: int, text: str, data_rows: Sequence[SheetRow]) -> bool:
     """Return whether a cell of a row that is labelled as a total is plausible as a total, rather than personal data.
 
     Anything that looks like a count or amount (128, ¥1,200.50, 共35人), a further label (小计) or a dash passes without
@@ -283,9 +300,11 @@ def _is_total_of_rows_above(column: int, text: str, data_rows: Sequence[SheetRow
     if _COUNT_OR_AMOUNT.fullmatch(text) or _TOTAL_LABEL.fullmatch(text) or _DASHES.fullmatch(text):
         return True
 
-    # AutoSum adds up every column of numbers, also telephones and tickets
+    # Below a single row, the column's sum cannot be told from a repetition of that row's value.
     if len(data_rows) <= 1:
         return False
+
+    # Excel's AutoSum adds up every column of numbers, even telephone and ticket numbers.
     texts_above = (line.cells[column].text for line in data_rows if column < len(line.cells))
     column_sum = sum(int(text_above) for text_above in texts_above if _WHOLE_NUMBER.fullmatch(text_above))
     return text == str(column_sum)

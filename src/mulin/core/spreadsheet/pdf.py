@@ -131,27 +131,34 @@ def _is_inside(character: dict[str, Any], box: Box) -> bool:
     return bool(left <= centre_x < right and top <= centre_y < bottom)
 
 
+def _find_row_or_column(starts: Sequence[float], coordinate: float) -> int:
+    """Return the number of the row (or column) at a coordinate, given where each one starts.
+
+    For example, if the rows start at [0, 20, 40], then 25 is in row 2. So is 40: a border belongs to the row above it.
+    """
+    return bisect_left(starts, coordinate)
+
+
 def _read_table(boxes: Sequence[Box], characters: Sequence[dict[str, Any]]) -> DocumentTable:
     """Return the table whose cells have these boxes, with rows and columns counted from 1."""
-    # The distinct left and top edges are where the columns and rows begin, and `bisect_left` counts the edges that lie
-    # strictly before a coordinate. For example, with the tops [0, 20, 40], a character at 25 has two before it and is
-    # in row 2.
-    lefts = sorted({left for left, _top, _right, _bottom in boxes})
-    tops = sorted({top for _left, top, _right, _bottom in boxes})
+    column_starts = sorted({left for left, _top, _right, _bottom in boxes})
+    row_starts = sorted({top for _left, top, _right, _bottom in boxes})
+    column_starting_at = {left: column for column, left in enumerate(column_starts, start=1)}
+    row_starting_at = {top: row for row, top in enumerate(row_starts, start=1)}
+
     characters_by_row = defaultdict(list)
     for character in characters:
         centre_y = (character["top"] + character["bottom"]) / 2
-        characters_by_row[bisect_left(tops, centre_y)].append(character)
+        row_number = bisect_left(row_starts, centre_y)
+        characters_by_row[row_number].append(character)
 
     cells = []
     for box in sorted(boxes, key=lambda box: (box[1], box[0])):  # by top, then left
         left, top, right, bottom = box
-        # A cell's own top edge is not before itself, so 1 is added: the top 20 gives 1 + 1 = row 2. Its bottom edge has
-        # the top of its last row before it: the bottom 40 gives row 2. Columns work in the same way.
-        first_row = bisect_left(tops, top) + 1
-        last_row = bisect_left(tops, bottom)
-        first_column = bisect_left(lefts, left) + 1
-        last_column = bisect_left(lefts, right)
+        first_row = row_starting_at[top]
+        last_row = _find_row_or_column(row_starts, bottom)
+        first_column = column_starting_at[left]
+        last_column = _find_row_or_column(column_starts, right)
 
         row_characters = (character for row in range(first_row, last_row + 1) for character in characters_by_row[row])
         text = _read_cell_text([character for character in row_characters if _is_inside(character, box)], box)
@@ -205,7 +212,10 @@ def _join_row_cut_by_page(previous_block: Block, table: DocumentTable) -> Docume
 
 
 def _find_first_data_row(table: DocumentTable, previous_table: DocumentTable) -> int:
-    """Return the number of a table's first row that does not just repeat the previous page's headings."""
+    """Return the number of a table's first row that does not just repeat the previous page's headings.
+
+    The cells are in reading order, and an empty one never counts as a heading. If all cells are headings, return 1.
+    """
     heading_texts = {cell.text for cell in previous_table.cells if cell.top == 1}
     for cell in table.cells:
         if not cell.text or cell.text not in heading_texts:

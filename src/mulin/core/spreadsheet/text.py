@@ -48,6 +48,8 @@ def _looks_binary(text: str) -> bool:
 def parse_csv_grid(text: str, most: int) -> RawGrid:
     """Parse CSV text into rows, numbered as a spreadsheet shows them even if a cell spans several lines.
 
+    Reading stops after `most` non-empty rows; it is for the caller to refuse a list that reaches that limit.
+
     Raises
     ------
     BadTable
@@ -70,7 +72,7 @@ def parse_csv_grid(text: str, most: int) -> RawGrid:
             line = tuple(_get_cached_cell(value, cell_cache) for value in row[:MAX_COLUMNS])
             if not grid.first_too_wide_row and any(row[MAX_COLUMNS:]):
                 grid.first_too_wide_row = line_number
-            if not any(cell.text for cell in line):
+            if not any(cell.text for cell in line):  # nothing is left after cleaning the cells and cutting the row
                 continue
             if len(grid.lines) >= most:
                 break
@@ -110,32 +112,46 @@ def _find_split_lines(
     return {} if fit_unnamed_columns else longer_lines
 
 
+class _LastHeading(NamedTuple):
+    column: int
+    text: str
+
+
+def _find_last_heading(heading_lines: Sequence[SheetRow]) -> _LastHeading:
+    """Return the heading that is furthest to the right."""
+    return max(
+        _LastHeading(column, cell.text) for line in heading_lines for column, cell in enumerate(line.cells) if cell.text
+    )
+
+
+def _replace_column_texts(lines: list[SheetRow], column: int, texts_by_line_number: dict[int, str]) -> None:
+    for index, line in enumerate(lines):
+        if line.number in texts_by_line_number:
+            new_cell = cells.build_text_cell(texts_by_line_number[line.number])
+            lines[index] = SheetRow(line.number, (*line.cells[:column], new_cell, *line.cells[column + 1 :]))
+
+
 def join_overflow_cells(
     grid: RawGrid, heading_lines: Sequence[SheetRow], lines: list[SheetRow]
 ) -> tuple[int, dict[int, SheetCell]]:
-    """Join the cells beyond the last heading into the last column, since an unquoted comma may have split them.
+    """Repair, in `lines`, the rows in which an unquoted comma seems to have split the last column.
 
-    For example, under the headings `name,note` the row `Li,old,deaf` becomes the cells "Li", "old,deaf" and "deaf".
-    `lines` is changed in place.
+    For example, under the headings `name,note` the row `Li,old,deaf` gets the note "old,deaf". The surplus cell
+    ("deaf") stays where it is.
 
-    The import later asks the user whether joining was right, and undoes it if not. For that, the surplus ("deaf") stays
-    where it is, and this returns the index of the last named column and its original cells ("old") by line number.
+    The import lets the user undo the repair. Return what it needs for that: the index of the last named column, and
+    that column's original cells ("old") by line number.
     """
-    last_column, last_heading = max(
-        (index, cell.text) for line in heading_lines for index, cell in enumerate(line.cells) if cell.text
-    )
-    if grid.read_rest is None:  # only a table in plain text can be read again with its separators
+    last_column, last_heading = _find_last_heading(heading_lines)
+    read_joined_texts = grid.read_rest
+    if read_joined_texts is None:  # the file is not plain text, so it has no separators
         return last_column, {}
 
     split_lines = _find_split_lines(heading_lines, lines, last_column, last_heading)
     original_cells = {number: line.cells[last_column] for number, line in split_lines.items()}
-
-    joined_texts = grid.read_rest(split_lines, last_column) if split_lines else {}
-    for index, line in enumerate(lines):
-        if line.number in joined_texts:
-            joined_cell = cells.build_text_cell(joined_texts[line.number])
-            joined_cells = (*line.cells[:last_column], joined_cell, *line.cells[last_column + 1 :])
-            lines[index] = SheetRow(line.number, joined_cells)
+    if split_lines:
+        joined_texts = read_joined_texts(split_lines.keys(), last_column)
+        _replace_column_texts(lines, last_column, joined_texts)
 
     return last_column, original_cells
 

@@ -19,7 +19,7 @@ from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property, partial
-from typing import Any
+from typing import Any, NamedTuple
 
 from django.http import Http404
 from django.utils.translation import gettext as _
@@ -109,7 +109,8 @@ def _require_public_words(public_texts: Sequence[PublicText], requested_words: I
 
         # A user may select part of an earlier placeholder, such as 已隐去1 of 〔已隐去17〕. Hiding that would break it.
         # Selecting an entire text is safe, even if somebody typed the word 隐去 in it.
-        may_cut_placeholder = "隐去" in PLACEHOLDER.sub("", words)
+        outside_whole_placeholders = PLACEHOLDER.sub("", words)
+        may_cut_placeholder = "隐去" in outside_whole_placeholders
         is_entire_text = any(words == public.text for public in public_texts)
         if may_cut_placeholder and not is_entire_text:
             raise Refusal(_("该文字已隐去。"))
@@ -157,8 +158,8 @@ def _require_impartial_office(
         raise Refusal(_("该事项由社区承办，社区只能因涉及个人信息隐去居民原话。涉及辱骂的，请由街道办处理。"))
 
 
-def _list_column_limits(stored_texts: ThreadTexts) -> dict[str, int]:
-    """Return, for each value of a column with a greatest length, the smallest such length."""
+def _map_texts_to_max_lengths(stored_texts: ThreadTexts) -> dict[str, int]:
+    """Map each text to the smallest `max_length` of the columns that hold it, which it must still fit once masked."""
     limits: dict[str, int] = {}
     for column in stored_texts.columns:
         if limit := column.field.max_length:
@@ -254,6 +255,34 @@ class _Hiding:
         rewrite_copies(change, [related_thread.number for related_thread in self.related_threads])
 
 
+class _LockedTexts(NamedTuple):
+    own_threads: Sequence[Thread]
+    related_threads: Sequence[Thread]
+    stored: ThreadTexts  # the database values of all these threads, which are rewritten
+    public: Sequence[PublicText]  # what the own threads show, against which the request is checked
+
+
+def _lock_texts(thread: Thread) -> _LockedTexts:
+    own_threads = texts.list_own_threads(thread)
+    related_threads = texts.list_related_threads(own_threads)
+    own_ids = {own_thread.pk for own_thread in own_threads}
+    stored_texts = texts.load_thread_texts([*own_threads, *related_threads], lock=True)
+    stored_texts.columns.extend(lock_directory_columns(own_threads))
+    public_texts = texts.list_public_texts(stored_texts, own_ids)
+    return _LockedTexts(own_threads, related_threads, stored=stored_texts, public=public_texts)
+
+
+def _list_clauses_no_longer_shown(
+    words: Sequence[str], finder: Masker, public_texts: Sequence[PublicText]
+) -> list[str]:
+    """Return the clauses of the hidden words that stand nowhere in the masked texts.
+
+    A copy, such as a headline, may repeat just one clause of the hidden words, so these are hidden in copies too.
+    """
+    masked_texts = [finder.mask(public.text) for public in public_texts]
+    return list_own_clauses(words, other_texts=masked_texts)
+
+
 def _hide(
     thread: Thread,
     *,
@@ -268,18 +297,11 @@ def _hide(
 
     `words` are hidden wherever they occur in a text, and `whole_texts` only where they are the entire text.
     """
-    own_threads = texts.list_own_threads(thread)
-    related_threads = texts.list_related_threads(own_threads)
-    own_ids = {own_thread.pk for own_thread in own_threads}
-    stored_texts = texts.load_thread_texts([*own_threads, *related_threads], lock=True)
-    stored_texts.columns.extend(lock_directory_columns(own_threads))
-    public_texts = texts.list_public_texts(stored_texts, own_ids)
-
-    # The real masker needs the take-down's number. The checks, which come before that exists, use a stand-in.
+    locked = _lock_texts(thread)
     finder = _build_finder(words, whole_texts)
-    _require_may_hide(finder, [*words, *whole_texts], public_texts, thread=thread, ground=ground, by=by)
+    _require_may_hide(finder, [*words, *whole_texts], locked.public, thread=thread, ground=ground, by=by)
 
-    affected_texts = [public.text for public in public_texts if finder.find_spans(public.text)]
+    affected_texts = [public.text for public in locked.public if finder.find_spans(public.text)]
     # The same picture may have been put on an article too.
     same_photos = Attachment.objects.filter(sha256__in=[photo.sha256 for photo in photos], audience=Attachment.PUBLIC)
     hidden_photos = list(same_photos)
@@ -294,16 +316,15 @@ def _hide(
         by=by.ref,
         at=now,
     )
-    masker = Masker(takedown.pk, words=words, whole_texts=whole_texts, limits=_list_column_limits(stored_texts))
-    hiding = _Hiding(masker, own_threads, related_threads, affected_texts)
+    # Unlike the finder, this masker writes the take-down's number into its placeholders. It remembers the words behind
+    # each of them, and `_record_takedown` stores those for restoring.
+    masker = Masker(takedown.pk, words=words, whole_texts=whole_texts, limits=_map_texts_to_max_lengths(locked.stored))
+    hiding = _Hiding(masker, locked.own_threads, locked.related_threads, affected_texts)
 
-    rewrite_result = hiding.hide_in_threads(stored_texts, now)
+    rewrite_result = hiding.hide_in_threads(locked.stored, now)
     Attachment.objects.filter(pk__in=[photo.pk for photo in hidden_photos]).update(audience=Attachment.STAFF)
-
-    # A copy, such as a headline, may repeat a single clause of the hidden words. So each clause is hidden there too,
-    # unless the thread still shows it.
-    remaining_texts = [finder.mask(public.text) for public in public_texts]
-    hiding.hide_in_copies(list_own_clauses(words, remaining_texts), hidden_photos, thread.place_path, now)
+    clauses = _list_clauses_no_longer_shown(words, finder, locked.public)
+    hiding.hide_in_copies(clauses, hidden_photos, thread.place_path, now)
 
     _record_takedown(takedown, masker, rewrite_result, hidden_photos, by=by, now=now)
     return takedown
@@ -471,7 +492,11 @@ def restore_taken_down(*, takedown_id: int, by: Viewer, now: datetime) -> Takedo
 
 
 def on_text_erased(erased: Sealed) -> None:
-    """Erase the words that were cut from a resident's own words when these are erased."""
+    """Erase the stored words of every take-down that hid a part of the `erased` text.
+
+    This is called whenever a sealed text, such as a resident's report, is erased. A take-down keeps the words that it
+    hid in `takedown.words`, where they would otherwise survive.
+    """
     now = erased.shredded_at
     for takedown in Takedown.objects.filter(quotes=erased, words__shredded_at=None).select_related("words", "office"):
         if takedown.words is None or now is None:

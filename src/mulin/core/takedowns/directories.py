@@ -27,21 +27,20 @@ def lock_directory_columns(threads: Collection[Thread]) -> list[StoredText]:
     """
     columns = []
     for directory in registry.list_directories():
-        owning_threads = [thread for thread in threads if thread.kind in {KIND, directory.thread_kind}]
-        if not owning_threads:
+        standing_in_threads = [thread for thread in threads if thread.kind in {KIND, directory.thread_kind}]
+        if not standing_in_threads:
             continue
 
         # `directory.place` is the lookup of a row's place path, such as "facility__place_path".
         place_filter = Q()
-        for thread in owning_threads:
+        for thread in standing_in_threads:
             place_filter |= Q(**{f"{directory.place}__startswith": thread.place_path})
 
         model = apps.get_model(directory.model)
         fields: list[Any] = [model._meta.get_field(name) for name in directory.fields]
         rows = model._default_manager.filter(place_filter).only(*directory.fields)
-        # A take-down rewrites the texts of its own threads in one way, and those of related threads in another.
-        # Callers pass only its own threads, so any of them serves for every row.
-        thread_id = owning_threads[0].pk
+        # A `StoredText` must name the thread that it belongs to. A row has none, so it gets the first stand-in.
+        thread_id = standing_in_threads[0].pk
         for row in rows.select_for_update(of=["self"], no_key=True).order_by("pk"):
             columns += [StoredText(thread_id, row, field) for field in fields]
 

@@ -134,7 +134,9 @@ def rewrite_value(
 
 
 def differs_only_in_text(written: Any, shown: Any) -> bool:
-    """Return whether two JSON values are equal apart from typed texts and digests.
+    """Return whether two JSON values differ only as a take-down may make them: in digests and by placeholders.
+
+    `written` is an entry's payload as it was first stored, and `shown` is the version that is displayed in its place.
 
     >>> differs_only_in_text({"text": "闻秀菊", "yes": 2}, {"text": "〔已隐去1〕", "yes": 2})
     True
@@ -225,20 +227,30 @@ class Masker:
             self._masked_texts[text] = self._replace_words(text)
         return self._masked_texts[text]
 
+    def _widen_spans_to_fit_column(self, text: str, spans: list[tuple[int, int]]) -> list[tuple[int, int]]:
+        """Return the spans to hide, widened if the masked text would otherwise exceed its column's `max_length`.
+
+        Masking can make a text longer: 张三 has 2 characters and 〔已隐去17〕 has 7. If each span is widened to the
+        length of a placeholder, the placeholder replaces as many characters as it adds.
+        """
+        if text not in self.limits:
+            return spans
+
+        # At worst, every span gets a new placeholder, and the last of those is the longest.
+        longest_placeholder = format_placeholder(self.number, len(self.placeholders) + len(spans))
+        added_length = len(spans) * len(longest_placeholder)
+        removed_length = sum(end - start for start, end in spans)
+        if len(text) + added_length - removed_length <= self.limits[text]:
+            return spans
+
+        return _join_overlapping_spans([_widen_span(text, span, len(longest_placeholder)) for span in spans])
+
     def _replace_words(self, text: str) -> str:
         spans = self.find_spans(text)
         if not spans:
             return text
 
-        # A placeholder may be longer than the words: 张三 has 2 characters and 〔已隐去17〕 has 7. The estimate uses
-        # the longest placeholder possible, which is reached if every span needs a new one.
-        highest_spelling = len(self.placeholders) + len(spans)
-        placeholder_length = len(format_placeholder(self.number, highest_spelling))
-        hidden_length = sum(end - start for start, end in spans)
-        masked_length = len(text) - hidden_length + len(spans) * placeholder_length
-        if text in self.limits and masked_length > self.limits[text]:
-            # The text would no longer fit its column, so each placeholder hides neighbouring characters as well.
-            spans = _join_overlapping_spans([_widen_span(text, span, placeholder_length) for span in spans])
+        spans = self._widen_spans_to_fit_column(text, spans)
 
         parts = []
         position = 0
@@ -269,7 +281,8 @@ def _find_shortened_copies(text: str, words: str) -> Iterator[tuple[int, int]]:
 def _widen_span(text: str, span: tuple[int, int], length: int) -> tuple[int, int]:
     """Return a span of at least the given length around another, never cutting an earlier placeholder in two."""
     span_start, span_end = span
-    # Widen it to the right first, and to the left only as far as the end of the text forces.
+    # Widen it to the right first, and to the left only as far as the end of the text forces. For example, in a text of
+    # 10 characters and with a length of 7, (1, 3) becomes (1, 8), and (6, 8) becomes (3, 10).
     end = min(len(text), max(span_end, span_start + length))
     start = max(0, min(span_start, end - length))
 
