@@ -10,6 +10,7 @@ import re
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from functools import lru_cache
+from typing import NamedTuple
 
 from django.utils.translation import gettext as _
 
@@ -25,9 +26,13 @@ _GAP_BETWEEN_NUMBERS = re.compile(rf"(?<=\d)[ .·•‧∙⋅・᛫◦●~/]+(?=
 _BRACKET_OR_COMMA = re.compile(r"[()\[\]【】,、;]")
 _TWO_NUMBERS = re.compile(rf"[\d{_SPOKEN}][ .·]*[()\[\]【】,、;][ .·()\[\]【】,、;]*[\d{_SPOKEN}]")  # 1、2 or 1(2)
 # The grammar takes everything before the last building number for the compound's name. This finds a supposed name that
-# is really the beginning of an address: 3幢201室 in 3幢201室4幢202, or 1号和 in 1号和2号.
+# is really the beginning of an address.
 _DOOR_IN_COMPOUND = re.compile(
-    rf"[\d{_SPOKEN}](?:[幢栋棟室#]|号楼|单元|[组队社][\d{_SPOKEN}]+(?:号|$)|号?[和与及或至到附之、/+&]$)"
+    rf"[\d{_SPOKEN}](?:"  # a number, followed by one of these:
+    r"[幢栋棟室#]|号楼|单元"  # the word for a building, room or entrance: 3幢201室 in 3幢201室4幢202
+    rf"|[组队社][\d{_SPOKEN}]+(?:号|$)"  # the word for a village group, and a door: 3组1号 in 3组1号4组2号
+    r"|号?[和与及或至到附之、/+&]$"  # a joining word such as "and" at the end: 1号和 in 1号和2号
+    r")"
 )
 _TWO_SPOKEN_DIGITS = re.compile("[一二两三四五六七八九]{2}")  # 一二号 are two doors
 _ENGLISH_WORDS = (  # as the English pages say it, without blanks
@@ -37,14 +42,19 @@ _ENGLISH_WORDS = (  # as the English pages say it, without blanks
 _PLACE_KIND_WORD = re.compile("小区|社区|居委会|村委会|村|街道|community|village|estate")
 _NUMBER = r"(?:\d{1,5}[a-z]?|[a-z]\d{0,4}|[零〇幺一二三四五六七八九十百两]+)"  # 3, 3a, b12 or 十二
 _BUILDING = r"(?:号楼|幢|栋|棟|座|村民小组|村民组|小组|组|队|社(?!区)|排|楼|#楼|#|号)"  # the word after its number
-# The text before the building's number, as short as possible and perhaps empty: 桂花苑 in 桂花苑3-201 and 桂花苑-3-201.
-# It cannot end in a digit, letter or dash, so it never splits a number such as 12 or 3a.
-_COMPOUND = r"(?P<compound>(?:.*?[^0-9a-z~-])??)(?:(?<=[^0-9a-z~-])-)?"
-# 桂花苑3栋2单元201室: compound 桂花苑, building 3, building_word 栋, unit (entrance) 2, unit_word 单元, door 201.
+_NAME_END = r"[^0-9a-z~-]"  # a compound's name cannot end in a digit, letter or dash, so it never splits 12 or 3a
+# The text before the building's number: 桂花苑 in 桂花苑3-201 and 桂花苑-3-201.
+_COMPOUND = (
+    rf"(?P<compound>(?:.*?{_NAME_END})??)"  # empty if possible, and otherwise as short as possible
+    rf"(?:(?<={_NAME_END})-)?"  # a dash after the name is skipped
+)
+# The comments follow 桂花苑3栋2单元201室. Each number may have 第 ("No.") before it.
 _DOOR = re.compile(
-    rf"{_COMPOUND}第?(?P<building>{_NUMBER})(?:(?P<building_word>{_BUILDING})-?|[-~])"
-    rf"(?:第?(?P<unit>{_NUMBER})(?P<unit_word>单元?-?|门|梯|[-~]))?"
-    rf"第?(?P<door>{_NUMBER})(?:室|号|户|房间?)?"
+    rf"{_COMPOUND}"  # 桂花苑
+    rf"第?(?P<building>{_NUMBER})"  # 3
+    rf"(?:(?P<building_word>{_BUILDING})-?|[-~])"  # 栋, or only a separator
+    rf"(?:第?(?P<unit>{_NUMBER})(?P<unit_word>单元?-?|门|梯|[-~]))?"  # 2单元, which is optional
+    rf"第?(?P<door>{_NUMBER})(?:室|号|户|房间?)?"  # 201室
 )
 _BUILDING_ALONE = re.compile(rf"{_COMPOUND}第?(?P<building>{_NUMBER})(?P<building_word>{_BUILDING})?")  # 桂花苑12号楼
 # A floor after a building or an entrance, with the door if one follows: 2楼201 in 3幢2楼201.
@@ -76,10 +86,25 @@ class Address:
         return f"{self.unit}-{self.door}" if self.unit else self.door
 
     def reinterpret_as_named_building(self, building: str) -> Address:
-        """Reinterpret the address with its supposed compound as a named building: 敬老楼202, 敬老楼2-202."""
-        if self.door:
-            return Address(building, door=self.door, unit=self.building)
-        return Address(building, door=self.building)
+        """Return the address as one in a `building` that has a name and no number, such as 敬老楼.
+
+        The parser takes that name for a compound, and so takes the first number for the building's.
+        """
+        first_number = self.building
+        if self.door:  # 敬老楼2-202 is entrance 2, door 202
+            return Address(building, unit=first_number, door=self.door)
+        return Address(building, door=first_number)  # 敬老楼202 is door 202
+
+
+class _WrittenParts(NamedTuple):
+    """The parts of an address as they were written, each "" if absent. The comments follow 桂花苑3栋2单元201室."""
+
+    compound: str  # 桂花苑
+    building: str  # 3
+    building_word: str  # 栋
+    unit: str = ""  # 2
+    unit_word: str = ""  # 单元; it may also be a dash, or "~" for a typed blank, dot or slash
+    door: str = ""  # 201
 
 
 def normalize_address_number(text: str) -> str:
@@ -109,64 +134,71 @@ def parse_address(text: str) -> Address | None:
     if len(text) > LONGEST:
         return None
 
-    # Reduce the text to what the patterns expect: 桂花苑 3栋2单元2楼201室 becomes 桂花苑3栋2单元201室.
-    # A text that lists several numbers, or whose floor contradicts its door, becomes "" and so matches nothing.
-    normalized_text = _strip_floor_from_address(_normalize_address_text(text))
-    normalized_text = _ENTRANCE_ALONE.sub("", normalized_text)
-
-    match = _DOOR.fullmatch(normalized_text) or _BUILDING_ALONE.fullmatch(normalized_text)
-    if match is None:
+    normalized_text = _reduce_address_text(text)
+    parts = _split_address(normalized_text)
+    if parts is None or _is_misread(normalized_text, parts):
         return None
-
-    # `parts` holds the text as written, or "" for a part that is absent. In the example, "compound" is 桂花苑,
-    # "building" 3, "building_word" 栋, "unit" 2, "unit_word" 单元 and "door" 201.
-    parts = {name: part or "" for name, part in match.groupdict().items()}
-    names_two_addresses = _DOOR_IN_COMPOUND.search(parts["compound"])  # 3幢201室4幢202
-    if names_two_addresses or _is_door_mistaken_for_building(normalized_text, parts):
-        return None
-
-    building = parts["building"]
-    unit = parts.get("unit", "")  # `_BUILDING_ALONE` has no groups for these two
-    door = parts.get("door", "")
-    for number in (building, unit, door):
-        is_readable = normalize_address_number(number).isascii()  # no Chinese numeral is left
-        if not is_readable or _TWO_SPOKEN_DIGITS.fullmatch(number):  # 一二 may be the two numbers 1 and 2
-            return None
 
     parsed_address = Address(
-        building=normalize_address_number(building),
-        door=normalize_address_number(door) if door else "",
-        unit=normalize_address_number(unit) if unit else "",
-        compound=parts["compound"].removesuffix("第"),
+        building=normalize_address_number(parts.building),
+        door=normalize_address_number(parts.door) if parts.door else "",
+        unit=normalize_address_number(parts.unit) if parts.unit else "",
+        compound=parts.compound.removesuffix("第"),
     )
-
-    # The English pages join whatever numbers are registered with dashes.
-    is_from_english_page = "building" in text.lower()
-    if not unit or is_from_english_page:
+    if not parts.unit:
         return parsed_address
-    return _interpret_middle_address_number(parsed_address, parts["unit_word"], parts["building_word"])
+
+    # Typed by hand, 3-201-202 may be a range of doors. But "Building 3-201-202" is how `translate_address_name` prints
+    # one registered door, so that form is accepted as it stands.
+    if "building" in text.lower():
+        return parsed_address
+    return _interpret_middle_address_number(parsed_address, parts.unit_word, parts.building_word)
 
 
-def _is_door_mistaken_for_building(normalized_text: str, parts: dict[str, str]) -> bool:
-    """Return whether the number that the grammar took for the building is really a door's.
+def _reduce_address_text(text: str) -> str:
+    """Reduce a text to what the grammar expects: 桂花苑 3栋2单元2楼201室 becomes 桂花苑3栋2单元201室.
 
-    号 can follow the number of a building or of a door, so the grammar misreads these:
-
-    - 3弄5号 (lane 3, door 5) as building 5 of a compound called 3弄.
-    - 1号2号 (two doors) as door 2 of building 1.
-    - 3组12号-1 (group 3, door 12-1) as door 1 of building 12 in a compound called 3组.
+    A text that lists several numbers, or whose floor contradicts its door, becomes "", which is no address.
     """
-    building_word = parts["building_word"]
-    if building_word not in {"", "号"}:  # a word such as 幢 leaves no doubt
+    without_floor = _strip_floor_from_address(_normalize_address_text(text))
+    return _ENTRANCE_ALONE.sub("", without_floor)
+
+
+def _split_address(normalized_text: str) -> _WrittenParts | None:
+    """Split the address of a door, or else of a whole building, into its parts; return None if it is neither."""
+    match = _DOOR.fullmatch(normalized_text) or _BUILDING_ALONE.fullmatch(normalized_text)
+    return _WrittenParts(**match.groupdict(default="")) if match else None
+
+
+def _is_misread(normalized_text: str, parts: _WrittenParts) -> bool:
+    """Return whether a text fits the grammar although its parts do not name exactly one door or building."""
+    names_two_addresses = _DOOR_IN_COMPOUND.search(parts.compound)  # 3幢201室4幢202
+    if names_two_addresses or _is_door_mistaken_for_building(normalized_text, parts):
+        return True
+
+    for number in (parts.building, parts.unit, parts.door):
+        is_readable = normalize_address_number(number).isascii()  # no Chinese numeral is left
+        if not is_readable or _TWO_SPOKEN_DIGITS.fullmatch(number):  # 一二 may be the two numbers 1 and 2
+            return True
+    return False
+
+
+def _is_door_mistaken_for_building(normalized_text: str, parts: _WrittenParts) -> bool:
+    """Return whether `parts.building` is really a door's number, since 号 can follow the number of either."""
+    if parts.building_word not in {"", "号"}:  # a word such as 幢 leaves no doubt
         return False
 
-    if not parts.get("door"):  # 3弄5号: there is another number before it
-        return re.search(rf"\d|[{_SPOKEN}][组队社]", parts["compound"]) is not None
-    if not building_word:  # 3-201
+    if not parts.door:
+        # 3弄5号 (lane 3, door 5) was split into the compound 3弄 and the building 5. A digit in the compound gives this
+        # away, and so does a village group in Chinese numerals, such as 三组.
+        return re.search(rf"\d|[{_SPOKEN}][组队社]", parts.compound) is not None
+    if not parts.building_word:  # 3-201
         return False
 
-    names_two_doors = normalized_text.endswith("号") and not parts["unit"]  # 1号2号
-    follows_village_group = parts["compound"].endswith(_VILLAGE_GROUP_WORDS)  # 3组12号-1
+    # 1号2号 (two doors) was split into the building 1 and the door 2.
+    names_two_doors = normalized_text.endswith("号") and not parts.unit
+    # 3组12号-1 (group 3, door 12-1) was split into the compound 3组, the building 12 and the door 1.
+    follows_village_group = parts.compound.endswith(_VILLAGE_GROUP_WORDS)
     return names_two_doors or follows_village_group
 
 
@@ -240,10 +272,11 @@ def matches_building_type(text: str, building: str) -> bool:
 
 
 def is_address_parsed_literally(text: str, *, dictated: bool = False) -> bool:
-    """Return False if the user should confirm how an address was parsed, because its numbers were interpreted.
+    """Return False if the user should confirm how an address was parsed, and True if there is nothing to confirm.
 
-    No confirmation is needed if the parsed numbers are exactly the typed ones, or if there is no parse worth showing.
-    With `dictated`, numbers said digit by digit and a floor that the number repeats need none either.
+    Digits are trusted, and so is a simple Chinese numeral for a building or an entrance, as in 六组1号. A door in
+    Chinese numerals (三幢二零一) and a number that the parser dropped (the 2 of 3幢2单元) need confirming.
+    With `dictated`, numbers said digit by digit and a floor that the number repeats are trusted too.
 
     >>> [is_address_parsed_literally(text) for text in ("3栋2单元201室", "六组1号", "三幢二零一", "3幢2单元")]
     [True, True, False, False]

@@ -189,11 +189,12 @@ def build_last_second_expression(column: str) -> Expression:
 
 
 def is_always_listed_task(kind: TaskType) -> bool:
-    """Return whether a task type is listed even if its feature is off: danger, a waiting person, a legal deadline."""
+    """Return whether a task type is listed even if its feature is switched off."""
     owner = find_owning_feature(kind.name)
     if kind.urgent or owner is None or owner.always:  # `always`: the feature cannot be switched off
         return True
-    return kind.name.startswith(owner.lasting)  # the prefixes of the task types that outlast their feature
+    # `lasting` holds the name prefixes of the feature's tasks that must be finished anyway, such as "mediation.".
+    return kind.name.startswith(owner.lasting)
 
 
 def list_open_tasks(viewer: Viewer, *, now: datetime, only: str = "") -> list[Task]:
@@ -246,10 +247,11 @@ class _QueryName(NamedTuple):
 
 
 def find_listed_tasks(pairs: Iterable[tuple[Viewer, Task]], *, now: datetime) -> list[tuple[Viewer, Task]]:
-    """Keep the pairs of viewer and task where the task type's query gives that viewer the task, without a recusal.
+    """Return those of the (viewer, task) pairs in which the task is on that viewer's own list too.
 
-    The tasks come from a colleague's `list_open_tasks`, so feature switches and `refine` are not applied again. All
-    viewers and task types are asked about in one query.
+    Each task was found by a colleague's `list_open_tasks`, and the question is who else could do it. A viewer could if
+    they have its permission, the type's `rows` returns it for them, and they are not recused from it. Feature switches
+    and `refine` are not applied again.
     """
     viewers: dict[str, Viewer] = {}
     tasks_by_viewer_and_type = defaultdict[tuple[str, str], list[Task]](list)
@@ -261,17 +263,24 @@ def find_listed_tasks(pairs: Iterable[tuple[Viewer, Task]], *, now: datetime) ->
     keys_by_query = _load_task_and_recusal_keys(tasks_by_viewer_and_type, viewers, now)
 
     listed = []
-    for (ref, type_name), tasks in tasks_by_viewer_and_type.items():
-        own_keys = keys_by_query[_QueryName(ref, "task", type_name)]
-        recused_keys: set[str] = set()
-        for recusal_name in _select_recusals(tasks[0].kind.verb):
-            recused_keys |= keys_by_query[_QueryName(ref, "recusal", recusal_name)]
-
-        # `refine` may have changed a task's `key`. Its type's query still gives the original, which is `stored_key`.
-        # Recusals are compared with the final `key`.
-        own_tasks = [task for task in tasks if task.stored_key in own_keys and task.key not in recused_keys]
-        listed += [(viewers[ref], task) for task in own_tasks]
+    for (ref, _type_name), tasks in tasks_by_viewer_and_type.items():
+        listed += [(viewers[ref], task) for task in _select_own_tasks(ref, tasks, keys_by_query)]
     return listed
+
+
+def _select_own_tasks(viewer_ref: str, tasks: list[Task], keys_by_query: Mapping[_QueryName, set[str]]) -> list[Task]:
+    """Return those of one type's `tasks` that its query gave the viewer, except those that they are recused from."""
+    kind = tasks[0].kind
+
+    # The query knows a task by its `stored_key`, which is the key before `refine` could change it.
+    own_keys = keys_by_query[_QueryName(viewer_ref, "task", kind.name)]
+    own_tasks = [task for task in tasks if task.stored_key in own_keys]
+
+    # Recusals are compared with `key` as the task now has it, which here is after `refine`.
+    recused_keys: set[str] = set()
+    for recusal_name in _select_recusals(kind.verb):
+        recused_keys |= keys_by_query[_QueryName(viewer_ref, "recusal", recusal_name)]
+    return [task for task in own_tasks if task.key not in recused_keys]
 
 
 def _load_task_and_recusal_keys(
@@ -325,7 +334,8 @@ def _defer_task_until_feature_enabled(task: Task, switches: FeatureSwitches) -> 
 
 def _load_tasks_of_type(kind: TaskType, viewer: Viewer, now: datetime) -> Iterator[Task]:
     rows = kind.rows(viewer, now)
-    if isinstance(rows, EmptyQuerySet):  # `none()` lacks the aliases that the kind's columns name
+    # A type's columns may name expressions that its `rows` adds with `alias()`. A bare `none()` does not have those.
+    if isinstance(rows, EmptyQuerySet):
         return
 
     place = kind.place
@@ -346,12 +356,12 @@ def _load_tasks_of_type(kind: TaskType, viewer: Viewer, now: datetime) -> Iterat
     text_columns = {name: Cast(column, TextField()) for name, column in column_by_field.items() if column}
 
     compute_due_day = cache(kind.due or (lambda day: day))  # counting working days is slow, and days repeat
-    day_column = F(kind.day) if isinstance(kind.day, str) else kind.day  # an alias cannot be selected by its name
+    # `values_list` accepts such an alias only inside an expression, hence the `F`.
+    day_column = F(kind.day) if isinstance(kind.day, str) else kind.day
 
     for stored_day, *values in rows.order_by().values_list(day_column, *text_columns.values()):
-        texts = dict.fromkeys(column_by_field, "")
-        for name, value in zip(text_columns, values, strict=True):
-            texts[name] = value or ""
+        stored = dict(zip(text_columns, values, strict=True))
+        texts = {name: stored.get(name) or "" for name in column_by_field}
 
         day, at, ends = _read_task_timing(kind, stored_day, now)
         yield Task(kind, due=compute_due_day(day), at=at, ends=ends, stored_key=texts["key"], **texts)

@@ -22,7 +22,11 @@ from mulin.core.spreadsheet.import_field import ImportField
 
 
 class SheetHeadings:
-    """A sheet's headings; `keys` are their normalised forms, empty for a column that must not be guessed."""
+    """A sheet's headings, each in two forms by column index.
+
+    `names` are the headings as written. `keys` are their normalised forms, empty for a column that must not be guessed.
+    An `ImportField` has `keys` too: the normalised headings under which that field may appear.
+    """
 
     def __init__(self, names: Sequence[str], keys: Sequence[str]) -> None:
         self.names = names
@@ -58,7 +62,7 @@ class SheetHeadings:
     def _is_marked_as_other_persons(self, field: ImportField, column: int, subject: int) -> bool:
         """Return whether a column without a role is somebody else's, by a bracketed note or the name before it."""
         # In 家属姓名, 电话 the telephone would count as a relative's. But if the user chose 家属姓名 as `subject`, the
-        # rows are about the relatives. So a column without a note that follows the subject's name is nobody else's.
+        # rows are about the relatives. So after the subject's name, only a note can mark a column as somebody else's.
         follows_subject = self.people.find_preceding_name_column(column) == subject
         has_note = BRACKETED_TEXT.search(self.names[column])  # as in 电话（子女）
         if follows_subject and not has_note:
@@ -86,20 +90,20 @@ class SheetHeadings:
         return self._prefer_heading_without_brackets([column for column, rank in ranks.items() if rank == best_rank])
 
     def _prefer_heading_without_brackets(self, columns: list[int]) -> list[int]:
-        # A bracket that only says how to fill the column in, such as （必填）, does not count.
-        plain_columns = [
-            index
-            for index in columns
-            if all("填" in bracketed_text for bracketed_text in BRACKETED_TEXT.findall(self.names[index]))
-        ]
+        """Break a tie such as 电话 against 电话（备用）: return the only plain column; otherwise the tie stays."""
+        plain_columns = [index for index in columns if not self._has_qualifying_note(index)]
         return plain_columns if len(plain_columns) == 1 else columns
 
+    def _has_qualifying_note(self, column: int) -> bool:
+        """Return whether a heading has a note in brackets, other than one on filling it in (填), such as （必填）."""
+        return any("填" not in note for note in BRACKETED_TEXT.findall(self.names[column]))
+
     def _find_columns_by_heading(
-        self, field: ImportField, names: Sequence[str], taken_columns: Collection[int]
+        self, field: ImportField, wanted_headings: Sequence[str], taken_columns: Collection[int]
     ) -> list[int]:
         # The headings are tried one by one, in order. For a field marked `alone` they are tried all at once, so that a
         # second column with any of them leaves the choice open.
-        heading_groups = [names] if field.alone else [(name,) for name in names]
+        heading_groups = [wanted_headings] if field.alone else [(heading,) for heading in wanted_headings]
         for headings in heading_groups:
             columns = [index for index in self.find_columns_named(field, headings) if index not in taken_columns]
             if columns:
@@ -155,14 +159,18 @@ class SheetHeadings:
     def _find_columns_by_usual_headings(
         self, field: ImportField, name_columns: Sequence[int], taken_columns: Collection[int]
     ) -> list[int]:
-        """Return the columns that have one of a field's normalised headings (`field.keys`)."""
-        # A `personal` field, such as the telephone, must be about the row's person. That can be checked only if it is
-        # certain which column has that person's name.
-        if field.personal and len(name_columns) == 1:
-            personal_columns = self.find_personal_columns(field, name_columns[0])
+        """Return the columns that have one of a field's usual headings.
+
+        `name_columns` are those found so far for the field "name", which holds the name of the row's person.
+        """
+        describes_row_person = field.personal  # such as the telephone
+        is_name_field = field.person  # set only on the field whose code is "name"
+
+        # Whose a column is can be checked only if it is certain which column has the name of the row's person.
+        if describes_row_person and len(name_columns) == 1:
+            personal_columns = self.find_personal_columns(field, subject=name_columns[0])
             columns = [column for column in personal_columns if column not in taken_columns]
         else:
-            columns = self._find_columns_by_heading(field, field.keys, taken_columns)
+            columns = self._find_columns_by_heading(field, wanted_headings=field.keys, taken_columns=taken_columns)
 
-        is_name_field = field.person
         return self._find_main_person_name_columns(columns) if is_name_field else columns

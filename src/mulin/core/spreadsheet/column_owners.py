@@ -40,13 +40,13 @@ _INSTRUCTION = re.compile(r"[必选]填[，,；;：: ]|[没无]|可填")  # （�
 
 
 class ColumnOwner(Enum):
-    """How likely a column is to be about the row's own person."""
+    """How likely a column is to be about the row's own person. The examples judge 电话, where 姓名 is that person."""
 
-    OWN = auto()
-    LIKELY = auto()  # after the person's name, and after that of somebody who seldom has such a column
-    UNSURE = auto()  # after the person's name and then a relative's
-    EARLIER = auto()  # after somebody else's name, and before the person's
-    OTHER = auto()
+    OWN = auto()  # 姓名, 电话
+    LIKELY = auto()  # 姓名, 户主, 电话: the household head's name stands between, but seldom comes with details
+    UNSURE = auto()  # 姓名, 配偶, 电话: it may as well be the spouse's
+    EARLIER = auto()  # 配偶, 电话, 姓名: it follows another name, and comes before the person's
+    OTHER = auto()  # 姓名, 配偶电话
 
 
 def heading_may_mean_other_person(group: str) -> bool:
@@ -164,12 +164,10 @@ class NameColumns:
 
         `role` is the one in the column's own heading, if any, and `subject` is the column with that person's name.
         `telephone` says that the column holds telephone numbers. A column without a role is judged by the nearest
-        name to its left. With 姓名 as the subject, the column 电话 is:
+        name to its left; `ColumnOwner` has an example of each result.
 
-        - `OWN` in 姓名, 电话
-        - `EARLIER` in 配偶, 电话, 姓名
-        - `UNSURE` in 姓名, 配偶, 电话
-        - `LIKELY` in 姓名, 户主, 电话
+        A telephone directly after a contact's name (紧急联系人, 电话) may be theirs. This method does not detect
+        that case, so ask `is_other_persons_column` first.
         """
         if role:
             return ColumnOwner.OWN if self._is_role_of_subject(role, subject) else ColumnOwner.OTHER
@@ -199,11 +197,12 @@ class NameColumns:
         return None if nearest_column == subject else nearest_column
 
     def _classify_before_subject(self, other_name_column: int) -> ColumnOwner:
-        """Judge a column that follows another person's name and comes before the subject's: 配偶, 电话, 姓名."""
-        # A contact's own telephone, as in 紧急联系人, 电话, does not get here: the caller has set it aside by asking
-        # `is_other_persons_column`. Any other telephone after a contact's name is taken to be the subject's.
-        is_contact = is_contact_role(self.roles[other_name_column])
-        return ColumnOwner.OWN if is_contact else ColumnOwner.EARLIER
+        """Judge a column that follows another person's name and comes before the subject's."""
+        # A contact has at most the telephone directly after their name. A later one, as in
+        # 紧急联系人, 地址, 电话, 姓名, is the subject's.
+        if is_contact_role(self.roles[other_name_column]):
+            return ColumnOwner.OWN
+        return ColumnOwner.EARLIER  # 配偶, 电话, 姓名
 
     def _classify_after_subject(self, other_name_column: int) -> ColumnOwner:
         """Judge a column that follows the subject's name and then another person's: 姓名, 配偶, 电话.
@@ -223,9 +222,14 @@ class NameColumns:
         return ColumnOwner.LIKELY if has_labelled_columns else ColumnOwner.UNSURE
 
     def _is_role_of_subject(self, role: str, subject: int) -> bool:
+        """Return whether the `role` in a heading, such as 居民 in 居民电话, means the `subject` person."""
         subject_role = self.roles.get(subject, "")
-        if role in {subject_role, "本人"}:
+        if role in {subject_role, "本人"}:  # 本人 is "the person themselves"
             return True
+        if subject_role:  # the rows are about 成员姓名, say, so 居民 is somebody else
+            return False
+        if role in self.roles.values():  # 居民姓名 is a column of its own beside the subject's plain 姓名
+            return False
 
-        # Beside a plain 姓名, a heading such as 居民电话 means that person, unless 居民 has a name column of its own.
-        return not subject_role and role not in self.roles.values() and is_main_person_role(role)
+        # Beside a plain 姓名, any word for whom a list may be about, such as 居民 (resident), means that person.
+        return is_main_person_role(role)

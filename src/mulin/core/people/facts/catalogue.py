@@ -149,9 +149,10 @@ class Fact:
     erasable
         A personal detail that was emptied since a backup is emptied again when that backup is restored.
     on_walls
-        Masks the value on a list that is posted in public. A sensitive fact that it hides wholly is left out.
+        The function that masks the value on a list that is posted in public. The default, `hide_value`, hides all of
+        it; a partial mask leaves some, as of an identity number. The on-screen preview uses partial masks too.
     of_anybody
-        Anybody named in a row may have it, so its heading alone does not say that it is the resident's.
+        A form may ask for it about other people than the resident: 电话 (telephone) may stand under 配偶 (spouse).
     verbatim
         A text that a form gets as it is stored, without looking for it among the form's choices.
     internal
@@ -189,13 +190,13 @@ class Fact:
 
     @property
     def is_masked_on_pages(self) -> bool:
-        """Whether the on-screen preview of a filled form masks the value, as it does a part of an identity number.
+        """Whether the on-screen preview of a filled form shows only a part of the value, as of an identity number.
 
-        The worker checks the preview, so it uses only masks that leave something to check. A sensitive fact whose mask
-        hides everything is therefore shown in full.
+        The preview is for a worker to check the values, so it never hides one wholly. A sensitive fact that has no
+        partial mask is shown there in full.
         """
-        mask_leaves_something = self.on_walls is not hide_value
-        return self.sensitive and mask_leaves_something
+        has_partial_mask = self.on_walls is not hide_value
+        return self.sensitive and has_partial_mask
 
     def parse(self, text: str) -> Value:
         """Parse a spreadsheet cell; return None if empty or "not known", and raise `Refusal` if unreadable."""
@@ -275,6 +276,8 @@ def list_facts(viewer: Viewer, path: str = "", *, internal: bool = False) -> lis
         if not place_paths_overlap(fact.place_path, path):
             return False
 
+        # Two places are either nested or apart. So if each pair of the three paths overlaps, the smallest of the
+        # places lies within the other two.
         needed_verb = fact.verb or "people.read"
         grant_paths = (grant.path for grant in viewer.grants if grant.verb == needed_verb)
         return any(
@@ -301,7 +304,7 @@ def list_detail_columns() -> list[str]:
 
 
 def is_fact_of_anybody(key: str) -> bool:
-    """Return whether anybody named in a row may have the fact with this key."""
+    """Return whether a form's column for this fact may be about somebody else, such as the household head's 电话."""
     return key in _facts and _facts[key].of_anybody
 
 
@@ -316,9 +319,10 @@ def get_facts(keys: Iterable[str]) -> dict[str, Fact]:
 
 
 def find_fact_by_heading(heading: str, catalogue: Iterable[Fact]) -> Fact | None:
-    """Return the resident attribute that a heading names by itself or by its core word, or None.
+    """Return the resident attribute that a column heading names, or None.
 
-    A heading that names an owner, such as 配偶电话, finds none; the caller decides whose a plain one is.
+    It is tried as written, and then in its plain form: 是否低保 for 是否享受低保待遇. A heading that says whose
+    value it is, such as 配偶电话 (spouse's telephone), is not reduced to 电话, and so does not find the resident's own.
     """
     facts = list(catalogue)
     for spelling in filter(None, list_heading_spellings(heading)):

@@ -69,30 +69,38 @@ def get_member_sort_key(person: Person) -> tuple[int, date, int]:
 def _list_residents_at_same_doors(context: FactContext) -> QuerySet[Person]:
     """Return the visible residents at the doors of the context's people; of their communities if those are many.
 
-    `context.named_day` is the day that the user asked about, or None. `context.day` is that day, or else today.
+    `context.named_day` is the day that the user asked about, or None. With None, whoever has a `left_on` is left out.
+    Births are compared with `context.day`, which is the named day or else today.
     """
     people = context.people
     if len(people) <= MOST_KEYS:
         lives_nearby = Q(place__in={person.place_id for person in people})
     else:
-        lives_nearby = context.communities
+        lives_nearby = context.communities  # a `Q` for everybody in the same communities
     residents = list_current_residents(context.named_day).filter(lives_nearby, place__kind=Kind.DOOR)
     return gate.filter_visible(residents, context.viewer, "list").exclude(birth_date__gt=context.day)
 
 
+def _get_home_key(person: Person) -> HouseholdKey:
+    """Return what a person shares with their housemates: the recorded household, or else the place where they live."""
+    if person.household_id is not None:
+        return "household", person.household_id
+    return "door", person.place_id
+
+
 def _build_household_rows(context: FactContext) -> list[HouseholdRow]:
     """Return a row for each household of the context's people, and one for each of them who is in none."""
-    members_by_key = defaultdict[HouseholdKey | None, list[Person]](list)
+    members_by_key = defaultdict[HouseholdKey, list[Person]](list)
     for resident in _list_residents_at_same_doors(context):
-        members_by_key[build_household_key(resident.household_id, resident.place_id, Kind.DOOR)].append(resident)
+        members_by_key[_get_home_key(resident)].append(resident)
 
     chosen_by_key = defaultdict[HouseholdKey, list[Person]](list)
     rows_without_household = []
     for person in context.people:
-        # The key is the one that the person has if they live behind a door; the test below shows whether they do.
-        key = build_household_key(person.household_id, person.place_id, Kind.DOOR)
+        key = _get_home_key(person)
         # A person who has no door, has left, or is not yet born on the day is not among the members loaded above.
-        if key and person in members_by_key[key]:
+        lives_in_household = person in members_by_key[key]
+        if lives_in_household:
             chosen_by_key[key].append(person)
         else:
             rows_without_household.append(HouseholdRow(members=[person], chosen=[person], has_door=False))
