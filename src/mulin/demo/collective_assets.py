@@ -17,7 +17,7 @@ from PIL import Image
 from mulin.apps.collective import motions
 from mulin.apps.collective.actions import assets, contracts, members, payouts, rent_payments, resolutions, statements
 from mulin.apps.collective.actions import books as bookkeeping
-from mulin.apps.collective.models import KINDS, OPENING, Asset, Books, Contract, Stake
+from mulin.apps.collective.models import KINDS, OPENING, Asset, Books, Contract, Payout, Stake
 from mulin.apps.collective.rules import rent
 from mulin.apps.deliberation import actions as deliberation
 from mulin.core.dates import add_months, start_of_day, to_local_date
@@ -38,6 +38,8 @@ Timeline = Iterator[datetime]
 OPENED_DAYS_AGO = 130
 SPENDING_DAYS_AGO = OPENED_DAYS_AGO - 12
 DELEGATES = 21
+_DELEGATES_PRESENT = 17
+_CARRIED_OUT_DAYS_AGO = 45  # when the factory's new lease is signed and the payout is paid
 WALL = "村务公开栏"
 
 
@@ -75,7 +77,8 @@ ESTATE_ASSETS = (
     AssetSpec("快递柜场地", "other"),
 )
 VALUES = {"building": 360_000, "shop": 90_000, "machine": 68_000, "investment": 200_000}  # in yuan, by kind of asset
-# The days since the rent fell due, by community and position in `VILLAGE_ASSETS`: LJ's 东鱼塘 and HT's 粮食仓库.
+# Every other lease's rent is paid in the demo, but these two stay unpaid. The values are the days since the rent fell
+# due, by community and position in `VILLAGE_ASSETS`: LJ's 东鱼塘 and HT's 粮食仓库.
 OVERDUE_RENT_DAYS = {("LJ", 5): 18, ("HT", 4): 5}
 SPENT = (
     ("repairs", 18_640_00, "修路灯和排水沟"),
@@ -121,21 +124,35 @@ def _compute_usual_yearly_fen(code: str, spec: AssetSpec) -> int:
     return _round_down(exact_fen, step=100_00)
 
 
+def _subtract_years(day: date, years: int) -> date:
+    return add_months(day, -years * 12)
+
+
+def _choose_latest_rent_day(today: date, code: str, order: int) -> date:
+    """Return the latest anniversary of a lease, on which its yearly rent fell due."""
+    # The asset's position and the first letter of the community's code scatter the days, the same way in every build.
+    usual_days_ago = 20 + (order * 37 + ord(code[0])) % 100  # 20 to 119
+    return today - timedelta(days=OVERDUE_RENT_DAYS.get((code, order), usual_days_ago))
+
+
 def _choose_lease_terms(today: date, code: str, order: int, spec: AssetSpec) -> _LeaseTerms:
     """Return a lease's start, length and rent. All but three leases run for five years and are in their third."""
-    # `due_on` is the latest anniversary of the lease. The asset's position and the first letter of the community's
-    # code scatter it, the same way in every build.
-    usual_days_since_due = 20 + (order * 37 + ord(code[0])) % 100  # 20 to 119
-    due_on = today - timedelta(days=OVERDUE_RENT_DAYS.get((code, order), usual_days_since_due))
+    latest_rent_day = _choose_latest_rent_day(today, code, order)
     usual_yearly_fen = _compute_usual_yearly_fen(code, spec)
 
-    if (code, spec.name) == ("HT", "老厂房"):  # let for a quarter of the usual rent, and ran out a month ago
-        return _LeaseTerms(add_months(today - timedelta(days=29), -20 * 12), years=20, yearly_fen=30_000_00)
-    if (code, spec.name) == ("HT", "村口 3 号店面"):  # let cheaply: 90 yuan for every full 200 yuan of the usual rent
-        return _LeaseTerms(add_months(due_on, -8 * 12), years=18, yearly_fen=usual_yearly_fen // 200_00 * 90_00)
-    if (code, spec.name) == ("ZW", "村口 1 号店面"):  # ends in two months
-        return _LeaseTerms(add_months(today + timedelta(days=60), -3 * 12), years=3, yearly_fen=usual_yearly_fen)
-    return _LeaseTerms(add_months(due_on, -2 * 12), years=5, yearly_fen=usual_yearly_fen)
+    if (code, spec.name) == ("HT", "老厂房"):  # has run out, and was let for a quarter of the usual rent
+        expired_on = today - timedelta(days=29)
+        return _LeaseTerms(starts_on=_subtract_years(expired_on, 20), years=20, yearly_fen=30_000_00)
+
+    if (code, spec.name) == ("HT", "村口 3 号店面"):  # let cheaply, with ten of its 18 years to go
+        cheap_yearly_fen = _round_down(usual_yearly_fen, step=200_00) * 45 // 100
+        return _LeaseTerms(starts_on=_subtract_years(latest_rent_day, 8), years=18, yearly_fen=cheap_yearly_fen)
+
+    if (code, spec.name) == ("ZW", "村口 1 号店面"):  # is about to run out
+        expires_on = today + timedelta(days=60)
+        return _LeaseTerms(starts_on=_subtract_years(expires_on, 3), years=3, yearly_fen=usual_yearly_fen)
+
+    return _LeaseTerms(starts_on=_subtract_years(latest_rent_day, 2), years=5, yearly_fen=usual_yearly_fen)
 
 
 def _build_lease(stage: DemoContext, code: str, order: int, spec: AssetSpec, village_name: str) -> Contract:
@@ -216,6 +233,7 @@ def _build_stakes(stage: DemoContext, village: Place) -> list[Stake]:
     """Build the shares of a reform six years ago: for everybody born before it, and for the collective itself."""
     reform_day = date(stage.today.year - 6, 1, 1)
     residents = Person.objects.filter(place_path__startswith=village.path, left_on=None)
+    # Each door is one household. A resident whose place is the village itself has no door, and so no household.
     doors = dict.fromkeys(residents.exclude(place=village).order_by("pk").values_list("place_path", flat=True))
     households = {path: f"{number:04}" for number, path in enumerate(doors, start=1)}
 
@@ -237,7 +255,8 @@ def _build_stakes(stage: DemoContext, village: Place) -> list[Stake]:
             )
         )
 
-    stakes.sort(key=lambda stake: -stake.shares)  # so that an adult is each household's payee
+    # `admit_members` makes each household's first member its payee, so the adults, who have more shares, go first.
+    stakes.sort(key=lambda stake: -stake.shares)
     stakes.append(Stake(name="集体股", kind=Stake.Kind.COLLECTIVE, shares=20_000, starts_on=reform_day, why="章程"))
     return stakes
 
@@ -269,8 +288,18 @@ def _collect_due_rent(stage: DemoContext, code: str, books: Books, now: datetime
         rent_payments.record_rent_payments(books=books, payments=payments, **_build_secretary_kwargs(stage, code, now))
 
 
+def _choose_posting_day(stage: DemoContext, quarter_end: date) -> date:
+    """Return the day on which a quarter's statement is posted: normally three days after the quarter's end."""
+    usual_day = quarter_end + timedelta(days=3)
+    # A timeline's steps must be in time order and in the past, and the step before the statements is the spending.
+    spending_day = stage.today - timedelta(days=SPENDING_DAYS_AGO)
+    earliest_day = spending_day + rent.DAY
+    yesterday = stage.today - rent.DAY
+    return min(max(usual_day, earliest_day), yesterday)
+
+
 def seed_collective_account_books(stage: DemoContext, code: str) -> Timeline:
-    """Open a village collective's ledger and post a statement for each quarter, the current one yesterday."""
+    """Open a village's or an estate's books and post a statement for each quarter, the current one yesterday."""
     yield (now := _get_datetime_days_ago(stage, OPENED_DAYS_AGO))
     with write_to_register(by=SYSTEM, now=now):
         books = _open_collective_account_books(stage, code, now)
@@ -289,16 +318,11 @@ def seed_collective_account_books(stage: DemoContext, code: str) -> Timeline:
     ]
     bookkeeping.record_income_and_spending(books=books, sums=money_lines, **_build_secretary_kwargs(stage, code, now))
 
-    day_after_spending = stage.today - timedelta(days=SPENDING_DAYS_AGO - 1)
     yesterday = stage.today - rent.DAY
     opened_on = to_local_date(_get_datetime_days_ago(stage, OPENED_DAYS_AGO))
     first_day, last_day = rent.get_accounting_period(opened_on, months=3)
     while first_day <= yesterday:
-        # A statement is posted three days after its quarter ends. A timeline's steps must be in time order and in the
-        # past, so that day is moved if it falls before `day_after_spending` or after yesterday.
-        usual_posting_day = last_day + timedelta(days=3)
-        posting_day = min(max(usual_posting_day, day_after_spending), yesterday)
-
+        posting_day = _choose_posting_day(stage, last_day)
         yield (now := start_of_day(posting_day) + timedelta(hours=15))
         action_kwargs = _build_secretary_kwargs(stage, code, now)
         posting_place = WALL if books.has_members else "小区大门口"
@@ -411,6 +435,72 @@ def _draft_factory_lease(books: Books, old_lease: Contract, starts_on: date, act
     )
 
 
+def _draft_payout_plan(stage: DemoContext, books: Books, now: datetime, action_kwargs: dict[str, Any]) -> Payout:
+    """Draft last year's payout, and post the list of members."""
+    plan = payouts.create_payout_plan(
+        books=books,
+        title="上年度收益分配",
+        fen=168_000_00,
+        reserve=33_600_00,
+        welfare=16_800_00,
+        pay_on=stage.today - timedelta(days=_CARRIED_OUT_DAYS_AGO),
+        **action_kwargs,
+    )
+    member_statement = statements.create_member_statement(books=books, **action_kwargs)
+    statements.record_statement_posting(
+        statement=member_statement, on=to_local_date(now), where=WALL, photo=_get_notice_photo(), **action_kwargs
+    )
+    return plan
+
+
+def _call_delegates_meeting(
+    stage: DemoContext, number: str, delegates: list[Person], now: datetime, action_kwargs: dict[str, Any]
+) -> MeetingSeeder:
+    """Call the members' meeting `number`, to be held by their delegates instead of by all members."""
+    sitting = MeetingSeeder(stage, "HT", _get_datetime_days_ago(stage, 70, hour=19), number)
+    with sitting.batch_writes(now):
+        meetings.call_meeting(
+            number=number, starts_at=sitting.begins, room="村文化礼堂", procedure="member_delegates", **action_kwargs
+        )
+        sitting.add_to_roll(delegates, "representative", now)
+        meetings.record_notice_posted(number=number, posted_at=now, where=WALL, **action_kwargs)
+    return sitting
+
+
+def _vote_on_lease_and_payout(
+    sitting: MeetingSeeder, delegates: list[Person], new_lease: Contract, plan: Payout
+) -> dict[str, str]:
+    """Pass both drafts; return the text of each resolution's duty, by the resolution's number."""
+    now = sitting.begins
+    # Item 1 is the expiring lease, 2 the new one and 3 the payout.
+    with sitting.batch_writes(now):
+        seats = sitting.sign_in_attendees(delegates[:_DELEGATES_PRESENT], now)
+        sitting.open_meeting_session(now)
+        sitting.record_item_outcome(1, "不照老合同续签，见下一个议题。", now)
+        lease_resolution = _pass_resolution(sitting, 2, motions.format_draft_motion(new_lease), seats, now)
+        payout_resolution = _pass_resolution(sitting, 3, motions.format_draft_motion(plan), seats, now)
+    return {lease_resolution: "签老厂房的新合同", payout_resolution: "把收益发给成员"}
+
+
+def _carry_out_resolutions(
+    stage: DemoContext, numbers: list[str], new_lease: Contract, plan: Payout, *, starts_on: date, now: datetime
+) -> None:
+    """Put the resolutions in force, sign the lease, pay the payout and report the duties as done."""
+    action_kwargs = _build_secretary_kwargs(stage, "HT", now)
+    duties = []
+    for number in numbers:
+        resolution = deliberation.put_resolution_in_force(number=number, **action_kwargs)
+        duties.append((number, resolution.duties.get().uuid))
+
+    day = stage.today - timedelta(days=_CARRIED_OUT_DAYS_AGO)
+    contracts.sign_contract(
+        contract=new_lease, signed_on=day, starts_on=starts_on, paper=_get_notice_photo(), **action_kwargs
+    )
+    payouts.record_payout_payment(payout=plan, on=day, **action_kwargs)
+    for number, duty in duties:
+        deliberation.record_duty_done(number=number, duty=duty, text="办好了。", **action_kwargs)
+
+
 def seed_renegotiated_lease(stage: DemoContext) -> Timeline:
     """Seed the re-letting of an old factory at four times the rent, and a payout voted by the delegates."""
     yield _get_datetime_days_ago(stage, 111)
@@ -422,72 +512,30 @@ def seed_renegotiated_lease(stage: DemoContext) -> Timeline:
     old_lease = books.contracts.get(what="老厂房")
     yield from _seed_factory_rent_meeting(stage, old_lease)
 
-    # The secretary drafts the new lease and the payout, and calls the delegates.
-    yield (now := _get_datetime_days_ago(stage, 90))
-    action_kwargs = _build_secretary_kwargs(stage, "HT", now)
+    yield (drafted_at := _get_datetime_days_ago(stage, 90))
+    action_kwargs = _build_secretary_kwargs(stage, "HT", drafted_at)
     starts_on = old_lease.ends_on + rent.DAY
-    resolutions.put_expiring_contracts_on_agenda(now=now)
+    resolutions.put_expiring_contracts_on_agenda(now=drafted_at)
     new_lease = _draft_factory_lease(books, old_lease, starts_on, action_kwargs)
-
-    pay_on = stage.today - timedelta(days=45)
-    plan = payouts.create_payout_plan(
-        books=books,
-        title="上年度收益分配",
-        fen=168_000_00,
-        reserve=33_600_00,
-        welfare=16_800_00,
-        pay_on=pay_on,
-        **action_kwargs,
-    )
-    member_statement = statements.create_member_statement(books=books, **action_kwargs)
-    statements.record_statement_posting(
-        statement=member_statement, on=to_local_date(now), where=WALL, photo=_get_notice_photo(), **action_kwargs
-    )
+    plan = _draft_payout_plan(stage, books, drafted_at, action_kwargs)
 
     # The expiring lease is already on the agenda of the members' next meeting, and both drafts join it there.
     resolutions.propose_draft_to_meeting(row=new_lease, procedure="member_assembly", **action_kwargs)
     meeting = resolutions.propose_draft_to_meeting(row=plan, procedure="member_assembly", **action_kwargs)
-    number = meeting.thread.number
-    sitting = MeetingSeeder(stage, "HT", _get_datetime_days_ago(stage, 70, hour=19), number)
-    with sitting.batch_writes(now):
-        meetings.call_meeting(
-            number=number, starts_at=sitting.begins, room="村文化礼堂", procedure="member_delegates", **action_kwargs
-        )
-        sitting.add_to_roll(delegates, "representative", now)
-        meetings.record_notice_posted(number=number, posted_at=now, where=WALL, **action_kwargs)
+    sitting = _call_delegates_meeting(stage, meeting.thread.number, delegates, drafted_at, action_kwargs)
 
-    # The delegates meet. Item 1 is the expiring lease, 2 the new one and 3 the payout.
-    yield (now := sitting.begins)
-    with sitting.batch_writes(now):
-        seats = sitting.sign_in_attendees(delegates[:17], now)
-        sitting.open_meeting_session(now)
-        sitting.record_item_outcome(1, "不照老合同续签，见下一个议题。", now)
-        lease_resolution = _pass_resolution(sitting, 2, motions.format_draft_motion(new_lease), seats, now)
-        payout_resolution = _pass_resolution(sitting, 3, motions.format_draft_motion(plan), seats, now)
+    yield sitting.begins
+    duties_by_resolution = _vote_on_lease_and_payout(sitting, delegates, new_lease, plan)
 
-    yield (now := now + timedelta(hours=1))
-    sitting.close_meeting(now)
+    yield (closed_at := sitting.begins + timedelta(hours=1))
+    sitting.close_meeting(closed_at)
 
-    # The minutes and both resolutions are posted.
-    yield (now := _get_datetime_days_ago(stage, 69))
-    sitting.post_drafted_minutes(now, signed=sitting.seats)
-    duties_by_resolution = {lease_resolution: "签老厂房的新合同", payout_resolution: "把收益发给成员"}
-    _post_resolutions(stage, duties_by_resolution, due=starts_on, now=now)
+    yield (posted_at := _get_datetime_days_ago(stage, 69))
+    sitting.post_drafted_minutes(posted_at, signed=sitting.seats)
+    _post_resolutions(stage, duties_by_resolution, due=starts_on, now=posted_at)
 
-    # The resolutions take effect and are carried out.
-    yield (now := _get_datetime_days_ago(stage, 45))
-    action_kwargs = _build_secretary_kwargs(stage, "HT", now)
-    duties = []
-    for resolution_number in duties_by_resolution:
-        resolution = deliberation.put_resolution_in_force(number=resolution_number, **action_kwargs)
-        duties.append((resolution_number, resolution.duties.get().uuid))
-
-    contracts.sign_contract(
-        contract=new_lease, signed_on=pay_on, starts_on=starts_on, paper=_get_notice_photo(), **action_kwargs
-    )
-    payouts.record_payout_payment(payout=plan, on=pay_on, **action_kwargs)
-    for resolution_number, duty in duties:
-        deliberation.record_duty_done(number=resolution_number, duty=duty, text="办好了。", **action_kwargs)
+    yield (carried_out_at := _get_datetime_days_ago(stage, _CARRIED_OUT_DAYS_AGO))
+    _carry_out_resolutions(stage, list(duties_by_resolution), new_lease, plan, starts_on=starts_on, now=carried_out_at)
 
 
 def _post_resolutions(stage: DemoContext, duties_by_resolution: dict[str, str], *, due: date, now: datetime) -> None:

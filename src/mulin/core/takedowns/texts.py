@@ -147,21 +147,20 @@ def iter_entry_texts(entry: Entry) -> Iterator[str]:
 
 
 def _list_directory_threads(place_path: str) -> QuerySet[Thread]:
-    """Return the threads that log the changes to a place's directories, such as its list of facilities.
-
-    A row of a directory, such as one facility, has no thread. Its words are therefore taken down under the place's log
-    of take-downs. The entries that logged the row's changes repeat those words, so they have to be masked too.
-    """
+    """Return the threads whose entries record the edits of a place's directories, such as its list of facilities."""
     kinds = {directory.thread_kind for directory in registry.list_directories()}
     return Thread.objects.filter(kind__in=kinds, place_path__startswith=place_path)
 
 
 def list_own_threads(thread: Thread) -> list[Thread]:
-    """Return a thread and those that continue in it, such as merged matters, whose public page is its page.
+    """Return `thread` and the other threads whose words are taken down together with its own.
 
-    A thread of kind `KIND` is the log of a place's take-downs; see `_list_directory_threads` for what belongs to it.
+    These are the threads that continue in `thread`, such as matters that were merged into it.
     """
-    if thread.kind == KIND:
+    is_takedown_log = thread.kind == KIND  # the thread on which an office records its take-downs
+    if is_takedown_log:
+        # A directory's row, such as one facility, has no thread of its own, so it is taken down under this log.
+        # The entries that recorded the row's edits repeat its words, and have to be masked too.
         return [thread, *_list_directory_threads(thread.place_path)]
 
     threads = [thread]
@@ -173,7 +172,11 @@ def list_own_threads(thread: Thread) -> list[Thread]:
 
 
 def list_related_threads(threads: Collection[Thread]) -> list[Thread]:
-    """Return the threads that may hold copies: those that the entries of these name, and those that name them."""
+    """Return the other threads that may repeat the words of `threads`.
+
+    These are the threads whose number appears in an entry of `threads`, and those with an entry that has the number
+    of a public one of `threads`.
+    """
     payloads = Entry.objects.filter(thread__in=threads).values_list("payload", flat=True)
     named_numbers = {match[0] for payload in payloads for match in numbering.PATTERN.finditer(payload)}
 
@@ -220,9 +223,10 @@ def _load_columns(threads: Collection[Thread], *, lock: bool) -> tuple[list[Stor
 
 
 def load_thread_texts(threads: Collection[Thread], *, lock: bool = False, private_too: bool = False) -> ThreadTexts:
-    """Load the entries and the public columns of threads; `lock` keeps actions on them waiting.
+    """Load the entries, text columns and quoted words of threads; `lock` keeps actions on them waiting.
 
-    `private_too` adds the rows that are not public now, since they may have been when words were hidden.
+    The columns are those of public rows, and those of private rows whose text is also in an entry. `private_too` adds
+    all other private columns, since their rows may have been public when words were hidden.
     """
     public_columns, private_columns = _load_columns(threads, lock=lock)
 
@@ -230,7 +234,7 @@ def load_thread_texts(threads: Collection[Thread], *, lock: bool = False, privat
     thread_ids = [thread.pk for thread in threads]
     entries = list(Entry.objects.filter(thread__in=thread_ids).select_related("thread").order_by("seq"))
 
-    # A private row may hold what an entry has in clear; the two must stay equal.
+    # A private row may have the same text as an entry. It is loaded so that a take-down masks both alike.
     entry_texts = {text for entry in entries for text in iter_entry_texts(entry)}
     included_private_columns = []
     for column in private_columns:
@@ -276,7 +280,12 @@ def _iter_copied_texts(thread: Thread) -> Iterator[str]:
 
 
 def list_public_texts(stored: ThreadTexts, thread_ids: Collection[int]) -> list[PublicText]:
-    """List each wording of some of the loaded threads once: those of entries in order, then those only in rows."""
+    """List each wording of some of the loaded threads once.
+
+    The wordings of entries come first, in order, then those only in rows, then those only in copies that apps keep.
+    Only a wording from an entry has `at` and `entry`. A resident's own words are always listed as a quote, without
+    these two, even if an entry has them.
+    """
     decision_labels = registry.list_decision_labels()  # columns such as "deliberation.Resolution.text"
     decisions = {column.value for column in stored.columns if column.label in decision_labels}
 
@@ -290,7 +299,7 @@ def list_public_texts(stored: ThreadTexts, thread_ids: Collection[int]) -> list[
     for column in columns:
         for text in iter_typed_texts(column.value):
             is_quote = isinstance(column.row, Sealed)
-            if is_quote or text not in texts:  # a resident's own words count as a quote even if an entry has them
+            if is_quote or text not in texts:
                 texts[text] = PublicText(text, is_quote=is_quote, is_decision=text in decisions)
 
     threads = [thread for thread in stored.threads if thread.pk in thread_ids]

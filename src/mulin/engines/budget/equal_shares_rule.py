@@ -31,14 +31,20 @@ class _EqualSharesRun:
     def __init__(self, poll: _GroupedVotes, total: int) -> None:
         self.poll = poll
         self.total = total
-        # A purse is what each voter of a group has left, times `scale`. Each voter starts with total / voters.
-        self.scale = sum(poll.sizes)
-        self.purses = [total] * len(poll.sizes)
         self.chosen: list[str] = []
         self.ties_by_purchase: list[list[str]] = []
-        # By option still in the running: the fraction of its cost that falls on the voter who pays most. The option
-        # with the lowest burden is funded next. Burdens only rise as purses empty, so an old one is a lower bound.
-        self.burdens = {key: Fraction(1, poll.ticks[key]) for key in poll.backers}
+
+        # A purse is the money that each voter of a group has left, as the numerator of a fraction whose denominator is
+        # `scale`. For example, if 3 voters share 100, each has 100 / 3: the purses are 100 and the scale is 3.
+        voter_count = sum(poll.sizes)
+        self.scale = voter_count
+        self.purses = [total] * len(poll.sizes)
+
+        # An option's burden is the largest fraction of its cost that one voter would pay, and the option with the
+        # lowest burden is funded next. It starts as an equal split: with 4 backers, the burden is 1/4.
+        backer_counts = poll.ticks
+        self.burdens = {key: Fraction(1, backer_counts[key]) for key in poll.backers}
+
         while self._fund_next_budget_option():
             pass
 
@@ -64,14 +70,13 @@ class _EqualSharesRun:
     def _find_options_with_lowest_burden(self) -> dict[str, tuple[int, int]]:
         """Return the affordable options that are level at the lowest burden, each with its `due` and `payers`.
 
-        `self.burdens` dates from before the last purchase, and is brought up to date only as far as is needed.
+        A purchase takes money from purses, so a burden can only rise. The burdens are therefore recomputed from the
+        lowest up, and only until an old one is above the lowest new one.
         """
-        lowest_burden: Fraction | None = None
-        best_prices: dict[str, tuple[int, int]] = {}
+        prices: dict[str, tuple[int, int]] = {}
+        lowest_new_burden: Fraction | None = None
         for key in sorted(self.burdens, key=self.burdens.__getitem__):
-            # A burden never falls. So if this old one is already too high, so are its new one and all that follow.
-            old_burden = self.burdens[key]
-            if lowest_burden is not None and old_burden > lowest_burden:
+            if lowest_new_burden is not None and self.burdens[key] > lowest_new_burden:
                 break
 
             price = self._compute_cost_share_of_backers(key)
@@ -79,19 +84,17 @@ class _EqualSharesRun:
                 del self.burdens[key]
                 continue
 
-            # The burden is one payer's part, `due / payers`, divided by the whole cost. For example, if one backer of
-            # an option that costs 100 has only 10 left, three others pay 30 each and the burden is 30 / 100.
+            # For example, an option costs 100 and one of its four backers has only 10 left. Then 90 is `due` from 3
+            # `payers`. Each pays 90 / 3 = 30, and the burden is 30 / 100.
             due, payers = price
             cost_in_purse_units = self.poll.costs[key] * self.scale
-            burden = Fraction(due, payers * cost_in_purse_units)
-            self.burdens[key] = burden
-            if lowest_burden is None or burden < lowest_burden:
-                lowest_burden = burden
-                best_prices = {key: price}
-            elif burden == lowest_burden:
-                best_prices[key] = price
+            new_burden = Fraction(due, payers * cost_in_purse_units)
+            self.burdens[key] = new_burden
+            prices[key] = price
+            if lowest_new_burden is None or new_burden < lowest_new_burden:
+                lowest_new_burden = new_burden
 
-        return best_prices
+        return {key: price for key, price in prices.items() if self.burdens[key] == lowest_new_burden}
 
     def _fund_next_budget_option(self) -> bool:
         """Fund the budget option whose cost its voters share most evenly; False if none is affordable."""
@@ -111,8 +114,8 @@ class _EqualSharesRun:
 
     def _charge_backers(self, key: str, due: int, payers: int) -> None:
         """Take `due / payers` from each backer of an option, or all that a poorer one has."""
-        # `due / payers` need not be whole. So `scale` and all purses are multiplied by `payers`, which changes nobody's
-        # money, and in the new units each payer's part is exactly `due`.
+        # `due / payers` need not be whole, so all amounts are first multiplied by `payers`. For example, 10 / 3 is
+        # taken from a purse of 7. At three times the scale, that is taking 10 from a purse of 21.
         self.scale *= payers
         self.purses = [purse * payers for purse in self.purses]
         for group in self.poll.backers[key]:
@@ -130,10 +133,13 @@ def _can_afford_another_option(poll: _GroupedVotes, run: _EqualSharesRun, money:
 
 
 def _rerun_with_rising_voter_shares(poll: _GroupedVotes, money: int, step: int | None) -> _EqualSharesRun:
-    """Rerun Equal Shares with rising shares until nothing more fits or the next step would overspend."""
+    """Rerun Equal Shares with rising shares until nothing more fits or the next step would overspend.
+
+    `step` is the amount added to each voter's share. With None one percent is added, and with 0 there is no rerun.
+    """
     last_run = _EqualSharesRun(poll, money)
     while step != 0 and _can_afford_another_option(poll, last_run, money):
-        one_percent = -(-last_run.total // 100)  # rounded up
+        one_percent = (last_run.total + 99) // 100  # rounded up
         increase = one_percent if step is None else step * sum(poll.sizes)
         next_run = _EqualSharesRun(poll, last_run.total + increase)
         if next_run.spent > money:

@@ -142,16 +142,15 @@ class _Audit:
         if kind is None or not kind.approval or row.phase not in {"posted", "settled"}:
             return
 
-        # A settlement is judged by the approval of the held row that it settles.
-        original_row = self.rows.get(row.settles) if row.settles is not None else row
-        # A key with "#" marks a row that the engine added to a command; only the command's own row needs approval.
-        is_main_row = "#" not in row.key
-        lacks_approval = original_row is None or _lacks_second_person(original_row)
-        if is_main_row and lacks_approval:
+        # The approval of a "settled" row is recorded on the held row that it settles.
+        approved_row = self.rows.get(row.settles) if row.settles is not None else row
+        lacks_approval = approved_row is None or _lacks_second_person(approved_row)
+        # Rows that the engine added to the command "abc" have keys such as "abc#1", and need no approval.
+        is_added_by_engine = "#" in row.key
+        if lacks_approval and not is_added_by_engine:
             self.add_finding("approval", row.number)
 
-        # `kind.evidence` means that the transfer must carry a visit; the engine adds no rows of such a kind. A
-        # "settled" row never carries one, because the visit is on the held row.
+        # `kind.evidence` means that the transfer must carry a visit. A "settled" row's visit is on its held row.
         if kind.evidence and row.phase == "posted" and row.visit is None:
             self.add_finding("visit", row.number, "none")
 
@@ -173,10 +172,10 @@ class _Audit:
                 self.add_finding("floor", row.number, f"account={account_id} room={account.room}")
 
     def _check_maximum_balances(self, last_row_number: int) -> None:
-        """Check the ceilings of the two accounts of a command's last row.
+        """Report either account of a command's last row if its balance is above its ceiling.
 
-        Only those two are checked, because a command ends with the credit or with the passing on of its surplus. For
-        example, if A is credited too much, the last row is either that credit to A or the surplus from A to the pool.
+        For example, a command credits A with 60 and then moves A's surplus of 20 to the pool. Its last row is that
+        move, so A and the pool are checked. An account that appears only in earlier rows of the command is not.
         """
         last_row = self.rows.get(last_row_number)
         if last_row is None:

@@ -21,10 +21,11 @@ if TYPE_CHECKING:
 
 # Commits a post. An ordinary COMMIT would hold the head's lock while it waits for the disk, and so block other writers.
 # This one does not wait. The SELECT after it writes an empty message to the write-ahead log, in a transaction of its
+# The server ends that second transaction with the statement, so none is left open, with or without autocommit.
 # own that does wait. The log is flushed in order, so once that message is on disk, the post is too.
 _COMMIT = "SET LOCAL synchronous_commit = off; COMMIT; SELECT pg_logical_emit_message(true, 'ledger', '')"
 _COPY = f"COPY {{}}_row ({ROW_COLUMNS}) FROM STDIN"  # `{}` takes the table prefix
-_SETTINGS_FIELD_COUNT = 7  # an `Account` begins with its settings, from id to status
+_SETTINGS_FIELD_COUNT = 7  # an `Account` is a NamedTuple that begins with id, kind, owner, floor, ceiling, pool, status
 _IDLE = 0  # psycopg.pq.TransactionStatus.IDLE; the driver is not needed to import this
 
 
@@ -69,22 +70,28 @@ class PostgresStore:
 
     @contextmanager
     def transaction(self) -> Iterator[None]:
-        """Run a block atomically, joining any open transaction.
+        """Wrap one post, and roll back a transaction that the post began but did not commit.
 
-        To save round trips, a new transaction is begun by `load_locked` and committed by the last `flush`. If it is
-        still open when the block ends, there was nothing to write or something failed, so it is rolled back.
+        If the caller has a transaction open, the post joins it, and the caller commits or rolls back. Otherwise the
+        store owns the transaction. BEGIN and COMMIT are not sent here, because each would cost a round trip:
+        `load_locked` sends BEGIN with its query, and the last `flush` sends COMMIT with its own.
         """
-        connection = self.connection
-        self._owns_transaction = connection.info.transaction_status == _IDLE
+        self._owns_transaction = self.connection.info.transaction_status == _IDLE
         try:
-            with self._copy_stack:
+            with self._copy_stack:  # ends a COPY that a failed post has left open
                 yield
         finally:
-            began_transaction = self._owns_transaction
+            owned_transaction = self._owns_transaction
             self._owns_transaction = False
             self._copy = None
-            if began_transaction and not connection.closed and connection.info.transaction_status != _IDLE:
-                connection.rollback()
+            if owned_transaction:
+                self._roll_back_if_uncommitted()
+
+    def _roll_back_if_uncommitted(self) -> None:
+        """Roll back the store's transaction if it is still open: the post failed, or had nothing to write."""
+        connection = self.connection
+        if not connection.closed and connection.info.transaction_status != _IDLE:
+            connection.rollback()
 
     def load_locked(self, wanted: Needs) -> State:
         """Lock the ledger's head row, which serialises all writers, and load the part that the commands need."""
@@ -190,8 +197,9 @@ class PostgresStore:
         same_settings: list[Account] = []
         new_settings: list[Account] = []
         for account in accounts:
-            loaded_account = loaded_accounts.get(account.id, ())
-            if account[:_SETTINGS_FIELD_COUNT] == loaded_account[:_SETTINGS_FIELD_COUNT]:
+            loaded_account = loaded_accounts.get(account.id)  # None for a new account
+            settings = account[:_SETTINGS_FIELD_COUNT]
+            if loaded_account is not None and loaded_account[:_SETTINGS_FIELD_COUNT] == settings:
                 same_settings.append(account)
             else:
                 new_settings.append(account)
