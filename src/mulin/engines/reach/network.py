@@ -38,17 +38,26 @@ PIECE_M = 40.0
 
 @dataclass(frozen=True)
 class Topology:
-    """The network's arcs in compressed sparse rows; parallel edges share a slot and a loop has none.
+    """Which junctions are neighbours, as a sparse matrix in SciPy's CSR (compressed sparse row) format.
 
-    Arc e walks edge e from u to v, arc E + e from v to u. Row v of the search graph holds u for the walk u -> v:
-    a search in it runs from the goal towards those who walk to it.
+    An arc is an edge walked in one direction. With E edges, arc `e` walks edge `e` from u to v, and arc `E + e` walks
+    it from v to u. A slot is one stored cell of the matrix, and holds all arcs from one junction to another. Searches
+    run backwards from the goal, so the row is the junction where those arcs end, and the column where they start.
+
+    For example, edges 0 and 1 both join junctions 0 and 1, and edge 2 joins junctions 1 and 2:
+
+        slot  walk    row  column  arcs
+        0     1 -> 0  0    1       3, 4
+        1     0 -> 1  1    0       0, 1
+        2     2 -> 1  1    2       5
+        3     1 -> 2  2    1       2
     """
 
-    indptr: Index
-    indices: Index
-    rows: Index
-    arcs: Ints  # arcs in slot order
-    first: Ints  # first position in `arcs` of every slot
+    indptr: Index  # the first slot of each row, and then the number of slots: [0, 1, 3, 4]
+    indices: Index  # the column of each slot: [1, 0, 2, 1]
+    rows: Index  # the row of each slot: [0, 1, 1, 2]
+    arcs: Ints  # the arcs, slot by slot: [3, 4, 0, 1, 5, 2]
+    first: Ints  # the position in `arcs` at which each slot begins: [0, 2, 4, 5]
 
     def get_arc_slot(self, row: int, column: int) -> int:
         """Return the sparse-matrix position of the arc between two neighbouring junctions."""
@@ -150,32 +159,17 @@ class Network:
 
     @cached_property
     def topology(self) -> Topology:
-        """Return the network's arcs in compressed sparse rows.
+        """Return the network's arcs as a sparse matrix; `Topology` has an example. Loops are left out."""
+        arc_starts = np.concatenate([self.u, self.v])
+        arc_ends = np.concatenate([self.v, self.u])
+        cell_of_arc = arc_ends * self.size + arc_starts  # the matrix's cells are numbered row by row
 
-        An arc is an edge walked in one direction, and a slot is one stored cell of the matrix. For example, two
-        parallel edges from junction 0 to junction 1 give four arcs:
+        arcs_without_loops = np.flatnonzero(arc_starts != arc_ends)
+        arcs = arcs_without_loops[np.argsort(cell_of_arc[arcs_without_loops], kind="stable")]
 
-            arc   walks    row  column
-            0, 1  0 -> 1   1    0
-            2, 3  1 -> 0   0    1
-
-        Sorted by row, `arcs` is [2, 3, 0, 1]. Arcs 2 and 3 share one slot and arcs 0 and 1 another, so `first`, the
-        position in `arcs` at which each slot begins, is [0, 2].
-        """
-        # Each edge gives two arcs: first all from u to v, then all from v to u. Searches run backwards from the goal,
-        # so an arc's row is the junction at which it ends.
-        rows = np.concatenate([self.v, self.u])
-        columns = np.concatenate([self.u, self.v])
-        key = rows * self.size + columns  # one number that sorts by row and then by column
-        sorted_arcs = np.argsort(key, kind="stable")
-        is_loop = rows[sorted_arcs] == columns[sorted_arcs]
-        arcs = sorted_arcs[~is_loop]
-
-        # Parallel arcs have the same key; a slot begins wherever the key changes.
-        first = np.flatnonzero(np.diff(key[arcs], prepend=-1))
-        first_arc_of_slot = arcs[first]
-        slot_rows = rows[first_arc_of_slot]
-        slot_columns = columns[first_arc_of_slot]
+        # Each cell that has an arc becomes a slot.
+        slot_cells, first = np.unique(cell_of_arc[arcs], return_index=True)
+        slot_rows, slot_columns = np.divmod(slot_cells, self.size)
         slots_per_row = np.bincount(slot_rows, minlength=self.size)
         indptr = np.concatenate([[0], np.cumsum(slots_per_row)]).astype(np.int32)
         return Topology(
@@ -188,16 +182,20 @@ class Network:
 
     @cached_property
     def pieces(self) -> tuple[Ints, scipy.spatial.cKDTree]:
-        """Cut surveyed segments into pieces of at most `PIECE_M`; return their segments and a midpoint k-d tree."""
+        """Cut surveyed segments into pieces of at most `PIECE_M`; return their segments and a midpoint k-d tree.
+
+        The tree serves to find the segments near a home. It can only hold points, and a long segment may pass close to
+        a home while its own middle is far away.
+        """
         a = self.xy[self.seg_a[: self.surveyed]]
         b = self.xy[self.seg_b[: self.surveyed]]
         east, north = (b - a).T
         piece_counts = np.maximum(np.ceil(np.hypot(east, north) / PIECE_M), 1).astype(np.int64)
 
-        # From here on, one value for each piece: its segment, its number there, and how far along its middle lies.
-        segment = np.repeat(np.arange(len(a)), piece_counts)
-        first_piece = np.cumsum(piece_counts) - piece_counts
-        index_in_segment = np.arange(len(segment)) - np.repeat(first_piece, piece_counts)
+        # For example, the first segment has 2 pieces and the second has 3.
+        segment = np.repeat(np.arange(len(a)), piece_counts)  # of each piece: [0, 0, 1, 1, 1]
+        first_piece = np.cumsum(piece_counts) - piece_counts  # of each segment: [0, 2]
+        index_in_segment = np.arange(len(segment)) - first_piece[segment]  # of each piece: [0, 1, 0, 1, 2]
         share = (index_in_segment + 0.5) / piece_counts[segment]
         midpoints = a[segment] + (b - a)[segment] * share[:, None]
         return segment, scipy.spatial.cKDTree(midpoints)
@@ -248,8 +246,10 @@ def build(raw: RawWays, edits: Sequence[Edit] = ()) -> Network:
     raw, outcomes = apply_map_edits(raw, edits)
     a, b, way, length = _list_segments(raw)
 
+    # Each chain is a run of segments that becomes one edge, from the point `tail` to the point `head`.
     chains = contract_segments(a, b, _find_required_junctions(raw, a, b, way))
-    # The points at the ends of the chains become the junctions, and `u` and `v` are their numbers.
+    # Only those end points become junctions, and are numbered anew. For example, the tails [7, 9] and heads [9, 4] give
+    # the `junctions` [4, 7, 9], so `u` is [1, 2] and `v` is [2, 0].
     junctions, ends = np.unique(np.concatenate([chains.tail, chains.head]), return_inverse=True)
     u = ends[: len(chains.tail)]
     v = ends[len(chains.tail) :]

@@ -191,10 +191,11 @@ def _reverse_spans(spans: list[SegmentSpan]) -> list[SegmentSpan]:
 def _list_arcs_between(cost: Costs, node: int, next_node: int) -> Ints:
     """Return the arcs that lead from `node` to `next_node`; two junctions may be joined by several edges."""
     topology = cost.net.topology
-    # The topology sorts all arcs into numbered groups (slots), by where they end (row) and begin (column).
+    # The topology is a matrix for searching backwards from a goal, so a walk's end is the row and its start the column.
+    # A slot is the number of one cell of that matrix.
     slot = topology.get_arc_slot(row=next_node, column=node)
 
-    # For example, if `topology.first` is [0, 2, 3], slot 0 has `arcs[0:2]`, slot 1 `arcs[2:3]` and slot 2 the rest.
+    # `topology.arcs` lists the arcs of all slots, one slot after another, and `topology.first` says where each begins.
     is_last_slot = slot + 1 >= len(topology.first)
     start = int(topology.first[slot])
     stop = len(topology.arcs) if is_last_slot else int(topology.first[slot + 1])
@@ -219,6 +220,7 @@ def trace_route_segments(reach: Reach, number: int, door: Snap, goal: Snap, firs
         return _list_segment_spans_between(cost, door_position, goal_position)
 
     # The route has three parts: from the door to the first junction, from junction to junction, and on to the goal.
+    # `next_junctions` gives for each junction the next one on the fastest way to a facility, or -1 at the last.
     next_junctions, _facilities = reach.tree(number)
     pieces = _trace_route_to_junction(cost, int(door.edge[0]), door_position, first)
     node = first
@@ -234,7 +236,7 @@ def trace_route_segments(reach: Reach, number: int, door: Snap, goal: Snap, firs
         pieces += edge_spans if arc < edge_count else _reverse_spans(edge_spans)
         node = next_node
 
-    # The last part is traced from the goal to the last junction, and then turned round.
+    # The last part is traced from the goal to the last junction, although it is walked the other way.
     spans_from_goal = _trace_route_to_junction(cost, int(goal.edge[0]), goal_position, node, walked_in_reverse=True)
     return pieces + _reverse_spans(spans_from_goal)
 
@@ -270,17 +272,15 @@ def sum_walking_ms(cost: Costs, pieces: list[SegmentSpan], *, towards: bool = Fa
 
     The two may differ, for example on a slope.
     """
-    total = 0
+    is_reversed = towards
+    total_ms = 0
     for seg, begin, end in pieces:
-        start_mm, finish_mm = (end, begin) if towards else (begin, end)
-        # For each spot on the segment, `cost.part` gives the time from point a to the spot, and from the spot to a.
-        (a_to_start_ms, a_to_finish_ms), (start_to_a_ms, finish_to_a_ms) = cost.part(
-            np.array([seg, seg]), np.array([start_mm, finish_mm])
-        )
-        is_walked_away_from_a = finish_mm >= start_mm
-        span_ms = a_to_finish_ms - a_to_start_ms if is_walked_away_from_a else start_to_a_ms - finish_to_a_ms
-        total += abs(int(span_ms))
-    return total
+        # `cost.part` gives the times between the segment's point a and both ends of the span, for each direction.
+        times_from_a, times_to_a = cost.part(np.array([seg, seg]), np.array([begin, end]))
+        is_walked_away_from_a = begin >= end if is_reversed else end >= begin
+        begin_ms, end_ms = times_from_a if is_walked_away_from_a else times_to_a
+        total_ms += abs(int(end_ms - begin_ms))
+    return total_ms
 
 
 def _list_segment_spans_between(cost: Costs, start: tuple[int, int], finish: tuple[int, int]) -> list[SegmentSpan]:
@@ -406,9 +406,10 @@ def _explain_unreachable(reach: Reach, number: int, door: Snap, name: str) -> Ro
     )
 
 
-def _find_blocking_obstacle(reach: Reach, number: int, door: Snap) -> Obstacle | None:
-    """Find the route that ignores all obstacles, and return the first one on it that stops this pedestrian."""
-    cost = reach.cost
+def _compute_unhindered_costs(cost: Costs) -> Costs:
+    """Return the times that the same walker would need if no obstacle stopped them."""
+    # A walker's time for stairs or for a kerb is None if they cannot pass it. Such stairs now count as level ground,
+    # and such a kerb takes no time.
     level_ms_per_m = 1_000_000 // cost.walker.speed_mm_s
     unhindered_walker = replace(
         cost.walker,
@@ -416,17 +417,27 @@ def _find_blocking_obstacle(reach: Reach, number: int, door: Snap) -> Obstacle |
         kerb_ms=cost.walker.kerb_ms or 0,
         max_grade_permille=None,
     )
+    return _lift_closures(costs(cost.net, unhindered_walker))
 
-    unhindered_cost = costs(cost.net, unhindered_walker)
-    # Road works block every walker, so they are lifted too; otherwise they could never be named as the obstacle.
-    is_blocked = (unhindered_cost.ahead >= BLOCKED) | (unhindered_cost.back >= BLOCKED)
-    flat_ms = cost.net.length_mm * 1000 // unhindered_walker.speed_mm_s
-    unhindered_cost = replace(
-        unhindered_cost,
-        ahead=np.where(is_blocked, flat_ms, unhindered_cost.ahead),
-        back=np.where(is_blocked, flat_ms, unhindered_cost.back),
+
+def _lift_closures(cost: Costs) -> Costs:
+    """Return the costs with every segment and junction open, such as those closed by road works or a locked gate.
+
+    `ahead` and `back` are each segment's time from a to b and from b to a. `shut` marks the impassable junctions.
+    """
+    is_blocked = (cost.ahead >= BLOCKED) | (cost.back >= BLOCKED)
+    level_ms = cost.net.length_mm * 1000 // cost.walker.speed_mm_s
+    return replace(
+        cost,
+        ahead=np.where(is_blocked, level_ms, cost.ahead),
+        back=np.where(is_blocked, level_ms, cost.back),
         shut=np.zeros(cost.net.size, bool),
     )
+
+
+def _find_blocking_obstacle(reach: Reach, number: int, door: Snap) -> Obstacle | None:
+    """Find the route that ignores all obstacles, and return the first one on it that stops this pedestrian."""
+    unhindered_cost = _compute_unhindered_costs(reach.cost)
 
     # Only a way that would fit into the limit makes an obstacle the reason.
     limit_s = min(max(reach.limit_ms // 1000, 1), MAX_LIMIT_S)
@@ -439,7 +450,7 @@ def _find_blocking_obstacle(reach: Reach, number: int, door: Snap) -> Obstacle |
 
     goal = reach.places[number].take([int(facilities[0])])
     pieces = trace_route_segments(unhindered_reach, only_need, door, goal, int(first_junctions[0]))
-    return _find_first_obstacle(cost, pieces)
+    return _find_first_obstacle(reach.cost, pieces)
 
 
 def _describe_blocked_segment(cost: Costs, seg: int) -> tuple[str, str]:

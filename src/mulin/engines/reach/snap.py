@@ -130,10 +130,12 @@ def snap(net: Network, lon7: ArrayLike, lat7: ArrayLike, max_m: float = 100.0) -
     across = np.zeros(len(x7), bool)
     obstructed_points = np.flatnonzero(attached & (find_crossed_barriers(net, x7, y7, foot) > 0))
     if len(obstructed_points):
-        # A point with a wall or water before its nearest way stays detached, unless an acceptable way is found.
+        # A point with a wall or water before its nearest way is first detached and marked as `across`.
         attached[obstructed_points] = False
         across[obstructed_points] = True
 
+        # Those for which an acceptable way is found are attached again. `new_foot.point` counts among the obstructed
+        # points only: if these are [4, 7, 9], then 1 means point 7.
         new_foot, is_behind_wall = _find_acceptable_feet(net, x7[obstructed_points], y7[obstructed_points], max_m)
         reattached_points = obstructed_points[new_foot.point]
         segment[reattached_points] = new_foot.segment
@@ -143,6 +145,8 @@ def snap(net: Network, lon7: ArrayLike, lat7: ArrayLike, max_m: float = 100.0) -
         across[reattached_points] = is_behind_wall
 
     edge = np.where(attached, net.seg_edge[segment], -1)
+    # Part 0 is the main network. A detached point's edge of -1 reads the last edge, and `attached` masks that below.
+    is_off_main_network = net.component[net.u[edge]] > 0
     return Snap(
         edge=edge,
         segment=np.where(attached, segment, -1),
@@ -150,7 +154,7 @@ def snap(net: Network, lon7: ArrayLike, lat7: ArrayLike, max_m: float = 100.0) -
         offset_mm=np.rint(metres * 1000).astype(np.int64),
         lon7=x7,
         lat7=y7,
-        island=attached & (net.component[net.u[edge]] > 0),  # part 0 is the main network
+        island=attached & is_off_main_network,
         across=across,
     )
 
@@ -166,12 +170,12 @@ def _find_acceptable_feet(net: Network, lon7: Ints, lat7: Ints, max_m: float) ->
     is_unobstructed = barrier_flags == 0
     is_behind_wall_only = barrier_flags == int(Way.WALL)
 
-    must_cross_wall = np.ones(len(lon7), bool)  # by point
-    must_cross_wall[feet.point[is_unobstructed]] = False
+    point_has_clear_way = np.zeros(len(lon7), bool)
+    point_has_clear_way[feet.point[is_unobstructed]] = True
 
-    is_acceptable = is_unobstructed | (is_behind_wall_only & must_cross_wall[feet.point])
-    best_feet = feet.select_rows(is_acceptable).nearest()
-    return best_feet, must_cross_wall[best_feet.point]
+    is_last_resort = is_behind_wall_only & ~point_has_clear_way[feet.point]
+    best_feet = feet.select_rows(is_unobstructed | is_last_resort).nearest()
+    return best_feet, ~point_has_clear_way[best_feet.point]
 
 
 def _concatenate_ranges(starts: Ints, lengths: Ints) -> Ints:
@@ -203,23 +207,30 @@ def compute_same_edge_times(
 ) -> Ints:
     """Return the milliseconds from each home to a point along their common edge, off-way distances included.
 
-    `foot` and `goal` are the access costs of the doors and of the points.
+    `pairs` holds the indexes into `doors` and into `points`, as `find_pairs_on_same_edge` returns them. `foot` is the
+    `AccessCosts` of the doors (it is not a spot on a segment), and `goal` is that of the points.
     """
     door_costs, point_costs = foot, goal
-    door, point = pairs
-    is_on_later_segment = points.segment[point] > doors.segment[door]
-    is_on_same_segment = points.segment[point] == doors.segment[door]
-    is_point_ahead = is_on_later_segment | (is_on_same_segment & (points.along_mm[point] >= doors.along_mm[door]))
+    door_indexes, point_indexes = pairs
+    is_on_later_segment = points.segment[point_indexes] > doors.segment[door_indexes]
+    is_on_same_segment = points.segment[point_indexes] == doors.segment[door_indexes]
+    is_further_along = points.along_mm[point_indexes] >= doors.along_mm[door_indexes]
+    is_point_ahead = is_on_later_segment | (is_on_same_segment & is_further_along)
 
-    # Both running totals grow from u towards v, so the one nearer to u is always subtracted from the one nearer to v.
-    walk_ahead_ms = point_costs.ahead[point] - door_costs.ahead[door]
-    walk_back_ms = door_costs.back[door] - point_costs.back[point]
+    # `ahead` and `back` are running totals of the time in each direction, and both grow from u towards v:
+    #     u --- door (ahead 50 s) --- point (ahead 80 s) --- v    walking ahead takes 80 - 50 = 30 s
+    #     u --- point (back 40 s) --- door (back 75 s) ----- v    walking back takes 75 - 40 = 35 s
+    walk_ahead_ms = point_costs.ahead[point_indexes] - door_costs.ahead[door_indexes]
+    walk_back_ms = door_costs.back[door_indexes] - point_costs.back[point_indexes]
     on_way_ms = np.where(is_point_ahead, walk_ahead_ms, walk_back_ms)
-    return on_way_ms + door_costs.offset_ms[door] + point_costs.offset_ms[point]
+    return on_way_ms + door_costs.offset_ms[door_indexes] + point_costs.offset_ms[point_indexes]
 
 
 def snap_mid_edge_junctions(net: Network) -> Snap:
-    """Return the junctions that what-if links added inside edges, as points snapped to those edges."""
+    """Return the junctions that what-if links added inside edges, as points snapped to those edges.
+
+    A what-if link is a proposed new path. Where it joins an edge between its ends, `net.stations` has a junction.
+    """
     stations = net.stations
     point = net.node_point[[station.node for station in stations]]
     return Snap(

@@ -109,6 +109,7 @@ def compute_certified_lower_bound(problem: MedianProblem, certificate: Certifica
         split_column = column_of_site.get(split_site)
         if split_column is None or status[split_column] != FREE:
             return 0
+        # The certificate lists the case with the site first, so that one must be on top of the stack.
         pending_statuses.append(_decide_site(status, split_column, OUT))
         pending_statuses.append(_decide_site(status, split_column, IN))
 
@@ -137,7 +138,7 @@ def compute_branch_node_bound(
         return min(upper, compute_forced_selection_cost(cost, status, p)), status
 
     if earn is None:
-        earn = compute_lagrangian_site_gains(cost, price, scale)
+        earn = compute_lagrangian_site_gains(cost, price, scale)  # a "gain" is what a site earns, so it is 0 or less
     scaled_bound = compute_lagrangian_bound(price, earn, status, p)
 
     # Costs are whole numbers, so any bound above `upper - 1` shows that nothing is cheaper than `upper`. For example,
@@ -146,14 +147,15 @@ def compute_branch_node_bound(
     if scaled_bound >= scaled_target:
         return upper, status
 
-    # Decide each site whose other state would lift the bound to the target. The choices that this excludes cost at
-    # least `upper`, so if only one choice is left, the bound is the lower of its cost and `upper`.
-    status = fix_sites_by_reduced_cost(scaled_bound, earn, status, p, scaled_target)
-    if _is_site_selection_forced(status, p):
-        return min(upper, compute_forced_selection_cost(cost, status, p)), status
+    # Only choices cheaper than `upper` matter. A FREE site becomes OUT if choosing it would lift the bound to the
+    # target, and IN if leaving it out would.
+    narrowed_status = fix_sites_by_reduced_cost(scaled_bound, earn, status, p, target=scaled_target)
+    if _is_site_selection_forced(narrowed_status, p):
+        return min(upper, compute_forced_selection_cost(cost, narrowed_status, p)), narrowed_status
 
+    # The bound held for all choices of `status`, so it also holds for the fewer that `narrowed_status` leaves.
     unscaled_bound = -(-scaled_bound // scale)  # rounded up
-    return min(upper, unscaled_bound), status
+    return min(upper, unscaled_bound), narrowed_status
 
 
 def _is_site_selection_forced(status: SiteStatus, p: int) -> bool:

@@ -60,7 +60,7 @@ class AscentResult:
     price, earn
         (n,) prices and (m,) what every site earns at them, both scaled.
     often
-        (m,) share of the last steps in which a site was picked.
+        (m,) share of the last steps in which a site was picked. Branch and bound uses it to choose where to split.
     upper, chosen
         Cost of the best choice known, and that choice if it was found here.
 
@@ -93,14 +93,14 @@ def compute_lagrangian_bound(price: Ints, earn: Ints, status: SiteStatus, p: int
 
 
 def fix_sites_by_reduced_cost(bound: int, earn: Ints, status: SiteStatus, p: int, target: int) -> SiteStatus:
-    """Force each undecided site in or out if the opposite costs at least the scaled target; return all states.
+    """Return a copy of `status` in which the FREE sites are IN or OUT as far as the bound can decide them.
 
-    The bound adds up the `earn` of the free sites where it is lowest. Opening another site pushes out the last of those
-    picked, and closing a picked one brings in the first of the others. Either swap raises the bound by the difference
-    between the two sites' `earn`.
+    `target` is the scaled bound at which a choice can no longer beat the best one known. A site is OUT if choosing it
+    would raise `bound` to `target` or more, and IN if leaving it out would.
 
-    For example, with `earn` of -8, -5 and -1 and two sites to pick, opening the third instead of the second raises the
-    bound by 4. If that reaches `target`, the third site is OUT.
+    For example, two sites are to be picked, A, B and C have an `earn` of -8, -5 and -1, `bound` is 100 and `target`
+    105. The bound counts the two cheapest, A and B. Leaving out A brings in C, for 100 + 8 - 1 = 107, so A is IN.
+    Choosing C pushes out B, for 100 + 5 - 1 = 104, so C stays FREE.
     """
     free_sites = np.flatnonzero(status == FREE)
     missing_count = p - int((status == IN).sum())
@@ -116,12 +116,12 @@ def fix_sites_by_reduced_cost(bound: int, earn: Ints, status: SiteStatus, p: int
         new_status[picked_sites] = IN
         return new_status
 
-    last_picked = picked_sites[-1]
-    first_other = other_sites[0]
-    rise_if_opened = earn[other_sites] - earn[last_picked]  # for each of `other_sites`
-    rise_if_closed = earn[first_other] - earn[picked_sites]  # for each of `picked_sites`
-    new_status[other_sites[bound + rise_if_opened >= target]] = OUT
-    new_status[picked_sites[bound + rise_if_closed >= target]] = IN
+    dearest_picked = picked_sites[-1]
+    cheapest_other = other_sites[0]
+    bound_if_chosen = bound + (earn[other_sites] - earn[dearest_picked])  # for each of `other_sites`
+    bound_if_left_out = bound + (earn[cheapest_other] - earn[picked_sites])  # for each of `picked_sites`
+    new_status[other_sites[bound_if_chosen >= target]] = OUT
+    new_status[picked_sites[bound_if_left_out >= target]] = IN
     return new_status
 
 
@@ -196,15 +196,25 @@ def run_subgradient_ascent(
     )
 
 
+def _build_initial_result(price: Ints, *, site_count: int, upper: int) -> AscentResult:
+    """Return a result whose bound is so low that the first round improves on it."""
+    return AscentResult(
+        bound=np.iinfo(np.int64).min,
+        price=price,
+        earn=np.zeros(site_count, np.int64),
+        often=np.zeros(site_count),
+        upper=upper,
+        chosen=None,
+    )
+
+
 def _run_subgradient_ascent_numpy(
     problem: MedianProblem, status: SiteStatus, price: Ints, steps: SubgradientSettings, *, upper: int, scale: int
 ) -> AscentResult:
     """Run the ascent in NumPy, by the same method as `siting_ascend` in kernel.c.
 
-    Each round picks the best sites at `current_price`, records the bound and the plan in `best` if they improve on it,
-    and moves the prices one step. `direction` is that step's direction, `theta` scales its length, and
-    `stalled_rounds` counts the rounds since the bound last rose noticeably. Prices, `earn` and bounds are multiplied by
-    `scale`; `cost` and `upper` are not.
+    Each round picks the cheapest sites at `round_price`, keeps in `best` whatever improves on it, and moves the prices
+    one step. Prices, `earn` and bounds are multiplied by `scale`; `cost` and `upper` are not.
     """
     cost = problem.cost
     scaled_cost = problem.cost * scale
@@ -212,27 +222,19 @@ def _run_subgradient_ascent_numpy(
     free_sites = np.flatnonzero(status == FREE)
     missing_count = problem.p - len(open_sites)
 
-    current_price = price.astype(np.int64).copy()
-    direction = np.zeros(len(cost))
-    site_count = cost.shape[1]
-    best = AscentResult(
-        bound=np.iinfo(np.int64).min,
-        price=current_price,
-        earn=np.zeros(site_count, np.int64),
-        often=np.zeros(site_count),
-        upper=upper,
-        chosen=None,
-    )
-    theta = steps.theta
-    stalled_rounds = 0
+    round_price = price.astype(np.int64).copy()
+    best = _build_initial_result(round_price, site_count=cost.shape[1], upper=upper)
+    direction = np.zeros(len(cost))  # in which the prices last moved
+    theta = steps.theta  # scales the length of a step
+    stalled_rounds = 0  # since the bound last rose noticeably
     for _ in range(steps.rounds):
-        # Pick the sites with the lowest (most negative) `earn` at the current prices; they give a lower bound.
-        earn = np.minimum(scaled_cost - current_price[:, None], 0).sum(axis=0)  # (m,)
+        # A site's `earn` is the sum of min(0, cost - price) over the demands. The lower it is, the better the site.
+        earn = np.minimum(scaled_cost - round_price[:, None], 0).sum(axis=0)  # (m,)
         cheapest_first = free_sites[np.lexsort((free_sites, earn[free_sites]))]  # ties by site number
         picked_sites = np.sort(np.concatenate([open_sites, cheapest_first[:missing_count]]))
-        bound = int(current_price.sum()) + int(earn[picked_sites].sum())
+        round_bound = int(round_price.sum()) + int(earn[picked_sites].sum())
 
-        # A moving average of how often each site is picked.
+        # A moving average of how often each site is picked. Only the caller uses it, to choose a site to branch on.
         best.often *= 0.95
         best.often[picked_sites] += 0.05
 
@@ -245,14 +247,14 @@ def _run_subgradient_ascent_numpy(
 
         # A picked site serves a demand that offers more than it costs. Each demand should be served once:
         # the price of an unserved one has to rise, and that of one served several times to fall.
-        times_served = (picked_cost * scale < current_price[:, None]).sum(axis=1)  # (n,)
+        times_served = (picked_cost * scale < round_price[:, None]).sum(axis=1)  # (n,)
         subgradient = 1 - times_served
 
-        has_progressed = bound > best.bound + _MIN_RELATIVE_PROGRESS * abs(best.bound)
+        has_progressed = round_bound > best.bound + _MIN_RELATIVE_PROGRESS * abs(best.bound)
         stalled_rounds = 0 if has_progressed else stalled_rounds + 1
-        if bound > best.bound:
-            best.bound = bound
-            best.price = current_price.copy()
+        if round_bound > best.bound:
+            best.bound = round_bound
+            best.price = round_price.copy()
             best.earn = earn
 
         # Costs are whole numbers, so any bound above `upper - 1` shows that no plan is cheaper than `upper`.
@@ -266,7 +268,7 @@ def _run_subgradient_ascent_numpy(
             theta = theta * _THETA_DECAY
             if theta < steps.theta_end:
                 break
-            current_price = best.price.copy()
+            round_price = best.price.copy()
             direction = np.zeros(len(cost))
             continue
 
@@ -277,7 +279,8 @@ def _run_subgradient_ascent_numpy(
             continue
 
         # Polyak's step size: the gap between the best plan and this bound, over the squared length of the direction.
-        step = theta * (best.upper * scale - bound) / float(direction @ direction)
-        current_price = np.maximum(current_price + np.rint(step * direction).astype(np.int64), 0)
+        scaled_gap = best.upper * scale - round_bound
+        step = theta * scaled_gap / float(direction @ direction)
+        round_price = np.maximum(round_price + np.rint(step * direction).astype(np.int64), 0)
 
     return best
