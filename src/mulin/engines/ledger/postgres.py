@@ -21,8 +21,8 @@ if TYPE_CHECKING:
 
 # Commits a post. An ordinary COMMIT would hold the head's lock while it waits for the disk, and so block other writers.
 # This one does not wait. The SELECT after it writes an empty message to the write-ahead log, in a transaction of its
-# The server ends that second transaction with the statement, so none is left open, with or without autocommit.
 # own that does wait. The log is flushed in order, so once that message is on disk, the post is too.
+# The server ends that second transaction with the statement, so none is left open, with or without autocommit.
 _COMMIT = "SET LOCAL synchronous_commit = off; COMMIT; SELECT pg_logical_emit_message(true, 'ledger', '')"
 _COPY = f"COPY {{}}_row ({ROW_COLUMNS}) FROM STDIN"  # `{}` takes the table prefix
 _SETTINGS_FIELD_COUNT = 7  # an `Account` is a NamedTuple that begins with id, kind, owner, floor, ceiling, pool, status
