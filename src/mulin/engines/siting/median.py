@@ -160,40 +160,47 @@ def solve_p_median(
     kernel: bool = True,
     note: str = "",
 ) -> Siting:
-    """Solve a validated p-median problem by local search, Lagrangian bounds and branch and bound.
-
-    The numbers of rounds only set the effort, and are lower without the C library (`kernel`). Each search has a seed of
-    its own, so that it tries other swaps.
-    """
+    """Solve a validated p-median problem: search for a cheap plan, then try to prove that none is cheaper."""
     kernel = kernel and load_siting_c_library() is not None
     deadline = None if time_s is None else time.monotonic() + time_s
-
-    # Find a good plan, and a lower bound for the whole problem, which is the root of the branch-and-bound tree.
     scale = choose_dual_price_scale(question)
-    is_search_cheap = kernel or question.cost.size <= SMALL_CELLS
-    first_rounds = 60 if is_search_cheap else 8
-    chosen = run_local_search(question, rounds=first_rounds, kernel=kernel)
-    root = compute_root_lagrange_multipliers(question, question.compute_total_cost(chosen), scale, kernel=kernel)
-    if root.chosen is not None:  # the ascent came across a better plan
-        chosen = run_local_search(question, rounds=30, seed=2, start=root.chosen, kernel=kernel)
 
-    # A proof takes longest where the plan is not yet the best: look again before proving.
-    chosen = _search_until_proven_or_fruitless(question, chosen, root, scale, kernel=kernel)
+    # `root` holds what is known before any branching: a lower `bound` on every plan's cost, and in `upper` the cost of
+    # the best plan so far. Branch and bound then looks only for plans that cost less than `root.upper`.
+    first_plan, root = _find_first_plan_and_bound(question, scale, kernel=kernel)
+    searched_plan = _improve_plan_and_upper_bound(question, first_plan, root, scale, kernel=kernel)
 
     node_limit = max_nodes if kernel else min(max_nodes, MAX_NODES_WITHOUT_KERNEL)
     proof = run_branch_and_bound(question, root, scale, node_limit, deadline, kernel=kernel)
-    if proof.chosen is not None:  # the proof came across a better plan
-        chosen = np.sort(proof.chosen)
+    cheaper_plan = proof.chosen  # None if branch and bound found none
+    best_plan = searched_plan if cheaper_plan is None else np.sort(cheaper_plan)
 
-    return build_siting_result(question, chosen, proof, within_permille=within_permille, note=note)
+    return build_siting_result(question, best_plan, proof, within_permille=within_permille, note=note)
 
 
-def _search_until_proven_or_fruitless(
+def _find_first_plan_and_bound(question: MedianProblem, scale: int, *, kernel: bool) -> tuple[Ints, AscentResult]:
+    """Return the columns of a good plan, and the lower bound for the whole problem.
+
+    The numbers of rounds only set the effort. Each search has a seed of its own, so that it tries other swaps.
+    """
+    is_search_cheap = kernel or question.cost.size <= SMALL_CELLS
+    first_rounds = 60 if is_search_cheap else 8
+    plan = run_local_search(question, rounds=first_rounds, kernel=kernel)
+    root = compute_root_lagrange_multipliers(question, question.compute_total_cost(plan), scale, kernel=kernel)
+
+    cheaper_plan = root.chosen  # None unless computing the bound came across one
+    if cheaper_plan is not None:
+        plan = run_local_search(question, rounds=30, seed=2, start=cheaper_plan, kernel=kernel)
+    return plan, root
+
+
+def _improve_plan_and_upper_bound(
     question: MedianProblem, chosen: Ints, root: AscentResult, scale: int, *, kernel: bool
 ) -> Ints:
     """Repeat the local search until the root's bound proves the sites optimal, or searching no longer improves them.
 
-    Return the sites, and store their cost in `root.upper`, which is the cost that branch and bound has to beat.
+    This is worth the time because a proof takes longest where the plan is not yet the best. Return the sites, and store
+    their cost in `root.upper`.
     """
     root.upper = question.compute_total_cost(chosen)
     max_fruitless_searches = 3 if kernel else 1
@@ -235,7 +242,7 @@ def build_siting_result(
 
 
 def choose_dual_price_scale(question: MedianProblem) -> int:
-    """Return the integer scale for Lagrange multipliers: as fine as 64 bits allow, and at most 1024."""
+    """Return the factor by which prices are multiplied: as large as 64 bits allow, and at most 1024."""
     # A scaled bound adds up at most p times the worst total cost, and must stay well within 64 bits.
     worst_total_cost = float(question.cost.max(axis=1).astype(float).sum())
     largest_total = worst_total_cost * max(question.p, 1) + 1.0
@@ -274,8 +281,9 @@ def list_plans_with_one_site_swapped(question: MedianProblem, chosen: Ints, marg
     value = question.compute_total_cost(chosen)
     # The entry [position, column] is for replacing `chosen[position]` with that column. A swap that would remove a
     # fixed site or add a chosen one has a huge extra cost, so it is never within the margin.
-    extra_costs = -compute_swap_savings(question, chosen)
+    extra_costs = -compute_swap_savings(question, chosen)  # a swap that saves -5 costs 5 more
     is_affordable = extra_costs <= margin
+    # `argwhere` and the boolean mask both list the swaps row by row, so `cheapest_first` fits `affordable_swaps`.
     affordable_swaps = np.argwhere(is_affordable)  # rows of (position, column)
     cheapest_first = np.argsort(extra_costs[is_affordable], kind="stable")
 
@@ -323,7 +331,7 @@ def is_valid_siting_plan(question: MedianProblem, siting: Siting) -> bool:
     if not np.isin(question.sites[question.fixed], sites).all():
         return False
 
-    # The plan has site numbers; the problem's columns are only the allowed sites.
+    # The problem has a column only for each allowed site. If those are the sites 0, 2 and 5, site 5 is column 2.
     columns = np.searchsorted(question.sites, np.sort(sites))
     assigned_columns = np.searchsorted(question.sites, siting.assign)
     if not np.isin(siting.assign, sites).all():

@@ -204,13 +204,16 @@ def effective(ballot: Ballot, rules: Rules, reading: Reading) -> Reading:
 
 
 def _build_vote_totals(
-    ballot: Ballot, papers: int, void: int, void_posts: dict[str, int], mark_counts: Counter[tuple[str, str, str]]
+    ballot: Ballot,
+    papers: int,
+    wholly_void: int,
+    void_papers_by_post: dict[str, int],
+    mark_counts: Counter[tuple[str, str, str]],
 ) -> Sums:
-    """Build the vote totals from the valid parts of ballot papers; a candidate's remainder counts as blank.
+    """Build each candidate's totals, so that every paper counts as one of for, against, void and blank.
 
-    A line is void on a paper either because its whole post is, or on its own. `void_posts` counts the first sort by
-    post. `mark_counts` is by post, name and mark, and under `VOID` counts only the second sort. The two are kept apart
-    because a write-in has no mark on papers that do not name it, yet is void on all of them that are void for its post.
+    `mark_counts` is keyed by post, name and mark, and covers only the papers that are valid for that post. The other
+    papers, in `void_papers_by_post`, are void for every candidate under the post.
     """
     post_rank = {post.key: rank for rank, post in enumerate(ballot.posts)}
     write_ins = {(post, name) for post, name, _mark in mark_counts} - set(ballot.lines)
@@ -223,37 +226,39 @@ def _build_vote_totals(
     for post, name in (*ballot.lines, *sorted(write_ins, key=get_write_in_order)):
         yes = mark_counts[post, name, FOR]
         no = mark_counts[post, name, AGAINST]
-        void_votes = papers if name in ballot.struck else void_posts[post] + mark_counts[post, name, VOID]
+        has_withdrawn = name in ballot.struck
+        void_votes = papers if has_withdrawn else void_papers_by_post[post] + mark_counts[post, name, VOID]
         blank = papers - yes - no - void_votes
         lines.append(Line(post, name, yes, no, blank, void_votes, written=(post, name) in write_ins))
 
-    return Sums(papers, void, void_posts, tuple(lines))
+    return Sums(papers=papers, void=wholly_void, void_posts=void_papers_by_post, lines=tuple(lines))
 
 
 def _count_marks(
-    lines: Sequence[tuple[str, str]], paper_marks: Sequence[str], spoiled: Counter[str]
+    evaluator: _PaperEvaluator, evaluations: Sequence[tuple[str, set[str]]]
 ) -> Counter[tuple[str, str, str]]:
-    """Count the marks of papers that have the same lines; `spoiled` says how many of them are void for each post.
-
-    A paper that is void for a post has `VOID` on all of that post's lines. `_build_vote_totals` adds those papers for
-    the whole post, so they are subtracted here. For example, 5 `VOID` marks with 3 papers void for the post count as 2.
-    """
+    """Count the marks by post, name and mark, using for each post only the papers that are valid for it."""
     mark_counts: Counter[tuple[str, str, str]] = Counter()
-    all_marks = "".join(paper_marks)
-    for index, (post, name) in enumerate(lines):
-        if len(paper_marks) > spoiled[post]:  # a name written only on void papers gets no line
-            column = all_marks[index :: len(lines)]  # this line's mark on every paper
-            mark_counts[post, name, FOR] = column.count(FOR)
-            mark_counts[post, name, AGAINST] = column.count(AGAINST)
-            mark_counts[post, name, VOID] = column.count(VOID) - spoiled[post]
+    line_count = len(evaluator.lines)
+    for post, begin, end in evaluator.spans:
+        valid_papers = [marks for marks, spoiled_posts in evaluations if post.key not in spoiled_posts]
+        if not valid_papers:  # so a name that was written only on void papers gets no line in the totals
+            continue
+
+        all_marks = "".join(valid_papers)
+        for index in range(begin, end):
+            _post_key, name = evaluator.lines[index]
+            marks_on_line = all_marks[index::line_count]  # one from each paper
+            for mark in (FOR, AGAINST, VOID):
+                mark_counts[post.key, name, mark] = marks_on_line.count(mark)
     return mark_counts
 
 
 def count(ballot: Ballot, rules: Rules, readings: Iterable[Reading]) -> Sums:
     """Sum the readings of ballot papers under the counting rules; their order does not matter.
 
-    A candidate's `void` figure is the sum of three kinds of paper, which are counted separately: those that are wholly
-    void, those that are void for the candidate's post, and those on which only the candidate's own line is void.
+    A candidate's `void` figure counts the papers that are void for the candidate's post, including those that are
+    wholly void, and the other papers on which the candidate's own line is void.
 
     Raises
     ------
@@ -278,19 +283,16 @@ def count(ballot: Ballot, rules: Rules, readings: Iterable[Reading]) -> Sums:
             readings_by_write_ins.setdefault(reading.written, []).append(reading)
 
     partly_void_by_post: Counter[str] = Counter()
-    mark_counts: Counter[tuple[str, str, str]] = Counter()  # under `VOID`, only the lines that are void on their own
+    mark_counts: Counter[tuple[str, str, str]] = Counter()
     for written, group in readings_by_write_ins.items():
         evaluator = _PaperEvaluator(ballot, rules, written)
         evaluations = [evaluation for evaluation in map(evaluator.evaluate_paper, group) if evaluation]
         wholly_void += len(group) - len(evaluations)  # a wholly void paper has no evaluation
-        spoiled = Counter(post for _marks, spoiled_posts in evaluations for post in spoiled_posts)
-        partly_void_by_post += spoiled
+        partly_void_by_post.update(post for _marks, spoiled_posts in evaluations for post in spoiled_posts)
+        mark_counts.update(_count_marks(evaluator, evaluations))
 
-        paper_marks = [marks for marks, _spoiled_posts in evaluations]
-        mark_counts.update(_count_marks(evaluator.lines, paper_marks, spoiled))
-
-    void_posts = {post.key: wholly_void + partly_void_by_post[post.key] for post in ballot.posts}
-    return _build_vote_totals(ballot, papers, void=wholly_void, void_posts=void_posts, mark_counts=mark_counts)
+    void_papers_by_post = {post.key: wholly_void + partly_void_by_post[post.key] for post in ballot.posts}
+    return _build_vote_totals(ballot, papers, wholly_void, void_papers_by_post, mark_counts)
 
 
 def total(ballot: Ballot, tables: Iterable[Sums]) -> Sums:

@@ -23,6 +23,40 @@ def _select_top_candidates(outcomes: list[Outcome], seats: int, spare: int) -> s
     return {outcome.name for outcome in outcomes if outcome.votes >= min_votes}
 
 
+def _list_contenders(post: Post, outcomes: list[Outcome]) -> list[Outcome]:
+    """Return the losers who may stand again. A name that was written in needs at least one vote; a printed one not."""
+    return [
+        outcome
+        for outcome in outcomes
+        if outcome.reason in RUN_OFF_REASONS and (outcome.votes or outcome.name in post.names)
+    ]
+
+
+def _select_standing_names(
+    post: Post, result: Result, *, women: Collection[str], kept_for_women: int, spare: int
+) -> set[str]:
+    """Return who stands for a post's open seats, which are of three sorts: tied, kept for women, and unrestricted."""
+    outcomes = [outcome for outcome in result.outcomes if outcome.post == post.key]
+    contenders = _list_contenders(post, outcomes)
+
+    # For the seats that a tie left open, the tied candidates stand.
+    tied_seats = result.tied_seats[post.key]
+    tied_names = {outcome.name for outcome in outcomes if outcome.tied}
+
+    # For the seats kept for women, the best women stand. If a woman is among the tied, this step picks nobody, and any
+    # kept seat that is not tied is treated as unrestricted here.
+    is_woman_tied = any(name in women for name in tied_names)
+    womens_seats = 0 if is_woman_tied else kept_for_women
+    contending_women = [outcome for outcome in contenders if outcome.name in women]
+    best_women = _select_top_candidates(contending_women, womens_seats, spare)
+
+    # For the rest, the best candidates of either sex stand.
+    unrestricted_seats = result.open_seats[post.key] - tied_seats - womens_seats
+    best_overall = _select_top_candidates(contenders, unrestricted_seats, spare)
+
+    return tied_names | best_women | best_overall
+
+
 def second_vote(ballot: Ballot, rules: Rules, result: Result, *, women: Collection[str] = ()) -> Ballot | None:
     """Return the run-off ballot for the seats still open, or None if all are filled.
 
@@ -33,9 +67,8 @@ def second_vote(ballot: Ballot, rules: Rules, result: Result, *, women: Collecti
     count needs those winners: nobody may hold two posts, near relatives may not serve together, and the women already
     elected count towards the number required.
 
-    Of a post's `result.open_seats`, `result.tied_seats` were left open by a tie, and `result.kept_for_women` can go
-    only to a woman. `rules.spare` is how many more names than seats stand; the default is 1. Fewer may be left than an
-    election requires, which the caller can check with `tally.fewest_standing`.
+    `rules.spare` is how many more names than seats stand; the default is 1. Fewer may be left than an election
+    requires, which the caller can check with `tally.fewest_standing`.
 
     In the example, each string is a paper with "o" for a vote, and all four voters take part. A gets 4 votes, B 2, C 1
     and D none. Only A has more than half, so one seat stays open, and B and C stand for it.
@@ -59,31 +92,16 @@ def second_vote(ballot: Ballot, rules: Rules, result: Result, *, women: Collecti
     lowest_post = contested_posts[-1]  # a ballot lists the highest post first
     posts = []
     for post in ballot.posts:
-        seats = result.open_seats[post.key]
-        tied_seats = result.tied_seats[post.key]
-        outcomes = [outcome for outcome in result.outcomes if outcome.post == post.key]
-        tied_names = {outcome.name for outcome in outcomes if outcome.tied}
-        # A name that was written in needs at least one vote; a printed one does not.
-        contenders = [
-            outcome
-            for outcome in outcomes
-            if outcome.reason in RUN_OFF_REASONS and (outcome.votes or outcome.name in post.names)
-        ]
-
-        # The seats kept for women are under the lowest post. One for which women are tied is also in `tied_seats`.
-        # So if a woman is among the tied, no seats are set aside here and no further women are picked for them.
-        womens_seats = 0
-        if post.key == lowest_post and not any(name in women for name in tied_names):
-            womens_seats = result.kept_for_women
-        other_seats = seats - tied_seats - womens_seats
-
-        contending_women = [outcome for outcome in contenders if outcome.name in women]
-        best_women = _select_top_candidates(contending_women, womens_seats, rules.spare)
-        best_others = _select_top_candidates(contenders, other_seats, rules.spare)
-        standing_names = tied_names | best_women | best_others
+        # A committee that lacks women makes up for that with seats of its lowest contested post only.
+        kept_for_women = result.kept_for_women if post.key == lowest_post else 0
+        standing_names = _select_standing_names(
+            post, result, women=women, kept_for_women=kept_for_women, spare=rules.spare
+        )
 
         printed_names = [name for name in post.names if name in standing_names]
         written_names = sorted(standing_names - set(post.names))
+        seats = result.open_seats[post.key]
         posts.append(Post(post.key, seats, names=(*printed_names, *written_names), held=result.seated[post.key]))
 
-    return Ballot(tuple(posts), ballot.struck, ballot.vote + 1)
+    withdrawn_names = ballot.struck
+    return Ballot(tuple(posts), withdrawn_names, ballot.vote + 1)

@@ -220,7 +220,24 @@ class _ElectedBody:
         if women_without_quota >= reserved_seats:
             return _Allocation(without_quota, tied_seats, kept_for_women=0)
 
-        # Otherwise the women compete for the reserved seats first.
+        return self._fill_reserved_seats_first(
+            running, without_quota, women, reserved_seats=reserved_seats, other_seats=seats - reserved_seats
+        )
+
+    def _fill_reserved_seats_first(
+        self,
+        running: list[Outcome],
+        without_quota: dict[str, Outcome],
+        women: Collection[str],
+        *,
+        reserved_seats: int,
+        other_seats: int,
+    ) -> _Allocation:
+        """Hold one contest among the women for the reserved seats, then one for the other seats.
+
+        `without_quota` has each candidate's outcome if no seat were reserved.
+        """
+        # A woman who loses to a near relative with more votes (`RELATIVE`) cannot get a reserved seat either.
         eligible_women = [
             outcome
             for outcome in running
@@ -229,27 +246,29 @@ class _ElectedBody:
         womens_outcomes, tied_womens_seats = self.fill_seats(eligible_women, reserved_seats)
         elected_women = [name for name, outcome in womens_outcomes.items() if outcome.elected]
 
-        # That decides the outcomes of the winners and their relatives. Everybody else competes for the other seats.
-        outcomes: dict[str, Outcome] = {}
-        other_candidates = []
+        outcomes = self._decide_elected_women_and_relatives(running, elected_women, without_quota)
+        undecided = [outcome for outcome in running if outcome.name not in outcomes]
+        other_outcomes, tied_other_seats = self.fill_seats(undecided, other_seats)
+        for name, outcome in other_outcomes.items():
+            outcomes[name] = _explain_loss_under_quota(outcome, womens_outcomes.get(name), without_quota[name])
+
+        unfilled_reserved_seats = reserved_seats - len(elected_women)  # this includes `tied_womens_seats`
+        return _Allocation(
+            outcomes, tied_seats=tied_other_seats + tied_womens_seats, kept_for_women=unfilled_reserved_seats
+        )
+
+    def _decide_elected_women_and_relatives(
+        self, running: list[Outcome], elected_women: list[str], without_quota: dict[str, Outcome]
+    ) -> dict[str, Outcome]:
+        """Return, by name, the outcomes of the women who won reserved seats and of their near relatives."""
+        outcomes = {}
         for outcome in running:
             if outcome.name in elected_women:
                 reason = Reason.ELECTED if without_quota[outcome.name].elected else Reason.WOMANS_SEAT
                 outcomes[outcome.name] = replace(outcome, reason=reason)
             elif relative := self.find_relative_among(outcome.name, elected_women):
                 outcomes[outcome.name] = replace(outcome, reason=Reason.RELATIVE, because=relative)
-            else:
-                other_candidates.append(outcome)
-
-        other_outcomes, tied_other_seats = self.fill_seats(other_candidates, seats - reserved_seats)
-        for name, outcome in other_outcomes.items():
-            outcomes[name] = _explain_loss_under_quota(outcome, womens_outcomes.get(name), without_quota[name])
-
-        # A reserved seat for which women are tied counts as tied, whatever they get in the contest for the other
-        # seats. It is still open, so it counts as kept for women too.
-        return _Allocation(
-            outcomes, tied_other_seats + tied_womens_seats, kept_for_women=reserved_seats - len(elected_women)
-        )
+        return outcomes
 
 
 def _explain_loss_under_quota(outcome: Outcome, among_women: Outcome | None, without_quota: Outcome) -> Outcome:
@@ -305,9 +324,12 @@ def _compute_majority(ballot: Ballot, rules: Rules, sums: Sums, turnout: Turnout
 
 
 def _count_seats_to_reserve(ballot: Ballot, rules: Rules, rank: int, body: _ElectedBody, women: Collection[str]) -> int:
-    """Return how many women the committee still lacks, which only its lowest contested post makes up for."""
-    lowest_rank = max((post_rank for post_rank, post in enumerate(ballot.posts) if post.seats), default=0)
-    if rank != lowest_rank:
+    """Return how many women the committee still lacks, which only its lowest contested post makes up for.
+
+    The result is negative if there are more women than required. A post's rank is its position, with 0 the highest.
+    """
+    last_contested_rank = max((post_rank for post_rank, post in enumerate(ballot.posts) if post.seats), default=0)
+    if rank != last_contested_rank:
         return 0
 
     members = set(body.post_by_member)
@@ -374,6 +396,8 @@ def decide(
 
     Examples
     --------
+    Each string is one paper, with a mark for each of A, B and C: "o" is a vote for, and "-" is blank.
+
     >>> from mulin.engines.tally import Reading, count
     >>> ballot = Ballot((Post("member", 2, ("A", "B", "C")),))
     >>> sums = count(ballot, Rules(), map(Reading, ["oo-", "oo-", "o-o", "o-o", "o--"]))

@@ -111,7 +111,9 @@ def _find_step_size(
     step_size: Floats = np.ones(len(slope), np.float32)
     for _ in range(_MAX_HALVINGS):
         trial_loss = _squared_hinge_loss(weights + step_size * step, values + step_size * value_step, signs, cost)
-        too_far = trial_loss > loss + 1e-4 * step_size * slope  # Armijo's condition
+        # `slope` is negative, so `step_size * slope` is the fall in the loss if it kept falling at its first rate. The
+        # step is accepted if it achieves at least 1/10,000 of that (Armijo's condition).
+        too_far = trial_loss > loss + 1e-4 * step_size * slope
         if not too_far.any():
             break
         step_size = np.where(too_far, step_size / 2, step_size).astype(np.float32)
@@ -135,31 +137,37 @@ def _solve_newton_step(
 ) -> Floats:
     """Solve (I + X' diag(curvature) X) step = -gradient by conjugate gradients, for all classes side by side.
 
-    Call the matrix on the left H. `residual` is what is still missing, -gradient - H @ step, and each round shrinks it.
-    Each class is a column; one that has converged takes steps of size 0 while the others go on.
+    This is the textbook method. With H for the matrix on the left, each round computes::
+
+        alpha = |residual|^2 / (direction . H direction)
+        step += alpha * direction
+        residual -= alpha * H direction
+        beta = |new residual|^2 / |old residual|^2
+        direction = residual + beta * direction
+
+    `residual` is what is still missing: -gradient - H @ step. Each class is a column; one that has converged gets an
+    `alpha` and a `beta` of 0 while the others go on.
     """
     step = np.zeros_like(gradient)
     residual = -gradient
     direction = residual.copy()
-    squared_residual = _compute_columnwise_dot_products(residual, residual)
-    target_residual = _RESIDUAL_TOLERANCE * squared_residual
+    squared_length = _compute_columnwise_dot_products(residual, residual)  # |residual|^2, one for each class
+    target_squared_length = _RESIDUAL_TOLERANCE * squared_length
     for _ in range(_MAX_CONJUGATE_GRADIENT_STEPS):
-        # Move along `direction` to the best point on that line. H is never built; only H @ direction is computed.
-        curved_direction = direction + transposed @ (curvature * (rows @ direction))
-        is_unconverged = squared_residual > target_residual
-        denominator = np.maximum(_compute_columnwise_dot_products(direction, curved_direction), _MIN_DIVISOR)
-        step_size = np.where(is_unconverged, squared_residual / denominator, 0).astype(np.float32)
-        step += step_size * direction
-        residual -= step_size * curved_direction
+        h_direction = direction + transposed @ (curvature * (rows @ direction))  # H @ direction, without building H
+        is_unconverged = squared_length > target_squared_length
+        denominator = np.maximum(_compute_columnwise_dot_products(direction, h_direction), _MIN_DIVISOR)
+        alpha = np.where(is_unconverged, squared_length / denominator, 0).astype(np.float32)
+        step += alpha * direction
+        residual -= alpha * h_direction
 
-        next_residual = _compute_columnwise_dot_products(residual, residual)
-        if (next_residual <= target_residual).all():
+        new_squared_length = _compute_columnwise_dot_products(residual, residual)
+        if (new_squared_length <= target_squared_length).all():
             break
 
-        # The next direction is the residual plus just so much of the last direction that it undoes no earlier move.
-        residual_ratio = next_residual / np.maximum(squared_residual, _MIN_DIVISOR)
-        momentum = np.where(is_unconverged, residual_ratio, 0).astype(np.float32)
-        direction = residual + momentum * direction
-        squared_residual = next_residual
+        length_ratio = new_squared_length / np.maximum(squared_length, _MIN_DIVISOR)
+        beta = np.where(is_unconverged, length_ratio, 0).astype(np.float32)
+        direction = residual + beta * direction
+        squared_length = new_squared_length
 
     return step
