@@ -40,32 +40,42 @@ class _HeaderCell(NamedTuple):
 
 
 def _has_subheading(grid: SheetView, heads: TableHeader, row: int, column: int) -> bool:
-    """Return whether a column has a heading in the header's lowest row, in a cell that begins below `row`."""
+    """Return whether a column has a heading of its own in the header's lowest row, beneath its cell in `row`.
+
+    A cell that is merged from `row` down to the lowest row gives its text in every row, but is no subheading.
+    """
     lowest_row = heads.rows[-1]
     return bool(grid.read_text(lowest_row, column)) and grid.find_area(lowest_row, column).top > row
 
 
 def _read_header_text(grid: SheetView, heads: TableHeader, row: int, column: int) -> str:
-    """Return the text that one row of the header has for a column.
+    """Return the text that one row of the header has for a column, which may be a group heading from its left."""
+    text = grid.read_text(row, column)
+    if text or row == heads.rows[-1]:
+        return text
+    return _find_group_heading(grid, heads, row, column)
+
+
+def _find_group_heading(grid: SheetView, heads: TableHeader, row: int, column: int) -> str:
+    """Return the group heading that an empty header cell inherits from its left, or "" if it is in no group.
 
     A group heading may stand over several columns without being merged across them. It is then stored only in the
-    first, and the empty cells to its right inherit it. Here, B1 inherits 紧急联系人 from A1, but C1 does not:
+    first. A group is an unbroken run of columns with subheadings. Here, B1 inherits 紧急联系人 from A1, but C1 does
+    not, because column C has no subheading:
 
             A           B       C
         1   紧急联系人
         2   姓名        电话
     """
-    text = grid.read_text(row, column)
-    if text or row == heads.rows[-1]:
-        return text
+    if not _has_subheading(grid, heads, row, column):
+        return ""
 
-    # Every column of a group has a subheading, so the search to the left stops at the first column without one.
-    for left in range(column, heads.left - 1, -1):
-        if not _has_subheading(grid, heads, row, left):
+    for left_column in reversed(range(heads.left, column)):
+        if not _has_subheading(grid, heads, row, left_column):
             break
-        if group_heading := grid.read_text(row, left):
+        if group_heading := grid.read_text(row, left_column):
             # A merged heading shows exactly which columns it covers, and this column is not among them.
-            is_merged = grid.sheet.find_merge(row, left)
+            is_merged = grid.sheet.find_merge(row, left_column)
             return "" if is_merged else group_heading
 
     return ""
@@ -76,10 +86,11 @@ def build_columns_from_headers(grid: SheetView, heads: TableHeader) -> list[Colu
     columns = []
     for number in range(heads.left, heads.right + 1):
         lowest_row = next((row for row in reversed(heads.rows) if grid.read_text(row, number)), 0)
-        is_merged_from_left = lowest_row and grid.find_area(lowest_row, number).left < number
-        # Only the first column may lack a heading: it is the empty corner of a count table.
-        lacks_heading = not lowest_row and number > heads.left
-        if not is_merged_from_left and not lacks_heading:
+        has_heading = lowest_row > 0  # rows count from 1
+        starts_heading = has_heading and grid.find_area(lowest_row, number).left >= number  # not merged from the left
+        # A table with headings both along its top and down its first column may leave their corner empty.
+        is_empty_corner = not has_heading and number == heads.left
+        if starts_heading or is_empty_corner:
             columns.append(_build_column(grid, heads, number, lowest_row))
 
     return columns
@@ -233,18 +244,18 @@ class _ColumnDescriber:
         return sorted(sample_texts, key=lambda text: not _SHORT_DATE_PART.search(text))
 
     def find_date_pattern(self, column: Column, column_notes: Sequence[str]) -> str:
-        """Return how a column wants dates written as text, such as YYYY.MM, or "" if it does not say."""
+        """Return the pattern, such as YYYY.MM, in which a column wants dates as text; "" if none is to be used."""
         if not hints.DATE_HEADING.search("".join(column.heads)):
             return ""
 
         clues = [column.hint, *self._list_date_instructions(column_notes), *self._list_date_samples(column)]
         patterns = map(hints.infer_date_pattern, clues)
         pattern = next(filter(None, patterns), "")
-        if column.date_format:
-            # A pattern makes dates be written as text. Cells that are formatted as dates get real dates instead,
-            # unless the form asks for a spelling without the punctuation of an ordinary date, such as YYYYMMDD.
-            has_no_punctuation = pattern.isascii() and pattern.isalpha()  # 年, 月 and 日 count as punctuation
-            return pattern if has_no_punctuation else ""
+        has_date_cells = column.date_format
+        if has_date_cells:
+            # Such cells get real dates and no pattern, unless the form asks for a run of bare digits.
+            is_digits_only = pattern.isascii() and pattern.isalpha()  # YYYYMMDD, but not YYYY-MM-DD or YYYY年MM月
+            return pattern if is_digits_only else ""
         if not pattern and column.heading.endswith("年月"):
             return "YYYY年MM月"
         return pattern
@@ -322,7 +333,9 @@ def _apply_hinted_choices(
 ) -> tuple[tuple[str, ...], dict[str, str]]:
     """Return a column's choices and their codes, taking them from a hint or note such as "1.男 2.女" where it fits.
 
-    It fits if the column has no choices yet, or if its choices are just the codes that the hint explains.
+    It fits if the column has no choices yet, or if its choices are just the codes that the hint explains. For example,
+    the choices ("1", "2") become ("男", "女"). The first text that fits wins, unless a later one in turn explains the
+    new choices as its codes.
     """
     hint_sentences = ";".join(hints.split_sentences([hint]))
     choice_notes = [note for note in column_notes if _CHOICE_INSTRUCTION.match(note)]

@@ -153,15 +153,21 @@ def _balance_column_heights(column_heights: Sequence[int], spare_lines: int) -> 
 
 
 def _place_text(story_part: StoryPart, column_heights: list[int], spare_lines: int) -> Sequence[PlacedBlock] | None:
-    """Place a story's text with a spare line above as many headings as possible; None if it does not fit."""
-    for spaced_headings in range(min(spare_lines, story_part.headings), -1, -1):
-        # The balanced heights have no line to spare, so the text overflows if a column has to end early, as it does
-        # before a heading with no room for text below it. The full heights are then tried instead.
-        balanced_heights = _balance_column_heights(column_heights, spare_lines - spaced_headings)
-        for heights in (balanced_heights, column_heights):
-            placed_blocks = flow_into_columns(story_part.runs, heights, spaced_headings)
-            if placed_blocks is not None:
-                return placed_blocks
+    """Place a story's text in columns of at most `column_heights`; None if it does not fit.
+
+    The columns have `spare_lines` more lines than the text needs. As many headings as possible get one of those above
+    them, and the others are taken off the feet of the columns, so that these end level.
+    """
+    most_spaced_headings = min(spare_lines, story_part.headings)
+    for spaced_headings in range(most_spaced_headings, -1, -1):
+        shortened_heights = _balance_column_heights(column_heights, spare_lines - spaced_headings)
+        placed_blocks = flow_into_columns(story_part.runs, shortened_heights, loose=spaced_headings)
+        if placed_blocks is None:
+            # The shortened columns hold the text only if no line is wasted. But a heading that would fall on a column's
+            # last line, for example, moves to the next column and wastes that line. The full columns may still do.
+            placed_blocks = flow_into_columns(story_part.runs, column_heights, loose=spaced_headings)
+        if placed_blocks is not None:
+            return placed_blocks
     return None
 
 
@@ -204,12 +210,14 @@ class CellLayouts:
             sizes_to_skip = _count_headline_sizes_to_skip(story_part, columns)
 
             story = replace(story_part.story, byline="") if story_part.part else story_part.story
+            # A continuation names the page of its previous part in place of the story's own subtitle (`deck`).
+            subtitle = story_part.follows or story.deck
             self._heads[index, columns] = lay_out_headline(
                 story,
-                story_part.follows or story.deck,
+                subtitle,
                 columns,
                 grid=self.grid,
-                seams=self._seams,
+                seams=self._seams,  # the costs of breaking a headline at each point
                 widths=self._widths,
                 modest=sizes_to_skip,
             )
@@ -234,8 +242,8 @@ class CellLayouts:
         if (index, columns) not in self._costs:
             # A cell's height includes the GAP below it, which may reach past the foot of the page.
             max_height = self.rows + GAP
-            # The array has an entry for each height from 0 to `max_height`, and one more that stays impossible. The
-            # caller looks that last entry up for a cell whose height would be negative.
+            # The array has an entry for each height from 0 to `max_height`, and one more that stays impossible.
+            # `PageSolver` uses that last index in place of a negative height when it stacks two blocks.
             costs = np.full(max_height + 2, IMPOSSIBLE_COST, dtype=np.int64)
             for height, plan in self._get_plans_by_height(index, columns).items():
                 costs[height] = plan.cost
@@ -313,42 +321,41 @@ class CellLayouts:
     ) -> CellSketch | None:
         """Allocate the rows below a headline: text first, then the tallest possible photo, then a filler.
 
-        Return None if the story does not fit, or leaves too much of the cell empty. `spare_lines` counts the lines that
-        each step leaves. The examples in the comments are for 3 columns of 20 rows, and 40 lines without headings.
+        Return None if the story does not fit, or leaves too much of the cell empty. The comments follow one example:
+        3 columns of 20 rows, a text of 20 lines without headings, and a photo of 2 columns and at most 10 rows.
         """
         photo_columns, min_photo_rows, max_photo_rows = photo_size
         usable_rows = body_rows - air
         # A photo needs some text below it, but a table may stand beside its text.
         min_text_rows = 0 if story_part.table and photo_columns < columns else LEAST_TEXT
-        reserved_lines = story_part.headings  # if possible, one spare line is kept for the space above each heading
 
-        # 1. The text: 3 * 20 - 40 leaves 20 lines.
-        spare_lines = columns * usable_rows - story_part.lines
+        # 1. The text, with a blank line above each heading, leaves 3 * 20 - 20 = 40 lines.
+        heading_gaps = story_part.headings
+        lines_after_text = columns * usable_rows - story_part.lines - heading_gaps
 
-        # 2. The photo grows into the spare lines, within its limits: across 2 columns, 20 lines are 10 rows.
+        # 2. The photo grows into them as far as it may. Its 10 rows leave 40 - 2 * 10 = 20 lines.
         photo_rows = 0
         if photo_columns:
-            wanted_rows = max(min_photo_rows, (spare_lines - reserved_lines) // photo_columns)
+            wanted_rows = max(min_photo_rows, lines_after_text // photo_columns)
             photo_rows = min(wanted_rows, max_photo_rows, usable_rows - min_text_rows)
-            spare_lines -= photo_columns * photo_rows
-        if spare_lines < 0 or photo_rows < min_photo_rows:  # the text and the smallest photo do not both fit
-            return None
+        lines_after_photo = lines_after_text - photo_columns * photo_rows
 
-        # 3. A filler is a short text in a box across all columns. Without a photo, it would get 20 // 3 = 6 rows.
+        # 3. A filler, which is a short text in a box across all columns, gets 20 // 3 = 6 rows and leaves 2 lines.
         min_filler_rows, max_filler_rows = FILLER_ROW_RANGE
-        empty_rows = (spare_lines - reserved_lines) // columns
+        empty_rows = lines_after_photo // columns
         filler_rows = empty_rows if self._fillers and empty_rows >= min_filler_rows else 0
-        spare_lines -= filler_rows * columns
+        empty_lines = lines_after_photo - columns * filler_rows
 
-        if filler_rows > max_filler_rows:  # no filler is that tall
-            return None
-        if spare_lines - reserved_lines > _MAX_EMPTY_LINES_PER_COLUMN * columns:
-            return None
-        if usable_rows - filler_rows - photo_rows < min_text_rows:
+        # `empty_lines` is negative in a tight cell. The text still fits if giving up the heading gaps makes up for it.
+        spare_lines = empty_lines + heading_gaps
+        story_rows = usable_rows - filler_rows
+        does_story_fit = spare_lines >= 0 and photo_rows >= min_photo_rows and story_rows - photo_rows >= min_text_rows
+        is_cell_too_large = filler_rows > max_filler_rows or empty_lines > _MAX_EMPTY_LINES_PER_COLUMN * columns
+        if not does_story_fit or is_cell_too_large:
             return None
 
         cost = APPEARANCE_COST * air
-        cost += self._compute_story_shape_penalty(story_part, columns, usable_rows - filler_rows, photo_columns)
+        cost += self._compute_story_shape_penalty(story_part, columns, story_rows, photo_columns)
         cost += self._compute_excess_photo_penalty(story_part, photo_columns, photo_rows)
         cost += self._compute_spare_room_penalty(story_part, columns, filler_rows, spare_lines)
         return CellSketch(cost, air, photo_columns, photo_rows, filler_rows, spare_lines)

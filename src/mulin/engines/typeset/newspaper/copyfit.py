@@ -110,22 +110,22 @@ def _fill_lines_with_groups(
 ) -> list[list[str]]:
     """Put as many unbreakable groups of characters on each line as fit, and return the groups of each line."""
     line_groups: list[list[str]] = [[]]
-    width = first_line_indent
+    line_width = first_line_indent
     previous_char = ""
     for group in groups:
-        new_width = width + _measure_text_advance_width(group, previous_char, widths)
+        width_with_group = line_width + _measure_text_advance_width(group, previous_char, widths)
         hanging_width = HALF if group[-1] in CLOSING else 0  # a closing mark's empty half may hang in the margin
-        overflows = new_width - hanging_width > limit
+        overflows = width_with_group - hanging_width > limit
         if overflows and line_groups[-1] and not group.isspace():
             line_groups.append([])
-            new_width = _measure_text_advance_width(group, "", widths)
-            if group[0] in OPENING:
-                new_width -= HALF
+            width_with_group = _measure_text_advance_width(group, "", widths)
+            if group[0] in OPENING:  # an opening mark's empty left half is dropped at the start of a line
+                width_with_group -= HALF
 
         is_leading_space = not line_groups[-1] and group.isspace()
         if not is_leading_space:
             line_groups[-1].append(group)
-            width = new_width
+            line_width = width_with_group
             previous_char = group[-1]
 
     return line_groups
@@ -136,8 +136,9 @@ def _avoid_single_character_last_line(
 ) -> None:
     """Avoid a single character on the last line by changing `line_groups` in place, if that can be done well.
 
-    Going upwards, each line hands its last group to the line below. The change is kept once a line is still full
-    enough without that group, and given up if a line overflows or is left empty.
+    The line above hands its last group down to the last line. That may leave it too short to justify, so it is
+    refilled in the same way from the line above it, and so on upwards. The moves are made on a copy, which is kept once
+    the giving line is still full enough. It is dropped if a line overflows or is left empty, or no line is full enough.
     """
     new_groups = [list(groups) for groups in line_groups]
     for index in reversed(range(len(line_groups) - 1)):
@@ -190,14 +191,20 @@ def _split_into_unbreakable_text_runs(text: str, limit: int, widths: CharWidths)
     groups: list[str] = []
     for unit in UNIT.findall(text):
         first_char = unit[0]
-        # A space must not leave a closing mark at the start of a line, so it joins the group before it.
+        # A line must not begin with a closing mark, even after a space. For example, "好", " " and "）" are one group.
         if first_char in CLOSING and len(groups) > 1 and groups[-1].isspace():
             space = groups.pop()
-            groups[-1] += space
+            groups[-1] += space + unit
+            continue
 
-        touches_previous = groups and not unit.isspace() and not groups[-1].isspace()
-        # No break before a closing mark or a character without width, or after an opening mark.
-        if touches_previous and (first_char in NEVER_FIRST or groups[-1][-1] in NEVER_LAST or not widths[first_char]):
+        # Otherwise a line may always break on either side of a space.
+        if not groups or unit.isspace() or groups[-1].isspace():
+            groups.append(unit)
+            continue
+
+        previous_char = groups[-1][-1]
+        cannot_start_line = first_char in NEVER_FIRST or widths[first_char] == 0
+        if cannot_start_line or previous_char in NEVER_LAST:
             groups[-1] += unit
         else:
             groups.append(unit)

@@ -37,7 +37,9 @@ Column = tuple[int, tuple[int, ...]]
 """Width, and the pieces in it from top to bottom."""
 
 _PieceSet = int  # a bitmask of positions in a page's `pieces`: of the pieces (7, 4, 9), 0b101 stands for 7 and 9
-_Step = tuple[_PieceSet, tuple[int, ...]]  # the set before, and the pieces of the band added; none if one is left out
+_Step = tuple[_PieceSet, tuple[int, ...]]  # how a set was reached: the set before, and the pieces of the band added
+_NextBand = tuple[_PieceSet, tuple[int, ...]]  # a band that may be added: the set afterwards, and the band's positions
+_NO_BAND: Final = ()  # the band of a `_Step` that leaves a story out
 
 SINGLE_STORY_BAND_COST: Final = 30
 # The costs of leaving a story out of the issue.
@@ -79,29 +81,30 @@ def list_band_arrangements(band: tuple[int, ...]) -> list[tuple[Column, ...]]:
 
 
 @cache
-def list_possible_next_story_groups(count: int) -> tuple[tuple[tuple[int, tuple[int, ...]], ...], ...]:
+def list_possible_next_story_groups(count: int) -> tuple[tuple[_NextBand, ...], ...]:
     """List, for each set of stories already on a page, the groups of stories that can go in the next band.
 
-    A set is a bitmask; a band has the first unplaced story and up to two others. Each step is the set afterwards and
-    the positions of the band's stories.
+    The result is indexed by the set's bitmask. A band has the first unplaced story and up to two others, and the band
+    of that story alone is listed first.
 
     Examples
     --------
-    >>> list_possible_next_story_groups(3)[0]
-    ((1, (0,)), (3, (0, 1)), (5, (0, 2)), (7, (0, 1, 2)))
+    >>> empty_page = 0b000
+    >>> [(f"{after:03b}", positions) for after, positions in list_possible_next_story_groups(3)[empty_page]]
+    [('001', (0,)), ('011', (0, 1)), ('101', (0, 2)), ('111', (0, 1, 2))]
 
     """
-    steps_by_set = []
+    next_bands_by_set = []
     for placed in range(1 << count):
         unplaced = [position for position in range(count) if not placed & (1 << position)]
-        steps = []
+        next_bands = []
         for companion_count in range(min(3, len(unplaced))):
             for companions in combinations(unplaced[1:], companion_count):
                 band = (unplaced[0], *companions)
                 band_mask = sum(1 << position for position in band)
-                steps.append((placed | band_mask, band))
-        steps_by_set.append(tuple(steps))
-    return tuple(steps_by_set)
+                next_bands.append((placed | band_mask, band))
+        next_bands_by_set.append(tuple(next_bands))
+    return tuple(next_bands_by_set)
 
 
 def _get_piece_added_by_step(pieces: tuple[int, ...], previous_placed: int, placed: int) -> int:
@@ -122,15 +125,15 @@ def _compute_costs_by_share(first: CostsByHeight, second: CostsByHeight, total_h
 def _build_upper_height_table(array_length: int) -> NDArray[np.int64]:
     """Return a table whose entry [total, lower] is the height left for the upper of two stacked blocks.
 
-    For example, [10, 4] is 6. The entries are used as indexes into a `CostsByHeight`. Where there is no such stack, as
-    in [4, 10], the entry is the last index, which always holds `IMPOSSIBLE_COST`.
+    For example, [10, 4] is 6. The table lets numpy look up the upper block's costs for all heights at once, as
+    `upper_costs[table]`. So a stack that cannot exist, such as [4, 10], needs a valid index too. For this purpose every
+    `CostsByHeight` ends in an extra entry that is no height and always holds `IMPOSSIBLE_COST`.
     """
-    impossible_index = array_length - 1
-    heights = np.arange(array_length)
-    total_minus_lower = heights[:, None] - heights[None, :]
-    upper_heights = np.where(total_minus_lower < 0, impossible_index, total_minus_lower)
-    upper_heights[impossible_index] = impossible_index  # so that the last entry of the stack's costs is impossible too
-    return upper_heights
+    extra_index = array_length - 1
+    total = np.arange(array_length)[:, None]
+    lower = np.arange(array_length)[None, :]
+    is_real_stack = (lower <= total) & (total != extra_index)
+    return np.where(is_real_stack, total - lower, extra_index)
 
 
 def _compute_strip_costs(array_length: int, *, fillers: bool) -> NDArray[np.int64]:
@@ -188,7 +191,10 @@ class PageSolver:
         self.nodes = 0  # the work done so far, which the search holds against its budget
 
     def _combine_stacked_story_costs(self, above: CostsByHeight, below: CostsByHeight) -> CostsByHeight:
-        """Return, for every total height, the least cost of stacking one block above another."""
+        """Return, for every total height, the least cost of stacking one block above another.
+
+        The blocks are two stories in one column, or the bands of a page so far and its next band.
+        """
         self.nodes += 1
         lower_heights = np.flatnonzero(below < IMPOSSIBLE_COST)
         if not len(lower_heights):
@@ -196,7 +202,7 @@ class PageSolver:
 
         # One row for each total height and one column for each possible lower height; each row keeps its cheapest.
         # For example, the total 10 with the lower height 4 costs above[6] + below[4].
-        upper_heights = self._upper_heights[:, lower_heights]
+        upper_heights = self._upper_heights[:, lower_heights]  # each entry is its row's total minus its column's height
         costs_by_split = above[upper_heights] + below[lower_heights]
         stacked_costs: CostsByHeight = np.minimum(costs_by_split.min(axis=1), IMPOSSIBLE_COST)
         return stacked_costs
@@ -254,40 +260,39 @@ class PageSolver:
     ) -> tuple[dict[_PieceSet, CostsByHeight], dict[_PieceSet, list[_Step]]]:
         """Fill a page from the top in every way; return the `costs` and `predecessors` of each set of pieces reached.
 
-        A set holds the pieces that have been dealt with. Each step adds to it, by putting some in a new band or by
-        leaving one out. `costs[set]` is its least cost for each height, and `predecessors[set]` the steps to it.
+        A set holds the pieces that have been handled, whether they were put in a band or left out. `costs[set]` is the
+        least cost of handling them, for each height that their bands take together. A set can be reached in several
+        ways, so `costs` keeps the cheapest at each height and `predecessors[set]` lists them all.
         """
-        all_placed = (1 << len(pieces)) - 1
-        start_costs = np.full(len(self._strip), IMPOSSIBLE_COST, dtype=np.int64)
-        start_costs[0] = 0
-        costs: dict[_PieceSet, CostsByHeight] = {0: start_costs}
+        all_handled = (1 << len(pieces)) - 1
+        next_bands_by_set = list_possible_next_story_groups(len(pieces))
+        empty_page_costs = np.full(len(self._strip), IMPOSSIBLE_COST, dtype=np.int64)
+        empty_page_costs[0] = 0
+        costs: dict[_PieceSet, CostsByHeight] = {0: empty_page_costs}
         predecessors: dict[_PieceSet, list[_Step]] = {}
 
         # A step only adds bits, so in rising order each set has its final costs before it is extended.
-        for placed in range(all_placed):
-            if placed not in costs:
+        for before in range(all_handled):
+            if before not in costs:
                 continue
 
-            current_costs = costs[placed]
-            next_steps = list_possible_next_story_groups(len(pieces))[placed]
-            for next_placed, positions in next_steps:
+            costs_before = costs[before]
+            next_bands = next_bands_by_set[before]
+
+            # Either the most important remaining story leads a new band below the others...
+            for after, positions in next_bands:
                 band = tuple(pieces[position] for position in positions)
                 band_costs, _costs_by_arrangement = self._get_story_row_layout_costs(band)
                 if band_costs.min() < IMPOSSIBLE_COST:
-                    new_costs = self._combine_stacked_story_costs(current_costs, band_costs)
-                    costs[next_placed] = (
-                        np.minimum(costs[next_placed], new_costs) if next_placed in costs else new_costs
-                    )
-                    predecessors.setdefault(next_placed, []).append((placed, band))
+                    new_costs = self._combine_stacked_story_costs(above=costs_before, below=band_costs)
+                    costs[after] = np.minimum(costs[after], new_costs) if after in costs else new_costs
+                    predecessors.setdefault(after, []).append((before, band))
 
-            # Alternatively, leave out the first unplaced story.
-            first_unplaced = 0  # a position in `pieces`
-            while placed & (1 << first_unplaced):
-                first_unplaced += 1
-            next_placed = placed | (1 << first_unplaced)
-            new_costs = np.minimum(current_costs + self.get_omission_cost(pieces[first_unplaced]), IMPOSSIBLE_COST)
-            costs[next_placed] = np.minimum(costs[next_placed], new_costs) if next_placed in costs else new_costs
-            predecessors.setdefault(next_placed, []).append((placed, ()))
+            # ...or it is left out, which takes no height. That handles the same set as its band alone, the first one.
+            after, (lead_position,) = next_bands[0]
+            new_costs = np.minimum(costs_before + self.get_omission_cost(pieces[lead_position]), IMPOSSIBLE_COST)
+            costs[after] = np.minimum(costs[after], new_costs) if after in costs else new_costs
+            predecessors.setdefault(after, []).append((before, _NO_BAND))
 
         return costs, predecessors
 
