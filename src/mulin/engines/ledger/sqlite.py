@@ -53,12 +53,14 @@ class SqliteStore:
         # Table names are the only thing put into these texts; values are always bound.
         self._sql = {
             "head": f"SELECT number, hash FROM {head}",  # noqa: S608
-            # The rows of the commands that have the given keys. A command may write several rows, and each of them has
-            # the number of the first one in `first`.
+            # A command is one request to the ledger, such as a transfer, and has an idempotency key. It may write
+            # several rows, and each of them has the number of the first one in its column `first`.
+            # This query loads all rows of the commands that have the given keys.
             "rows": (
                 f"WITH first_numbers AS (SELECT first FROM {row} WHERE key IN {json_list}), "  # noqa: S608
                 f"command_rows AS (SELECT {columns} FROM {row} t "
-                # The index on `first` leaves out the first rows themselves, so those are found by `number`.
+                # This selects the same rows as `t.first IN first_numbers`, but can use indexes. The index on `first`
+                # is partial (WHERE first <> number), so each command's first row is looked up by `number` instead.
                 "WHERE t.number IN first_numbers OR (t.first IN first_numbers AND t.first <> t.number)) "
                 "SELECT * FROM command_rows "
                 # A row that ends a reservation of minutes names the reserving row in `settles`; that is loaded too.
@@ -66,20 +68,22 @@ class SqliteStore:
                 "ORDER BY 1"
             ),
             # The later rows that reverse or settle the given rows.
-            "answers": f"SELECT reverses, settles, number FROM {row} WHERE reverses IN {json_list} "  # noqa: S608
+            "later_rows": f"SELECT reverses, settles, number FROM {row} WHERE reverses IN {json_list} "  # noqa: S608
             f"UNION ALL SELECT reverses, settles, number FROM {row} WHERE settles IN {json_list}",
-            # The two accounts of which a ledger has only one each.
-            "roles": f"SELECT id FROM {account} WHERE kind IN ('issue', 'debt')",  # noqa: S608
+            "issue_and_debt": f"SELECT id FROM {account} WHERE kind IN ('issue', 'debt')",  # noqa: S608
             "pools": f"SELECT DISTINCT pool FROM {account} WHERE id IN {json_list} AND pool IS NOT NULL",  # noqa: S608
             "accounts": f"SELECT {ACCOUNT_COLUMNS} FROM {account} WHERE id IN {json_list} ORDER BY id",  # noqa: S608
-            # Each posting of the given visits: the visit, the count of its postings so far, and whether it stands.
-            "uses": f"SELECT t.visit, t.turn, NOT {build_cancelled_row_sql(prefix)} FROM {row} t "  # noqa: S608
+            # For each posting of the given visits: the visit, the count of its postings so far (`turn`), and whether
+            # the posting is not cancelled.
+            "visit_postings": f"SELECT t.visit, t.turn, NOT {build_cancelled_row_sql(prefix)} FROM {row} t "  # noqa: S608
             f"WHERE t.visit IN {json_list} ORDER BY t.visit, t.turn",
             # The services of the given helpers since a moment, without the cancelled ones.
             "services": "SELECT t.helper, t.number, t.served, t.began, t.ended, t.minutes, t.at "  # noqa: S608
             f"FROM {row} t WHERE t.helper IN {json_list} AND t.began >= ? "
             f"AND NOT {build_cancelled_row_sql(prefix)} ORDER BY t.number",
             "insert": f"INSERT INTO {row} ({ROW_COLUMNS}) VALUES ({row_placeholders})",  # noqa: S608
+            # Every change to an account raises its `seq`, so the WHERE refuses to overwrite a newer state with an
+            # older one. `flush` then finds too few saved accounts and raises.
             "account": f"INSERT INTO {account} ({ACCOUNT_COLUMNS}) VALUES ({account_placeholders}) "  # noqa: S608
             "ON CONFLICT (id) DO UPDATE SET floor = excluded.floor, ceiling = excluded.ceiling, pool = excluded.pool, "
             "status = excluded.status, seq = excluded.seq, posted = excluded.posted, held_out = excluded.held_out, "
@@ -119,7 +123,11 @@ class SqliteStore:
         return self.connection.execute(self._sql[name], values).fetchall()
 
     def load_locked(self, wanted: Needs) -> State:
-        """Load the part of the ledger that the commands need; the immediate transaction serves as the lock."""
+        """Load the part of the ledger that some commands need; the immediate transaction serves as the lock.
+
+        `wanted.keys` are the keys of the commands that are about to be posted, and of the transfers that they refer to.
+        A command's own rows exist only if it has been posted before and is now being repeated.
+        """
         command_rows = self._run_named_query("rows", json.dumps(wanted.keys))
         account_ids = self._list_needed_account_ids(wanted, command_rows)
         head = self._run_named_query("head")[0]
@@ -127,10 +135,10 @@ class SqliteStore:
 
         # The later rows that reverse or settle those rows; the numbers are bound once for each of the two.
         row_numbers = json.dumps([row[_NUMBER_COLUMN] for row in command_rows])
-        later_rows = self._run_named_query("answers", row_numbers, row_numbers) if command_rows else ()
+        later_rows = self._run_named_query("later_rows", row_numbers, row_numbers) if command_rows else ()
 
         # The rules on earning need to know whether a visit was credited before, and the helpers' other recent visits.
-        visit_postings = self._run_named_query("uses", json.dumps(wanted.visits)) if wanted.visits else ()
+        visit_postings = self._run_named_query("visit_postings", json.dumps(wanted.visits)) if wanted.visits else ()
         services = self._run_named_query("services", json.dumps(wanted.helpers), wanted.since) if wanted.helpers else ()
         return build_state_from_rows(
             self.policies,
@@ -152,8 +160,8 @@ class SqliteStore:
             account_ids.add(row[_SRC_COLUMN])
             if row[_DST_COLUMN] is not None:
                 account_ids.add(row[_DST_COLUMN])
-        if wanted.roles:  # the issue account and the debt account
-            account_ids |= {account for (account,) in self._run_named_query("roles")}
+        if wanted.roles:  # the issue account and the debt account, of which a ledger has only one each
+            account_ids |= {account for (account,) in self._run_named_query("issue_and_debt")}
 
         account_ids |= {pool for (pool,) in self._run_named_query("pools", json.dumps(sorted(account_ids)))}
         return sorted(account_ids)

@@ -29,8 +29,10 @@ def _convert_path_to_helper_changes(
 ) -> Chain:
     """Convert an augmenting path, a list of edges, into the households' changes of helper.
 
-    The path's edges are in turn made and broken. For example, [A-h1, B-h1, B-h2] means that A gets h1, B loses h1, and
-    B gets h2. If A's pair with h0 was dissolved beforehand, `former_helper_of` is {A: h0}, and A's move is h0 to h1.
+    The path's edges are in turn made and broken, beginning with a made one wherever the search started. For example,
+    [A-h1, B-h1, B-h2] means that A gets h1, B loses h1, and B gets h2.
+
+    If A's pair with h0 was dissolved beforehand, `former_helper_of` is {A: h0}, and A's move is h0 to h1.
     The chain's cost is that of the path alone: the dissolved pair is lost whichever path is taken.
     """
     made_edges = path[0::2]
@@ -40,7 +42,8 @@ def _convert_path_to_helper_changes(
     total = sum(int(cost[edge]) for edge in made_edges) - sum(int(cost[edge]) for edge in broken_edges)
 
     # An empty path means that no replacement was found. The dissolved pair's household then moves to "no helper".
-    households = list(dict.fromkeys(int(problem.rows[edge]) for edge in path)) or list(former_helper_of)
+    households_on_path = list(dict.fromkeys(int(problem.rows[edge]) for edge in path))
+    households = households_on_path if path else list(former_helper_of)
     moves = tuple(
         Move(
             problem.households[household],
@@ -86,8 +89,8 @@ def repair(
         Households whose edges or risk changed; they are paired anew.
     price : int
         A toll, not a dual price: the seconds that breaking a pair must save. 0 is exact: as good as solving anew.
-        Above 0 the parts are repaired one after another, so several at once are not jointly best; `verify` tells
-        the gap.
+        Above 0 each departure, arrival and change is repaired in turn, so several at once are not jointly best;
+        `verify` tells the gap.
 
     Returns
     -------
@@ -131,6 +134,8 @@ def repair(
 
 def _build_network(problem: Problem, plan: Plan, toll: int) -> ResidualNetwork:
     """Build a network with the old plan's prices and unmet needs, but without its pairs yet."""
+    # `plan.stability` is the number of seconds that was taken off the cost of existing pairs when the plan was solved.
+    # The plan's prices belong to those discounted costs, so the repair uses the same discount, whatever the toll.
     cost = discount_costs_of_current_pairs(problem, plan.stability)
     # A helper without capacity gets a price so high that every household would rather do without.
     is_unavailable = problem.capacity == 0  # by helper
@@ -159,18 +164,31 @@ def _keep_unaffected_pairs(network: ResidualNetwork, plan: Plan, changed_househo
 
 
 def _reset_changed_households(network: ResidualNetwork, changed_households: set[int]) -> None:
-    """Set each changed household's dual price to the cost of its cheapest option, so that none is cheaper.
+    """Give each changed household a new dual price, because the old one was based on its old edges and risk.
 
-    The old price was based on the old edges and risk. The options are to take a helper, which costs the edge plus
-    the helper's price, or to do without one and pay the penalty.
+    The search requires that none of a household's options is cheaper than its price. The cost of its cheapest option
+    is the highest price for which that holds.
     """
-    problem = network.problem
     for household in sorted(changed_households):
-        own_edges = slice(int(problem.start[household]), int(problem.start[household + 1]))
-        offers = network.cost[own_edges] + network.price[HELPER][problem.cols[own_edges]]
-        # The household starts afresh, so the penalty is that for its first missing helper (`unit` counts from 0).
-        penalty = problem.unmet_cost(household, unit=0) if problem.demand[household] else 0
-        network.price[HOUSEHOLD][household] = min(penalty, int(offers.min())) if len(offers) else penalty
+        network.price[HOUSEHOLD][household] = _compute_cheapest_option_cost(network, household)
+
+
+def _compute_cheapest_option_cost(network: ResidualNetwork, household: int) -> int:
+    """Return the least that a household without helpers must pay: for taking a helper, or for doing without one."""
+    problem = network.problem
+
+    # Taking a helper costs the edge plus the helper's price. A household's edges are numbered consecutively, from its
+    # `problem.start` up to that of the next household.
+    own_edges = slice(int(problem.start[household]), int(problem.start[household + 1]))
+    helper_costs = network.cost[own_edges] + network.price[HELPER][problem.cols[own_edges]]
+
+    # Doing without costs a penalty. `unit` is the number of helpers that the household already does without.
+    wants_helper = problem.demand[household] != 0
+    penalty = problem.unmet_cost(household, unit=0) if wants_helper else 0
+
+    if len(helper_costs) == 0:
+        return penalty
+    return min(penalty, int(helper_costs.min()))
 
 
 def _reopen_unmet_needs(network: ResidualNetwork, changed_households: set[int]) -> list[int]:
@@ -212,10 +230,12 @@ def _assign_helpers_to_waiting(network: ResidualNetwork, waiting_households: lis
 def _fill_free_slots(network: ResidualNetwork, joined_helpers: list[int], freed_helpers: set[int]) -> list[Chain]:
     """Give each helper more households for as long as that saves anything, and return the chains of moves.
 
-    `fill_free_slot` reads from a helper's price the most that one more household could save.
+    `joined_helpers` are new or can take more than before. `freed_helpers` have lost a household that changed.
     """
-    # A joined helper's price may not yet reflect what the helper is worth to the households, so it is worked out from
-    # their prices as the earlier steps have left them. A freed helper was part of the old plan and has such a price.
+    # `fill_free_slot` only searches if the helper's price is above the cost of taking one more household. So that price
+    # must first be raised to the most that any household would gain from the helper. For example, a household priced
+    # 500 that has an edge of cost 200 to the helper would gain 300.
+    # A freed helper was already available in the old plan, and keeps the price from there.
     for helper in joined_helpers:
         network.raise_helper_price(helper)
 

@@ -15,7 +15,8 @@ A change that has been made can be undone along the opposite arc, at the negativ
 Dijkstra's search cannot handle negative costs, so every node has a price: a lower bound on the cost of getting from
 it to the sink, whose own price is 0. The search uses the reduced cost of an arc a -> b, which is its cost plus the
 price of b less the price of a. For example, an edge of cost 60 from a household priced 100 to a helper priced 120 has
-the reduced cost 60 + 120 - 100 = 80. The prices are kept such that no reduced cost is negative.
+the reduced cost 60 + 120 - 100 = 80. The prices are kept such that no reduced cost is negative. Only a repair, which
+starts from the prices of an older plan, can break this rule.
 """
 
 from __future__ import annotations
@@ -69,11 +70,15 @@ class ResidualNetwork:
 
     def _index_initial_pairs(self, edges: Ints) -> None:
         """Keep the initial ("given") pairs sorted by household and by helper, for binary search in either order."""
+        # Edges are numbered household by household, so ascending `edges` are already sorted by household.
         self._given = edges
         self._given_rows = self.problem.rows[edges]  # the households of `_given`
+
+        # The same pairs, sorted by helper.
         cols = self.problem.cols[edges]
         self._given_by_helper = edges[np.argsort(cols, kind="stable")]
         self._given_cols = self.problem.cols[self._given_by_helper]  # the helpers of `_given_by_helper`
+
         self._changed: dict[int, bool] = {}  # edge -> whether it is a pair now
 
     def set_initial_pairs(self, edges: Ints) -> None:
@@ -162,11 +167,11 @@ class ResidualNetwork:
     def _iter_incoming_arcs(self, node: Node) -> Iterator[Arc]:
         """Yield the residual arcs into a node, each with the node that it comes from and its reduced cost.
 
-        These are the arcs of the module docstring and their opposites. For an arc other -> node, the reduced cost is
-        the arc's cost, plus this node's `price`, less the other node's price (0 for the sink).
+        Every reduced cost here is `arc_cost + to_price - from_price`. The sink's price is 0, so the arcs that come
+        from it have no `from_price`. An arc that undoes a change refunds its cost, so its `arc_cost` is negative.
         """
         kind, index = node
-        price = int(self.price[kind][index])
+        to_price = int(self.price[kind][index])
         if kind == HELPER:
             # household -> helper: a household that the helper does not have yet makes a pair.
             if index not in self._edges_of:
@@ -176,28 +181,32 @@ class ResidualNetwork:
             for edge in self._edges_of[index].tolist():
                 household = int(self.problem.rows[edge])
                 if household not in own_households:
-                    reduced_cost = int(self.cost[edge]) + price - int(self.price[HOUSEHOLD][household])
-                    yield (HOUSEHOLD, household), reduced_cost, edge
+                    arc_cost = int(self.cost[edge])
+                    from_price = int(self.price[HOUSEHOLD][household])
+                    yield (HOUSEHOLD, household), arc_cost + to_price - from_price, edge
 
             # sink -> helper: the helper has one household less, which refunds the load cost of the last one.
             load = self.count_households_of(index)
             if load:
-                yield GOAL, -self.problem.load_cost[load - 1] + price, NO_EDGE
+                arc_cost = -self.problem.load_cost[load - 1]
+                yield GOAL, arc_cost + to_price, NO_EDGE
 
             return
 
-        # helper -> household: one of the household's pairs is broken, which refunds its cost.
+        # helper -> household: one of the household's pairs is broken, which refunds its cost but pays the toll.
         for helper, edge in self.get_helpers_of(index).items():
-            reduced_cost = -int(self.cost[edge]) + price - int(self.price[HELPER][helper])
-            yield (HELPER, helper), reduced_cost + self.toll, edge
+            arc_cost = -int(self.cost[edge])
+            from_price = int(self.price[HELPER][helper])
+            yield (HELPER, helper), arc_cost + to_price - from_price + self.toll, edge
 
         # sink -> household: the household gets a helper that it lacked, which refunds the last penalty.
         left_out = int(self.unmet[index])
         if left_out:
-            yield GOAL, -self.problem.unmet_cost(index, left_out - 1) + price, NO_EDGE
+            arc_cost = -self.problem.unmet_cost(index, left_out - 1)
+            yield GOAL, arc_cost + to_price, NO_EDGE
 
     def _run_dijkstra(self, origin: Node, *, backwards: bool) -> tuple[dict[Node, int], dict[Node, tuple[Node, int]]]:
-        """Search as far as the sink; return the settled nodes' distances, and the node and edge before each node.
+        """Search as far as the sink; return the settled nodes' distances, and from where each node was reached.
 
         A forward search starts at a household that needs a helper. A search `backwards` follows the arcs against
         their direction, from a helper who has room for one more household.
@@ -205,7 +214,7 @@ class ResidualNetwork:
         arcs = self._iter_incoming_arcs if backwards else self._iter_outgoing_arcs
         tentative_distances = {origin: 0}
         distances: dict[Node, int] = {}
-        predecessors: dict[Node, tuple[Node, int]] = {}
+        reached_from: dict[Node, tuple[Node, int]] = {}  # node -> the neighbour nearer to the origin, and their edge
         heap = [(0, origin)]
         while heap:
             distance, node = heappop(heap)
@@ -217,22 +226,23 @@ class ResidualNetwork:
                 break
 
             for target, reduced_cost, edge in arcs(node):
-                # A backward search must bring a household to the origin. The direct arc sink -> origin would only
-                # take one of its own away again.
+                # A backward search looks for one more household for the helper at the origin. Going straight to the
+                # sink would mean that this helper gives up a household just to fill the slot again, which is no change.
                 if backwards and node == origin and target == GOAL:
                     continue
                 if target in distances:
                     continue
 
                 # Dijkstra's search needs costs of 0 or more. In a repair some can be negative, for example because
-                # prices were updated from distances that included tolls. Such a cost counts as 0.
+                # prices were updated from distances that included tolls. Such a cost counts as 0, so the path is then
+                # the cheapest by these adjusted costs, and not necessarily by the real ones.
                 new_distance = distance + max(0, reduced_cost)
                 if target not in tentative_distances or new_distance < tentative_distances[target]:
                     tentative_distances[target] = new_distance
-                    predecessors[target] = (node, edge)
+                    reached_from[target] = (node, edge)
                     heappush(heap, (new_distance, target))
 
-        return distances, predecessors
+        return distances, reached_from
 
     @staticmethod
     def _trace_augmenting_path(origin: Node, predecessors: dict[Node, tuple[Node, int]]) -> tuple[list[int], Node]:
@@ -271,7 +281,9 @@ class ResidualNetwork:
         origin = (HOUSEHOLD, household)
         distances, predecessors = self._run_dijkstra(origin, backwards=False)
         path_cost = distances[GOAL]
-        # Raising each settled node's price by its lead over the sink keeps all reduced costs from going negative.
+        # Each settled node's price rises by its lead over the sink. If a is at distance 10 and b at 40, a rises by 30
+        # more than b, so the reduced cost of a -> b falls by 30. It was at least 30, or b would have been nearer, so it
+        # does not become negative.
         for (kind, index), distance in distances.items():
             if kind != SINK:
                 self.price[kind][index] += path_cost - distance
@@ -297,25 +309,26 @@ class ResidualNetwork:
             Edges along the chain from the helper on, joined and parted in turn; None when nothing is saved.
 
         """
-        # Only the last arc, helper -> sink, can have a negative reduced cost. That is `load_cost - price`.
         load_cost = self._get_extra_household_cost(helper)
-        price = int(self.price[HELPER][helper])
-        if load_cost is None or load_cost >= price:
+        if load_cost is None:  # the helper is full
             return None
 
-        # The last arc gains `surplus`, and the rest of the cycle costs `path_cost`. For example, with price 300 and
-        # load cost 120, a chain pays only if the path from the sink to the helper costs less than 180.
-        surplus = price - load_cost
+        # The cycle has two parts, and only the last arc, helper -> sink, can gain anything. For example, with a price
+        # of 300 and a load cost of 120, its reduced cost is 120 - 300, which is a gain of 180.
+        slot_gain = int(self.price[HELPER][helper]) - load_cost
+        if slot_gain <= 0:
+            return None
+
+        # The other part is the path from the sink to the helper. The chain pays if that costs less than the gain.
         origin = (HELPER, helper)
         distances, predecessors = self._run_dijkstra(origin, backwards=True)
-        path_cost = min(distances.get(GOAL, surplus), surplus)
-
-        # This is needed even if no chain pays: the helper's price then falls to `load_cost`, so that the free slot's
-        # arc is no longer negative.
-        self._lower_prices(distances, path_cost)
-
-        if path_cost == surplus:  # no chain pays
+        chain_pays = GOAL in distances and distances[GOAL] < slot_gain
+        if not chain_pays:
+            # The slot stays free. This lowers the helper's price to `load_cost`, so its arc is no longer negative.
+            self._lower_prices(distances, path_cost=slot_gain)
             return None
+
+        self._lower_prices(distances, path_cost=distances[GOAL])
 
         path, (last_kind, last_index) = self._trace_augmenting_path(origin, predecessors)
         if last_kind == HOUSEHOLD:  # the chain ends by serving a household that was left out
@@ -329,8 +342,8 @@ class ResidualNetwork:
         """After a backward search, lower the price of each node by how much nearer than `path_cost` it lies.
 
         For example, with `path_cost` 100, a helper at distance 0 falls by 100 and a household at distance 30 by 70. The
-        reduced cost of the arc from that household to that helper then falls by 30. It was at least 30, or the
-        household would have been nearer, so it does not become negative.
+        reduced cost of household -> helper is `cost + helper's price - household's price`, so it falls by 30. It was at
+        least 30, or the household would have been nearer, so it does not become negative.
         """
         for (kind, index), distance in distances.items():
             if kind != SINK:

@@ -27,16 +27,18 @@ def _solve_by_augmenting_paths(problem: Problem, cost: Ints) -> tuple[Ints, Ints
 
     Return the edges that are pairs, the households' dual prices and the helpers' dual prices.
     """
-    # The search needs a lower bound for each price to start from. A helper's next household costs at least as much
-    # as the first one does.
+    # A price is the cost of the cheapest way to place one more pair, and the search needs a lower bound for it to start
+    # from. A helper's next household costs at least as much as the first one does.
     helper_price = np.full(len(problem.helpers), problem.load_cost[0], np.int64)
 
     # A household can do without a helper and pay the penalty, or take one and pay the edge plus that helper's price.
-    # It starts at the cheapest of these. For example, edges of 60 and 90 to helpers priced 0 give 60.
+    # Every way begins with one of these steps, so none is cheaper than their minimum. For example, edges of 60 and 90
+    # to helpers priced 0 give 60.
     household_price = problem.risk * problem.unmet
     offer_by_edge = cost + helper_price[problem.cols]
     np.minimum.at(household_price, problem.rows, offer_by_edge)  # each household keeps the lowest of its offers
 
+    # The network copies both price arrays, and `assign_helper_to` updates the copies.
     network = ResidualNetwork(problem, cost, household_price, helper_price)
     for household in np.argsort(-problem.risk, kind="stable").tolist():
         for _ in range(int(problem.demand[household])):
@@ -59,6 +61,15 @@ def _compute_exact_prices(problem: Problem, cost: Ints, edges: Ints) -> tuple[In
     return prices
 
 
+def _could_exceed_float64(problem: Problem) -> bool:
+    """Return whether the penalties could add up to more than SciPy, which computes in float64, can hold exactly."""
+    highest_risk = RISK_CLASSES  # risks are numbered from 1 to `RISK_CLASSES`
+    # Being left with no helper at all must outweigh every risk, so it can add this much to a household's own.
+    no_helper_surcharge = RISK_CLASSES
+    highest_penalty = (highest_risk + no_helper_surcharge) * problem.unmet
+    return highest_penalty * max(1, problem.units) >= FLOAT64_EXACT_LIMIT
+
+
 def solve(problem: Problem, *, backend: str = "auto", stability: int = 0) -> Plan:
     """Return the pairs that cover households by risk first and then cost least, with dual prices as proof.
 
@@ -70,7 +81,8 @@ def solve(problem: Problem, *, backend: str = "auto", stability: int = 0) -> Pla
         `csgraph` (SciPy's sparse matching; one helper per household), `pure` (shortest augmenting paths in
         Python) or `auto`: the first where it can be used.
     stability : int
-        Seconds by which a pair of today counts as nearer; the exact way to keep relationships.
+        Costs are in seconds. This many are taken off the cost of each pair that exists today, so that the plan tends
+        to keep it.
 
     Returns
     -------
@@ -112,9 +124,7 @@ def solve(problem: Problem, *, backend: str = "auto", stability: int = 0) -> Pla
     # SciPy's matching assigns exactly one column per row, so any other demand needs the Python solver.
     has_other_demand = problem.wanted is not None and bool((problem.demand != 1).any())
     cost = discount_costs_of_current_pairs(problem, stability)
-    # The highest risk is `RISK_CLASSES`, and as much again can be added to it (see the module's docstring).
-    highest_penalty = 2 * RISK_CLASSES * problem.unmet
-    exceeds_float64 = highest_penalty * max(1, problem.units) >= FLOAT64_EXACT_LIMIT  # SciPy computes in float64
+    exceeds_float64 = _could_exceed_float64(problem)
     is_beyond_csgraph = has_other_demand or exceeds_float64
     if backend == "csgraph" and is_beyond_csgraph:
         raise ValueError("csgraph pairs each household with one helper, and sums below 2**53 seconds")

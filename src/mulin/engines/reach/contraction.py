@@ -74,9 +74,13 @@ def contract_segments(a: Ints, b: Ints, keep: Bools) -> Chains:
 def _link_half_edges(tail: Ints, keep: Bools) -> Ints:
     """Return the half-edge on which the walk goes on after each one; the last of a chain is its own successor.
 
-    For example, take the segments 0-1 and 2-1. Their half-edges are number 0 (from point 0 to 1), 1 (1 to 0),
-    2 (2 to 1) and 3 (1 to 2), so `tail` is [0, 1, 2, 1]. At point 1, half-edge 0 goes on as 3, and 2 goes on as 1.
-    The result is [3, 1, 1, 3].
+    For example, take the segments 0-1 and 2-1, which meet at point 1:
+
+        half-edge   from point (`tail`)   to point   successor
+        0           0                     1          3
+        1           1                     0          1 (the end)
+        2           2                     1          1
+        3           1                     2          3 (the end)
     """
     half_edges = np.arange(len(tail))
     segments_at_point = np.bincount(tail, minlength=len(keep))
@@ -109,52 +113,69 @@ def _find_both_leaving_halves(tail: Ints, through_points: Ints, point_count: int
     return one_half, other_half
 
 
-def _build_chains(tail: Ints, chain_end: Ints, steps_to_end: Ints) -> Chains:
-    """Put the segments in the order of their chains; the three arrays are by half-edge.
+def _choose_one_half_per_segment(chain_end: Ints) -> Ints:
+    """Return one of the two half-edges of each segment, so that all those of a chain point the same way.
 
-    A chain is identified by its last half-edge, `chain_end`. For the segments 0-1 and 2-1, `chain_end` is
-    [3, 1, 1, 3]. The chain that ends in half-edge 1 is kept. It walks half-edge 2 (segment 1, forwards) and then
-    half-edge 1 (segment 0, backwards), so `order` is [1, 0] and the one edge runs from point 2 to point 0.
+    Every chain is found twice, once in each direction. The direction whose last half-edge has the lower number is kept.
     """
-    segment_count = len(tail) // 2
-    forward_halves = 2 * np.arange(segment_count)
+    forward_halves = np.arange(0, len(chain_end), 2)
     backward_halves = forward_halves + 1
+    is_forward_kept = chain_end[forward_halves] < chain_end[backward_halves]
+    return np.where(is_forward_kept, forward_halves, backward_halves)
 
-    # These three are by segment. Every chain is found in both directions: keep the one whose last half-edge has the
-    # lower number.
-    is_forward = chain_end[forward_halves] < chain_end[backward_halves]
-    chosen_halves = np.where(is_forward, forward_halves, backward_halves)
-    chain_of_segment = chain_end[chosen_halves]
 
-    # Sort the segments by chain, and within a chain by falling distance to its end; the last key sorts first.
-    order = np.lexsort((-steps_to_end[chosen_halves], chain_of_segment))
+def _sort_halves_in_walking_order(halves: Ints, chain_end: Ints, steps_to_end: Ints) -> Ints:
+    """Sort half-edges by chain, and within a chain from its first half-edge to its last."""
+    sort_keys = (-steps_to_end[halves], chain_end[halves])  # lexsort sorts by the last key first
+    return halves[np.lexsort(sort_keys)]
 
-    # These three are by position in `order`.
-    ordered_halves = chosen_halves[order]
-    ordered_chains = chain_of_segment[order]
-    starts_chain = np.diff(ordered_chains, prepend=-1) != 0  # -1 is no chain, so the first segment starts one
 
-    # The rest are by chain. `start` has the position at which each begins, and lastly where the final one ends.
-    start = np.concatenate([np.flatnonzero(starts_chain), [segment_count]])
-    first_halves = ordered_halves[start[:-1]]
-    last_halves = ordered_halves[start[1:] - 1]
+def _build_chains(tail: Ints, chain_end: Ints, steps_to_end: Ints) -> Chains:
+    """Put the segments in the order of their chains.
+
+    For each half-edge, `tail` is the point at which it starts, `chain_end` the last half-edge of its chain, which
+    identifies that chain, and `steps_to_end` the number of steps to there.
+    """
+    # `walk` has the half-edges of the first chain in the order in which they are walked, then those of the second, etc.
+    walk = _sort_halves_in_walking_order(_choose_one_half_per_segment(chain_end), chain_end, steps_to_end)
+
+    # Chain c is `walk[start[c]:start[c + 1]]`. If `chain_end[walk]` is [4, 4, 4, 9, 9], `start` is [0, 3, 5].
+    starts_chain = np.diff(chain_end[walk], prepend=-1) != 0  # -1 is no chain, so the first half-edge starts one
+    start = np.concatenate([np.flatnonzero(starts_chain), [len(walk)]])
+
+    first_halves = walk[start[:-1]]
+    last_halves = walk[start[1:] - 1]
     reversed_last_halves = last_halves ^ 1  # these start where the chains end
     return Chains(
-        order=order, forward=is_forward[order], start=start, tail=tail[first_halves], head=tail[reversed_last_halves]
+        order=walk // 2,  # segment i has the half-edges 2 i (forward) and 2 i + 1
+        forward=walk % 2 == 0,
+        start=start,
+        tail=tail[first_halves],
+        head=tail[reversed_last_halves],
     )
 
 
 def _compute_half_edge_chain_positions(successor: Ints) -> tuple[Ints, Ints, Ints]:
-    """Return each half-edge's chain end and its steps to that end, and the half-edges on closed loops."""
-    # `ahead` is the half-edge that lies `steps` further on. Each round doubles the steps, until the end is reached.
+    """Return each half-edge's chain end and its steps to that end, and the half-edges on closed loops.
+
+    `ahead[h]` is the half-edge that lies `steps[h]` steps after h. In each round, h takes over the jump of the
+    half-edge that it points at, so the jumps double until they reach the end. For the chain 0 -> 1 -> 2 -> 3 -> 4:
+
+        round   ahead             steps
+        0       [1, 2, 3, 4, 4]   [1, 1, 1, 1, 0]
+        1       [2, 3, 4, 4, 4]   [2, 2, 2, 1, 0]
+        2       [4, 4, 4, 4, 4]   [4, 3, 2, 1, 0]
+    """
+    is_chain_end = successor == np.arange(len(successor))
     ahead = successor.copy()
-    steps = (successor != np.arange(len(successor))).astype(np.int64)  # 0 at a chain's end, else 1
+    steps = (~is_chain_end).astype(np.int64)
     previous_unfinished_count = -1
     while True:
-        unfinished = np.flatnonzero(successor[ahead] != ahead)
-        # An open chain finishes from its end backwards: first the half-edges 1 step from it, then those up to 2, 4, 8
-        # steps. While any of it is unfinished, each round therefore lowers the count. A ring never finishes.
-        if len(unfinished) == 0 or len(unfinished) == previous_unfinished_count:
+        unfinished = np.flatnonzero(~is_chain_end[ahead])  # those that do not point at an end yet
+        # Each round finishes at least one half-edge of every unfinished chain that has an end. So if a round finished
+        # none, the remaining half-edges are on rings, which have no end.
+        only_rings_remain = len(unfinished) == previous_unfinished_count
+        if len(unfinished) == 0 or only_rings_remain:
             return ahead, steps, unfinished
         previous_unfinished_count = len(unfinished)
         steps += steps[ahead]
@@ -162,9 +183,12 @@ def _compute_half_edge_chain_positions(successor: Ints) -> tuple[Ints, Ints, Int
 
 
 def _pick_one_point_per_closed_loop(a: Ints, b: Ints, segments: Ints, point_count: int) -> Ints:
+    """Return the lowest-numbered point of each ring that the given segments form."""
     links = (a[segments], b[segments])
     graph = scipy.sparse.coo_array((np.ones(len(segments)), links), shape=(point_count, point_count))
     _, loop_by_point = scipy.sparse.csgraph.connected_components(graph, directed=False)
-    loop_points = np.unique(np.concatenate(links))
+
+    loop_points = np.unique(np.concatenate(links))  # every point that is on a ring, ascending
+    # `return_index` gives the position at which each ring first occurs: the rings [7, 7, 9, 7, 9] give [0, 2].
     _, first_of_each_loop = np.unique(loop_by_point[loop_points], return_index=True)
     return loop_points[first_of_each_loop]

@@ -91,13 +91,14 @@ class Costs:
     def from_start(self) -> Times:
         """Return the slots' weights for searching forwards from a starting point.
 
-        For example, a hill takes 90 s from u up to v and 60 s back down. The search steps from row v to column u. That
-        slot belongs to the arc u -> v, and `to_goal` gives it 90 s. A forward search really walks from v to u, so here
-        it gets the 60 s of the opposite arc. Swapping the two halves of `arc_ms` does that for all arcs.
+        The matrix is laid out for `to_goal`, whose search moves against the walker: its step from u to v costs the walk
+        from v to u. A forward search moves with the walker, so the same step must cost the walk from u to v. Every
+        edge's two times are therefore exchanged.
         """
         edge_count = len(self.net.u)
-        reversed_arc_ms = np.concatenate([self.arc_ms[edge_count:], self.arc_ms[:edge_count]])
-        return self._min_over_parallel_arcs(reversed_arc_ms)
+        u_to_v_ms = self.arc_ms[:edge_count]
+        v_to_u_ms = self.arc_ms[edge_count:]
+        return self._min_over_parallel_arcs(np.concatenate([v_to_u_ms, u_to_v_ms]))
 
     def _min_over_parallel_arcs(self, arc_ms: Times) -> Times:
         """Return the least time in each slot of the sparse graph; parallel edges share a slot."""
@@ -128,18 +129,21 @@ class Costs:
 
         The time is in proportion to the distance: 2 m into a segment of 10 m and 8000 ms take 1600 ms.
 
-        Callers subtract these times from each other, or from the whole segment's, to get the time between two spots.
-        A blocked segment therefore shares out `BLOCKED` in proportion too; otherwise such a difference would be 0.
-        That number is so large that even 1 mm of a blocked segment of 50 m takes more than a day.
+        A part of a blocked segment gets its proportion of `BLOCKED` in the same way. That does not mark it as blocked,
+        but makes it far too slow to walk: 1 mm of a blocked segment of 50 m takes more than a day. Callers get the time
+        between two spots by subtraction, which would give 0 if both spots had the full `BLOCKED`.
         """
         length = np.maximum(self.net.length_mm[segment], 1)
-        # `BLOCKED * along_mm` could overflow, so it is divided first. The whole segment still gets exactly `BLOCKED`.
-        blocked_ms = np.where(along_mm >= length, BLOCKED, BLOCKED // length * along_mm)
+
+        # `BLOCKED * along_mm` could overflow, so the blocked and the passable times are computed separately. Dividing
+        # first rounds down, so a spot at the segment's end is given exactly `BLOCKED`.
+        blocked_ms_per_mm = BLOCKED // length
+        blocked_part_ms = np.where(along_mm >= length, BLOCKED, blocked_ms_per_mm * along_mm)
 
         def compute_partial_ms(whole_ms: Ints) -> Ints:
             is_blocked = whole_ms >= BLOCKED
-            passable_whole_ms = np.where(is_blocked, 0, whole_ms)  # keeps `BLOCKED` out of the product
-            return np.where(is_blocked, blocked_ms, passable_whole_ms * along_mm // length)
+            passable_part_ms = np.where(is_blocked, 0, whole_ms) * along_mm // length
+            return np.where(is_blocked, blocked_part_ms, passable_part_ms)
 
         return compute_partial_ms(self.ahead[segment]), compute_partial_ms(self.back[segment])
 
@@ -202,9 +206,9 @@ def compute_flat_ground_walking_times(
     else:
         flat_ms = np.where(climbed, length_mm * (walker.stairs_ms_per_m / 1000), flat_ms)
 
-    # `wheels` is only about ramps. A `kerb_ms` of None marks a walker who can pass neither kerbs nor ways that are
-    # unfit for wheelchairs.
-    if walker.kerb_ms is None:
+    # The ways that are unfit for wheelchairs (NO_WHEELS) are closed to the walkers who cannot get over a kerb.
+    can_pass_kerbs = walker.kerb_ms is not None
+    if not can_pass_kerbs:
         blocked |= (flags & Way.NO_WHEELS) > 0
 
     return flat_ms, blocked

@@ -45,6 +45,18 @@ def _list_distinct_pairs(point: Ints, segment: Ints, segment_count: int) -> tupl
     return key // segment_count, key % segment_count
 
 
+def _widen_radius_to_midpoints(radius_m: Floats) -> Floats:
+    """Return the radius within which to look for pieces' midpoints, so as to miss no segment within `radius_m`.
+
+    A segment may come within the radius with just the tip of a piece, and the midpoint is up to half a piece from
+    there. For example, with pieces of 40 m, a segment that is 50 m away has a midpoint within 70 m.
+    """
+    midpoint_radius = radius_m + PIECE_M / 2
+    # The tree measures in a flat projection, which is up to 1% off across a city. Adding 2% and 0.1 m covers that with
+    # room to spare. Finding too many does no harm, as the distances are measured exactly afterwards.
+    return midpoint_radius * 1.02 + 0.1
+
+
 def _pair_points_with_near_segments(net: Network, lon7: Ints, lat7: Ints, radius_m: float | None) -> tuple[Ints, Ints]:
     """Return the point and the segment of every pair that may be within the radius, or by default may be nearest.
 
@@ -54,15 +66,14 @@ def _pair_points_with_near_segments(net: Network, lon7: Ints, lat7: Ints, radius
     segment_of_piece, tree = net.pieces
     xy = net.project(lon7, lat7)
     if radius_m is None:
-        # The nearest midpoint lies on some segment, so the nearest segment cannot be further away than that.
+        # The nearest segment is wanted. The segment of the nearest midpoint is one candidate, so there is no need to
+        # look further than that midpoint.
         search_radius, _nearest_piece = tree.query(xy)
     else:
         search_radius = np.full(len(xy), radius_m)
 
-    # A segment that comes within the radius has a piece there, whose midpoint is at most half a piece further away.
-    midpoint_radius = np.atleast_1d(search_radius) + PIECE_M / 2
-    # The local plane stretches east-west by up to a percent across a city: widen before measuring exactly.
-    near_pieces = tree.query_ball_point(xy, midpoint_radius * 1.02 + 0.1, return_sorted=False)
+    midpoint_radius = _widen_radius_to_midpoints(np.atleast_1d(search_radius))
+    near_pieces = tree.query_ball_point(xy, midpoint_radius, return_sorted=False)
 
     # Flatten the lists: [[5, 6], [2]] gives the pieces [5, 6, 2] and their points [0, 0, 1].
     piece_counts = np.array([len(pieces) for pieces in near_pieces], np.int64)
@@ -94,14 +105,18 @@ def project_onto_segments(net: Network, lon7: Ints, lat7: Ints, radius_m: float 
     # The nearest spot is the foot of the perpendicular, or the segment's end if the foot lies beyond it.
     squared_length = along_x**2 + along_y**2
     divisor = np.where(squared_length > 0, squared_length, 1.0)  # a segment may have no length
-    share = np.clip(-(to_start_x * along_x + to_start_y * along_y) / divisor, 0.0, 1.0)
+    dot_product = -(to_start_x * along_x + to_start_y * along_y)  # negated, to use the vector from start to point
+    share = np.clip(dot_product / divisor, 0.0, 1.0)  # 0 at the segment's start, 1 at its end
     metres = np.hypot(to_start_x + share * along_x, to_start_y + share * along_y)
     projections = Projections(point, segment, metres, share)
     return projections if radius_m is None else projections.select_rows(metres <= radius_m)
 
 
 def find_crossed_barriers(net: Network, lon7: Ints, lat7: Ints, foot: Projections) -> Ints:
-    """Return the flags of the walls and water crossed by the line from each point to its projection, shape (K,)."""
+    """Return the flags of the walls and water crossed by the line from each point to its projection.
+
+    `foot` holds the projections, and the result has one value for each of them, 0 if nothing is crossed.
+    """
     flags, tree = net.barriers
     crossed = np.zeros(len(foot.point), np.int64)
     if len(flags):
@@ -111,7 +126,8 @@ def find_crossed_barriers(net: Network, lon7: Ints, lat7: Ints, foot: Projection
         projection_xy = start_xy + (end_xy - start_xy) * foot.share[:, None]
         lines = shapely.linestrings(np.stack([point_xy, projection_xy], axis=1))
         # "crosses": a door in a wall, or a path along a bank, touches it and is not stopped.
+        # The query returns two arrays with one entry for each crossing: the line, and the barrier that it crosses.
         line_index, barrier = tree.query(lines, predicate="crosses")
-        np.bitwise_or.at(crossed, line_index, flags[barrier])  # a line gathers the flags of all that it crosses
+        np.bitwise_or.at(crossed, line_index, flags[barrier])  # `crossed[line] |= flag` for each crossing
 
     return crossed
