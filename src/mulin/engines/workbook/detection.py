@@ -15,7 +15,7 @@ import re
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from mulin.engines.workbook import hints, parts
 from mulin.engines.workbook.body import TableBody, classify_table_body_rows, is_placeholder_value
@@ -176,15 +176,16 @@ def _read_table_row_values(grid: SheetView, number: int, columns: Sequence[Colum
     continued_columns = []  # whose value stands in a merged cell that begins further up
     empty_columns = []
     for column in columns:
-        area = grid.find_area(number, column.number)
-        value = grid.read_row(area.top).get(area.left) if area.left == column.number else None
+        area = grid.find_area(number, column.number)  # the merged cell that covers this one, or the cell itself
+        is_first_column_of_area = area.left == column.number
+        value = grid.read_row(area.top).get(area.left) if is_first_column_of_area else None
         if value is not None and not is_placeholder_value(value):
             values[column.number] = value
             if area.top < number:
                 continued_columns.append(column.number)
         elif grid.sheet.has_formula(number, column.number):
             results[column.number] = grid.sheet.read_cell(number, column.number).value
-        elif area.top == number and area.left == column.number and not column.reserved:
+        elif area.top == number and is_first_column_of_area and not column.reserved:  # reserved: e.g. for signatures
             empty_columns.append(column.number)
 
     open_columns = tuple(column_number for column_number in empty_columns if not grid.is_locked(number, column_number))
@@ -194,7 +195,7 @@ def _read_table_row_values(grid: SheetView, number: int, columns: Sequence[Colum
 def _find_row_label_columns(
     grid: SheetView, heads: TableHeader, body: TableBody, columns: Sequence[Column]
 ) -> tuple[list[int], int]:
-    """Return the leading columns that label the rows of a statistics table, and the units-of-measure column."""
+    """Return the leading columns that label the rows of a statistics table, and the units-of-measure column or 0."""
     label_columns: list[int] = []
     unit_column = 0
     by_number = {column.number: column for column in columns}
@@ -236,30 +237,32 @@ def _label_statistics_table_rows(
 ) -> list[Row]:
     """Label a statistics table's rows; one that is indented or says 其中 (of which) nests under the one above."""
     labelled_rows: list[Row] = []
-    parent_heads: tuple[str, ...] = ()  # of the last row that was not nested
+    parent_labels: tuple[str, ...] = ()  # of the last row that was not nested
     for row in rows:
         cell_texts = [grid.read_text(row.number, column) for column in label_columns]
-        texts = list(dict.fromkeys(filter(None, cell_texts)))
-        split_texts = [hints.split_column_heading_and_notes(text) for text in texts]
+        label_texts = list(dict.fromkeys(filter(None, cell_texts)))
+        split_texts = [hints.split_column_heading_and_notes(text) for text in label_texts]
         names = [name for name, _note, _starred in split_texts]
         label_notes = [note for _name, note, _starred in split_texts]
-        own_heads = tuple(filter(None, (_SUBTOTAL_PREFIX.sub("", name) for name in names)))
+        own_labels = tuple(filter(None, (_SUBTOTAL_PREFIX.sub("", name) for name in names)))
 
         says_of_which = bool(names and _SUBTOTAL_PREFIX.match(names[0]))
         is_indented = _is_row_indented(grid, row.number, label_columns)
         if says_of_which or is_indented:
-            heads = (*parent_heads, *own_heads)
+            label_path = (*parent_labels, *own_labels)
         else:
-            heads = parent_heads = own_heads
+            label_path = parent_labels = own_labels
 
         sections_above = [text for number, text in body.sections.items() if number < row.number]
         if sections_above:
             section_name, _notes, _starred = hints.split_column_heading_and_notes(sections_above[-1])
-            heads = (section_name, *heads)
+            label_path = (section_name, *label_path)
 
         unit = _find_row_unit(grid, row.number, unit_column, label_notes)
         figure_columns = tuple(column for column in row.open if column > max(label_columns))
-        labelled_rows.append(replace(row, heads=heads, unit=unit, label=" / ".join(texts), open=figure_columns))
+        labelled_rows.append(
+            replace(row, heads=label_path, unit=unit, label=" / ".join(label_texts), open=figure_columns)
+        )
 
     return labelled_rows
 
@@ -311,22 +314,25 @@ def _find_halves(
 ) -> list[_Half]:
     """Return a statistics table's halves from left to right; `label_columns` and `unit_column` are the first one's.
 
-    A layout's columns include the labels of the first half only, so the values of a later half are only its figures.
-    For example, in 指标 | 数量 | 指标 | 数量 the first half has its labels in column 1 and its values in 1 and 2.
-    The second has its labels in column 3 and its values in column 4.
+    For example, 指标 | 数量 | 指标 | 数量 has two halves, at the offsets 0 and 2 from the table's first column.
     """
     last_text_column = max([*label_columns, unit_column])
-    # Each half lies `offset` columns to the right of the first, and ends where the next begins.
     offsets = parts.find_statistics_table_repeat_offsets(grid, body, columns, label_columns, last_text_column)
-    ends = [*(columns[0].number + offset for offset in offsets[1:]), columns[-1].number + 1]
+    half_starts = [columns[0].number + offset for offset in offsets]
+    table_end = columns[-1].number + 1
+    half_ends = [*half_starts[1:], table_end]
 
     halves = []
-    for offset, end in zip(offsets, ends, strict=True):
+    for offset, half_end in zip(offsets, half_ends, strict=True):
         half_label_columns = [column + offset for column in label_columns]
         half_unit_column = unit_column + offset if unit_column else 0
-        is_first_half = offset == 0
-        first_value_column = 1 if is_first_half else max(half_label_columns) + 1
-        halves.append(_Half(half_label_columns, half_unit_column, value_columns=range(first_value_column, end)))
+        if offset == 0:
+            value_columns = range(1, half_end)  # everything from the left edge of the sheet, including the labels
+        else:
+            # `_read_statistics_table` drops the repeated label columns, so no values are kept for them.
+            first_column_after_labels = max(half_label_columns) + 1
+            value_columns = range(first_column_after_labels, half_end)
+        halves.append(_Half(half_label_columns, half_unit_column, value_columns))
     return halves
 
 
@@ -383,6 +389,40 @@ def _guess_table_kind(columns: Sequence[Column]) -> TableKind:
     return "counts"
 
 
+class _TableContent(NamedTuple):
+    """The part of a layout that is read differently for each kind of table."""
+
+    kind: TableKind
+    columns: Sequence[Column]
+    rows: Sequence[Row]
+    totals: Sequence[Row]
+    table_parts: tuple[Part, ...] = ()
+    label_columns: Sequence[int] = ()
+
+
+def _read_empty_list(
+    grid: SheetView, body: TableBody, columns: Sequence[Column], side_by_side_lists: tuple[Part, ...]
+) -> _TableContent:
+    totals = [_read_table_row_values(grid, number, columns) for number in body.totals]
+    table_parts = side_by_side_lists or parts.find_table_sections(body)
+    return _TableContent("blank", columns, rows=(), totals=totals, table_parts=table_parts)
+
+
+def _read_table_with_entries(
+    grid: SheetView, heads: TableHeader, body: TableBody, columns: Sequence[Column], chosen_kind: TableKind | None
+) -> _TableContent:
+    """Read a statistics table if that kind is chosen or guessed and the rows have labels, and otherwise a list."""
+    label_columns, unit_column = _find_row_label_columns(grid, heads, body, columns)
+    kind = chosen_kind or _guess_table_kind(columns)
+    if kind == "counts" and label_columns:
+        rows, totals, kept_columns = _read_statistics_table(grid, body, columns, label_columns, unit_column)
+        return _TableContent("counts", kept_columns, rows, totals, label_columns=label_columns)
+
+    rows = [_read_table_row_values(grid, number, columns) for number in body.entries]
+    totals = [_read_table_row_values(grid, number, columns) for number in body.totals]
+    return _TableContent("rows", columns, rows, totals, table_parts=parts.find_table_sections(body))
+
+
 def _read_table_layout(
     book: Workbook, grid: SheetView, heads: TableHeader, examples: Sequence[int] | None, chosen_kind: TableKind | None
 ) -> Layout:
@@ -397,33 +437,16 @@ def _read_table_layout(
     serial_columns = {column.number for column in list_columns if column.serial}
     body = classify_table_body_rows(grid, heads, column_numbers, serial_columns, examples)
 
-    # Side-by-side lists and panels only say where new entries go in an empty list. A table that has entries is read
-    # one row of the sheet at a time, across all of its columns.
-    all_columns = header_columns if body.entries else list_columns
-    label_columns, unit_column = _find_row_label_columns(grid, heads, body, all_columns)
-    wanted_kind = chosen_kind or _guess_table_kind(all_columns)
-
-    kind: TableKind
-    table_parts: tuple[Part, ...]
-    if body.entries and label_columns and wanted_kind == "counts":
-        kind = "counts"
-        table_parts = ()
-        rows, totals, columns = _read_statistics_table(grid, body, all_columns, label_columns, unit_column)
+    # Side-by-side lists and panels only say where new entries go, so a table that has entries is not split into them.
+    if body.entries:
+        content = _read_table_with_entries(grid, heads, body, header_columns, chosen_kind)
     else:
-        columns = all_columns
-        rows = [_read_table_row_values(grid, number, columns) for number in body.entries]
-        totals = [_read_table_row_values(grid, number, columns) for number in body.totals]
-        if rows:
-            kind = "rows"
-            table_parts = parts.find_table_sections(body)
-        else:
-            kind = "blank"
-            table_parts = side_by_side_lists or parts.find_table_sections(body)
+        content = _read_empty_list(grid, body, list_columns, side_by_side_lists)
 
     # A panel is given by its distance in columns from the first. For example, 序号 | 姓名 | 序号 | 姓名 has the panels
     # (0, 2), and the layout lists only the first panel's two columns.
-    panels = (0,) if rows else parts.find_repeated_column_group_offsets(columns)
-    columns_per_panel = len(columns) // len(panels)
+    panels = (0,) if content.rows else parts.find_repeated_column_group_offsets(content.columns)
+    columns_per_panel = len(content.columns) // len(panels)
 
     doubts: dict[LayoutDoubt, bool] = {
         "heads": not heads.sure,
@@ -433,18 +456,18 @@ def _read_table_layout(
     layout = Layout(
         sheet=grid.sheet.name,
         sheets=tuple(sheet.name for sheet in book.sheets if not sheet.hidden),
-        kind=kind,
+        kind=content.kind,
         head_rows=(heads.top, heads.bottom),
-        columns=tuple(columns[:columns_per_panel]),
-        rows=tuple(rows),
+        columns=tuple(content.columns[:columns_per_panel]),
+        rows=tuple(content.rows),
         free_rows=tuple(body.free),
         example_rows=tuple(body.examples),
-        total_rows=tuple(totals),
-        label_columns=tuple(label_columns) if kind == "counts" else (),
+        total_rows=tuple(content.totals),
+        label_columns=tuple(content.label_columns),
         protected=grid.sheet.protected,
         open_ended=body.open_ended,
         panels=panels,
-        parts=table_parts,
+        parts=content.table_parts,
         doubts=tuple(doubt for doubt, applies in doubts.items() if applies),
     )
     return _add_texts_around_table(book, grid, heads, body, layout)
@@ -540,13 +563,24 @@ def detect_sheet_layout(
     return replace(layout, doubts=("sheet", *layout.doubts)) if len(candidates) > 1 else layout
 
 
+class _Corrections(NamedTuple):
+    """What a user has said about one table, overriding the detection; None leaves a value to be detected."""
+
+    head_rows: tuple[int, int] | None
+    example_rows: Sequence[int] | None
+    kind: TableKind | None
+
+
 def _detect_word_tables(
-    package: OfficePackage, document: Document, sheet: str | None, answers: dict[str, Any]
+    package: OfficePackage,
+    document: Document,
+    sheet: str | None,
+    corrections: _Corrections,
+    knows: HeadingPredicate | None,
 ) -> dict[str, Layout]:
     """Return the layouts of a document's lists and count tables, each of which counts as a sheet.
 
-    `answers` are the keyword arguments of `read_form`, with which a user corrects the detection. They hold for `sheet`,
-    or else for the first table found. Each table is first detected without them, to decide whether it counts at all.
+    The `corrections` are for the table named `sheet`, or else for the first table that is accepted.
     """
     sheets = list_word_sheets(package)
     if not sheets:
@@ -556,31 +590,44 @@ def _detect_word_tables(
     # If the document asks for one person's name, its tables are mostly part of that person's form and not lists.
     has_own_name = asks_for_one_name(document, sheets.values())
     # Giving the header rows of a document's only table says that it is a list or count table, whatever it looks like.
-    is_chosen_by_header = len(sheets) == 1 and answers["head_rows"]
+    is_chosen_by_header = len(sheets) == 1 and corrections.head_rows
 
     layouts: dict[str, Layout] = {}
     for name, word_sheet in sheets.items():
-        is_first_found = not layouts
-        answers_apply = (name == sheet) if sheet else is_first_found
-        with suppress(BadWorkbookError):  # a table that cannot be read, with or without the answers, is left out
-            layout = detect_sheet_layout(book, name, knows=answers["knows"])
+        with suppress(BadWorkbookError):  # a table that cannot be read is left out
+            layout = detect_sheet_layout(book, name, knows=knows)
             if not isinstance(layout, Layout):
                 continue
-            if is_chosen_by_header or is_table_of_rows(layout, word_sheet, has_own_name=has_own_name):
-                layouts[name] = _correct_layout(book, name, layout, answers) if answers_apply else layout
+            if not (is_chosen_by_header or is_table_of_rows(layout, word_sheet, has_own_name=has_own_name)):
+                continue
+
+            is_first_accepted = not layouts
+            needs_corrections = (name == sheet) if sheet else is_first_accepted
+            layouts[name] = _correct_layout(book, name, layout, corrections, knows) if needs_corrections else layout
     return layouts
 
 
-def _correct_layout(book: Workbook, sheet: str, layout: Layout, answers: dict[str, Any]) -> Layout:
-    """Detect a table again with the user's answers; keep `layout` if that gives a form for one person instead."""
-    corrected = detect_sheet_layout(book, sheet, **answers)
+def _correct_layout(
+    book: Workbook, sheet: str, layout: Layout, corrections: _Corrections, knows: HeadingPredicate | None
+) -> Layout:
+    """Detect a table again with the user's corrections; keep `layout` if that gives a form for one person instead."""
+    corrected = detect_sheet_layout(
+        book,
+        sheet,
+        head_rows=corrections.head_rows,
+        example_rows=corrections.example_rows,
+        kind=corrections.kind,
+        knows=knows,
+    )
     return corrected if isinstance(corrected, Layout) else layout
 
 
-def _detect_word_form(package: OfficePackage, sheet: str | None, **answers: Any) -> Layout | Document:
+def _detect_word_form(
+    package: OfficePackage, sheet: str | None, corrections: _Corrections, knows: HeadingPredicate | None
+) -> Layout | Document:
     """Detect a list or a count table in a Word document, or else the blanks of a form for one person."""
     document = _build_single_person_form(WordFile(package).fields)
-    layouts = _detect_word_tables(package, document, sheet, answers)
+    layouts = _detect_word_tables(package, document, sheet, corrections, knows)
 
     if layouts and (not sheet or sheet in layouts):
         first_table = next(iter(layouts))
@@ -624,7 +671,7 @@ def read_form(
     """
     package = OfficePackage(data)
     if is_word_document(package):
-        return _detect_word_form(package, sheet, head_rows=head_rows, example_rows=example_rows, kind=kind, knows=knows)
+        return _detect_word_form(package, sheet, _Corrections(head_rows, example_rows, kind), knows)
 
     book = Workbook(package)
     try:

@@ -238,39 +238,57 @@ class _BlankFinder:
             if cell.area.top == row:
                 yield from self.find_blanks_in_cell(cells, position)
 
-    def find_blanks_in_subtable_row(self, row: int, row_cells: list[FormCell]) -> Iterator[BlankLocation]:
-        """Yield the fields to fill in a nested table's row; several such rows are taken to describe other people."""
-        self.subtable_line += 1
+    def _read_subtable_title(self, row: int, *, has_several_rows: bool) -> str:
+        """Return the label that says whom a nested table's row is about.
+
+        That is a merged cell on the table's left, or else the section's title:
+
+            | 家庭 | 姓名    | 关系    |
+            | 成员 | (empty) | (empty) |    家庭成员 is one cell, merged over both rows
+        """
         first_cell = self.rows[row][0]
         is_merged_from_above = first_cell.area.top < row
-        group = first_cell.text if is_merged_from_above else self.section
-        has_several_rows = self.subtable_line > 1 or self.is_empty_table_row(row + 1)
-        group_heading, _notes, _starred = split_column_heading_and_notes(group)
-        if has_several_rows and _OWN_DETAILS_TITLE.fullmatch(group_heading):
-            group = "其他人员"
+        title = first_cell.text if is_merged_from_above else self.section
 
-        line = self.subtable_line if has_several_rows else 0
+        # Under no title, or one such as 基本情况, a blank is taken to be about the form's own person. A table of
+        # several rows is taken to list other people, so it is given a title that says so.
+        heading, _notes, _starred = split_column_heading_and_notes(title)
+        if has_several_rows and _OWN_DETAILS_TITLE.fullmatch(heading):
+            return "其他人员"
+        return title
+
+    def find_blanks_in_subtable_row(self, row: int, row_cells: list[FormCell]) -> Iterator[BlankLocation]:
+        """Yield the empty cells of a nested table's row, labelled with the table's title and their column's header."""
+        self.subtable_line += 1
+        has_several_rows = self.subtable_line > 1 or self.is_empty_table_row(row + 1)
+        title = self._read_subtable_title(row, has_several_rows=has_several_rows)
+        line = self.subtable_line if has_several_rows else 0  # the only row of a table gets no number
+
         for field in row_cells:
             head = self.subtable_heads.get((field.area.left, field.area.right))
             if head and not field.text.strip():
                 slot = TextSlot(start=0, end=len(field.text), label="", kind="text")
-                yield _build_fillable_field_location((field,), slot, [group, head], line)
+                yield _build_fillable_field_location((field,), slot, [title, head], line)
 
     def read_group_label(self, row_cells: list[FormCell], position: int) -> str:
         """Return the label of the group to which the cell at `position` belongs, or an empty string.
 
-        In the row 监护人 | 姓名 | (empty), the first label names a group and the second a blank in it. Three labels
-        in a row prove no group, because in 姓名 | 王桂芳 | 性别 a filled-in answer looks like a label too. There the
-        first one counts only if it is merged over several rows.
+        Only a row's first cell can name a group, and it then applies to every blank in the row:
+
+            | 监护人 | 姓名   | (empty) | 电话 | (empty) |    监护人 is the group of both blanks
+            | 姓名   | 王桂芳 | 性别    | (empty)        |    no group: 王桂芳 is an answer that looks like a label
         """
-        is_after_first_two = position > 1
-        if not (is_after_first_two and all(cell.key in self.label_keys for cell in row_cells[:2])):
+        if position < 2:
             return ""
 
-        first_cell, _second_cell, third_cell, *_rest = row_cells
-        first_spans_rows = first_cell.area.bottom > first_cell.area.top
-        third_takes_answer = third_cell.key not in self.label_keys
-        return first_cell.text if first_spans_rows or third_takes_answer else ""
+        first_cell, second_cell, third_cell, *_rest = row_cells
+        begins_with_two_labels = first_cell.key in self.label_keys and second_cell.key in self.label_keys
+        if not begins_with_two_labels:
+            return ""
+
+        is_merged_over_rows = first_cell.area.bottom > first_cell.area.top
+        second_label_has_answer_cell = third_cell.key not in self.label_keys
+        return first_cell.text if is_merged_over_rows or second_label_has_answer_cell else ""
 
     def _get_section_title_for(self, cell: FormCell) -> str:
         """Return the title of the current section if it labels a cell's blanks, or else an empty string.
@@ -289,7 +307,7 @@ class _BlankFinder:
             following_cells and following_cells[0].framed and following_cells[0].key not in self.label_keys
         )
         if cell.key in self.label_keys and next_cell_takes_answer:
-            return
+            return  # the blank for this label is found in the next cell
 
         has_label_on_left = cell.framed and position > 0 and row_cells[position - 1].key in self.label_keys
         left_label = row_cells[position - 1].text if has_label_on_left else ""
@@ -311,7 +329,8 @@ class _BlankFinder:
 
         end = len(cell.text) if is_empty else 0  # the answer replaces spaces, but goes before a unit or hint
         slot = TextSlot(start=0, end=end, label="", kind="text")
-        # A hint such as "（盖章）" reserves the cell. Only labels are checked for that, so the label gets a marker.
+        # A hint such as "（盖章）" reserves the cell. `_is_reserved_for_signing` looks for such words in the labels, so
+        # the label is given a note that it recognises.
         has_reserving_hint = re.search(f"{RESERVED.pattern}|{_SEAL.pattern}", cell.text)
         marker = "（签字）" if has_reserving_hint else ""
         answer_cells = _list_cells_for_answer(cell, following_cells)

@@ -22,8 +22,11 @@ _LABEL_WITH_COLON = re.compile(
 )
 # "年  月  日", "20__年__月"; "~" stands for `_GAP`.
 _EMPTY_DATE = re.compile(r"(?:20\d{0,2}~*|[_＿]+\s?)?年~+月(?:~+日)?".replace("~", _GAP))
-# In these two, group 1 is the gap to write in: before at most a unit or hint ("____元"), or before other text.
+# In the next two patterns, group 1 is the gap to write in.
+# A gap with nothing after it but a hint, a unit or punctuation: "____", "____（必填）", "____元。". A unit directly
+# after the colon, as in "单位：元", is the answer itself and does not match.
 _EMPTY_REST_OF_LINE = re.compile(rf"({_GAP}*)(?:[（(][^（()）]*[)）]|(?<![：:])[元人户岁])?[\s，。；,;]*")
+# Eight or more spaces before other text.
 _WIDE_GAP = re.compile(r"([^\S\n]{8,})[^\s_＿]")
 # Underscores, or the spaces before a kind of place in an address: "鼓楼区    街道".
 _LINE_TO_WRITE_ON = re.compile(
@@ -60,10 +63,12 @@ def _find_tick_boxes(text: str, start: int, end: int) -> tuple[tuple[str, int], 
     text_after_last_box = text[positions[-1] + 1 : end]
     labels_precede_boxes = not re.search(r"[^\W_]", text_after_last_box)  # no letter or digit follows
     # Each label lies between two edges: "男□ 女□" if the labels precede the boxes, or else "□男 □女".
-    edges = [start - 1, *positions] if labels_precede_boxes else [*positions, end]
+    before_span = start - 1
+    edges = [before_span, *positions] if labels_precede_boxes else [*positions, end]
 
     labels = []
     for left_edge, right_edge in pairwise(edges):
+        # For example, "其他（请注明）" gives 其他.
         word, *_remarks = _END_OF_BOX_LABEL.split(text[left_edge + 1 : right_edge].strip())
         labels.append(remove_spaces_nfkc(word).strip("、,;/。()"))
     return tuple(zip(labels, positions, strict=True))
@@ -72,19 +77,23 @@ def _find_tick_boxes(text: str, start: int, end: int) -> tuple[tuple[str, int], 
 def _name_line_by_text_before(
     text: str, line: re.Match[str], label: str, *, start: int, end: int, is_word_before_taken: bool
 ) -> str:
-    """Name a line by the word directly before it, or by the span's label if there is no such word.
-
-    `is_word_before_taken` says that the word already names the previous line, as 街道 does in "住址：____街道____".
-    The label, 住址, then names the line if it ends the span. Otherwise ("住址：____街道____号楼") it gets no name.
-    """
+    """Name a line by the word directly before it ("联系人____"), or by the span's label if there is no such word."""
     word_before = re.search(rf"{_WORD}{{1,12}}$", text[start : line.start()])
     if not word_before:
         return label
-    if not is_word_before_taken:
-        return word_before[0]
+    if is_word_before_taken:
+        return _name_line_after_named_line(label, text_after_line=text[line.end() : end])
+    return word_before[0]
 
-    is_last_in_span = not text[line.end() : end].strip(" \u3000，。；,;")
-    return label if is_last_in_span else ""
+
+def _name_line_after_named_line(label: str, *, text_after_line: str) -> str:
+    """Name the second line of a text such as "住址：____街道____", in which 街道 already names the first.
+
+    If nothing follows, the line is for the rest of the answer, and is named by the label (住址). If text follows, as in
+    "住址：____街道____号楼", the line is for only one part of the answer, and gets no name.
+    """
+    is_followed_by_text = text_after_line.strip(" \u3000，。；,;")
+    return "" if is_followed_by_text else label
 
 
 def _find_fillable_lines(
@@ -95,7 +104,7 @@ def _find_fillable_lines(
     The word after a line names it if it is a kind of place or in brackets, as in "____社区" and "____（姓名）".
     Otherwise the text before it does, as in "联系人____". A line without a name is still a slot, with an empty label.
     """
-    previous_word_after: re.Match[str] | None = None
+    name_of_previous_line: re.Match[str] | None = None
     for line in _LINE_TO_WRITE_ON.finditer(text, start, end):
         if any(day.start() <= line.start() < day.end() for day in dates):
             continue
@@ -106,13 +115,13 @@ def _find_fillable_lines(
         elif word_after:
             name = word_after[0].strip("（()）")
         else:
-            follows_previous_name = previous_word_after is not None and previous_word_after.end() == line.start()
+            follows_previous_name = name_of_previous_line is not None and name_of_previous_line.end() == line.start()
             name = _name_line_by_text_before(
                 text, line, label, start=start, end=end, is_word_before_taken=follows_previous_name
             )
 
         yield TextSlot(line.start(), line.end(), name, "text")
-        previous_word_after = word_after
+        name_of_previous_line = word_after
 
 
 def _introduces_prose(label: str) -> bool:
@@ -125,22 +134,25 @@ def _introduces_prose(label: str) -> bool:
 
 
 def _find_gap_after_label(text: str, label: str, start: int, end: int) -> int | None:
-    """Return where the gap for a label's answer ends, or None if no gap directly follows the colon at `start`.
+    """Return where the gap for a label's answer ends, or None if no gap directly follows the colon at `start`."""
+    if not label or _introduces_prose(label):
+        return None
 
-    The gap is an empty rest of the line, perhaps before a unit or a hint, as in "姓名：____" and "金额：____元". Or
-    else it is a run of eight or more spaces before other text.
-    """
     newline = text.find("\n", start, end)
     line_end = end if newline < 0 else newline
-    gap = _EMPTY_REST_OF_LINE.fullmatch(text, start, line_end)
+
+    # Nothing is written after the colon, as in "姓名：____" and "金额：____元".
+    if gap := _EMPTY_REST_OF_LINE.fullmatch(text, start, line_end):
+        return gap.end(1)
+
     # In "日期：         年  月  日", the wide run of spaces is the room for the year, and no answer of its own.
     asks_for_date = re.search("日期|时间|年月", label)
-    if not gap and not asks_for_date:
-        gap = _WIDE_GAP.match(text, start, line_end)
+    if asks_for_date:
+        return None
 
-    if label and gap and not _introduces_prose(label):
-        return gap.end(1)  # in both patterns, group 1 is the gap itself
-    return None
+    # Other text follows, but there is room before it, as in "姓名：          请用正楷".
+    gap = _WIDE_GAP.match(text, start, line_end)
+    return gap.end(1) if gap else None
 
 
 def _find_fillable_spans_after_label(text: str, label: str, start: int, end: int) -> Iterator[TextSlot]:
@@ -156,8 +168,8 @@ def _find_fillable_spans_after_label(text: str, label: str, start: int, end: int
         return
 
     yield TextSlot(start, gap_end, label, "text")
-    # The gap has used up the label, so it names nothing further. The label of a signature or seal is an exception: it
-    # also names the lines and the date that follow.
+    # The gap has used up the label, so it names nothing further. The label of a signature or seal is an exception: the
+    # lines and the date that follow keep it, so that they too are left for whoever signs.
     is_signature = re.search("签|章", label)
     yield from _find_lines_and_dates(text, label if is_signature else "", gap_end, end, dates)
 
