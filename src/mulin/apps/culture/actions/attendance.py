@@ -170,14 +170,12 @@ def _confirm_shifts_signed_by_leader(
     *,
     is_correction: bool,
 ) -> None:
-    """Send the helpers' shifts to the time bank in the name of the leader, who signed the paper list.
-
-    At a first roll call, all of `presences` have just been saved and none is confirmed. At a correction, those of
-    people who were listed before are unsaved copies, and only the stored rows show which shifts are already confirmed.
-    """
+    """Send the helpers' shifts to the time bank in the name of the leader, who signed the paper list."""
     if is_correction:
+        # Some shifts may have been confirmed since the earlier roll call, which only the database knows.
         unconfirmed_shifts = list(attendance.list_occasion_unconfirmed_shifts(occasion))
     else:
+        # The first roll call has just created all of `presences`, so none is confirmed and no query is needed.
         unconfirmed_shifts = [presence for presence in presences if presence.helped]
     vouched_shifts = [shift for shift in unconfirmed_shifts if shift.person not in (None, leader)]
     _send_shifts_to_timebank(locked, occasion, vouched_shifts, confirmer=str(leader.uuid))
@@ -206,9 +204,10 @@ def record_attendance(
 ) -> Occasion:
     """Record who attended an occasion, replacing any earlier attendance list.
 
-    The parameter `came` lists the attendees known by name, whether or not they signed up. `guests` is the number of
-    further people who were only counted; it has nothing to do with `Person.guest`. The field `occasion.came` stores
-    the total of both. With `signed` the leader signed the paper list, which vouches for the helpers.
+    - `number` is the activity's, and `order` is the occasion's number within the activity.
+    - `came` lists the attendees known by name, whether or not they signed up.
+    - `guests` is the number of further people who were only counted; it has nothing to do with `Person.guest`.
+    - `signed` says that the leader signed the paper list, which vouches for the helpers.
     """
     with activity_transaction(number, by=by, now=now, key=key) as locked:
         occasion = locked.get_occasion(order)
@@ -232,7 +231,7 @@ def record_attendance(
         excused_ids = {sign_up.pk for sign_up in excused if _get_attendee_key(sign_up) not in new_presences}
         _update_excused_absences(expected_sign_ups, order, excused_ids)
 
-        occasion.came = named_count + guests
+        occasion.came = named_count + guests  # the field holds the total number of attendees
         occasion.guests = guests
         occasion.rolled_at = now
         occasion.recorder = _get_timebank_actor_id(by)

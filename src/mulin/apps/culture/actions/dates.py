@@ -46,7 +46,11 @@ _MAX_REASON_LENGTH = 120
 
 @dataclass(frozen=True)
 class OccasionPlan:
-    """A requested date (occasion) of an activity: start, end, location and the number of helpers wanted."""
+    """A requested date (occasion) of an activity: start, end, location and the number of helpers wanted.
+
+    A `room` is a registered facility that can be booked. A `spot` is free text for a place within it, or for the whole
+    location if there is no room.
+    """
 
     starts: datetime
     ends: datetime
@@ -121,33 +125,33 @@ def _exclude_plans_within_festival_bookings(plans: Sequence[OccasionPlan], festi
 
 
 def _require_rooms_free(activity: Activity, plans: Sequence[OccasionPlan], other_occasions: Sequence[Occasion]) -> None:
-    """Refuse occasions that clash with the activity's own dates or with other room bookings.
-
-    A festival and its parts share their rooms; one activity cannot be in one spot twice at a time.
-    """
+    """Refuse occasions that clash with the activity's own dates or with other room bookings."""
     existing_plans = [
         OccasionPlan(occasion.starts_at, occasion.ends_at, occasion.room, occasion.spot)
         for occasion in other_occasions
         if not occasion.cancelled
     ]
     _require_no_overlap([*existing_plans, *plans])
-    if not activity.traits.takes_room:
+    books_its_rooms = activity.traits.takes_room  # false for a kind such as a volunteers' duty shift
+    if not books_its_rooms:
         return
 
-    plans_to_check = plans
-    if activity.parent_id:
-        # While the festival has booked a room, nobody else can have it, so its parts need no check there.
-        plans_to_check = _exclude_plans_within_festival_bookings(plans, activity.parent_id)
+    if activity.parent is None:
+        _require_no_other_booking(plans, own_number=activity.number, seats=activity.places or 0)
+    else:
+        # The activity is a part of a festival, such as a stall, and its rooms are booked under the festival's number.
+        # Where the festival has booked the room for the whole time, the part needs no check.
+        uncovered_plans = _exclude_plans_within_festival_bookings(plans, activity.parent.pk)
+        _require_no_other_booking(uncovered_plans, own_number=activity.parent.number, seats=activity.places or 0)
 
-    # A room is booked under the activity's number, or under its festival's if it is a part of one. Passing that
-    # number as `instead_of` leaves those bookings out of the check.
-    booking_number = (activity.parent or activity).number
 
+def _require_no_other_booking(plans: Sequence[OccasionPlan], *, own_number: str, seats: int) -> None:
+    """Refuse plans whose room is booked at that time, unless it is booked under `own_number`."""
     # Several spots may share a room at one time, which `bookings` would take for a clash; so check each spot alone.
-    for spot in {collapse_whitespace(plan.spot) for plan in plans_to_check}:
-        spot_plans = [plan for plan in plans_to_check if collapse_whitespace(plan.spot) == spot]
+    for spot in {collapse_whitespace(plan.spot) for plan in plans}:
+        spot_plans = [plan for plan in plans if collapse_whitespace(plan.spot) == spot]
         spot_bookings = [bookings.Booking(plan.room.pk, plan.starts, plan.ends) for plan in spot_plans if plan.room]
-        bookings.require_rooms_free(spot_bookings, instead_of=booking_number, seats=activity.places or 0)
+        bookings.require_rooms_free(spot_bookings, instead_of=own_number, seats=seats)
 
 
 def create_activity_occasions(
@@ -242,7 +246,8 @@ def _apply_occasion_move(locked: ActivityTransaction, occasion: Occasion, plan: 
     old_slot = get_occasion_time_and_location(occasion)
     old_start = occasion.starts_at
 
-    require(not occasion.came, _("该场次已点名，不能再修改时间和地点。"))
+    has_recorded_attendees = bool(occasion.came)
+    require(not has_recorded_attendees, _("该场次已点名，不能再修改时间和地点。"))
     sign_up_deadline.bring_sign_up_deadline_forward(locked, plan.starts)
     _validate_occasion(activity, plan, now)
     _require_rooms_free(activity, [plan], list(activity.occasions.exclude(pk=occasion.pk).select_related("room")))
@@ -267,7 +272,7 @@ def _apply_occasion_move(locked: ActivityTransaction, occasion: Occasion, plan: 
     occasion.why = clean_required_line(reason, _MAX_REASON_LENGTH, _("请填写原因，该内容将公开。"))
     occasion.cancelled = False
     occasion.changed_at = now
-    occasion.rolled_at = None
+    occasion.rolled_at = None  # attendance is still to be recorded for the new date
     occasion.save()
 
     locked.writer.add_entry(activity.thread, "occasion_moved", {"occasion": serialize_occasion(occasion)})
@@ -419,6 +424,7 @@ def move_or_cancel_activity_day(
         # The activities with occasions to change: the main one, its parts, or both.
         numbers = list(dict.fromkeys(occasions.order_by("activity").values_list("activity__thread__number", flat=True)))
         require(numbers, _("当天没有可调整的场次。"))
+        # One activity has only one number, so several numbers mean that parts of a festival are among them.
         includes_parts = len(numbers) > 1
 
         for activity_number in numbers:

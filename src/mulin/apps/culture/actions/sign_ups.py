@@ -169,6 +169,13 @@ def _require_reserved_places_left(activity: Activity, size: int) -> None:
     require(size <= reserved_left, _("预留名额仅剩 %(n)s 个。") % {"n": reserved_left})
 
 
+def _require_party_size_allowed(size: int, *, limit: int | None) -> None:
+    """Refuse a party that is larger than `LARGEST_PARTY`, or than `limit` unless that is None or 0."""
+    details = {"size": size, "n": limit}
+    require(not limit or size <= limit, _("本次报名共 %(size)s 人，但只有 %(n)s 个名额。") % details)
+    require(size <= LARGEST_PARTY, _("每次最多 %(n)s 人一起报名，请分开报名。") % {"n": LARGEST_PARTY})
+
+
 def _choose_party_sign_up_state(
     locked: ActivityTransaction, size: int, taken: int, *, gets_reserved_places: bool
 ) -> str:
@@ -178,23 +185,19 @@ def _choose_party_sign_up_state(
     deadline. It is then CLOSED until it is DRAWN, or goes straight to FITS if there are seats for everybody.
     """
     activity = locked.activity
-    if activity.places is None:
-        capacity = locked.list_upcoming_occasions().aggregate(seats=Min("room__capacity"))["seats"]
-    else:
-        capacity = activity.places - activity.kept  # `Activity.kept` is the number of reserved places
-
     if gets_reserved_places:
         _require_reserved_places_left(activity, size)
         return State.IN
 
-    details = {"size": size, "n": capacity}
-    require(not capacity or size <= capacity, _("本次报名共 %(size)s 人，但只有 %(n)s 个名额。") % details)
-    require(size <= LARGEST_PARTY, _("每次最多 %(n)s 人一起报名，请分开报名。") % {"n": LARGEST_PARTY})
-
-    has_no_draw = activity.places is None
-    if has_no_draw:
-        require(not capacity or taken + size <= capacity, _("场地最多容纳 %(n)s 人，报名已满。") % {"n": capacity})
+    if activity.places is None:
+        room_capacity = locked.list_upcoming_occasions().aggregate(seats=Min("room__capacity"))["seats"]
+        _require_party_size_allowed(size, limit=room_capacity)
+        fits_in_room = not room_capacity or taken + size <= room_capacity  # an unknown capacity sets no limit
+        require(fits_in_room, _("场地最多容纳 %(n)s 人，报名已满。") % {"n": room_capacity})
         return State.IN
+
+    unreserved_places = activity.places - activity.kept  # `Activity.kept` is the number of reserved places
+    _require_party_size_allowed(size, limit=unreserved_places)
     if activity.stage == Stage.OPEN:
         return State.ENTERED  # for the draw
     if activity.stage == Stage.CLOSED:  # the seats look free, but the coming draw gives them to those who entered
@@ -216,19 +219,19 @@ def _is_actor_or_household(sign_up: SignUp, by: Viewer) -> bool:
 
 
 def _link_to_namesake(
-    locked: ActivityTransaction, roster: _SignUpRoster, party: Sequence[Participant], *, same: bool
+    locked: ActivityTransaction, roster: _SignUpRoster, party: Sequence[Participant], *, is_confirmed_same_person: bool
 ) -> str:
-    """Give a resident who comes alone the unlinked sign-up under their name; return its code, or "" if none.
+    """Hand an existing sign-up over to the resident whom it names; return its code, or "" if none is handed over.
 
-    `same` says that the actor has confirmed that the two are one person. Without it, the sign-up is still linked in
-    the one clear case: it is a companion's without a telephone number, and only one resident of the community has
-    that name.
+    For example, a neighbour typed 王芳 as a companion, which made a guest record, and now the resident 王芳 signs up
+    herself. This is only tried for a resident who signs up alone.
     """
     person, *companions = party
     if companions or not isinstance(person, Person) or not roster.has_unlinked_namesake(person):
         return ""
 
-    code = link_sign_up_to_resident(locked, person, same=same)
+    # Without the actor's confirmation, this gives "" if the name could be somebody else's, such as another resident's.
+    code = link_sign_up_to_resident(locked, person, same=is_confirmed_same_person)
     if not code:
         return ""
 
@@ -313,9 +316,12 @@ def _link_or_save_parties(
     namesake: bool,
     same: bool,
 ) -> _SavedParties:
-    """Link each party to an existing sign-up under its name, or else save new sign-ups for it."""
-    # Nothing is linked if the actor says that the namesake is somebody else. Nor is it if reserved places are asked
-    # for, because a linked sign-up keeps the state that it has.
+    """Link each party to an existing sign-up under its name, or else save new sign-ups for it.
+
+    `kept` asks for reserved places. If a name is on the list already, the actor may have confirmed that it is somebody
+    else's (`namesake`), or the same person's (`same`).
+    """
+    # A linked sign-up keeps the state that it has, so it could not be given a reserved place.
     may_link = not namesake and not kept
 
     roster = _SignUpRoster(locked)
@@ -323,7 +329,7 @@ def _link_or_save_parties(
     linked_codes = set()
     new_sign_ups = []
     for party in parties:
-        linked_code = _link_to_namesake(locked, roster, party, same=same) if may_link else ""
+        linked_code = _link_to_namesake(locked, roster, party, is_confirmed_same_person=same) if may_link else ""
         if linked_code:
             codes.append(linked_code)
             linked_codes.add(linked_code)

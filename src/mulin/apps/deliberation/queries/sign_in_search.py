@@ -44,17 +44,21 @@ class SignInMatch:
 def _list_matches(
     query: str, meeting: Meeting, viewer: Viewer, residents: list[Person], day: date
 ) -> list[SignInMatch]:
-    """Return matches from the meeting's list, then office holders, then the other `residents`; each person once.
-
-    An office holder may also be on the meeting's list. One who is listed only because of that office is offered as
-    the office holder. One who is listed in any other capacity is offered from the list: for example, a Party branch's
-    secretary attends its meeting as a member, and counts towards the quorum.
-    """
+    """Return matches from the meeting's list, then office holders, then the other `residents`; each person once."""
     office_holders = _find_office_holders(query, meeting, day)
-    roll_matches = _find_matches_on_meeting_list(query, meeting, viewer, residents, office_holders)
 
-    listed_in_own_right = {match.person for match in roll_matches if match.person}
-    other_office_holders = [holder for holder in office_holders if holder.person not in listed_in_own_right]
+    # An office holder may also be on the meeting's list, and must not be offered twice. There are two cases.
+    # 1. The list has them because of the office, as a committee member or supervisor. That entry is dropped. Names are
+    #    compared because an office holder need not have a resident's record.
+    roll = meetings.list_visible_meeting_roll(meeting, viewer).exclude(
+        capacity__in=(Capacity.COMMITTEE, Capacity.SUPERVISOR), name__in=[holder.name for holder in office_holders]
+    )
+    roll_matches = _match_roll_entries(query, list(roll), residents)
+
+    # 2. The list has them in another capacity, such as a member who counts towards the quorum. The office is dropped.
+    people_matched_on_roll = {match.person for match in roll_matches if match.person}
+    other_office_holders = [holder for holder in office_holders if holder.person not in people_matched_on_roll]
+
     matches = [*roll_matches, *other_office_holders]
     matched_person_ids = {match.person.pk for match in matches if match.person}
     matches += [
@@ -93,15 +97,19 @@ def find_people_to_sign_in(
     residents = meetings.search_possible_attendees(query, meeting, viewer)
     matches = _list_matches(query, meeting, viewer, residents, today)
     if door:
-        ids_at_door = {resident.pk for resident in meetings.search_possible_attendees(door, meeting, viewer)}
-        matches_at_door = [match for match in matches if match.person and match.person.pk in ids_at_door]
-        # If nobody at the door matches, keep only those without a resident's record, whose door is unknown.
-        matches = matches_at_door or [match for match in matches if not match.person]
+        matches = _narrow_to_door(matches, door, meeting, viewer)
 
     name_key = build_name_key(query)
     exact_matches = [match for match in matches if build_name_key(match.name) == name_key]
     # One more than the limit, so that the caller can tell when there are too many to offer.
     return (exact_matches or matches)[: MOST + 1]
+
+
+def _narrow_to_door(matches: list[SignInMatch], door: str, meeting: Meeting, viewer: Viewer) -> list[SignInMatch]:
+    """Return the matches who live at a door, or else those without a resident's record, whose door is unknown."""
+    ids_at_door = {resident.pk for resident in meetings.search_possible_attendees(door, meeting, viewer)}
+    matches_at_door = [match for match in matches if match.person and match.person.pk in ids_at_door]
+    return matches_at_door or [match for match in matches if not match.person]
 
 
 def describe_listed_person_address(roll_entry: Listed) -> str:
@@ -111,20 +119,8 @@ def describe_listed_person_address(roll_entry: Listed) -> str:
     return _("居民档案显示已不在此居住") if roll_entry.person.left_on else str(roll_entry.person.place.title)
 
 
-def _find_matches_on_meeting_list(
-    query: str, meeting: Meeting, viewer: Viewer, people: list[Person], holders: list[SignInMatch]
-) -> list[SignInMatch]:
-    """Return matches from the meeting's list, except the ex officio entries of people who are among `holders`.
-
-    Members of the residents' committee and of the supervisory committee are put on some meetings' lists because of
-    their office. Signing them in as office holders finds that entry again, so it is not offered separately. Names are
-    compared because an office holder need not have a resident's record.
-    """
-    ex_officio_lookups = {
-        "capacity__in": (Capacity.COMMITTEE, Capacity.SUPERVISOR),
-        "name__in": [holder.name for holder in holders],
-    }
-    roll: list[Listed] = list(meetings.list_visible_meeting_roll(meeting, viewer).exclude(**ex_officio_lookups))
+def _match_roll_entries(query: str, roll: list[Listed], residents: list[Person]) -> list[SignInMatch]:
+    """Return a match for each entry of the meeting's list whose name fits the query or who is among `residents`."""
     return [
         SignInMatch(
             roll_entry.name,
@@ -133,7 +129,7 @@ def _find_matches_on_meeting_list(
             listed=roll_entry.uuid,
         )
         for roll_entry in roll
-        if name_matches_typed_text(roll_entry.name, query) or roll_entry.person in people
+        if name_matches_typed_text(roll_entry.name, query) or roll_entry.person in residents
     ]
 
 
