@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from copy import deepcopy
+from typing import NamedTuple
 
 from lxml import etree
 
@@ -69,6 +70,13 @@ def _read_node_text(node: Element) -> str:
     return " " * len(text) if is_prompt else text
 
 
+class _PlacedNode(NamedTuple):
+    """An element of a run, with the position in its passage's `text` at which it starts."""
+
+    start: int
+    node: Element
+
+
 class WordPassage:
     """One Word paragraph, or a cell's paragraphs; underlined spaces are `_` in `text` and spaces in `plain`."""
 
@@ -98,27 +106,32 @@ class WordPassage:
         """
         edited_nodes = []
         for start, end, text in sorted(edits, reverse=True):
-            overlapping_nodes = [
-                (node_start, node)
-                for node_start, node_end, node in self._nodes
-                if node_start < end and start < node_end
-            ]
-            if text == TICKED and overlapping_nodes:
-                _node_start, box_node = overlapping_nodes[0]
-                _check_content_control(box_node)
-                if box_node.tag == f"{W}sym":  # a box that is ordinary text is replaced below, like any other text
-                    _tick_symbol(box_node)
+            overlapping = self._list_nodes_in_span(start, end)
+            if text == TICKED and overlapping:
+                box = overlapping[0].node
+                # A checkbox control stores its state apart from the box that it shows, so both have to be ticked.
+                _check_content_control(box)
+                if box.tag == f"{W}sym":
+                    _tick_symbol(box)
                     continue
+                # Any other box is the character □ in ordinary text, which is replaced like any other text.
 
-            text_nodes = [(node_start, node) for node_start, node in overlapping_nodes if node.tag == f"{W}t"]
+            text_nodes = [placed for placed in overlapping if placed.node.tag == f"{W}t"]
             if not text_nodes:  # such as for an insertion between two nodes, or into an empty paragraph
                 text_nodes = [self._find_text_node_at(start)]
 
             _replace_span_in_nodes(text_nodes, start, end, text)
-            edited_nodes += [node for _node_start, node in text_nodes]
+            edited_nodes += [placed.node for placed in text_nodes]
 
         for node in edited_nodes:
             _convert_newlines_to_breaks(node)
+
+    def _list_nodes_in_span(self, start: int, end: int) -> list[_PlacedNode]:
+        return [
+            _PlacedNode(node_start, node)
+            for node_start, node_end, node in self._nodes
+            if node_start < end and start < node_end
+        ]
 
     def replace_text(self, text: str) -> None:
         """Replace the whole passage by a text in the format of its first run."""
@@ -143,27 +156,41 @@ class WordPassage:
         values = (read_word_value(run, f"rPr/{tag}", default="1") for run in runs for tag in ("strike", "dstrike"))
         return any(value in {"1", "true", "on"} for value in values)
 
-    def _find_text_node_at(self, position: int) -> tuple[int, Element]:
-        """Return the start and the text node that reaches a position; create a new run there if there is none."""
-        reaching_nodes = [(start, node) for start, end, node in self._nodes if start < position <= end]
-        node_start, node = reaching_nodes[0] if reaching_nodes else (0, None)
-        if node is not None and node.tag == f"{W}t":
-            return node_start, node
+    def _find_text_node_at(self, position: int) -> _PlacedNode:
+        """Return the text node that takes an insertion at `position`, adding an empty one if necessary.
 
+        An insertion continues the node that holds the character before it.
+        """
+        nodes_before = self._list_nodes_in_span(position - 1, position)
+        if not nodes_before:
+            # The position is at the start of a paragraph. Whichever that is, the text goes to the start of the first.
+            return _PlacedNode(position, self._add_text_node_at_start())
+
+        previous = nodes_before[0]
+        if previous.node.tag == f"{W}t":
+            return previous
+        return _PlacedNode(position, self._add_text_node_after(previous.node))  # a symbol, tab or break holds no text
+
+    def _add_text_node_at_start(self) -> Element:
         paragraph = self.paragraphs[0]
+        run = self._build_empty_run()
+        index = 0 if paragraph.find(f"{W}pPr") is None else 1  # the paragraph's properties stay first
+        paragraph.insert(index, run)
+        return etree.SubElement(run, f"{W}t")
+
+    def _add_text_node_after(self, node: Element) -> Element:
+        run = self._build_empty_run()
+        node.getparent().addnext(run)
+        return etree.SubElement(run, f"{W}t")
+
+    def _build_empty_run(self) -> Element:
+        """Return a new run in the format of the first paragraph."""
         run = etree.Element(f"{W}r")
-        _copy_run_properties(paragraph.find(f"{W}pPr/{W}rPr"), run)
-
-        if node is not None:  # a symbol, tab or break: the new run follows its run
-            node.getparent().addnext(run)
-        else:
-            index = 0 if paragraph.find(f"{W}pPr") is None else 1  # the paragraph's properties stay first
-            paragraph.insert(index, run)
-
-        return position, etree.SubElement(run, f"{W}t")
+        _copy_run_properties(self.paragraphs[0].find(f"{W}pPr/{W}rPr"), run)
+        return run
 
 
-def _replace_span_in_nodes(text_nodes: Sequence[tuple[int, Element]], start: int, end: int, text: str) -> None:
+def _replace_span_in_nodes(text_nodes: Sequence[_PlacedNode], start: int, end: int, text: str) -> None:
     """Replace a span of a passage in the text nodes that hold it, each given with its own start in the passage.
 
     Each node loses its share of the span, and the first gets the new text. For example, replacing "bc" by "X" in the
@@ -230,6 +257,16 @@ def is_word_file_protected(package: OfficePackage) -> bool:
     )
 
 
+def _read_number_property(element: Element, path: str, *, fallback: int) -> int:
+    """Return a property as a number, or `fallback` if it is absent or has no value."""
+    return int(read_word_value(element, path, default="") or fallback)
+
+
+def _continues_vertical_merge(cell: Element) -> bool:
+    """Return whether a cell is merged with the one above; Word marks that by a `vMerge` that is bare or "continue"."""
+    return read_word_value(cell, "tcPr/vMerge", default="continue") == "continue"
+
+
 class WordFile:
     """A DOCX file's cells and paragraphs in reading order, each with its editable passage."""
 
@@ -259,21 +296,22 @@ class WordFile:
                 self._row += 1
                 self._add_paragraphs_as_form_cell([block], left=1, right=1, framed=False)
 
+    def _extend_field_to_current_row(self, index: int) -> None:
+        merged_area = self.fields[index].area._replace(bottom=self._row)
+        self.fields[index] = self.fields[index]._replace(area=merged_area)
+
     def _read_table(self, table: Element) -> None:
         field_index_by_column: dict[int, int] = {}  # the field that a vertical merge continues, by its first column
         for row in iter_word_children(table, "tr"):
             self._row += 1
-            left = 1 + int(read_word_value(row, "trPr/gridBefore", default="0") or 0)  # a row may skip columns
+            skipped_columns = _read_number_property(row, "trPr/gridBefore", fallback=0)
+            left = 1 + skipped_columns
             cells_with_tables = []
             for cell in iter_word_children(row, "tc"):
-                span = int(read_word_value(cell, "tcPr/gridSpan", default="1") or 1)
+                span = _read_number_property(cell, "tcPr/gridSpan", fallback=1)
                 paragraphs = [*iter_word_children(cell, "p")]
-                # An unmerged cell has no `vMerge` and gives None. A `vMerge` without a value means "continue".
-                continues_merge = read_word_value(cell, "tcPr/vMerge", default="continue") == "continue"
-                if continues_merge and left in field_index_by_column:
-                    index = field_index_by_column[left]
-                    merged_area = self.fields[index].area._replace(bottom=self._row)
-                    self.fields[index] = self.fields[index]._replace(area=merged_area)
+                if _continues_vertical_merge(cell) and left in field_index_by_column:
+                    self._extend_field_to_current_row(field_index_by_column[left])
                 elif list(iter_word_children(cell, "tbl")):
                     cells_with_tables.append(cell)
                 elif paragraphs:

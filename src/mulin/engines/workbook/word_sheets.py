@@ -9,7 +9,7 @@ from __future__ import annotations
 import io
 import re
 import zipfile
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from copy import deepcopy
 from decimal import Decimal
 from difflib import SequenceMatcher
@@ -151,7 +151,7 @@ def _serialize_relationships(targets: Sequence[tuple[str, str]]) -> str:
 
 
 def copy_sheet_into_document(data: bytes, name: str, workbook: bytes) -> bytes:
-    """Return a document in which a table and its paragraphs say what their filled sheet says.
+    """Return the Word document `data`, changed so that its table `name` says what that sheet of `workbook` says.
 
     Raises
     ------
@@ -169,20 +169,10 @@ def copy_sheet_into_document(data: bytes, name: str, workbook: bytes) -> bytes:
     lines = list_word_sheets(package)[name].lines
     sheet = next(sheet for sheet in Workbook(workbook).sheets if sheet.name == name)
     expected_rows = []
-    previous_line: Line | None = None
-    previous_origin = 0
-    for number, row in sheet.rows.items():
-        # A row's origin is the number of its line in the document, and an inserted row has that of the row above. For
-        # example, the origins 1, 2, 3, 3, 3, 4 mean that two rows were inserted after line 3.
-        origin = int(row.get(ORIGIN, previous_origin))
-        is_inserted_row = origin == previous_origin
-        line = _append_row_copy(previous_line) if is_inserted_row else lines[origin - 1]
-        previous_line = line
-        previous_origin = origin
-
+    for number, line in _iter_lines_for_sheet_rows(sheet, lines):
         if isinstance(line, WordPassage):
             _edit_passage(line, _read_sheet_text(sheet, number, 1))
-        elif read_bool_attribute(row, "hidden"):  # an example row, which filling has hidden
+        elif read_bool_attribute(sheet.rows[number], "hidden"):  # an example row, which filling has hidden
             line.element.getparent().remove(line.element)
         else:
             texts = [_read_sheet_text(sheet, number, cell.left) for cell in line.cells]
@@ -196,10 +186,27 @@ def copy_sheet_into_document(data: bytes, name: str, workbook: bytes) -> bytes:
     return saved_data
 
 
+def _iter_lines_for_sheet_rows(sheet: Sheet, lines: Sequence[Line]) -> Iterator[tuple[int, Line]]:
+    """Yield each row number of the filled sheet with its line of the document, adding a line for each inserted row.
+
+    A row's origin is the number of its line in the document. An inserted row repeats the origin of the row above, or
+    has none. For example, the origins 1, 2, 3, 3, 3, 4 mean that two rows were inserted after line 3.
+    """
+    previous_line: Line | None = None
+    previous_origin = 0
+    for number, row in sheet.rows.items():
+        origin = int(row.get(ORIGIN, previous_origin))
+        is_inserted_row = origin == previous_origin
+        line = _append_row_copy(previous_line) if is_inserted_row else lines[origin - 1]
+        yield number, line
+        previous_line = line
+        previous_origin = origin
+
+
 def _append_row_copy(model: Line | None) -> WordRow:
     """Insert a copy of a table row after it in the document, and return the copy."""
-    # A row that the sheet has gained below a paragraph has no place in the table, so the document could not show what
-    # the sheet does. That is the error of a failed read-back; it takes a cell, for which "A1" stands in.
+    # Only a table row can be copied. If the sheet has gained a row below a paragraph or at its very top, the document
+    # cannot be made to match it. The argument of `ReadBackError` only says where, and "A1" is a placeholder for that.
     if not isinstance(model, WordRow):
         raise ReadBackError("A1")
 

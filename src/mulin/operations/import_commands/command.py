@@ -116,7 +116,6 @@ def _resolve_column_mapping(
 
     `remembered.columns` has only the fields for which the user once chose a column, or chose None for no column.
     """
-    from mulin.core.spreadsheet.fields import find_ambiguous_fields
     from mulin.operations.import_commands.console import describe_remembered_columns
 
     mapping = remembered.choose_columns(fields, head)
@@ -133,10 +132,30 @@ def _resolve_column_mapping(
         if column not in head:
             raise BadTable(f"未找到“{column}”列。文件中的列：{'、'.join(filter(None, head))}")
 
-        # `--map` overrides an earlier choice of this column for another field. A guessed field keeps the column too.
-        displaced = {code for code, index in mapping.items() if head[index] == column and code in remembered.columns}
-        mapping = {code: index for code, index in mapping.items() if code not in displaced}
+        _forget_remembered_uses_of_column(mapping, column, head, remembered)
         mapping[field_code] = head.index(column)
+
+    _require_ambiguous_fields_decided(args, fields, head, mapping, remembered)
+    return mapping
+
+
+def _forget_remembered_uses_of_column(
+    mapping: dict[str, int], column: str, head: tuple[str, ...], remembered: RememberedChoices
+) -> None:
+    """Remove from `mapping` the fields to which the user gave `column` earlier, as their new choice replaces that.
+
+    For example, after `--map name=X` last time, `--map phone=X` leaves `name` without a column. A field that was only
+    guessed from the headings is not removed, so two fields can end up reading one column.
+    """
+    for field_code in remembered.columns:
+        if field_code in mapping and head[mapping[field_code]] == column:
+            del mapping[field_code]
+
+
+def _require_ambiguous_fields_decided(
+    args: argparse.Namespace, fields: Any, head: tuple[str, ...], mapping: dict[str, int], remembered: RememberedChoices
+) -> None:
+    from mulin.core.spreadsheet.fields import find_ambiguous_fields
 
     # A field that fits several headings is not guessed. The user must choose its column or choose none, now or earlier.
     for field_code, columns in find_ambiguous_fields(fields, head).items():
@@ -146,7 +165,6 @@ def _resolve_column_mapping(
             raise BadTable(
                 f"有多列可能是“{field_code}”：{'、'.join(columns)}。请用 --map '{field_code}={columns[0]}' 指明。"
             )
-    return mapping
 
 
 def _resolve_coordinate_system(args: argparse.Namespace, kind: ImportType, draft: ImportDraft) -> str:
@@ -168,35 +186,43 @@ def _print_lines(lines: Iterable[str]) -> None:
     sys.stdout.writelines(f"{line}\n" for line in lines)
 
 
+def _load_earlier_choices(kind: ImportType, sheet: Sheet, *, afresh: bool) -> RememberedChoices:
+    """Return the columns and answers that the user chose before this run, and that apply to `sheet` again."""
+    from mulin.core.gate import SYSTEM
+    from mulin.core.imports import remembered_choices
+
+    # The columns and answers of the last import with these headings apply again, unless `--afresh` is given.
+    last_choices = remembered_choices.load_remembered_choices(kind.code, sheet.head, SYSTEM)
+    if afresh:  # keep only the key under which this import's choices will be stored
+        last_choices = remembered_choices.RememberedChoices(headings=last_choices.headings)
+    # A file of rejected rows, corrected and imported again, names the columns that were chosen for its original list.
+    # They are part of the file and not of the last import, so they apply with `--afresh` too.
+    return last_choices.with_returned_columns(sheet)
+
+
 def _resolve_columns_and_answers(
     args: argparse.Namespace, kind: ImportType, sheet: Sheet, community: Place | None
 ) -> tuple[ImportDraft, RememberedChoices]:
     """Map the columns and answer the questions from the options; return the draft and the choices to remember."""
     from mulin.core.gate import SYSTEM
-    from mulin.core.imports import remembered_choices
     from mulin.core.imports.lists import prepare_import_draft
     from mulin.core.imports.plan import list_unmapped_required_fields
     from mulin.operations.import_commands import console
 
-    # The columns and answers of the last import with these headings apply again, unless `--afresh` is given.
-    last_choices = remembered_choices.load_remembered_choices(kind.code, sheet.head, SYSTEM)
-    if args.afresh:  # keep only the key under which this import's choices will be stored
-        last_choices = remembered_choices.RememberedChoices(headings=last_choices.headings)
-    # A file of rejected rows, corrected and imported again, names the columns that were chosen for its original list.
-    # They are part of the file and not of the last import, so they apply with `--afresh` too.
-    remembered = last_choices.with_returned_columns(sheet)
-
+    remembered = _load_earlier_choices(kind, sheet, afresh=args.afresh)
     columns = _resolve_column_mapping(args, kind.fields, sheet.head, remembered)
-    answers = console.parse_answer_options(args.answer)
+    typed_answers = console.parse_answer_options(args.answer)
     if missing_fields := list_unmapped_required_fields(kind.fields, columns):
         _print_lines(sheet.told)  # the notes on what was skipped or chosen in reading the file
         raise BadTable(f"无法识别以下列：{'、'.join(missing_fields)}。请用 --map 指明。")
 
-    given_answers = console.parse_measurement_unit_options(args.unit) | answers
+    given_answers = console.parse_measurement_unit_options(args.unit) | typed_answers
     draft = prepare_import_draft(
         kind, sheet, columns, by=SYSTEM, community=community, given=given_answers, remembered=remembered.answers
     )
-    console.validate_given_answers(draft, answers, other_sheets=args.all_sheets)
+    # `--answer` is free text, so it is checked for typos; argparse has checked `--unit`. When all sheets are imported,
+    # an answer that fits no question here is allowed, as it may be meant for another sheet.
+    console.validate_given_answers(draft, typed_answers, other_sheets=args.all_sheets)
 
     _print_lines((*draft.sheet.told, *kind.remarks(draft.sheet, draft.mapped)))
     if draft.unread_columns:

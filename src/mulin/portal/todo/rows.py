@@ -49,21 +49,23 @@ ICONS = {  # by the first part of a kind's name
 
 
 def _is_claimed_or_worked_on(hand: task_assignment.Assignee) -> bool:
-    """Return whether somebody claimed a task, was assigned it or worked on it.
-
-    Any other task falls to somebody by default, such as the head of its place, and then `hand.head` is set.
-    """
-    return not hand.head
+    """Return whether somebody claimed a task, was assigned it or worked on it."""
+    # Despite its name, `head` is set for every assignee who has the task only by default, also for a grid's worker.
+    fell_to_assignee_by_default = hand.head
+    return not fell_to_assignee_by_default
 
 
 @dataclass
 class TaskItem:
     """A task with its assignee; `add_place_and_resident_to_tasks` adds the resident, the place and the community.
 
-    `hand` is the assignee. That is whoever claimed the task or was assigned it (`hand.taken`), or else whoever last
-    worked on it. Failing those, the task falls by default to the worker of its grid, a part of a community
-    (`hand.grid`), or to the head of its place. The head has it in their own name only if it was passed on from a
-    colleague who could not do it (`hand.passed_on`); otherwise it is nobody's yet.
+    `hand` is the assignee, who is usually the first of these that applies:
+
+    1. Whoever claimed the task or was assigned it.
+    2. Whoever last worked on it.
+    3. By default, the worker of its grid, which is a part of a community.
+    4. By default, the head of its place. Such a task counts as nobody's yet, unless it was passed on to the head from a
+       colleague who could not do it.
     """
 
     task: records_tasks.Task
@@ -112,7 +114,7 @@ class TaskItem:
     def is_mine(self) -> bool:
         """Return whether the viewer claimed the task, was assigned it, runs its grid or last worked on it."""
         is_in_viewers_name = self.hand.is_viewer
-        viewer_last_worked_on_it = self.hand.worked
+        viewer_last_worked_on_it = self.hand.worked  # `worked` is never set for a colleague's work
         return is_in_viewers_name or viewer_last_worked_on_it
 
     @property
@@ -135,8 +137,10 @@ class TaskItem:
 
     @property
     def has_handler(self) -> bool:
-        """Return whether the task is in somebody's name, and not merely the responsibility of its place's head."""
-        return self.hand.grid or self.hand.passed_on or _is_claimed_or_worked_on(self.hand)
+        """Return whether a particular worker is in charge of the task, so that the table shows their name."""
+        is_with_grid_worker = self.hand.grid
+        was_passed_on_to_head = self.hand.passed_on
+        return is_with_grid_worker or was_passed_on_to_head or _is_claimed_or_worked_on(self.hand)
 
     @property
     def handover_note(self) -> str:
@@ -193,7 +197,11 @@ def list_task_items(viewer: Viewer, now: datetime) -> list[TaskItem]:
 def add_place_and_resident_to_tasks(
     items: Sequence[TaskItem], viewer: Viewer, now: datetime, *, named: Sequence[TaskItem]
 ) -> None:
-    """Add the place and community to task items, and the resident to those that are `named`."""
+    """Add the place and community to task items, and the resident to those of them that are also in `named`.
+
+    `named` are the items whose resident the page shows, which a row for several tasks does not. Each resident who is
+    added is written to the access log.
+    """
     paths: set[str] = set()
     for item in items:
         if item.task.place:
@@ -220,7 +228,8 @@ def _add_task_residents_and_log_access(items: Sequence[TaskItem], viewer: Viewer
         if person := people.get(UUID(item.task.person)):
             item.person = person
             item.where = doors[person.place.path]
-            subjects_by_field[item.task.kind.sensitive].add(person.uuid)
+            logged_field = item.task.kind.sensitive  # a field name for the access log, such as "address"
+            subjects_by_field[logged_field].add(person.uuid)
 
     for field, subjects in subjects_by_field.items():
         write_access_log_rows(subjects=subjects, field=field, purpose=PURPOSE, by=viewer, now=now)
@@ -230,6 +239,16 @@ def _format_first_item_with_count(first: str, count: int, template: str) -> str:
     if first and count > 1:
         return template % {"first": first, "n": count}
     return first
+
+
+def _can_viewer_claim(item: TaskItem) -> bool:
+    if not item.is_unclaimed:
+        return False
+
+    # Working on a task does not claim it, but the task then stays with that worker and is not offered to others.
+    has_been_worked_on = _is_claimed_or_worked_on(item.hand)
+    is_already_viewers = item.hand.is_viewer  # it lies in the viewer's grid, or was passed on to them
+    return not has_been_worked_on and not is_already_viewers
 
 
 @dataclass(frozen=True)
@@ -309,11 +328,7 @@ class TaskRow:
     @property
     def can_be_claimed(self) -> bool:
         """Return whether the viewer may claim one of the row's tasks."""
-        for item in self.items:
-            is_already_viewers = item.hand.is_viewer  # it lies in the viewer's grid, or was passed on to them
-            if item.is_unclaimed and not _is_claimed_or_worked_on(item.hand) and not is_already_viewers:
-                return True
-        return False
+        return any(_can_viewer_claim(item) for item in self.items)
 
     @property
     def can_be_released(self) -> bool:
