@@ -14,6 +14,7 @@ import json
 from collections import defaultdict
 from collections.abc import Collection, Mapping
 from datetime import datetime
+from typing import NamedTuple
 from uuid import UUID, uuid4
 
 from django.db import transaction
@@ -160,8 +161,8 @@ def _build_proposed_pairs(run: Run, *, excluded_homes: Collection[str], now: dat
 
 
 def _pick_regular_pair_per_person(open_pairs: list[Pair]) -> dict[int, Pair]:
-    """Return each resident's regular pair by person id; a proposed pair takes precedence over an active one."""
-    regular_pairs = [pair for pair in open_pairs if pair.last_on is None]
+    """Return, by person id, the regular pair that a new proposal replaces: a proposed one, or else the active one."""
+    regular_pairs = [pair for pair in open_pairs if pair.last_on is None]  # only a stand-in's pair has `last_on`
     active_by_person = {pair.person_id: pair for pair in regular_pairs if pair.state == Pair.State.ACTIVE}
     proposed_by_person = {pair.person_id: pair for pair in regular_pairs if pair.state == Pair.State.PROPOSED}
     return active_by_person | proposed_by_person
@@ -303,6 +304,13 @@ def begin_agreed_pairs(*, now: datetime) -> int:
     return len(begun_pairs)
 
 
+class _NewPair(NamedTuple):
+    """A pair that both sides have agreed to, with the old pairs that end if it begins."""
+
+    pair: Pair
+    end_reason_by_old_pair_id: dict[int, str]
+
+
 def _choose_pairs_to_begin(
     ready_pairs: dict[int, Pair], capacity_by_helper: dict[int, int]
 ) -> tuple[list[Pair], dict[int, str]]:
@@ -310,21 +318,19 @@ def _choose_pairs_to_begin(
 
     `ready_pairs` are the pairs that both sides have agreed to, by pk.
     """
-    endings_by_pair_id = _find_fitting_pairs_with_endings(list(ready_pairs.values()), capacity_by_helper)
+    fitting_pairs = _find_fitting_pairs_with_endings(list(ready_pairs.values()), capacity_by_helper)
 
     end_reason_by_pair_id: dict[int, str] = {}
-    for endings in endings_by_pair_id.values():
-        end_reason_by_pair_id |= endings
+    for new_pair in fitting_pairs:
+        end_reason_by_pair_id |= new_pair.end_reason_by_old_pair_id
 
-    # A pair that fits may itself be replaced by another that fits, and then never begins.
-    begun_pairs = [ready_pairs[pair_id] for pair_id in endings_by_pair_id if pair_id not in end_reason_by_pair_id]
+    # A household may have two agreed pairs, of which the later replaces the earlier. The earlier then never begins.
+    begun_pairs = [new_pair.pair for new_pair in fitting_pairs if new_pair.pair.pk not in end_reason_by_pair_id]
     return begun_pairs, end_reason_by_pair_id
 
 
-def _find_fitting_pairs_with_endings(
-    ready_pairs: list[Pair], capacity_by_helper: dict[int, int]
-) -> dict[int, dict[int, str]]:
-    """Return `{new pair's pk: {old pair's pk: reason}}` for those ready pairs that fit their helpers' capacity.
+def _find_fitting_pairs_with_endings(ready_pairs: list[Pair], capacity_by_helper: dict[int, int]) -> list[_NewPair]:
+    """Return those ready pairs that fit their helpers' capacity.
 
     A new pair may end old ones, which makes room with their helpers. The endings are therefore worked out first.
     """
@@ -332,14 +338,15 @@ def _find_fitting_pairs_with_endings(
     related_pairs = Pair.objects.filter(Q(helper__in=capacity_by_helper) | Q(person__in=person_ids), state__in=OPEN)
     open_pairs = list(related_pairs.only("state", "helper", "person", "last_on").order_by("pk"))
     active_ids_by_helper = _group_active_pair_ids_by_helper(open_pairs)
-    endings_by_pair_id = _compute_pairs_to_be_replaced(ready_pairs, open_pairs, active_ids_by_helper)
+    new_pairs = _compute_pairs_to_be_replaced(ready_pairs, open_pairs, active_ids_by_helper)
 
     candidates = [
-        ReadyPair(pair=pair.pk, helper=pair.helper_id, replaced_pair_ids=frozenset(endings_by_pair_id[pair.pk]))
-        for pair in ready_pairs
+        ReadyPair(pair=pair.pk, helper=pair.helper_id, replaced_pair_ids=frozenset(end_reason_by_old_pair_id))
+        for pair, end_reason_by_old_pair_id in new_pairs
     ]
     fitting_candidates = list_pairs_within_capacity(candidates, active_ids_by_helper, capacity_by_helper)
-    return {candidate.pair: endings_by_pair_id[candidate.pair] for candidate in fitting_candidates}
+    new_pair_by_id = {new_pair.pair.pk: new_pair for new_pair in new_pairs}
+    return [new_pair_by_id[candidate.pair] for candidate in fitting_candidates]
 
 
 def _group_active_pair_ids_by_helper(pairs: list[Pair]) -> dict[int, set[int]]:
@@ -364,26 +371,35 @@ def _activate_pairs(pairs: list[Pair], interval_by_person: Mapping[int, int], no
         due_pairs.update(state=Pair.State.ACTIVE, began_at=now, next_due=day)
 
 
+def _find_pairs_needing_room(ready_pairs: list[Pair], active_ids_by_helper: Mapping[int, set[int]]) -> set[int]:
+    """Return the pks of the ready pairs that would take their helper over capacity if no old pair ended.
+
+    For example, a helper with capacity 3 has two active pairs and two ready ones. The second ready one needs room.
+    """
+    load_by_helper = {helper_id: len(pair_ids) for helper_id, pair_ids in active_ids_by_helper.items()}
+    pair_ids = set()
+    for pair in ready_pairs:
+        load_by_helper[pair.helper_id] = load_by_helper.get(pair.helper_id, 0) + 1
+        if load_by_helper[pair.helper_id] > pair.helper.capacity:
+            pair_ids.add(pair.pk)
+    return pair_ids
+
+
 def _compute_pairs_to_be_replaced(
     ready_pairs: list[Pair], open_pairs: list[Pair], active_ids_by_helper: Mapping[int, set[int]]
-) -> dict[int, dict[int, str]]:
-    """Return `{new pair's pk: {old pair's pk: reason}}` for the pairs that end when each ready pair begins."""
+) -> list[_NewPair]:
+    """Return each ready pair with the old pairs that it would end. Whether it then fits is left to the caller."""
     runs = Run.objects.filter(pk__in={pair.run_id for pair in ready_pairs})
     unpaired_by_run = {run.pk: _list_unpaired_people(run) for run in runs}
     regular_pairs = [pair for pair in open_pairs if pair.last_on is None]
-    # Each helper's number of households. It grows in the loop, as if every ready pair began in turn.
-    load_by_helper = {helper_id: len(pair_ids) for helper_id, pair_ids in active_ids_by_helper.items()}
+    ids_needing_room = _find_pairs_needing_room(ready_pairs, active_ids_by_helper)
 
-    replaced_by_new_pair: dict[int, dict[int, str]] = {}
-    for new_pair in ready_pairs:
-        load_by_helper[new_pair.helper_id] = load_by_helper.get(new_pair.helper_id, 0) + 1
-        is_over_capacity = load_by_helper[new_pair.helper_id] > new_pair.helper.capacity
-        unpaired_ids = unpaired_by_run.get(new_pair.run_id, ()) if new_pair.run_id else ()
-        replaced_by_new_pair[new_pair.pk] = _find_pairs_ended_by(
-            new_pair, regular_pairs, unpaired_ids, is_over_capacity=is_over_capacity
-        )
-
-    return replaced_by_new_pair
+    new_pairs = []
+    for pair in ready_pairs:
+        unpaired_ids = unpaired_by_run.get(pair.run_id, ()) if pair.run_id else ()
+        endings = _find_pairs_ended_by(pair, regular_pairs, unpaired_ids, is_over_capacity=pair.pk in ids_needing_room)
+        new_pairs.append(_NewPair(pair, endings))
+    return new_pairs
 
 
 def _find_pairs_ended_by(
@@ -444,20 +460,31 @@ def close_pair(pair: Pair, end: str, now: datetime, *, parted: bool = False) -> 
     # The time marks these visits as cancelled by the end, so that undoing the end can restore them.
     upcoming_visits.update(state=Visit.State.CANCELLED, pair_ended_at=now)
 
-    # A stand-in's visits count for the regular pair, so a later due date is handed over to that pair. A stand-in's
-    # `next_due` starts at `first_on` at the earliest, even without a visit, so only a date beyond that counts.
+    _hand_due_date_to_regular_pair(pair)
+    _announce_pair_end(pair, now)
+    return pair
+
+
+def _hand_due_date_to_regular_pair(pair: Pair) -> None:
+    """Postpone the regular pair's next visit to the day on which its stand-in's next visit would have been due.
+
+    For example, a stand-in covers 10 to 20 May, and after the last visit the next is due on 25 May. The regular pair
+    then need not visit before 25 May. A stand-in's due date of 10 May only marks the start, and postpones nothing.
+    """
     is_due_after_first_day = pair.first_on and pair.next_due and pair.next_due > pair.first_on
     if pair.covers_id and is_due_after_first_day:
         Pair.objects.filter(pk=pair.covers_id, next_due__lt=pair.next_due).update(next_due=pair.next_due)
 
-    is_stand_in_period_over = end == Pair.End.COVERED
+
+def _announce_pair_end(pair: Pair, now: datetime) -> None:
+    is_stand_in_period_over = pair.end == Pair.End.COVERED
     if pair.began_at and is_stand_in_period_over:
         notices.notify_stand_in_ended(pair, now)
-        return pair
+        return
 
     notices.notify_pair_ended(pair, now)
     if pair.began_at:
+        # A follow-up is a worker's task to tell both sides some news. A RESUMED one is left from undoing an earlier
+        # end, and its news that the pair goes on is no longer true.
         follow_ups.close_obsolete_follow_ups(pair.follow_ups.filter(kind=FollowUp.Kind.RESUMED), now)
         follow_ups.create_follow_up(FollowUp.Kind.ENDED, pair, now)
-
-    return pair

@@ -1,8 +1,13 @@
-"""Queries for pairs whose visits are overdue or due soon."""
+"""Queries for pairs whose visits are overdue or due soon.
+
+While a regular helper is away, a stand-in has a pair of their own with the household. That pair lasts from `first_on`
+to `last_on`, and its `covers` points to the regular pair, which has neither date. Each pair has its own `next_due`.
+"""
 
 from __future__ import annotations
 
 from datetime import date, timedelta
+from typing import Any
 
 from django.db.models import Exists, F, OuterRef, Q, QuerySet, Subquery
 from django.utils.functional import Promise
@@ -21,30 +26,28 @@ def select_paused_assessments() -> QuerySet[Assessment]:
     return Assessment.objects.filter(ended_at=None, paused_until__isnull=False)
 
 
-def filter_pairs_responsible_for_visit(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:
-    """Return the active pairs that are responsible for a household's next visit.
+def _select_relieved_regular_pair_ids(today: date) -> QuerySet[Pair, Any]:
+    """Select the ids of the regular pairs whose next visit is left to a stand-in.
 
-    While a regular helper is away, a stand-in has a pair of their own with the household. That pair lasts from
-    `first_on` to `last_on`, and its `covers` points to the regular pair, which has neither date. Each pair has its own
-    `next_due`. For example, with a stand-in from 10 to 20 May:
-
-    - Before 10 May, the regular pair is returned only if its visit is due before 10 May. The stand-in's pair is
-      returned too, but its first visit is due on 10 May at the earliest.
-    - From 10 May, the regular pair is left out until the scheduler ends the stand-in's pair, after 20 May.
-    - Once the stand-in's next visit is due after 20 May, that pair is left out as well. The regular pair takes over
-      that due date when the stand-in's pair ends.
-
-    While a household's visits are paused, no pair is returned for it.
+    For example, a stand-in begins on 10 May. The regular pair is relieved from 10 May until the stand-in's pair ends.
+    It is also relieved earlier if its own next visit is not due before 10 May.
     """
     stand_in_pairs = Pair.objects.filter(covers__isnull=False, state=Pair.State.ACTIVE)
     has_started = Q(first_on__lte=today)
     starts_by_next_regular_visit = Q(first_on__lte=F("covers__next_due"))
-    relieved_pair_ids = stand_in_pairs.filter(has_started | starts_by_next_regular_visit).values("covers")
+    return stand_in_pairs.filter(has_started | starts_by_next_regular_visit).values("covers")
 
+
+def filter_pairs_responsible_for_visit(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:
+    """Return the active pairs that are responsible for a household's next visit.
+
+    A regular pair is responsible unless a stand-in has relieved it. A stand-in's pair is responsible as long as its
+    next visit is due within its period. While a household's visits are paused, no pair is responsible for it.
+    """
     rows = rows.exclude(person__in=select_paused_assessments().values("person"))
     is_regular_pair = Q(last_on=None)
     is_due_by_stand_ins_last_day = Q(next_due__lte=F("last_on"))
-    is_relieved = Q(pk__in=relieved_pair_ids)
+    is_relieved = Q(pk__in=_select_relieved_regular_pair_ids(today))
     return rows.filter(is_regular_pair | is_due_by_stand_ins_last_day, ~is_relieved, state=Pair.State.ACTIVE)
 
 

@@ -55,7 +55,7 @@ class ContractValidator:
         )
         self._validate_legal_basis(contract, assets)
 
-        # An old contract that is listed as ended takes nothing.
+        # An import may enter an old contract as void (`DROPPED`) from the start. That leaves its assets free.
         reserved_assets = [] if contract.state == State.DROPPED else assets
         for asset in reserved_assets:
             for other_contract in self.leases_by_asset[asset.pk]:
@@ -141,10 +141,12 @@ def _require_period_boundary(contract: Contract, paid_through: date) -> None:
     So with quarterly rent, 31 March and 1 April both make the second quarter the first one owed. 2 April is refused,
     because the unpaid rest of that quarter would never be tracked.
     """
-    # Start more than one period back, so that the instalment that covers `paid_through` is listed.
+    # `contract.months` is the length of a rent period, or 0 if the whole rent is paid at once. The list starts more
+    # than one period back, so that it has the instalment that covers `paid_through`.
     since = add_months(paid_through, -contract.months - 1) if contract.months else None
     for instalment in rent.list_instalments(contract.terms, since):
-        if instalment.day < paid_through < instalment.last_day:
+        is_in_mid_period = instalment.day < paid_through < instalment.last_day  # neither its first day nor its last
+        if is_in_mid_period:
             message = _("“已交至”须为某一期的最后一天，如%(one)s或%(other)s。部分交纳的租金，请在登记合同后另行登记。")
             previous_end = instalment.day - rent.DAY
             raise Refusal(
@@ -401,9 +403,10 @@ def require_no_overlapping_lease(contract: Contract, ends_on: date) -> None:
 
 
 def terminate_contract(*, contract: Contract, on: date, why: str, by: Viewer, now: datetime, key: str = "") -> None:
-    """End a contract early or correct its termination date; the agreed end date undoes the termination.
+    """Make `on` a signed contract's last day. Rent is owed up to that day.
 
-    Rent is owed up to that day, and backdating does not forgive rent that has fallen due.
+    For example, a contract was agreed to run until 31 December. With 30 June, this terminates it early. Calling it
+    again with 31 July corrects that termination, and calling it with 31 December undoes it.
     """
     with books_transaction(contract.books, contract, by=by, now=now, key=key) as locked:
         if locked.is_replay:
@@ -418,20 +421,22 @@ def terminate_contract(*, contract: Contract, on: date, why: str, by: Viewer, no
         # Backdating is limited to a month, so that it cannot make overdue rent disappear.
         if on < old_end:
             require(on >= rent.get_public_arrears_cutoff(locked.today), _("终止日期最多可往前追溯一个月。"))
+        # Since an earlier termination, the assets may have been leased to somebody else.
         require_no_overlapping_lease(contract, on)
 
-        is_correction = old_end != agreed_end  # it has been terminated before
+        was_terminated = old_end != agreed_end
+        undoes_termination = on == agreed_end
         contract.ends_on = on
-        if on < agreed_end:
-            contract.agreed_until = agreed_end
-            if not is_correction:
-                contract.why = why
-        else:
+        if undoes_termination:
             contract.agreed_until = None
             contract.why = ""
+        else:
+            contract.agreed_until = agreed_end  # remembered, since `ends_on` no longer holds it
+            if not was_terminated:  # the reason for a mere correction goes only into the entry below
+                contract.why = why
 
         update_next_rent_due_date(contract, queries.get_rent_paid(contract))
-        verb = "end_corrected" if is_correction else "contract_ended"
+        verb = "end_corrected" if was_terminated else "contract_ended"
         locked.save_with_entry(contract, verb, was=old_end.isoformat(), ends_on=on.isoformat(), why=why)
 
 

@@ -150,24 +150,27 @@ class AssetMatcher:
     def _find_exact_matches(self, row: AssetRow) -> list[Asset]:
         return self._by_code_and_name.get((build_name_key(row.code), build_name_key(row.name)), [])
 
-    def _find_renumbered_assets(self, row: AssetRow) -> list[Asset]:
-        """Return the stored assets with the row's name that had no number, or whose number has shifted.
+    def _has_number_shifted(self, asset: Asset, row: AssetRow) -> bool:
+        """Return whether an asset seems to have the row's number now because rows above it were inserted or deleted.
 
-        Inserting or deleting a row of a form shifts the numbers below it. For example, "1 Hall, 2 Pond" is stored and
-        the list now says "1 Shop, 2 Hall, 3 Pond". Hall's new number is stored for another asset, and Pond's old number
-        is now listed for another row; either is a sign of a shift. Two different forms also share numbers, so the
-        signs count only if most of the list's names are stored, which suggests that it is the same form.
+        For example, "1 Hall, 2 Pond" is stored, and the list now says "1 Shop, 2 Hall, 3 Pond".
         """
-        is_new_number_stored = bool(self.inventory.list_by_code(row.code))
+        if not self._are_most_names_stored:  # probably another form, whose numbers say nothing about these assets
+            return False
 
+        is_new_number_stored = bool(self.inventory.list_by_code(row.code))  # Hall's new 2 is stored for Pond
+        is_old_number_listed = build_name_key(asset.code) in self._listed_codes  # Pond's old 2 is listed for Hall
+        return is_new_number_stored or is_old_number_listed
+
+    def _find_renumbered_assets(self, row: AssetRow) -> list[Asset]:
+        """Return the stored assets with the row's name that had no number, or whose number has shifted."""
         renumbered_assets = []
         for asset in self.inventory.list_by_name(row.name):
             is_claimed_by_exact_match = asset.pk in self._exactly_matched_ids
             if is_claimed_by_exact_match or not _is_asset_location_compatible(asset, row.where):
                 continue
 
-            have_numbers_shifted = is_new_number_stored or build_name_key(asset.code) in self._listed_codes
-            if not asset.code or (self._are_most_names_stored and have_numbers_shifted):
+            if not asset.code or self._has_number_shifted(asset, row):
                 renumbered_assets.append(asset)
 
         return renumbered_assets
@@ -253,7 +256,7 @@ def ask_about_stored_assets(draft: ImportDraft) -> None:
         answer = draft.ask_question(_build_asset_number_clash_question(clashes, another=seems_another))
         other_list = answer == OTHER_LIST
 
-    if draft.sheet.partial:
+    if draft.sheet.partial:  # already known to be only some rows of a list, such as the rejected ones
         return
 
     unlisted = [
@@ -267,7 +270,9 @@ def ask_about_stored_assets(draft: ImportDraft) -> None:
     # A number occurs once in a form. If two stored assets share one, the collective keeps several forms, and this list
     # is probably only one of them.
     has_shared_numbers = any(len(matcher.inventory.list_by_code(asset.code)) > 1 for matcher, asset in unlisted)
-    seems_partial = other_list or has_shared_numbers or len(unlisted_assets) == stored_count
+    is_no_stored_asset_listed = len(unlisted_assets) == stored_count
+    seems_partial = other_list or has_shared_numbers or is_no_stored_asset_listed
+    # `AssetsImport.check` reads the answer from `sheet.answers`. `seems_partial` only preselects it.
     draft.ask_question(_build_unlisted_assets_question(unlisted_assets, part=seems_partial))
 
 
@@ -326,10 +331,10 @@ class AssetsImport(CollectiveImport):
         # `super().check` calls `validate_and_queue_row` for each row, which works with the following attributes.
         self.other_list = answers.get(NUMBERS) == OTHER_LIST
         self.matchers = _build_asset_matchers(sheet, get_cell_text, self.owners)
-        # A sheet may cover several collectives, but the user gives one answer for all of them. Rows are matched by that
-        # answer in every collective. This set holds the collectives whose own rows also look like another form.
+        # The user gives one answer for the whole sheet, which may cover several collectives. A collective's rows count
+        # as coming from another form only if the user has said so and its own numbers bear that out.
         self.books_with_other_list = {
-            books for books, matcher in self.matchers.items() if matcher.looks_like_another_list()
+            books for books, matcher in self.matchers.items() if self.other_list and matcher.looks_like_another_list()
         }
         self.rows: dict[Books, list[Asset]] = defaultdict(list)
         self.seen_identities: set[object] = set()  # what identifies the asset of each row so far
@@ -385,17 +390,13 @@ class AssetsImport(CollectiveImport):
         return "changed"
 
     def _refuse_overwrite_from_another_list(self, stored_asset: Asset, books: Books) -> None:
-        """Refuse to let a row of one paper form change an asset that was numbered on a different form.
+        """Refuse to let a row from another paper form change a stored asset that has a number or code.
 
-        Two forms can have the same number and name for different assets. For example, "3 Pump" is stored from the form
-        for machines, and the form for waterworks has its own "3 Pump" with another value. The row matches the stored
-        pump, and saving it would overwrite that pump's value.
-
-        The refusal applies only if the user has said that the sheet is another form, and this collective's rows look
-        like one too.
+        For example, "3 Pump" is stored from the form for machines, and the form for waterworks has its own "3 Pump"
+        with another value. The two match, but may be different pumps. So the user must decide, by importing the row
+        alone or by renaming it.
         """
-        is_from_another_list = self.other_list and books in self.books_with_other_list
-        if is_from_another_list and stored_asset.code:
+        if books in self.books_with_other_list and stored_asset.code:
             message = _("另一份清单中的 %(code)s 号资产与此同名。如为同一项，请单独导入该行；否则请修改名称。")
             raise Wrong("name", message % {"code": stored_asset.code})
 
@@ -421,18 +422,29 @@ def _build_new_asset_key(row: AssetRow, row_numbers: set[str]) -> tuple[str, str
     return code_key, build_name_key(f"{row.name}@{row.where}")
 
 
+def _parse_text_cell(row: ImportRow, code: str, max_length: int) -> str:
+    return row.parse_field(code, otherwise="", clean=lambda: clean_cell_text(row.text(code), max_length))
+
+
 def _parse_asset_cells(row: ImportRow) -> dict[str, Any]:
     """Return an asset's fields from a row; an empty or invalid cell gives "" for a text and None for a number."""
     values: dict[str, Any] = {}
     for code, max_length in (("code", 40), ("name", 80), ("where", 80), ("keeper", 40)):
-        values[code] = row.parse_field(code, "", clean_cell_text, row.text(code), max_length)
-    values["kind"] = parse_optional_cell(row, "kind", "", terms.parse_asset_kind, row.text("name"))
-    values["state"] = parse_optional_cell(row, "state", "", terms.parse_asset_state)
+        values[code] = _parse_text_cell(row, code, max_length)
+    values["kind"] = parse_optional_cell(
+        row, "kind", otherwise="", read=lambda text: terms.parse_asset_kind(text, row.text("name"))
+    )
+    values["state"] = parse_optional_cell(row, "state", otherwise="", read=terms.parse_asset_state)
 
+    # Beside a figure, the row stores the unit in which to read it if it has none of its own, such as 亩 or 万元.
     area_unit = row.text(format_measurement_unit_key("area"))
-    values["area"] = parse_optional_cell(row, "area", None, _parse_area_hundredths, area_unit)
+    values["area"] = parse_optional_cell(
+        row, "area", otherwise=None, read=lambda text: _parse_area_hundredths(text, area_unit)
+    )
     money_unit = row.text(format_measurement_unit_key("fen"))
-    values["fen"] = parse_optional_cell(row, "fen", None, _parse_amount_in_fen, money_unit)
+    values["fen"] = parse_optional_cell(
+        row, "fen", otherwise=None, read=lambda text: _parse_amount_in_fen(text, money_unit)
+    )
     return values
 
 
