@@ -45,9 +45,8 @@ def _list_waiting_loans(_now: datetime) -> QuerySet[Loan]:
 def _save_reservations_for_undo(work: DepartureContext) -> None:
     """Note the departing person's reservations, and warn each group on whose behalf one was made.
 
-    A request that is only ASKED is reopened by `request_expiry` without any note. For a room or thing that is enough,
-    so only an approved (READY) one is noted. A request for a book is noted even if it is only queueing, because a copy
-    may go to a reader behind it in the meantime and must then be taken back.
+    `request_expiry` reopens ASKED requests by itself, so a room or thing needs a note only if it was approved (READY).
+    A book always needs one, because a copy may go to a reader further back in the queue and must then be taken back.
     """
     waiting_loans = list(
         _list_waiting_loans(work.now).filter(person=work.person).select_related(*loans.JOINS).order_by("pk")
@@ -170,27 +169,33 @@ def _restore_queueing_reader(work: DepartureUndoContext, loan: Loan, promised_id
     assign_free_copies(loan.item, work.now)
 
 
-def _restore_held_copy(work: DepartureUndoContext, loan: Loan, promised_ids: list[int]) -> None:
-    """Hold a copy again for a reader who had one waiting: the same copy, or else one now held for a later reader.
+def _secure_copy_for_loan(work: DepartureUndoContext, loan: Loan, promised_ids: list[int]) -> bool:
+    """Find a copy for a loan whose hold was cancelled, and return whether there is one.
 
-    If there is neither, or the time to collect it has run out, the reader goes back into the queue at the old position.
-    A later reader loses the copy even if the time has run out. That copy is then free, and goes to whoever is first in
-    the queue, which may be this reader again.
+    That is its former copy if it is still free. Otherwise, one is taken from a later reader, who queues again.
     """
-    today = to_local_date(work.now)
     loan_behind = _find_last_hold_behind(loan, promised_ids)
-    has_copy = _is_held_copy_free(loan)
-    if loan_behind and not has_copy:
-        was_told = _was_told_of_hold(loan_behind, work.since)
-        loan.copy_id = loan_behind.copy_id
-        has_copy = True
-        _requeue_loan(loan_behind, today + QUEUE_PERIOD, work.now, tell=was_told)
+    if _is_held_copy_free(loan):
+        return True
+    if loan_behind is None:
+        return False
 
-    if has_copy and loan.due_on >= today:
+    was_told = _was_told_of_hold(loan_behind, work.since)
+    loan.copy_id = loan_behind.copy_id
+    _requeue_loan(loan_behind, to_local_date(work.now) + QUEUE_PERIOD, work.now, tell=was_told)
+    return True
+
+
+def _restore_held_copy(work: DepartureUndoContext, loan: Loan, promised_ids: list[int]) -> None:
+    """Hold a copy again for a reader who had one waiting, or else put the reader back into the queue."""
+    today = to_local_date(work.now)
+    has_copy = _secure_copy_for_loan(work, loan, promised_ids)
+    if has_copy and loan.due_on >= today:  # `due_on` is the last day to collect it
         _reopen_loan(loan, State.READY)
     else:
-        _reopen_loan_in_queue(loan, until=today + QUEUE_PERIOD)
+        _reopen_loan_in_queue(loan, until=today + QUEUE_PERIOD)  # this releases any copy that was just secured
 
+    # Free copies go to the front of the queue, where this reader may now be. So the state is read again afterwards.
     assign_free_copies(loan.item, work.now)
     has_lost_hold = Loan.objects.filter(pk=loan.pk, state=State.ASKED).exists()
     if has_lost_hold:
@@ -258,7 +263,8 @@ def requeue_after_unmerge(work: MergeContext) -> None:
             if any(other.copy_id == loan.copy_id for other in other_loans):
                 _requeue_loan(loan, to_local_date(work.now) + QUEUE_PERIOD, work.now, tell=True)
                 assign_free_copies(item, work.now)
-        # A room is left out: it is checked against all bookings, among which this approved loan would find itself.
+        # For a room, the check ignores `other_loans` and reads all stored bookings, among which this approved loan
+        # would clash with itself. So rooms are left out.
         elif item.kind != ItemKind.ROOM and list_unavailable_reservation_dates(item, [loan], other_loans, work.now):
             Loan.objects.filter(pk=loan.pk).update(state=State.ASKED)
             notices.notify_borrower(loan, notices.NO_LONGER_THERE, work.now)

@@ -64,7 +64,7 @@ def _create_write_in_candidate(locked: ElectionTransaction, name: str, *, woman:
     else:
         ineligibility = ""
 
-    note = ineligibility if is_name_shared else ""
+    note = ineligibility if is_name_shared else ""  # a candidate's `note` is what tells namesakes apart
     candidate = locked.row.candidates.create(
         order=len(locked.candidates) + 1,
         person=person,
@@ -103,6 +103,8 @@ def _clean_write_in_spelling_merges(
     message = _("一种写法只能计给一人；已合并给他人的写法，不能再作为合并对象。")
     has_one_target_each = len(targets_by_spelling) == len(joins)
     require(has_one_target_each, message)
+
+    # Merges may not form a chain: if A is merged into B, B cannot be merged into C.
     merged_away_keys = {find_candidate_key(spelling) for spelling in targets_by_spelling}
     require(merged_away_keys.isdisjoint(targets_by_spelling.values()), message)
     return {compute_write_in_spelling_digest(name): target for name, target in targets_by_spelling.items()}
@@ -157,17 +159,23 @@ def _settle_write_ins(
 ) -> tuple[Vote, list[dict[str, Any]]]:
     """Merge misspelt write-ins and make candidates of the rest; return the merged vote and the candidates' payloads.
 
-    `compute_vote_totals` counts each spelling in `vote.write_in_merges` for its target. So the merges are set first,
-    and a spelling that is merged away has no line in the totals and does not become a candidate.
+    The comments follow a vote in which people wrote in both 王芳 and 王方, and `joins` merges 王方 into "+王芳".
     """
-    targets_by_digest = _clean_write_in_spelling_merges(locked, vote, joins) if joins else {}
-    merged_vote = replace(vote, write_in_merges=targets_by_digest)
-    write_ins = _create_candidates_for_write_ins(locked, merged_vote, women=women, barred=barred)
+    # 1. Record the merges, so that the totals count 王方 for "+王芳".
+    merges = _clean_write_in_spelling_merges(locked, vote, joins) if joins else {}
+    merged_vote = replace(vote, write_in_merges=merges)
 
-    # A merge's target may be a write-in that has just become a candidate, so that "+王芳" must now be "7".
-    new_keys = {old_key: write_in["key"] for old_key, write_in in write_ins.items()}
-    final_targets_by_digest = {digest: new_keys.get(target, target) for digest, target in targets_by_digest.items()}
-    return replace(vote, write_in_merges=final_targets_by_digest), list(write_ins.values())
+    # 2. Add each write-in that is left to `locked.candidates`. "+王芳" becomes candidate "7", say.
+    payloads_by_old_key = _create_candidates_for_write_ins(locked, merged_vote, women=women, barred=barred)
+
+    # 3. The key "+王芳" is no longer in use, so 王方 must now count for "7".
+    new_keys = {old_key: payload["key"] for old_key, payload in payloads_by_old_key.items()}
+    return _rename_merge_targets(merged_vote, new_keys), list(payloads_by_old_key.values())
+
+
+def _rename_merge_targets(vote: Vote, new_keys: Mapping[str, str]) -> Vote:
+    merges = {digest: new_keys.get(target, target) for digest, target in vote.write_in_merges.items()}
+    return replace(vote, write_in_merges=merges)
 
 
 def announce_vote_result(
@@ -333,7 +341,10 @@ def install_elected_officers(
     approved_by: str = "",
     key: str = "",
 ) -> None:
-    """Post the result, end the old offices, start the new ones today and turn dated pledges into matters."""
+    """Post the result, end the old offices, start the new ones today and turn dated pledges into matters.
+
+    `vacant` is the worker's confirmation that seats which are still open will be filled later.
+    """
     with election_transaction(number, by=by, now=now, key=key) as locked:
         if locked.is_replay:
             return

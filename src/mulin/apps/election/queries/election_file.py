@@ -57,37 +57,37 @@ class ElectionFile:
             keys, key=lambda key: (get_stroke_sort_key(candidates[key].name), get_stroke_sort_key(candidates[key].note))
         )
 
+    def _list_nominations_at_vote(self, vote: Vote) -> list[tuple[str, Candidate]]:
+        """Return the candidates with their keys, without those who were added after this vote was announced."""
+        nominations = list(self.candidates.items())  # in the order of nomination
+        # Announcing a result stores how many candidates there are. Until then, `candidate_count` is 0.
+        is_announced = bool(vote.candidate_count)
+        return nominations[: vote.candidate_count] if is_announced else nominations
+
     def _list_write_in_candidates(self, vote: Vote) -> dict[str, Candidate]:
         """Return, by key, the candidates whom a name written in at this vote can mean.
 
         A wrong post or note is corrected by withdrawing the candidate and nominating them again, which leaves two
-        nominations with one name. If only one of them reached a ballot, the other is left out.
+        nominations with one name. If only one of them was printed on a ballot, the other is left out.
         """
         votes_up_to_this_one = self.state.votes[: vote.number]  # votes are numbered from 1
         printed_keys = {key for held_vote in votes_up_to_this_one for _post, key in held_vote.ballot.lines}
         printed_names = {build_name_key(self.candidates[key].name) for key in printed_keys}
 
-        # `candidate_count` is how many candidates there were when this vote's result was announced, and 0 until then.
-        # `self.candidates` is in the order of nomination, so the slice drops those who were nominated afterwards.
-        nominations = list(self.candidates.items())
-        if vote.candidate_count:
-            nominations = nominations[: vote.candidate_count]
-
         candidates = {}
-        for key, candidate in nominations:
+        for key, candidate in self._list_nominations_at_vote(vote):
+            was_printed = key in printed_keys
             was_written_in = candidate.proposer == Candidate.Proposer.BALLOT
-            reached_ballot = key in printed_keys or was_written_in
-            is_superseded = not reached_ballot and build_name_key(candidate.name) in printed_names
-            if not is_superseded:
+            if was_printed or was_written_in or build_name_key(candidate.name) not in printed_names:
                 candidates[key] = candidate
         return candidates
 
     def build_write_in_resolver(self, vote: Vote) -> Callable[[str], str]:
         """Return a function that says for which candidate key a name written in at this vote is counted.
 
-        A name that matches no candidate gives `WRITE_IN_PREFIX` followed by the name. So does a name that several
-        nominated candidates share, because nobody can tell which was meant. Announcing the result creates a new
-        candidate for such a name, and from then on the name matches that candidate.
+        A name that matches no candidate gives `WRITE_IN_PREFIX` followed by the name, such as "+王芳". So does 王芳 if
+        two nominated candidates have that name, because nobody can tell which was meant. Announcing the result makes
+        "+王芳" a candidate of its own, and from then on the name gives that candidate's key.
         """
         candidates = self._list_write_in_candidates(vote)
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from functools import partial
-from typing import Any
 from urllib.parse import urlencode
 
 from django.contrib import messages
@@ -105,43 +105,50 @@ def edit_community_logo(request: Request, code: str) -> HttpResponse:
     logo = find_chosen_logo(place)
     current_face = logo.face if logo else build_default_logo(place)  # a face is the set of choices that make a logo
     current_values = {name: getattr(current_face, name) for name in LOGO_FIELDS}
-    based_on = logo.version if logo else 0  # `choose_logo` refuses to save if this is no longer the stored version
+    based_on = logo.version if logo else 0  # the stored version that this form edits
     build_form = partial(LogoForm, initial={**current_values, "based_on": based_on})
 
-    def build_context(form: LogoForm) -> dict[str, Any]:
+    def render_form(form: LogoForm, template: str = "press/face.html", status: int | None = None) -> HttpResponse:
         has_valid_input = form.is_bound and form.is_valid()
         shown_values = {name: form.cleaned_data[name] for name in LOGO_FIELDS} if has_valid_input else current_values
-        # The snapshot is a hidden input with hashes of the values as they were when the page was opened.
-        # A POST carries it along; a GET takes a new one.
-        snapshot_form = form if request.method == "POST" else build_form()
-        return {
+        context = {
             "place": place,
             "form": form,
-            "snapshot": get_form_snapshot(snapshot_form),
+            "snapshot": _get_snapshot(request, form, build_form),
             "row": logo,  # the stored choices, or None
             "seen": shown_values,  # the choices that the picture shows
             "query": urlencode(shown_values),
             "trying": has_valid_input,  # whether the picture is labelled as an unsaved preview
         }
+        return render(request, template, context, status=status)
 
     # The live preview sends the choices in the query string. The preview button, named "look", posts them.
     is_preview = "motif" in request.GET or "look" in request.POST
     if is_preview:
         is_fragment = request.method == "GET" and request.headers.get("HX-Request")
         template = "press/face_seen.html" if is_fragment else "press/face.html"
-        return render(request, template, build_context(build_form(request.POST or request.GET)))
+        return render_form(build_form(request.POST or request.GET), template)
 
     if request.method != "POST":
-        return render(request, "press/face.html", build_context(build_form()))
+        return render_form(build_form())
 
-    # `bind_edit_form` merges in what colleagues have saved since the snapshot, and brings `based_on` up to date.
+    # A colleague may have saved since this page was opened. `bind_edit_form` merges their changes into the form, or
+    # reports a conflict as an error, and sets `based_on` to their version. `choose_logo` checks `based_on`, and so
+    # refuses only if somebody saves during this very request.
     form = bind_edit_form(build_form, request)
     if form.is_valid():
         with refusal_as_form_error(form):
             choose_logo(place=place, by=request.viewer, now=timezone.now(), **form.cleaned_data)
             messages.success(request, _("标识已启用。网页立即更换，此后的印刷品使用新标识。"))
             return redirect("press:face", code)
-    return render(request, "press/face.html", build_context(form), status=INVALID_FORM_STATUS)
+    return render_form(form, status=INVALID_FORM_STATUS)
+
+
+def _get_snapshot(request: Request, form: LogoForm, build_form: Callable[[], LogoForm]) -> str:
+    """Return the hidden input from which `bind_edit_form` learns what was stored when the page was opened."""
+    if request.method == "POST":
+        return get_form_snapshot(form)  # the one that the posted form carries
+    return get_form_snapshot(build_form())  # a new one, of the stored values
 
 
 @declare_page_access(verb=PUBLISH_PERMISSION)

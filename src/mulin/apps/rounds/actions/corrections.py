@@ -8,6 +8,7 @@ residents). An answer can be in one of these states:
 - CONFLICT: it was not written, because the roll may have a newer value. Its `sealed` has only the value that was given.
 - KEPT: it was in conflict, and a worker chose to keep the roll's value.
 - REFUSED: Mulin could not take it, for example because it was invalid, and nobody was there to correct it.
+- "" (empty): it needed none of this, as when the roll already had the value.
 
 CONFLICT and REFUSED are the `UNRESOLVED` states, which wait for a worker.
 """
@@ -80,20 +81,27 @@ def withdraw_attempt(*, attempt: Attempt, by: Viewer, now: datetime) -> list[str
     return remarks
 
 
-def _restores_roll(roll: RollField | None, answer: Answer, value: str) -> bool:
-    """Return whether `value` is what a fact's cell showed before `answer` was given.
+def _read_text_before_answer(roll: RollField, answer: Answer) -> str:
+    """Return what the roll's field held before an answer was given."""
+    if answer.state == Answer.State.APPLIED:
+        return FactChange(*open_value(answer.sealed)).before
+    return roll.read()  # the answer did not change the roll
 
-    The table's undo button (撤销) works by writing that earlier text into the cell again. If the answer was applied,
-    the earlier text is the one that it replaced in the roll. Otherwise, as with a declined answer, the roll still has
-    it. Cells show telephone and identity numbers masked, so the masked text is compared.
+
+def _is_undo_of_answer(roll: RollField | None, answer: Answer, value: str) -> bool:
+    """Return whether `value` was sent by the table's undo button, to take back an answer about a fact.
+
+    That button sends no flag. It only submits the text that the cell showed before, so that text is what is looked for.
     """
     if roll is None:
         return False
+
     with catch_refusal():
-        was_applied = answer.state == Answer.State.APPLIED
-        previous_text = FactChange(*open_value(answer.sealed)).before if was_applied else roll.read()
-        return value == mask_fact_text(roll.fact, previous_text)
-    return False  # `open_value` refused, because the encryption key has changed
+        earlier_text = _read_text_before_answer(roll, answer)
+        return value == mask_fact_text(roll.fact, earlier_text)  # cells mask phone and identity numbers
+
+    # `catch_refusal` swallowed an error: the earlier text could not be decrypted, so it cannot be compared.
+    return False
 
 
 def _get_or_create_attempt(
@@ -174,7 +182,7 @@ def set_answer(
         # Each visit has entries in the residents' contact record, which `refresh_stops` computes again below.
         visit_uuids = {attempt.visit for attempt in progress.attempts}
 
-        is_undo = bool(earlier_answers) and _restores_roll(roll, earlier_answers[-1], value)
+        is_undo = bool(earlier_answers) and _is_undo_of_answer(roll, earlier_answers[-1], value)
         if is_undo:
             remarks = _undo_answer(stop, earlier_answers[-1], by, now)
         elif not value:

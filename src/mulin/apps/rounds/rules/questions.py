@@ -164,16 +164,28 @@ def split_options(text: str) -> tuple[str, ...]:
     return tuple(option for option in options if option)
 
 
-def _find_chosen_options(question: RoundQuestion, text: str) -> list[str]:
-    """Return the options that a text names, either in their own words ("米、油") or by their numbers."""
+def _find_options_named_in_words(question: RoundQuestion, text: str) -> list[str] | None:
+    """Return the options that a text such as "米、油" spells out, or None if they do not cover all of the text."""
     typed_parts = split_options(text)
-    named_options = [option for option in question.options if option in typed_parts or _lists_option(text, option)]
+    named_options = []
+    for option in question.options:
+        is_one_part = option in typed_parts
+        # Splitting cuts an option such as "米、油" in two, so the unsplit text is searched as well.
+        is_in_unsplit_text = _lists_option(text, option)
+        if is_one_part or is_in_unsplit_text:
+            named_options.append(option)
 
-    # An option may itself contain 、 and so cover several typed parts. The text is therefore measured in characters
-    # rather than in parts: if the options that were found are shorter than what was typed, some of it is no option.
-    typed_length = len(SEPARATOR.join(typed_parts))
-    matched_length = len(SEPARATOR.join(named_options))
-    if matched_length >= typed_length:
+    # As one option may cover several parts, characters are counted rather than parts. With the options "米、油" and
+    # "面", the text "米、油、盐" has 5 characters and the option found has 3, so something else was typed as well.
+    # The options found can also be longer than the text, if they overlap as "米" and "米、油" do.
+    has_leftover_text = len(SEPARATOR.join(named_options)) < len(SEPARATOR.join(typed_parts))
+    return None if has_leftover_text else named_options
+
+
+def _find_chosen_options(question: RoundQuestion, text: str) -> list[str]:
+    """Return the options that a text names, either in their own words or by their numbers."""
+    named_options = _find_options_named_in_words(question, text)
+    if named_options is not None:
         return named_options
 
     option_numbers = parse_question_answer(question, text)
@@ -181,7 +193,7 @@ def _find_chosen_options(question: RoundQuestion, text: str) -> list[str]:
 
 
 def parse_answer(question: RoundQuestion, typed: str) -> str:
-    """Return an answer that stays with the round as it is stored; options may be given by their numbers."""
+    """Return the text to store for a typed answer that is not written to the roll; options may be typed as numbers."""
     text = collapse_whitespace(typed)
     if text in (*NO_VALUE, *question.options):
         return text
