@@ -97,6 +97,19 @@ class UploadForm(FileForm):
             raise forms.ValidationError(_("填表需要整个社区的权限，请联系管理员开通。"))
 
 
+def _list_marks_in_condition(condition: Condition) -> list[str]:
+    """Return the values of the "marks" checkboxes that a condition asks for; none if it is of another kind.
+
+    For example, both `Condition("mark.a", ("yes",))` and `Condition("mark", ("a",))` give ["mark.a"]. Only the second
+    form can name several tags, and it then means that a resident has any one of them.
+    """
+    if condition.key == "mark":
+        return [f"mark.{code}" for code in condition.values]
+    if condition.values[0] == "yes":
+        return [condition.key]
+    return []
+
+
 class ResidentSelectionForm(forms.Form):
     """A form for the residents to list and the reference date, with only the fields that fit the sheet.
 
@@ -203,15 +216,17 @@ class ResidentSelectionForm(forms.Form):
                 self.extra_conditions.append(condition)
 
         shown_fields = {"age_from", "age_to", "any_mark"}
+        shown_fields |= {name for name, field_choices in choices.items() if field_choices}
+
+        # Extra conditions are saved again only if "keep" is ticked. If they cannot be run, the box is not offered, so
+        # saving the form drops them.
         extra_description = self._describe_extra_conditions()
-        if extra_description is not None:
+        can_be_run = extra_description is not None
+        if self.extra_conditions and can_be_run:
             self.fields["keep"].label = _("保留条件：%(words)s") % {"words": extra_description}
             self.initial["keep"] = True
-            if self.extra_conditions:
-                shown_fields.add("keep")
-
-        fields_with_choices = {name for name, field_choices in choices.items() if field_choices}
-        return shown_fields | fields_with_choices
+            shown_fields.add("keep")
+        return shown_fields
 
     def _describe_extra_conditions(self) -> str | None:
         """Return `extra_conditions` in words, or None if selecting residents by them is refused."""
@@ -236,28 +251,22 @@ class ResidentSelectionForm(forms.Form):
         return self._prefill_marks(condition, known_marks=set(dict(choices["marks"])))
 
     def _prefill_marks(self, condition: Condition, known_marks: set[str]) -> bool:
-        """Tick the tags that a condition asks for; return False if it is no such condition or does not fit in.
+        """Tick the tags that a condition asks for; return False if the checkboxes cannot express it.
 
-        A condition names tags in one of two ways. The key "mark" with the values ("a", "b") means any of those tags.
-        The key "mark.a" with the value "yes" requires that one tag; other yes/no facts take this form too. The
-        checkboxes' values are keys of the second kind.
+        The one box "any_mark" applies to all ticked tags. So the form can say "a and b", or "a or b", but not
+        "(a or b) and c". Of two conditions that cannot be combined, the earlier one gets the checkboxes.
         """
-        if condition.key == "mark":
-            marks = [f"mark.{code}" for code in condition.values]
-        elif condition.values[0] == "yes":
-            marks = [condition.key]
-        else:
+        marks = _list_marks_in_condition(condition)
+        if not marks or not known_marks.issuperset(marks):
             return False
 
-        if not known_marks.issuperset(marks):
-            return False
-
-        # One box says "any of" for all ticked tags, so such a condition cannot be combined with another.
         is_any_of = len(marks) > 1
-        if self.initial.get("any_mark") or (is_any_of and "marks" in self.initial):
+        earlier_marks = self.initial.get("marks", [])
+        was_earlier_any_of = self.initial.get("any_mark", False)
+        if earlier_marks and (is_any_of or was_earlier_any_of):
             return False
 
-        self.initial["marks"] = [*self.initial.get("marks", ()), *marks]
+        self.initial["marks"] = [*earlier_marks, *marks]
         self.initial["any_mark"] = is_any_of
         return True
 
@@ -316,13 +325,14 @@ class ResidentSelectionForm(forms.Form):
         """
         if self.cleaned_data[name]:
             return True
-        return self.has_new_conditions and name not in self.changed_data
+        was_just_unticked = name in self.changed_data  # the box is empty now, so a change means that it was ticked
+        return self.has_new_conditions and not was_just_unticked
 
     def _choose_selection(self) -> str | None:
         """Return the query that selects the residents: "" for everybody, or None for no selection at all.
 
-        A sheet that came with people in it needs no selection. So for such a sheet, leaving the conditions empty means
-        everybody only if the worker has also picked a saved list or ticked a box that asks for other rows.
+        A sheet whose own people are being kept (`has_rows`) needs no selection. For such a sheet, empty conditions mean
+        everybody only if the worker has also picked a saved list, or asked to replace or update the rows.
         """
         query = self._build_query()
         if query or not self.opened.has_rows:

@@ -15,6 +15,7 @@ import re
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import date, datetime
+from functools import partial
 from itertools import pairwise, takewhile
 
 from django.db.models import QuerySet
@@ -86,11 +87,14 @@ def propose_reference_date(named: date | None, last: tuple[date, date] | None, t
     if named and (named > last_reference_day or named >= today):
         return named
 
-    # If the last fill referred to the day on which it was made, this one does too, unless that was a month's end.
-    if last_reference_day == last_done_on and not _is_month_end(last_reference_day):
+    # A last fill that referred to the day on which it was made meant "as of today", and so does this one. A month's
+    # last day is instead treated as a date that recurs, even if the form was filled in on that very day.
+    was_as_of_today = last_reference_day == last_done_on and not _is_month_end(last_reference_day)
+    if was_as_of_today:
         return today
 
-    # Otherwise the date moves on by the months since the last fill. For example, after a month 30 June becomes 31 July.
+    # Otherwise the date moves on by as many months as have passed since the last fill was made. For example, if a fill
+    # made on 5 July referred to 30 June, one made on 5 August refers to 31 July.
     months_elapsed = max(0, round((today - last_done_on).days / MONTH_DAYS))
     moved_day = add_months(last_reference_day, months_elapsed)
     return last_day_of_month(moved_day) if _is_month_end(last_reference_day) else moved_day
@@ -136,7 +140,8 @@ def _get_earliest_month_of_update(printed_month: date, day: date) -> date:
     """Return the earliest month that an updated list may be titled with.
 
     The file already is the list of its printed month, so the update never names an earlier one. If that month is over
-    on the reference date `day`, the update names at least the next one.
+    on the reference date `day`, the update names at least the next one. This matters when titles lag behind: a June
+    list updated on 31 July is titled July, even if the last fill's title named the month before its reference date.
     """
     is_printed_month_over = printed_month < day.replace(day=1)
     return shift_month(printed_month, 1) if is_printed_month_over else printed_month
@@ -177,34 +182,44 @@ def list_form_title_candidates(opened: OpenForm, title: str) -> tuple[str, ...]:
     return (f"{title}:{opened.form.sheet}", title) if has_several_sheets else (title,)
 
 
+def _find_fact_key(opened: OpenForm, heading: str) -> str:
+    fact = facts.find_fact_by_heading(heading, opened.catalogue.values())
+    return fact.key if fact else ""
+
+
+def _list_slots_to_assign(opened: OpenForm, slots: Sequence[Slot]) -> list[Slot]:
+    """Return the columns and named rows of a form's table, or the blanks of a form that has no table."""
+    if opened.layout:
+        return [slot for slot in slots if not slot.blank]
+    return [slot for slot in slots if slot.blank]
+
+
 def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormSetup:
-    """Return the setup that a form's headings suggest, for the given mode or an inferred one."""
-    slots = list_fillable_form_fields(opened.form)
-    texts = " ".join((title, *opened.form.notes))
-    columns = [slot for slot in slots if not slot.blank]
-    blanks = [slot for slot in slots if slot.blank]
+    """Return the setup that a form's headings suggest; `mode` says what a row stands for, and is inferred if empty."""
+    all_slots = list_fillable_form_fields(opened.form)
+    slots = _list_slots_to_assign(opened, all_slots)
+    find_fact_key = partial(_find_fact_key, opened)
 
-    def find_fact_key(heading: str) -> str:
-        fact = facts.find_fact_by_heading(heading, opened.catalogue.values())
-        return fact.key if fact else ""
-
-    # A table is filled through its columns (and named rows); a form without a table has only its blanks.
-    fields = columns if opened.layout else blanks
-    sources_by_heading = headings.propose_data_sources_for_fields(fields, find_fact_key)
-    sources_by_heading |= headings.propose_contacts_of_emergency_list(fields, title)
-    record_type = _find_record_type_for_columns(opened, fields, insist=mode == RowMode.SOURCE)
+    # The first proposal reads each heading as a fact about a resident. Its result helps to infer the mode.
+    sources_by_heading = headings.propose_data_sources_for_fields(slots, find_fact_key)
+    sources_by_heading |= headings.propose_contacts_of_emergency_list(slots, title)
+    record_type = _find_record_type_for_columns(opened, slots, default_to_first=mode == RowMode.SOURCE)
     if not mode:
-        mode = _infer_form_row_meaning(opened, fields, sources_by_heading, texts, has_source=record_type is not None)
+        texts = " ".join((title, *opened.form.notes))
+        mode = _infer_form_row_meaning(opened, slots, sources_by_heading, texts, has_source=record_type is not None)
 
-    if mode == RowMode.ONE:
+    # The final proposal depends on the mode. Only counts and lists of residents build on the first one.
+    if mode == RowMode.ONE:  # one person's details go into blanks, even if the form also has a table
+        blanks = [slot for slot in all_slots if slot.blank]
         proposed_sources = _propose_sources_for_one_person(blanks, title, find_fact_key)
     elif mode == RowMode.SOURCE:  # the rows are records other than residents
-        proposed_sources = headings.map_form_fields_to_record_fields(fields, record_type) if record_type else {}
+        proposed_sources = headings.map_form_fields_to_record_fields(slots, record_type) if record_type else {}
     elif mode == RowMode.COUNTS:
-        proposed_sources = _propose_sources_for_counts(fields, sources_by_heading)
+        proposed_sources = _propose_sources_for_counts(slots, sources_by_heading)
     else:
+        columns = [slot for slot in all_slots if not slot.blank]
         proposed_sources = _complete_sources_for_list(opened, columns, sources_by_heading, mode)
-    assignments = _build_assignments(fields, proposed_sources, mode)
+    assignments = _build_assignments(slots, proposed_sources, mode)
 
     query = opened.setup.query
     if query is None:
@@ -217,19 +232,17 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
     return replace(
         opened.setup,
         mode=mode,
-        source=record_type_name,
+        source=record_type_name,  # which app's records the rows are; not a slot's source
         slots=assignments,
         query=query,
         wall=opened.setup.wall or is_for_public_posting(opened, title),
     )
 
 
-def _build_assignments(
-    fields: Sequence[Slot], proposed_sources: dict[str, str], mode: str
-) -> dict[str, SlotAssignment]:
-    """Assign each field its proposed source, and mark the proposals that a worker should check."""
+def _build_assignments(slots: Sequence[Slot], proposed_sources: dict[str, str], mode: str) -> dict[str, SlotAssignment]:
+    """Assign each slot its proposed source, and mark the proposals that a worker should check."""
     assignments = {}
-    for previous, slot in pairwise([None, *fields]):
+    for previous, slot in pairwise([None, *slots]):
         if not slot or slot.key not in proposed_sources:
             continue
 
@@ -310,28 +323,28 @@ def _complete_sources_for_list(
 
 
 def _infer_form_row_meaning(
-    opened: OpenForm, columns: Sequence[Slot], proposed: dict[str, str], texts: str, *, has_source: bool
+    opened: OpenForm, slots: Sequence[Slot], proposed: dict[str, str], texts: str, *, has_source: bool
 ) -> RowMode:
     """Infer what one row of a form stands for; `has_source` says that its columns fit another app's records."""
     if has_source:
         return RowMode.SOURCE
     if opened.layout is None:  # without a table, the form either asks for figures or is about one person
-        return RowMode.COUNTS if _asks_for_counts(opened, columns, proposed) else RowMode.ONE
+        return RowMode.COUNTS if _asks_for_counts(opened, slots, proposed) else RowMode.ONE
 
     is_summary = _SUMMARY_WORD.search(opened.form.title + opened.form.sheet) is not None
     vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
-    count_like_slots = [slot for slot in columns if slot.heads and (is_summary or _COUNTING_WORD.search(slot.label))]
+    count_like_slots = [slot for slot in slots if slot.heads and (is_summary or _COUNTING_WORD.search(slot.label))]
     has_count_label = any(labels.parse_count_table_label(slot.heads[-1], vocabulary) for slot in count_like_slots)
 
     names_people = any(source in _IDENTIFYING_SOURCES for source in proposed.values())
-    names_people |= any(slot.heads[-1:] == ("姓名",) and not headings.is_about_third_party(slot) for slot in columns)
+    names_people |= any(slot.heads[-1:] == ("姓名",) and not headings.is_about_third_party(slot) for slot in slots)
     if opened.layout.kind == "counts" or (has_count_label and not names_people):
         return RowMode.COUNTS
 
     # The last step looks in `texts` for words such as 成员 (member). In a column's label, such a word is taken to mean
     # the members of a household only if the title speaks of families.
     if _FAMILY_WORD.search(opened.form.title):
-        texts += "".join(slot.label for slot in columns)
+        texts += "".join(slot.label for slot in slots)
     return headings.infer_person_or_household_rows(proposed.values(), texts)
 
 
@@ -355,20 +368,23 @@ def find_printed_record_key(opened: OpenForm, source: row_sources.RowSource) -> 
 
 
 def _find_record_type_for_columns(
-    opened: OpenForm, columns: Sequence[Slot], *, insist: bool
+    opened: OpenForm, slots: Sequence[Slot], *, default_to_first: bool
 ) -> row_sources.RowSource | None:
-    """Return the type of record whose key and at least two other fields appear among a worksheet's columns."""
-    record_types = row_sources.list_row_sources(opened.viewer)
-    for source in record_types:
-        matched_fields = set(headings.map_form_fields_to_record_fields(columns, source).values())
-        matched_fields -= {sources.EMPTY, sources.SERIAL}
-        if find_printed_record_key(opened, source):
-            matched_fields.add(sources.FACT + source.key)
-        key_source = sources.FACT + source.key
-        if key_source in matched_fields and len(matched_fields - {key_source}) >= 2:
-            return source
+    """Return the type of record whose key and at least two other fields appear among a worksheet's columns.
 
-    return record_types[0] if insist and record_types else None
+    If no type fits, the result is None or, with `default_to_first`, the first type available to the viewer.
+    """
+    record_types = row_sources.list_row_sources(opened.viewer)
+    for record_type in record_types:
+        matched_fields = set(headings.map_form_fields_to_record_fields(slots, record_type).values())
+        matched_fields -= {sources.EMPTY, sources.SERIAL}
+        key_field = sources.FACT + record_type.key  # a record's fields take the same prefix as a resident's facts
+        if find_printed_record_key(opened, record_type):
+            matched_fields.add(key_field)
+        if key_field in matched_fields and len(matched_fields - {key_field}) >= 2:
+            return record_type
+
+    return record_types[0] if default_to_first and record_types else None
 
 
 def _list_tickable_slots(opened: OpenForm, slots: Sequence[Slot]) -> list[Slot]:

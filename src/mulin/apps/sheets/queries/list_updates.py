@@ -107,9 +107,12 @@ def _choose_rows_to_remove(
 
 def _drop_removed_rows(formatter: CellFormatter, row_numbers: set[int]) -> None:
     plan = formatter.plan
+    # A line's `item` is a `RowSubject`, which is not hashable, so these are told apart by identity.
     dropped_ids = {id(line.item) for line in plan.lines if line.row in row_numbers}
     plan.lines = [line for line in plan.lines if line.row not in row_numbers]
     plan.differences = [difference for difference in plan.differences if difference.line.row not in row_numbers]
+
+    # `plan.missing` lists, for each column, the subjects whose value the roll lacks.
     for items in plan.missing.values():
         items[:] = [item for item in items if id(item) not in dropped_ids]
 
@@ -162,31 +165,50 @@ def find_part_of_row(layout: Layout, row: int) -> int:
     return next((index for index, part in enumerate(layout.parts) if part.top <= row <= part.bottom), 0)
 
 
-def _add_rows(
-    formatter: CellFormatter, update: PlannedUpdate, layout: Layout, placements: Sequence[tuple[int, RowSubject]]
-) -> None:
-    """Add those who are not listed yet, and move whoever now belongs to another part of the list."""
-    opened = formatter.opened
-    plan = formatter.plan
-    # `plan.matches` still includes the rows that are to be removed. A resident whose row the worker has removed
-    # therefore counts as listed, and is not added again.
-    match_by_person = {match.person.uuid: match for match in plan.matches if match.person}
-    # An open match is a row for which the worker has yet to choose among several residents, its `candidates`.
-    maybe_listed_uuids = {person.uuid for match in plan.matches if match.is_open for person in match.candidates}
+class _ListedResidents:
+    """The residents whom the file lists already, including those whose rows are to be removed."""
+
+    def __init__(self, matches: Sequence[RowMatch]) -> None:
+        self.match_by_uuid = {match.person.uuid: match for match in matches if match.person}
+        # An open match is a row for which the worker has yet to choose among several residents, its `candidates`.
+        self._candidate_uuids = {person.uuid for match in matches if match.is_open for person in match.candidates}
+
+    def find_match(self, uuids: set[UUID]) -> RowMatch | None:
+        """Return the match of a row that lists one of these residents."""
+        return next((self.match_by_uuid[uuid] for uuid in uuids if uuid in self.match_by_uuid), None)
+
+    def may_include(self, uuids: set[UUID]) -> bool:
+        """Return whether an open match may turn out to be one of these residents."""
+        return not uuids.isdisjoint(self._candidate_uuids)
+
+
+def _group_parts_by_person(placements: Sequence[tuple[int, RowSubject]]) -> dict[Person | None, set[int]]:
     parts_by_person: dict[Person | None, set[int]] = defaultdict(set)
     for part, item in placements:
         parts_by_person[item.person].add(part)
-    household_numbers = _read_household_numbers(opened, placements, match_by_person)
+    return parts_by_person
+
+
+def _add_rows(
+    formatter: CellFormatter, update: PlannedUpdate, layout: Layout, placements: Sequence[tuple[int, RowSubject]]
+) -> None:
+    """Add those who are not listed yet, and move whoever now belongs to another part of the list.
+
+    A resident whose row the worker has removed counts as listed, and so is not added again. A resident who fits several
+    parts has a placement for each. Their row stays if it is in any of those parts, and otherwise moves to the first.
+    """
+    opened = formatter.opened
+    listed = _ListedResidents(formatter.plan.matches)
+    fitting_parts = _group_parts_by_person(placements)
+    household_numbers = _read_household_numbers(opened, placements, listed.match_by_uuid)
 
     for part, item in placements:
-        people = _list_row_people(opened, item)
-        match = next((match_by_person[uuid] for uuid in people if uuid in match_by_person), None)
-        if match:
-            # A resident can fit several parts, so the row stays as long as its present part is one of them.
-            listed_part = find_part_of_row(layout, match.row.number)
-            if listed_part not in parts_by_person[item.person]:
-                _move_row(formatter, update, match, part)
-        elif people.isdisjoint(maybe_listed_uuids):
+        uuids = _list_row_people(opened, item)
+        if match := listed.find_match(uuids):
+            present_part = find_part_of_row(layout, match.row.number)
+            if present_part not in fitting_parts[item.person]:
+                _move_row(formatter, update, match, part)  # does nothing if the row has been moved or removed
+        elif not listed.may_include(uuids):
             _add_row(formatter, update, item, part, household_numbers)
 
 
@@ -207,7 +229,11 @@ def _add_row(
 def _read_household_numbers(
     opened: OpenForm, placements: Sequence[tuple[int, RowSubject]], matches: dict[UUID, RowMatch]
 ) -> dict[object, Any]:
-    """Return the file's number for each of the roll's households; a new household gets the next one."""
+    """Return the file's number for each of the roll's households; a new household gets the next one.
+
+    The keys are the numbers that households were given when loaded from the roll. For example, {1: 7, 2: 13} says that
+    the first is number 7 in the file, and that the second, if the file's numbers end at 12, is new.
+    """
     slot = opened.find_column_by_source(HOUSEHOLD_SERIAL)
     if slot is None or slot.column is None:
         return {}
@@ -241,21 +267,32 @@ def _move_row(formatter: CellFormatter, update: PlannedUpdate, match: RowMatch, 
     update.moved.append(match)
 
 
+def _read_own_cell_value(row: Row, column_number: int, *, is_household_number: bool) -> WrittenValue:
+    """Return what a cell of the file holds for this row alone.
+
+    A cell that is merged over several rows gives its value to each of them. For example, a household's allowance of 300
+    may span the rows of its three members. Only the first of them keeps such a figure, or the column would add up to
+    900. A merged text or household number is kept by all three.
+    """
+    value = row.values.get(column_number, row.results.get(column_number))  # a formula's cell has only its result
+    is_merged_from_above = column_number in row.continued
+    is_figure = not isinstance(value, str) and not is_household_number
+    return None if is_merged_from_above and is_figure else value
+
+
 def read_row_cells(opened: OpenForm, row: Row, line: PlannedRow) -> dict[str, WrittenValue]:
-    """Return, by column, what a row of the file holds once it is filled, without its serial number."""
+    """Return, by column, what a `row` of the file holds once its planned `line` is written; no serial number."""
     cells: dict[str, WrittenValue] = {}
     for slot in opened.slots:
-        if slot.column and not slot.column.serial and opened.setup.get(slot).source != SERIAL:
-            number = slot.column.number
-            value = row.values.get(number, row.results.get(number))  # a formula's cell has only its result
-            # A cell that is merged over several rows gives its value to each of them, and `row.continued` lists the
-            # columns in which this row is not the first. A figure there, such as a household's allowance, must not be
-            # repeated, or it would be added up twice. A text and the household's number are repeated.
-            is_repeated_figure = number in row.continued and not isinstance(value, str)
-            is_repeated_amount = is_repeated_figure and opened.setup.get(slot).source != HOUSEHOLD_SERIAL
-            cells[slot.key] = None if is_repeated_amount else value
+        if not slot.column or slot.column.serial:
+            continue
+        source = opened.setup.get(slot).source
+        if source != SERIAL:
+            cells[slot.key] = _read_own_cell_value(
+                row, slot.column.number, is_household_number=source == HOUSEHOLD_SERIAL
+            )
 
-    # `line.cells` are for the cells that were empty, and None there means that nothing is written. `line.changed_cells`
-    # replace what the row held, so None there empties the cell.
-    filled_cells = {key: value for key, value in line.cells.items() if value is not None}
-    return cells | filled_cells | line.changed_cells
+    # The plan fills the empty cells for which it has a value.
+    cells |= {key: value for key, value in line.cells.items() if value is not None}
+    # It also overwrites outdated cells, and may empty one, such as the tick of an age band that the resident has left.
+    return cells | line.changed_cells
