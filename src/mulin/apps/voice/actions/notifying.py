@@ -108,13 +108,16 @@ def build_speaker_notification_drafts(voices: Iterable[Voice]) -> list[Addressee
         people = people_by_voice[voice.pk]
         is_identified = len(people) == 1 and not voice.confidential
         person = people[0] if is_identified else None
-        # Without a record, the same telephone and name mean the same speaker.
-        fallback_key: object = voice.pk
-        if voice.speaker_phone:
-            fallback_key = (extract_phone_digits(voice.speaker_phone), build_name_key(voice.speaker_name))
         draft = Addressee(voice.thread.number, person, voice.place_path, phone=bool(voice.speaker_phone))
-        drafts.setdefault(person or fallback_key, draft)
+        drafts.setdefault(person or _build_unidentified_speaker_key(voice), draft)
     return list(drafts.values())
+
+
+def _build_unidentified_speaker_key(voice: Voice) -> object:
+    """Return a key that two voices share if they give the same telephone and name; without a telephone, none do."""
+    if voice.speaker_phone:
+        return extract_phone_digits(voice.speaker_phone), build_name_key(voice.speaker_name)
+    return voice.pk
 
 
 def _map_voices_to_links(voices: Iterable[Voice]) -> dict[str, str]:
@@ -170,7 +173,8 @@ def _plan_late_invitation(deadline: OwnDeadline, now: datetime) -> tuple[str, da
     # The speaker's `WINDOW_DAYS` start only when this message arrives, but cannot run past `deadline.ends`. The
     # message promises all those days, so it must be sent at least that long before.
     last_start_of_window = deadline.ends - timedelta(days=WINDOW_DAYS)
-    return f"{WINDOW_DAYS}天内", min(last_start_of_window, now + MAX_PENDING_AGE)
+    too_old_at = now + MAX_PENDING_AGE  # that start may be far off, and a message this old is no longer news
+    return f"{WINDOW_DAYS}天内", min(last_start_of_window, too_old_at)
 
 
 def send_late_evaluation_invitations(matter: Matter, state: MatterState, now: datetime) -> None:
@@ -199,33 +203,41 @@ def send_late_evaluation_invitations(matter: Matter, state: MatterState, now: da
     notifications.save_deliverable_notifications(messages, now)
 
 
-def _find_speakers_who_said_so(matter: Matter, announced: Sequence[EntryData], writer: RegisterWriter) -> set[str]:
-    """Return the voice numbers of the one speaker who needs no news of a verdict, having just decided it; else none.
+def _find_answer_behind_verdict(verdict: EntryData, entries: Sequence[EntryData]) -> EntryData | None:
+    """Return the speaker's answer that settled or reopened the matter, or None if no answer did.
 
-    A speaker's answer can settle or reopen the matter at once. If that verdict is the only thing to announce and
-    agrees with the answer, the speaker knows it already.
+    A speaker answers by evaluating ("judged") or by saying that the problem is back ("said_again"). The entries of one
+    action share their time, so an answer with the verdict's time is the one that led to it.
+    """
+    answers = [entry for entry in entries if entry.verb in {"judged", "said_again"} and entry.at == verdict.at]
+    return answers[-1] if answers else None
+
+
+def _does_verdict_match_answer(verdict: EntryData, answer: EntryData) -> bool:
+    says_solved = answer.payload.get("solved")  # a "said_again" entry has no such key, and means unsolved
+    expected_verb = "settled" if says_solved else "reopened"
+    return verdict.verb == expected_verb
+
+
+def _find_speakers_who_said_so(matter: Matter, announced: Sequence[EntryData], writer: RegisterWriter) -> set[str]:
+    """Return the numbers of the voices whose speaker already knows everything in `announced`.
+
+    For example, a speaker answers "solved", and that settles the matter at once. If there is no other news, this
+    speaker is not told that the matter was settled.
     """
     verdict = announced[-1]
     has_other_news = len(announced) > 1
     if has_other_news or verdict.verb not in ENDS_ASSESSMENT:
         return set()
 
-    # A speaker answers by evaluating ("judged") or by saying that the problem is back ("said_again"). The entries of
-    # one action share their time, so an answer with the verdict's time is the one that led to it.
     entries = list(writer.list_thread_entries(matter.thread))
-    answers = [entry for entry in entries if entry.verb in {"judged", "said_again"} and entry.at == verdict.at]
-    if not answers:
-        return set()
-
-    last_answer = answers[-1]
-    says_solved = bool(last_answer.payload.get("solved"))
-    is_settled = verdict.verb != "reopened"
-    if says_solved != is_settled:  # the verdict went against the answer, so it is news
+    answer = _find_answer_behind_verdict(verdict, entries)
+    if answer is None or not _does_verdict_match_answer(verdict, answer):
         return set()
 
     state = compute_matter_state_from_entries(entries)
     assert state is not None  # noqa: S101  a matter with a verdict has been opened
-    speaker = state.get_speaker_key(last_answer.payload["voice"])
+    speaker = state.get_speaker_key(answer.payload["voice"])
     return {number for number in state.voices if state.get_speaker_key(number) == speaker}
 
 

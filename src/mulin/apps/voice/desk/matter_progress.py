@@ -1,4 +1,8 @@
-"""A matter's progress on its staff page: the step indicator, who must act next, and the primary button."""
+"""A matter's progress on its staff page: the step indicator, who must act next, and the primary button.
+
+A matter's `holder` is the unit responsible for it. Until it is assigned, that is the community's committee or the
+sub-district's office. Throughout, `offered` holds the names of the actions in the viewer's menu.
+"""
 
 from __future__ import annotations
 
@@ -53,7 +57,10 @@ _ACCEPTANCE_VERBS = ("handover_accepted", "accepted", "promised", "milestone")
 
 
 class NextStep(NamedTuple):
-    """A matter's next step: its description, the action for it, and whether it is the viewer's turn."""
+    """A matter's next step: its description, the action for it, and whether it is the viewer's turn.
+
+    `step` names the action of the page's primary button. The button is left out if the viewer is not offered it.
+    """
 
     text: str
     step: str = ""
@@ -200,36 +207,37 @@ def _find_next_step_for_request(matter: Matter, viewer: Viewer, offered: set[str
     return None
 
 
-def _find_unassigned_matter_next_step(matter: Matter, viewer: Viewer, offered: set[str]) -> NextStep | None:
-    """Return the next step for a matter that no unit is asked to work on, or None for any other matter.
+def _is_waiting_for_subdistrict(matter: Matter, viewer: Viewer) -> bool:
+    """Return whether a reopened matter has gone up to the sub-district's office, and the viewer does not work there."""
+    is_escalated = matter.phase == Phase.OPEN and matter.round > 1 and matter.holder.kind == GroupKind.OFFICE
+    return is_escalated and not viewer.can("matter.steer", matter.place_path)
 
-    Until it is assigned, its `holder` is the community's committee or the sub-district's office. The step "ask"
-    assigns it to a unit. A viewer who may not assign it, such as a unit that had it before, gets the step "reply".
-    `offered` holds the names of the actions in the viewer's menu.
-    """
-    if matter.phase == Phase.MEETING:
-        return NextStep(_("多次重办仍未解决，待提交会议讨论。"))
-    if matter.phase not in {Phase.OPEN, Phase.RETURNED}:
-        return None
 
-    was_reopened = matter.round > 1
+def _build_assignment_step(matter: Matter, viewer: Viewer, offered: set[str]) -> NextStep:
+    """Return the next step for a matter that has to be assigned to a unit, which the action "ask" does."""
     may_assign = "ask" in offered
-
-    # A reopened matter that the office holds is for the office to assign. A community's worker still has the action in
-    # the menu, but is told to wait and gets no primary button.
-    is_escalated = matter.phase == Phase.OPEN and was_reopened and matter.holder.kind == GroupKind.OFFICE
-    if is_escalated and may_assign and not viewer.can("matter.steer", matter.place_path):
+    if may_assign and _is_waiting_for_subdistrict(matter, viewer):
         return NextStep(_("已提级到街道，待街道派单。"))
 
+    was_reopened = matter.round > 1
     may_refer_outside = "refer" in offered  # only where a community runs the installation without a sub-district
     if may_refer_outside and was_reopened:
-        # The text names both choices, assigning and referring outside. The primary button is for assigning, and the
-        # page leaves it out if that action is not offered.
         text = _("反映人评价未解决，请重新派单；社区无法办理的，请转外部门。")
-        return NextStep(text, "ask", is_viewers_turn=True)
+        return NextStep(text, step="ask", is_viewers_turn=True)
 
     text = _describe_returned_matter() if matter.phase == Phase.RETURNED else _("尚未派单。")
-    return NextStep(text, "ask", is_viewers_turn=True) if may_assign else NextStep(text, "reply")
+    if may_assign:
+        return NextStep(text, step="ask", is_viewers_turn=True)
+    return NextStep(text, step="reply")  # writes an answer to the residents who reported the problem
+
+
+def _find_unassigned_matter_next_step(matter: Matter, viewer: Viewer, offered: set[str]) -> NextStep | None:
+    """Return the next step for a matter that no unit is asked to work on, or None for any other matter."""
+    if matter.phase == Phase.MEETING:
+        return NextStep(_("多次重办仍未解决，待提交会议讨论。"))
+    if matter.phase in {Phase.OPEN, Phase.RETURNED}:
+        return _build_assignment_step(matter, viewer, offered)
+    return None
 
 
 def _describe_returned_matter() -> str:

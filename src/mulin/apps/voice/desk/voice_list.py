@@ -176,26 +176,37 @@ def list_waiting_voices(request: Request) -> HttpResponse:
 
     A community's voices with identical text share one row, and the parameter `n` holds the numbers of the ticked rows.
     """
-    translate_legacy_query(request, OLD_SORTS)  # also makes `request.GET` a mutable copy
+    translate_legacy_query(request, OLD_SORTS)
     now = timezone.now()
-    action_name = get_requested_action(request)
+    action_name = get_requested_action(request)  # "" if the list itself is asked for
     ticked = _list_ticked_voices(request)
-
     if action_name in PAGES:
-        batch = list(ticked[: voices.MAX_BATCH_SIZE])
-        if not batch:
-            return redirect_for_empty_selection(request, "n")
-        return PAGES[action_name](request, batch)
+        return _serve_bulk_page(request, action_name, ticked)
 
+    # `serve_list` serves everything else: the list, its export, and the forms of the other bulk actions.
     has_ticked_rows = "n" in request.GET
     if has_ticked_rows and request.method != "POST":
-        # `serve_list` reads the selection from `n`, which must therefore name every voice of the ticked rows.
-        numbers = ticked.values_list("thread__number", flat=True)[: voices.MAX_BATCH_SIZE]
-        request.GET.setlist("n", list(numbers))  # type: ignore[misc]  # a copy by now
+        _replace_selection(request, ticked)
 
-    # A bulk action looks its voices up in the listing's rows, so each voice then needs a row of its own.
-    listing = _build_waiting_listing(request, now, ticked if has_ticked_rows else None, shares_rows=not action_name)
+    # It finds the selected voices among the listing's rows, so a bulk action needs a row for each of them.
+    listing = _build_waiting_listing(
+        request, now, ticked=ticked if has_ticked_rows else None, row_per_voice=bool(action_name)
+    )
     return serve_list(request, listing)
+
+
+def _serve_bulk_page(request: Request, action_name: str, ticked: QuerySet[Voice]) -> HttpResponse:
+    batch = list(ticked[: voices.MAX_BATCH_SIZE])
+    if not batch:
+        return redirect_for_empty_selection(request, "n")
+    return PAGES[action_name](request, batch)
+
+
+def _replace_selection(request: Request, ticked: QuerySet[Voice]) -> None:
+    """Make the parameter `n`, which has one number for each ticked row, name all the voices that share those rows."""
+    numbers = ticked.values_list("thread__number", flat=True)[: voices.MAX_BATCH_SIZE]
+    # `translate_legacy_query` has replaced `request.GET` with a mutable copy.
+    request.GET.setlist("n", list(numbers))  # type: ignore[misc]
 
 
 def _list_ticked_voices(request: Request) -> QuerySet[Voice]:
@@ -211,7 +222,7 @@ def _list_ticked_voices(request: Request) -> QuerySet[Voice]:
 
 
 def _build_waiting_listing(
-    request: Request, now: datetime, ticked: QuerySet[Voice] | None, *, shares_rows: bool
+    request: Request, now: datetime, ticked: QuerySet[Voice] | None, *, row_per_voice: bool
 ) -> Listing:
     """Build the table of waiting voices; its export has the `ticked` ones, or all if nothing was ticked."""
     viewer = request.viewer
@@ -228,7 +239,7 @@ def _build_waiting_listing(
     return Listing(
         title=_("诉求受理"),
         subtitle=_("紧急和录音未听的诉求置顶，其余按受理时限排序"),
-        rows=voices.collapse_identical_voices(waiting) if shares_rows else waiting,
+        rows=waiting if row_per_voice else voices.collapse_identical_voices(waiting),
         columns=[
             Column(_("诉求内容"), _build_voice_text_cell, sort="words__text"),
             Column(_("位置"), _build_place_cell, sort="place_path"),

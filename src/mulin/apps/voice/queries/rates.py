@@ -65,10 +65,11 @@ def _filter_matter_rounds_for_rates(scope: RateScope, month_field: str) -> Query
     """Return the rounds of a scope.
 
     With `scope.until`, each is annotated with how it stood at that moment: `stood` is its result, `rated_then` the
-    number of speakers who had given any rating (`pleased=False` means no filter), and `pleased_then` the satisfied.
+    number of speakers who had given a rating, and `pleased_then` the number of those who were satisfied.
     """
     rounds = Round.objects.filter(**{f"{month_field}__in": scope.months})
     if scope.until:
+        # A merged round is left out only if the merge had happened by then.
         rounds = rounds.exclude(result=RoundResult.MERGED, ended_at__lt=scope.until)
         rounds = rounds.annotate(
             stood=as_of.select_past_round_result(scope.until),
@@ -92,13 +93,10 @@ def _get_month_field_for_rate(kind: RateKind) -> str:
 
 
 def _build_answered_conditions(now: datetime, until: datetime | None) -> dict[str, Q]:
-    """Return the conditions of the answered rate, in which "good" means answered before the deadline.
+    """Return the conditions of the answered rate, by part (see `build_rate_conditions`).
 
-    A round is answered in time, answered late, or `silent`: unanswered although it is due. "all" is those three
-    together. An unanswered round that is not due yet is left out.
-
-    With `until`, a round that was answered only after that month's end was still silent. The other parts need no such
-    cut-off: all the month's rounds were due by then, so a later answer leaves a round in "all" and in "rest".
+    A round that is neither answered nor due yet is in no part. With `until`, an answer given after that moment does
+    not count, so its round is silent.
     """
     is_due = Q(answer_due__lte=until or now)
     answered = Q(answered_at__isnull=False)
@@ -109,7 +107,12 @@ def _build_answered_conditions(now: datetime, until: datetime | None) -> dict[st
     if until:
         unanswered |= Q(answered_at__gte=until)
     silent = unanswered & is_due
-    return {"all": answered | is_due, "good": answered_in_time, "silent": silent, "rest": answered_late | silent}
+    return {
+        "all": answered | is_due,  # the denominator
+        "good": answered_in_time,  # the numerator
+        "silent": silent,
+        "rest": answered_late | silent,  # "all" without "good"
+    }
 
 
 def _build_solved_conditions(result_field: str) -> dict[str, Q]:

@@ -153,6 +153,7 @@ def _build_supplement_querysets() -> tuple[QuerySet[Any, Any], ...]:
     no_round = Value(0)
     no_file = [Cast(Value(None), field) for field in FILE_COLUMNS.values()]
 
+    # The columns are: kind, voice, at, text, yes, for_unit, round, and then the file's uuid, width and height.
     evaluations = Evaluation.objects.values_list(
         _build_sql_text_literal("judged"), "voice", "at", "comment__text", "solved", "for_unit", "round", *no_file
     )
@@ -195,20 +196,32 @@ def _describe_supplement_kind(row: _SupplementRow) -> str:
 
 
 def _supplement_explains_why_unsolved(row: _SupplementRow, matter: Matter) -> bool:
-    """Return whether a supplement says why the matter is still not solved.
-
-    When the speakers find a matter unsolved, it is reopened: `matter.round` goes up by one, and `clock_start` becomes
-    that moment. The evaluations that caused the present round are therefore those of the round before.
-    """
+    """Return whether an evaluation or an added text says why the matter is still not solved."""
     if row.kind == "judged":
-        is_of_this_or_last_round = row.round >= matter.round - 1
-        return not row.says_solved and is_of_this_or_last_round
+        return _is_recent_negative_evaluation(row, matter)
+    return _is_text_about_reopening(row, matter)
 
-    is_of_earlier_round = row.at < matter.clock_start
-    if is_of_earlier_round:
+
+def _is_recent_negative_evaluation(row: _SupplementRow, matter: Matter) -> bool:
+    """Return whether an evaluation says "not solved" of the current round of work, or of the one before.
+
+    Reopening a matter starts a new round, so the evaluations that reopened it belong to the previous round.
+    """
+    previous_round = matter.round - 1
+    return not row.says_solved and row.round >= previous_round
+
+
+def _is_text_about_reopening(row: _SupplementRow, matter: Matter) -> bool:
+    """Return whether a text of the current round says that the problem is back, or came soon after a reopening.
+
+    Answering "not solved" takes one press, and the speaker then has `SECOND_THOUGHTS_TIME` in which to add to it.
+    """
+    round_started_at = matter.clock_start
+    if row.at < round_started_at:
         return False
-    # Answering "not solved" takes one press, and the speaker's reason follows as an added text soon afterwards.
-    follows_reopening = matter.round > 1 and row.at - matter.clock_start < SECOND_THOUGHTS_TIME
+
+    was_reopened = matter.round > 1
+    follows_reopening = was_reopened and row.at - round_started_at < SECOND_THOUGHTS_TIME
     return row.says_problem_is_back or follows_reopening
 
 
@@ -270,7 +283,8 @@ def _build_lone_recording_supplements(
     A recording stays unclaimed if it came with an evaluation that has no comment, or that is of another matter.
     """
     for row in recordings:
-        is_shown = includes_report if row.is_original_recording else (row.voice, row.at) in unclaimed.recordings
+        is_unclaimed = (row.voice, row.at) in unclaimed.recordings
+        is_shown = includes_report if row.is_original_recording else is_unclaimed
         if is_shown:
             number = voices[row.voice].thread.number
             yield Supplement(at=row.at, what=_("录音"), text="", number=number, recording=row.uuid)
