@@ -21,6 +21,7 @@ from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, Perso
 
 State = Help.State
 LEDGER_KEPT_REASON = gettext_lazy("账本只记账号，不记姓名；改动任何一笔都会影响全部账目的核对")
+# The states of help that is still in progress. GIVEN help waits for confirmation, and CONFIRMED help for a review.
 WAITING = (State.ASKED, State.OFFERED, State.PLANNED, State.GIVEN, State.CONFIRMED)
 
 
@@ -86,7 +87,8 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
 
 def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
     cards = Holder.objects.filter(person=person)
-    yield ErasureOutcome(cards)  # the card is deleted, while its rows in the ledger stay
+    yield ErasureOutcome(cards)  # the card is deleted
+    # Its rows in the ledger stay. They are not queried here: having a card stands for having such rows.
     yield ErasureOutcome(cards, stays=str(LEDGER_KEPT_REASON))
     yield ErasureOutcome(_select_help_involving_person(person))
     yield ErasureOutcome(Skill.objects.filter(person=person))
@@ -107,8 +109,25 @@ def _call_off_help_of_erased_person(help_session: Help, person: Person, by: View
         help_session.words = ""
     help_session.insurance = ""
 
-    # This saves the row. Help that has lost its recipient is dropped even if it is `still_wanted`.
+    # This saves the row. It reopens the request if that is `still_wanted` and has a recipient, and otherwise drops it.
     helping.call_off_help(help_session, still_wanted=help_session.requested, by=by, now=now)
+
+
+def _call_off_planned_help(person: Person, by: Viewer, now: datetime) -> None:
+    """Cancel each planned session of a person, and remove the person from it."""
+    for help_session in _select_help_involving_person(person).filter(state=State.PLANNED):
+        _call_off_help_of_erased_person(help_session, person, by, now)
+
+
+def _remove_person_from_remaining_help(person: Person, now: datetime) -> None:
+    """Drop the unfinished help that still refers to a person, and clear the texts and the person from all of it."""
+    helps = _select_help_involving_person(person)
+    helps.filter(state__in=WAITING).update(state=State.DROPPED, decided_at=now)
+    helps.update(words="", objection_words="", objected_at=None, answer="", late_why="")
+
+    # These come last, because `helps` finds its rows by these two columns.
+    helps.filter(helper=person).update(helper=None, insurance="")
+    helps.filter(served=person).update(served=None)
 
 
 def _erase_timebank_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
@@ -131,15 +150,11 @@ def _erase_timebank_data(person: Person, by: Viewer, now: datetime) -> ErasureRe
 
     # The notices to the other side contain the erased person's name.
     private_notices.delete_notifications_about([notices.build_notice_reference(help_session) for help_session in helps])
-    for help_session in helps.filter(state=State.PLANNED):
-        _call_off_help_of_erased_person(help_session, person, by, now)
 
-    # The order matters. The sessions called off above no longer refer to the person, so the queries below do not find
-    # them. That is how a request that now waits for another helper avoids being dropped and losing its `words`.
-    helps.filter(state__in=WAITING).update(state=State.DROPPED, decided_at=now)
-    helps.update(words="", objection_words="", objected_at=None, answer="", late_why="")
-    helps.filter(helper=person).update(helper=None, insurance="")
-    helps.filter(served=person).update(served=None)
+    # Planned help goes first. Somebody else's request then no longer refers to the person, so the second step leaves
+    # it alone and it can wait for another helper.
+    _call_off_planned_help(person, by, now)
+    _remove_person_from_remaining_help(person, now)
     if holder is not None:
         holder.delete()
 

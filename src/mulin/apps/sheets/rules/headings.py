@@ -190,7 +190,7 @@ def _infer_fact_source(printed_groups: Sequence[str], printed_heading: str, find
 
     # Anybody may have this fact, so the groups above the heading decide whose it is.
     if any(group.startswith("户主") for group in groups):
-        # The head's name is a fact of every resident, with a key of its own; the head's other facts are not.
+        # The head's name has a source of its own, FACT + "head_name". The head's other facts are HEAD + key.
         return FACT + "head_name" if key == "name" else HEAD + key
 
     # Below a group that says more than "basic information", a plain heading may be about somebody else.
@@ -237,10 +237,10 @@ def _find_named_owners(slots: Sequence[Slot], sources: dict[str, str]) -> tuple[
 
 
 def _may_be_word_for_resident(owner: str, fact_key: str, sources: dict[str, str]) -> bool:
-    """Return whether an owner is taken for the resident, although the resident's name field does not use that word.
+    """Return whether an owner that no name field mentions is taken for the resident.
 
-    It must be a word for a person, and no other field may ask for the same fact of the resident. This never applies to
-    a name, because `_find_own_name_slot` alone decides which name is the resident's.
+    For example, in "姓名 | 学员电话" (name | trainee's phone), the trainee is the resident. The owner must be a word
+    for a person, and no other field may ask for the same fact of the resident. Name fields are never decided here.
     """
     is_asked_elsewhere = FACT + fact_key in sources.values()
     return fact_key != "name" and not is_asked_elsewhere and bool(_PERSON_NOUN.fullmatch(owner))
@@ -253,9 +253,9 @@ def _read_unknown_owners(slots: Sequence[Slot], sources: dict[str, str], find: F
     resident, so 烈士性别 stays empty. In "烈士姓名 | 烈士性别", 烈士 is the only one named, and so is the resident.
     Headings below a group are left as they are, because their group has decided already.
     """
-    own_owner, other_owners = _find_named_owners(slots, sources)
+    residents_owner, third_party_owners = _find_named_owners(slots, sources)
 
-    corrected_sources = dict(sources)
+    sources = dict(sources)  # each decision below takes the earlier ones into account
     for slot in slots:
         owner = _get_owner(slot)
         fact_key = find(_get_core_word(slot))
@@ -263,15 +263,19 @@ def _read_unknown_owners(slots: Sequence[Slot], sources: dict[str, str], find: F
         if not owner or is_below_group or is_about_third_party(slot) or not fact_key:
             continue
 
-        # A later heading may shorten the owner: 烈士性别 after 革命烈士姓名.
-        if any(other_owner.endswith(owner) for other_owner in other_owners):
-            corrected_sources[slot.key] = EMPTY
+        if _is_one_of_owners(owner, third_party_owners):
+            sources[slot.key] = EMPTY
             continue
 
-        is_of_resident = owner == own_owner or _may_be_word_for_resident(owner, fact_key, corrected_sources)
+        is_of_resident = owner == residents_owner or _may_be_word_for_resident(owner, fact_key, sources)
         if is_of_resident and sources[slot.key] == EMPTY:
-            corrected_sources[slot.key] = FACT + fact_key
-    return corrected_sources
+            sources[slot.key] = FACT + fact_key
+    return sources
+
+
+def _is_one_of_owners(owner: str, named_owners: set[str]) -> bool:
+    """Return whether an owner is one of those in the name fields, or short for one, as 烈士 is for 革命烈士."""
+    return any(named_owner.endswith(owner) for named_owner in named_owners)
 
 
 def _propose_birth_date_parts(slots: Sequence[Slot], sources: dict[str, str]) -> dict[str, str]:
@@ -298,34 +302,32 @@ def propose_data_sources_for_fields(slots: Sequence[Slot], find: FindFact) -> di
 def _assign_plain_headings_to_people(slots: Sequence[Slot], sources: dict[str, str]) -> dict[str, str]:
     """Read the fields in order, and give each plain heading, such as 性别, to the person last named before it.
 
-    So far, `sources` has every plain heading as the resident's. With ID for 身份证号, these rows of headings give:
-
-    - name | spouse's name | ID: the ID is a third party's, and stays empty.
-    - head's name | ID | name | ID: the first ID is the head's (HEAD_BEFORE_RESIDENT), the second the resident's.
-    - name | ID | head's name | ID: the second ID is the head's, because it is a repetition (HEAD_OTHERWISE).
-    - name | head's name | ID: the only ID is the resident's (also HEAD_OTHERWISE).
+    `sources` has what each field's heading says by itself, so every plain heading is the resident's there. The result
+    corrects that. For example, in "name | spouse's name | sex", the sex is the spouse's, and stays empty.
     """
     is_own_name_to_come = FACT + "name" in sources.values()
     last_named = _LastNamed.RESIDENT
-    proposed: dict[str, str] = {}
+    assigned: dict[str, str] = {}
     for previous, slot in zip((None, *slots), slots, strict=False):
         source = sources[slot.key]
-        is_repeated = source in proposed.values()
+        is_repeated = source in assigned.values()  # an earlier field has been given this source
         kind = _classify_field(slot, previous, sources, is_repeated=is_repeated)
 
+        # 1. Decide this field's source.
         if kind is _FieldKind.OTHER_NAME or not slot.writable:
-            proposed[slot.key] = EMPTY
+            assigned[slot.key] = EMPTY
         elif kind is _FieldKind.PLAIN:
-            proposed[slot.key] = _choose_plain_heading_source(
+            assigned[slot.key] = _choose_plain_heading_source(
                 slot, previous, source, last_named, is_repeated=is_repeated
             )
         else:
-            proposed[slot.key] = source
+            assigned[slot.key] = source
 
+        # 2. Note whom the following fields are about.
         if kind is _FieldKind.OWN_NAME:
             is_own_name_to_come = False
         last_named = _find_last_named_after(slot, kind, last_named, is_own_name_to_come=is_own_name_to_come)
-    return proposed
+    return assigned
 
 
 def _get_own_heading(slot: Slot | None) -> str:
@@ -399,11 +401,18 @@ def _is_home_after_relative(slot: Slot, previous: Slot | None) -> bool:
     )
 
 
+def _is_plain_heading_about_head(last_named: _LastNamed, *, is_repeated: bool) -> bool:
+    """Return whether a plain heading, such as that for an ID number, describes the household's head."""
+    # In "head's name | ID | name | ID", the first ID is the head's.
+    if last_named is _LastNamed.HEAD_BEFORE_RESIDENT:
+        return True
+    # In "name | ID | head's name | ID", the second ID is the head's. In "name | head's name | ID", the only one is not.
+    return last_named is _LastNamed.HEAD_OTHERWISE and is_repeated
+
+
 def _choose_owners_source(key: str, last_named: _LastNamed, *, is_repeated: bool) -> str:
     """Return the source of a plain heading such as 性别, given whose name stands before it."""
-    is_of_head = last_named is _LastNamed.HEAD_BEFORE_RESIDENT or (
-        last_named is _LastNamed.HEAD_OTHERWISE and is_repeated
-    )
+    is_of_head = _is_plain_heading_about_head(last_named, is_repeated=is_repeated)
     # The address is the whole household's, and "relation" is the resident's relation to the head.
     if is_of_head and key not in {"address", "relation"}:
         return HEAD + key
@@ -440,17 +449,35 @@ def is_guess(slot: Slot, previous: Slot | None, proposed: Mapping[str, str]) -> 
 
 def _does_previous_field_raise_doubt(slot: Slot, previous: Slot | None, proposed: Mapping[str, str]) -> bool:
     """Return whether the field before suggests that this field's plain heading may be about somebody else."""
-    source = proposed[slot.key]
-    # For a fact that does not identify anybody, the only such case is an address after a relative's field.
-    if previous is None or not previous.heads or source.removeprefix(FACT) not in _IDENTITY_FACTS:
-        return _is_home_after_relative(slot, previous)
+    if previous is None:
+        return False
 
-    follows_head = proposed.get(previous.key) == FACT + "head_name" and FACT + "name" in proposed.values()
-    follows_employer = source == FACT + "phone" and _EMPLOYER.fullmatch(previous.heads[-1])
-    follows_other_name = _ONLY_NAMED.fullmatch(previous.heads[-1])
+    is_identity_fact = proposed[slot.key].removeprefix(FACT) in _IDENTITY_FACTS
+    if is_identity_fact and previous.heads:
+        return _may_identify_somebody_else(slot, previous, proposed)
+
+    # In "mother's phone | home address", the address may be the mother's.
+    return _is_home_after_relative(slot, previous)
+
+
+def _may_identify_somebody_else(slot: Slot, previous: Slot, proposed: Mapping[str, str]) -> bool:
+    """Return whether a field such as an ID number or a phone may belong to what the previous field names."""
+    previous_heading = previous.heads[-1]
+
+    # In "name | head's name | ID", the ID may be the head's.
+    if proposed.get(previous.key) == FACT + "head_name" and FACT + "name" in proposed.values():
+        return True
+
+    # In "employer | phone", the phone may be the employer's.
+    if proposed[slot.key] == FACT + "phone" and _EMPLOYER.fullmatch(previous_heading):
+        return True
+
+    # In "sponsor | phone", the phone may be the sponsor's.
+    if _ONLY_NAMED.fullmatch(previous_heading):
+        return True
+
     # The first blank below the form's table may be a footer, such as the telephone of whoever fills it in.
-    is_below_table = slot.blank and previous.blank and previous.blank.in_table and not slot.blank.in_table
-    return bool(follows_head or follows_employer or follows_other_name or is_below_table)
+    return bool(slot.blank and previous.blank and previous.blank.in_table and not slot.blank.in_table)
 
 
 def propose_member_sources(slots: Sequence[Slot], find: FindFact, *, of_household: bool) -> dict[str, str]:
@@ -461,21 +488,27 @@ def propose_member_sources(slots: Sequence[Slot], find: FindFact, *, of_househol
     line_slots = [slot for slot in slots if slot.blank and slot.blank.line and slot.writable]
     proposed = {}
     for slot in line_slots:
-        group = "".join(slot.heads[:-1])
         heading = slot.heads[-1]
-        sibling_headings = [other.heads[-1] for other in line_slots if other.heads[:-1] == slot.heads[:-1]]
-        names_third_party = _THIRD_PARTY_WORDS.search(group.replace("同住人", ""))  # here 同住人 are the members
-        is_household_group = _HOUSEHOLD_GROUP.fullmatch(group) and not names_third_party
-        # The form's parser puts a small table under the group 其他人员 (other people) if it has no title of its own.
-        is_implied_household = group == "其他人员" and (
-            of_household or any(find(sibling) == "relation" for sibling in sibling_headings)
-        )
-        has_names = any(find(sibling) == "name" for sibling in sibling_headings)
-
         key = "relation" if _RELATION.fullmatch(heading) else find(heading)
-        if key and has_names and (is_household_group or is_implied_household):
+        table_headings = [other.heads[-1] for other in line_slots if other.heads[:-1] == slot.heads[:-1]]
+        table_title = "".join(slot.heads[:-1])
+        if key and _is_table_of_members(table_title, table_headings, find, of_household=of_household):
             proposed[slot.key] = MEMBER + key
     return proposed
+
+
+def _is_table_of_members(title: str, headings: Sequence[str], find: FindFact, *, of_household: bool) -> bool:
+    """Return whether a small table with this title and these column headings lists the household's members by name."""
+    if not any(find(heading) == "name" for heading in headings):
+        return False
+
+    # The form's parser gives a small table the title 其他人员 (other people) if it has none of its own.
+    if title == "其他人员":
+        return of_household or any(find(heading) == "relation" for heading in headings)
+
+    # 同住人 (people who live together) is one of the words for a third party, but here it means the members.
+    names_third_party = _THIRD_PARTY_WORDS.search(title.replace("同住人", ""))
+    return bool(_HOUSEHOLD_GROUP.fullmatch(title)) and not names_third_party
 
 
 def drop_contacts_of_notice(slots: Sequence[Slot], proposed: Mapping[str, str], title: str) -> dict[str, str]:
@@ -510,10 +543,14 @@ def _propose_emergency_contact(slots: Sequence[Slot], find: FindFact) -> dict[st
     previous_key = ""
     for slot in slots:
         heading = slot.heads[-1] if slot.heads else ""
-        asks_for_one_value = "及" not in heading
-        key = find("".join(slot.heads)) if slot.writable and asks_for_one_value else ""
-        if previous_key == _CONTACT and slot.writable and find(heading) == "phone":
+        is_phone_after_contact = previous_key == _CONTACT and slot.writable and find(heading) == "phone"
+        asks_for_one_value = "及" not in heading  # 及 is "and", as in 紧急联系人及电话 (emergency contact and phone)
+        if is_phone_after_contact:
             key = "" if _is_heading_about_listed_resident(slot) else _CONTACT_PHONE
+        elif slot.writable and asks_for_one_value:
+            key = find("".join(slot.heads))
+        else:
+            key = ""
 
         if key in {_CONTACT, _CONTACT_PHONE}:
             proposed[slot.key] = FACT + key

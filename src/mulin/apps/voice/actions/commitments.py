@@ -33,7 +33,8 @@ from mulin.core.i18n.language import format_short_date
 from mulin.core.parsing import normalize_input
 from mulin.core.refusals import Refusal
 
-# After these the holder has to answer again.
+# After these entries the responsible unit has to answer again: the matter was assigned ("asked"), handed over or
+# reopened, a meeting was held on it ("met"), or the commitment of a revoked resolution was dropped ("released").
 RESTARTING_EVENT_TYPES = frozenset({"asked", "handover_accepted", "reopened", "met", "released"})
 
 
@@ -68,7 +69,8 @@ def _get_first_commitment_day(locked: MatterTransaction, now: datetime) -> date:
     first_named_at = None
     named_at_before_acceptance = None
     for entry in locked.writer.list_thread_entries(locked.matter.thread):
-        if entry.verb in handovers.ACCEPTANCE_EVENT_TYPES:  # "accepted", and "handover_accepted", which also restarts
+        # An acceptance may also restart the search ("handover_accepted" does), so the date is put aside first.
+        if entry.verb in handovers.ACCEPTANCE_EVENT_TYPES:
             named_at_before_acceptance = first_named_at
 
         if entry.verb == handovers.ACCEPTANCE_UNDONE:
@@ -107,27 +109,39 @@ def _list_agreed_days(locked: MatterTransaction) -> list[date]:
     return agreed_days
 
 
+def _find_missed_deadline_day(locked: MatterTransaction, now: datetime) -> date | None:
+    """Return the day of the matter's deadline if the unit has missed it, or None.
+
+    A missed commitment does not count here. In the phase PROMISED, `state.due` is only the date of a commitment.
+    """
+    state = locked.state
+    if state.phase is Phase.PROMISED or state.due is None or state.due > now:
+        return None
+    return to_deadline_day(state.due)
+
+
 def compute_max_date_without_approval(locked: MatterTransaction, now: datetime) -> date:
     """Return the latest due date that a unit may set without the community's approval.
 
-    The response class gives a span of days, which counts from the day on which the unit first named a date, or one
-    step after another could put the result off for ever. For example, with a span of 30 days and a first commitment
-    made on 1 March, the limit is 31 March. If the community has since agreed to 30 June, the unit may name any day up
-    to that, but at most 30 days ahead: on 1 May the limit is 31 May, and on 15 June it is 30 June.
-
-    A unit that is late with its answer or its plan is held to the missed date.
+    For a unit that has missed the matter's deadline, this is the missed day, so any later date needs approval.
     """
-    state = locked.state
-    # In the phase PROMISED the unit has already answered, and `state.due` is only the date of a commitment.
-    if state.phase is not Phase.PROMISED and state.due is not None and state.due <= now:
-        return to_deadline_day(state.due)
+    missed_day = _find_missed_deadline_day(locked, now)
+    if missed_day is not None:
+        return missed_day
 
     agreed_days = _list_agreed_days(locked)
     today = to_local_date(now)
     max_span = timedelta(days=get_matter_response_class(locked).promise_days)
-    limit_from_first_date = _get_first_commitment_day(locked, now) + max_span
-    latest_day = max(limit_from_first_date, today, *agreed_days)
-    return min(latest_day, today + max_span)
+
+    # The span counts from the day on which the unit first named a date, or one step after another could put the result
+    # off for ever. With 30 days and a first commitment made on 1 March, the limit is 31 March.
+    limit = _get_first_commitment_day(locked, now) + max_span
+
+    # Even after that limit, the unit may name today, or a day up to one that is already agreed.
+    limit = max(limit, today, *agreed_days)
+
+    # However distant an agreed day is, a new date may be at most one span from today.
+    return min(limit, today + max_span)
 
 
 def add_or_reschedule_commitment(locked: MatterTransaction, *, what: str, due: date, now: datetime) -> None:
@@ -141,6 +155,8 @@ def add_or_reschedule_commitment(locked: MatterTransaction, *, what: str, due: d
 
     commitment_id = str(uuid.uuid4())
     latest_allowed = compute_max_date_without_approval(locked, now)
+    # The commitment is recorded with a date that needs no approval, which for a late unit is the day that it missed.
+    # "late" makes the matter's news say that the unit committed itself only after that day.
     is_late = latest_allowed < to_local_date(now)
     late_payload = {"late": True} if is_late else {}
     create_commitment(locked, name=commitment_id, owner=holder, what=what, due=min(due, latest_allowed), **late_payload)
@@ -199,7 +215,10 @@ def get_commitment_to_reschedule(
 
 
 def find_extension_request(locked: MatterTransaction, commitment: uuid.UUID | None) -> CommitmentState | None:
-    """Return the named or else latest commitment awaiting a deadline extension; None for a planned matter."""
+    """Return the named or else latest commitment awaiting a deadline extension, and refuse if there is none.
+
+    In a planned matter, a request is about the plan rather than a commitment, so the result is None.
+    """
     state = locked.state
     if state.phase is Phase.PLANNED:
         return None

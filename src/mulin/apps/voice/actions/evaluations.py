@@ -95,15 +95,21 @@ def _require_access_through_channel(by: Viewer, voice: Voice, matter: Matter, ch
         raise Refusal(_("该反映人还通过邻里卡或窗口反映过此事，请用邻里卡登录或凭当时的回执评价。"))
 
 
-def _refuse_recorder_of_voice(by: Viewer, voice: Voice, channel: str) -> None:
-    """Refuse whoever recorded the voice, unless that is the speaker, who entered their own report.
+def _is_recorder_the_speaker(by: Viewer, voice: Voice, channel: str) -> bool:
+    """Return whether the viewer, who recorded a voice, was entering their own report."""
+    if voice.speaker:
+        return by.person == str(voice.speaker.uuid)
 
-    `by.person` is the uuid of the viewer's person record, or "" without one. If the voice is linked to no record
-    either, the recorder counts as its speaker only in a channel that speakers use themselves.
-    """
-    speaker_uuid = str(voice.speaker.uuid) if voice.speaker else ""
+    # The voice is linked to no person record, so there is nothing to compare. The viewer counts as its speaker if they
+    # have no record either, and evaluate through a channel that speakers use themselves.
+    has_person_record = by.person != ""
+    return not has_person_record and channel in Evaluation.SELF_GIVEN
+
+
+def _refuse_recorder_of_voice(by: Viewer, voice: Voice, channel: str) -> None:
+    """Refuse whoever recorded the voice, unless that is the speaker."""
     is_recorder = bool(by.ref) and by.ref == voice.recorded_by
-    is_speaker = by.person == speaker_uuid and (bool(speaker_uuid) or channel in Evaluation.SELF_GIVEN)
+    is_speaker = _is_recorder_the_speaker(by, voice, channel)
     if is_recorder and not is_speaker:
         raise Refusal(_("登记人不能登记回访，请由其他同事回访。"))
 
@@ -114,8 +120,8 @@ def _check_late_evaluation_allowed(
     """Return the excuse for an evaluation after the matter's evaluation period, as part of its entry's payload.
 
     There are two excuses: "told_late" for a speaker whose own deadline is still running, and "filled_on" for a paper
-    form that was completed in time. Without one the result is empty. An evaluation in time needs none, and
-    `apply_entry` refuses one of a closed matter that has none.
+    form that was completed in time. The result is empty if the evaluation is in time, and also if it is late without an
+    excuse. In that case `apply_entry` refuses the evaluation if the matter is closed.
     """
     now = locked.writer.now
     if not is_evaluation_window_over(locked.matter, now=now):
@@ -161,8 +167,9 @@ def _note_evaluation_words(
     """Bring an evaluation's comment and photos to a worker's attention.
 
     Both calls scan the comment for words of danger, and make the voice urgent if there are any. `note_later_words` also
-    gives a worker the task of reading it and looking at the photos. No such task is made if a worker took the
-    evaluation down and the matter is solved, unless there is a recording: that cannot be scanned, and has to be heard.
+    gives a worker the task of reading it and looking at the photos. No such task is made if a worker recorded the
+    evaluation and the matter is solved, unless there is a recording: that cannot be scanned, and has to be heard.
+    With a recording, `comment` is never empty: it holds a placeholder if the speaker wrote nothing.
     """
     if is_settled_with_worker and not has_recording:
         attention.note_danger_in_words(voice, comment, now)
@@ -365,10 +372,15 @@ def recompute_matter_outcome(locked: MatterTransaction) -> None:
 
 
 def _reopen_and_escalate_matter(locked: MatterTransaction) -> None:
-    """Reopen a matter one escalation level higher; at the top level, request a meeting."""
+    """Reopen a matter one escalation level higher; at the top level, request a meeting.
+
+    The levels are UNIT, COMMUNITY, STREET and MEETING. The community's committee takes a matter over at its own level,
+    and the unit of last resort at the two above it.
+    """
     now = locked.writer.now
     matter = locked.matter
     number = matter.thread.number
+    # Both the matter and the unit that holds it have a level. The step up starts from the higher one.
     current_level = max(locked.state.level, matter.holder.level)
     level = min(current_level + 1, MEETING_LEVEL)
     if level == EscalationLevel.COMMUNITY:
