@@ -67,19 +67,30 @@ def collapse_identical_voices(rows: QuerySet[Voice]) -> QuerySet[Voice]:
 
 
 def list_ticked_voices(viewer: Viewer, numbers: Sequence[str], *, heaps: bool) -> QuerySet[Voice]:
-    """Return waiting reports by number; `heaps` adds those with identical text that share their list row."""
-    waiting = gate.filter_visible(list_unhandled_voices(viewer), viewer, "list").defer(None)
+    """Return the waiting voices with these numbers, which a worker has ticked in the staff's list.
+
+    That list can show a community's voices with identical text as one row, a heap. With `heaps`, a ticked number
+    stands for its whole heap.
+    """
+    waiting = gate.filter_visible(list_unhandled_voices(viewer), viewer, "list")
+    waiting = waiting.defer(None)  # undoes the list's `only()`, so that all columns are loaded
     is_ticked = Q(thread__number__in=numbers)
     if not heaps:
         return waiting.filter(is_ticked)
 
-    ticked_with_same_text = (
-        waiting.filter(is_ticked)
-        .alias(community_path=select_community_path())
-        .filter(community_path=OuterRef("community_path"), words__text=OuterRef("words__text"))
+    has_text_of_ticked_voice = _match_same_text_and_community(waiting.filter(is_ticked))
+    return waiting.alias(outer_community=select_community_path()).filter(is_ticked | has_text_of_ticked_voice)
+
+
+def _match_same_text_and_community(ticked_voices: QuerySet[Voice]) -> Q:
+    """Return the condition that a voice has the text and community of a ticked one; an erased text matches nothing.
+
+    The outer query must have the voice's community as the alias `outer_community`.
+    """
+    identical_voices = ticked_voices.alias(ticked_community=select_community_path()).filter(
+        ticked_community=OuterRef("outer_community"), words__text=OuterRef("words__text")
     )
-    is_identical_to_ticked = Q(Exists(ticked_with_same_text), words__shredded_at=None)
-    return waiting.alias(community_path=select_community_path()).filter(is_ticked | is_identical_to_ticked)
+    return Q(Exists(identical_voices), words__shredded_at=None)
 
 
 def find_next_waiting_voice_number(voice: Voice, viewer: Viewer) -> str:
@@ -113,7 +124,11 @@ def list_identical_voices(voice: Voice, viewer: Viewer) -> QuerySet[Voice]:
 
 
 def list_splittable_voices(matter: Matter) -> list[Voice]:
-    """Return a matter's first hundred voices that can be split off, because no matter bears their number."""
+    """Return a matter's first hundred voices that can be split off.
+
+    A matter shares its thread, and so its number, with the voice from which it was opened. That voice cannot be split
+    off, so only voices whose thread has no matter are returned.
+    """
     voices = Voice.objects.filter(links__matter=matter, links__undone_at=None, thread__matter=None)
     voices = voices.select_related("thread", "words", "place").only(*SPLIT_FORM_COLUMNS, *_MASKING_COLUMNS)
     return list(voices.order_by("pk")[:_MAX_SPLITTABLE_VOICES])
@@ -292,7 +307,8 @@ def claims_registered_speaker_identity(voice: Voice, matter: Matter) -> bool:
     if voice.speaker_id is not None or was_recorded_for_speaker:
         return False
 
-    # `same_as` points from a speaker's later voices to their first, so all voices of a speaker have the same `first`.
+    # Voices that count as one speaker are already grouped: `same_as` points from the later ones to the first. They
+    # therefore have the same `first`, and no names or numbers need to be compared here.
     links = VoiceLink.objects.filter(matter=matter, undone_at=None).annotate(first=Coalesce("same_as", "voice"))
     first_voice = links.filter(voice=voice).values("first")
     return links.filter(first__in=first_voice, voice__speaker__isnull=False).exists()
@@ -401,14 +417,19 @@ def _match_speaker_already_evaluated(*, matter_field: str, first_voice_field: st
 
     The arguments name the outer query's fields that hold the matter and that first voice.
     """
-    evaluations = Evaluation.objects.filter(matter=OuterRef(matter_field), round=OuterRef(f"{matter_field}__round"))
-    by_first_voice = Q(voice=OuterRef(first_voice_field))
+    # The innermost query: does the evaluation's voice have a link that points to the speaker's first voice?
+    is_repeat_voice = Exists(
+        VoiceLink.objects.filter(
+            matter=OuterRef("matter"),  # of the evaluation
+            voice=OuterRef("voice"),  # of the evaluation
+            same_as=OuterRef(OuterRef(first_voice_field)),  # of the caller's query, two levels up
+        )
+    )
 
-    # The links are queried inside `evaluations`, so one OuterRef reaches the evaluation and two reach the outer query.
-    link_of_evaluated_voice = VoiceLink.objects.filter(matter=OuterRef("matter"), voice=OuterRef("voice"))
-    first_voice = OuterRef(OuterRef(first_voice_field))
-    by_repeat_voice = Exists(link_of_evaluated_voice.filter(same_as=first_voice))
-    return Exists(evaluations.filter(by_first_voice | by_repeat_voice))
+    # The query around it: the speaker's evaluations. Here every OuterRef is a field of the caller's query.
+    is_first_voice = Q(voice=OuterRef(first_voice_field))
+    evaluations = Evaluation.objects.filter(matter=OuterRef(matter_field), round=OuterRef(f"{matter_field}__round"))
+    return Exists(evaluations.filter(is_first_voice | is_repeat_voice))
 
 
 def _exclude_departed_speakers(voices: QuerySet[Voice]) -> QuerySet[Voice]:

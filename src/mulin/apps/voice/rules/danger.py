@@ -73,16 +73,18 @@ def _is_present(text: str) -> bool:
 
 def _has_happened(clause_before: str, sign: str, after: str) -> bool:
     """Return whether a sign is told as a fact (着火了) or as happening now; 着火了怎么逃生 only asks what to do."""
-    is_asked_how = _has(after, "^了?(?:[应]?该怎|怎么[报处急自逃])") or _has(clause_before, "教")
-    is_told_as_fact = "了" in sign + after[:1] and not is_asked_how
+    asks_what_to_do = _has(after, "^了?(?:[应]?该怎|怎么[报处急自逃])")  # such as 应该怎么办 or 怎么报警
+    is_being_taught = _has(clause_before, "教")  # "to teach"
+    has_completed_marker = "了" in sign or after.startswith("了")  # 了 says that something has taken place
+    is_told_as_fact = has_completed_marker and not (asks_what_to_do or is_being_taught)
     return is_told_as_fact or _is_present(clause_before[-4:] + sign + after)
 
 
 def _is_real_during_talk(clause_before: str, after: str) -> bool:
-    """Return whether a sign is real although its own clause names a talk.
+    """Return whether a sign is real although its own clause names a talk: a lecture, drill, film or claim.
 
-    A story is also told as a fact (电影里房子着火了), so it takes a word of surprise or a cry for help
-    (培训时突然着火了).
+    The 了 of a fact proves nothing here, as a film's plot has it too (电影里房子着火了). The sign only counts with a
+    word of surprise or a cry for help (培训时突然着火了).
     """
     return _has(clause_before[-6:] + after, "突然|真的|快来|救命")
 
@@ -126,34 +128,46 @@ def _is_only_talked_about(before: str, sign: str, after: str) -> bool:
     return is_general_question and not _is_real_in_question(clause, has_happened=has_happened)
 
 
+def _find_text_after_remedy(text: str) -> str | None:
+    """Return what follows the first word for "put right", such as 扑灭 (put out), or None if nothing was put right."""
+    remedy = _compile(words.SETTLED, words.ENGLISH_SETTLED).search(text)
+    if remedy is None:
+        return None
+
+    # For example, 请快扑灭 (please put it out) only asks for the remedy.
+    before_remedy = text[: remedy.start()]
+    is_only_wished_or_denied = _has(before_remedy[-6:], "[请快望求能没未要]|什么时候|帮忙")
+    return None if is_only_wished_or_denied else text[remedy.end() :]
+
+
+def _is_told_with_relief(before: str, sign: str, after: str) -> bool:
+    """Return whether the writer gives thanks for help with a sign that no longer goes on: 感谢社区处理煤气泄漏."""
+    shows_relief = _has(before[-20:], "[谢感]谢|多亏|虚惊")
+    return shows_relief and not _is_present(before[-8:] + sign + after)
+
+
+def _is_dated_in_past(before: str, sign: str, after: str) -> bool:
+    """Return whether a sign has a past date (去年楼道着火了) and does not go on (去年就有煤气味,越来越重)."""
+    past_markers = list(_compile(words.PAST, words.ENGLISH_PAST).finditer(before))
+    if not past_markers:
+        # In English the word for the past often follows the sign.
+        return _has(after, words.ENGLISH_PAST) and not _has(after, words.ENGLISH_PRESENT)
+
+    since_marker = before[past_markers[-1].end() :]
+    goes_on = _is_present(since_marker + sign) or _has(after, "还在|还没|仍|越来越|至今|到现在|又")
+    return not goes_on
+
+
 def _is_over(before: str, sign: str, after: str, rest: str) -> bool:
     """Return whether a sign lies in the past or was put right, and nothing later says that it is back.
 
     `rest` is the text that follows the sign's sentence.
     """
-    # It was put right (着火了,已经扑灭了), unless that is a plea (请快扑灭) or it is back (修好了,今天又漏).
-    following = (after + rest)[:CONTEXT]
-    settled = _compile(words.SETTLED, words.ENGLISH_SETTLED).search(following)
-    if settled:
-        before_settled = following[: settled.start()]
-        is_only_wished_or_denied = _has(before_settled[-6:], "[请快望求能没未要]|什么时候|帮忙")
-        if not is_only_wished_or_denied:
-            is_back = _has(following[settled.end() :], "又|还是|还在|还有|仍|again|still")
-            return not is_back
-
-    # The writer gives thanks for help with it: 感谢社区处理煤气泄漏.
-    shows_relief = _has(before[-20:], "[谢感]谢|多亏|虚惊")
-    if shows_relief and not _is_present(before[-8:] + sign + after):
-        return True
-
-    # It is dated in the past (去年楼道着火了), unless it goes on (去年就有煤气味,越来越重).
-    past_markers = list(_compile(words.PAST, words.ENGLISH_PAST).finditer(before))
-    if past_markers:
-        since_marker = before[past_markers[-1].end() :]
-        goes_on = _is_present(since_marker + sign) or _has(after, "还在|还没|仍|越来越|至今|到现在|又")
-        return not goes_on
-    # In English the word for the past often follows the sign.
-    return _has(after, words.ENGLISH_PAST) and not _has(after, words.ENGLISH_PRESENT)
+    text_after_remedy = _find_text_after_remedy((after + rest)[:CONTEXT])
+    if text_after_remedy is not None:
+        is_back = _has(text_after_remedy, "又|还是|还在|还有|仍|again|still")  # 修好了,今天又漏 (mended, leaks again)
+        return not is_back
+    return _is_told_with_relief(before, sign, after) or _is_dated_in_past(before, sign, after)
 
 
 def _shows_danger(kind: Danger, patterns: tuple[str, ...], sentence: str, rest: str) -> bool:

@@ -117,12 +117,15 @@ HARMLESS = _any(
     " gas_(?:bill|station|fee|price|card|company)s? smoke_(?:detector|alarm)s? fired heart_of"
 )
 
+# The subjects and states of which `SIGNS` is built. Three of them list people.
+# Anybody at all, including the pronouns and a bare 人 (person).
 _PERSON = _any("""
     老[人头太伴公婆汉爷奶两] 大[爷妈娘叔伯姐哥] 阿[姨婆公伯叔爷嫲] 爷爷 奶奶 外[公婆] 姥[姥爷] 婆婆 公公 [爸妈爹娘]
     [父母]亲 孩 娃 [儿孙]子 [女孙][儿女] 小[朋伙宝] 宝宝 婴儿 学生 细[路佬伢] 伢 囡 [丈姐妹]夫 妻子 媳妇 爱人 孕妇
     邻居 住户 居民 业主 工人 师傅 保安 路人 [有个男女家病]人 [男女]的 [男女]子 [哥姐弟妹叔伯婶舅] 娭毑 嗲嗲
     [我他她]们? 人
 """)
+# Mostly children and old people, whose being missing or lying still is alarming.
 _DEPENDANT = _any("""
     老[人头太伴公婆汉爷奶] 大[爷妈娘叔伯] 阿[姨婆公伯爷嫲] 爷爷 奶奶 外[公婆](?!示) 姥[姥爷] 婆婆 公公 [爸妈爹娘]
     [父母]亲 孩子? 娃 [男女小]孩 [儿孙]子 [女孙][儿女] 小[朋宝]友? 宝宝 学生 细[路佬伢] 伢 囡 妻子 丈夫 [弟妹] 娭毑
@@ -130,28 +133,34 @@ _DEPENDANT = _any("""
 """)
 _GAS = _any("煤气 燃气 液化气 瓦斯 沼气 天燃 气[罐瓶管阀] 钢瓶 gas")
 _SMELL = _any("味 臭 闻到 闻见 闻着 刺鼻 呛")
+# Cables and electrical fittings.
 _WIRE = _any("""
     电线 电缆 高压线 [火裸明]线 线[头路] 电[表闸箱杆桩] 配电[箱柜房室间] 变压器 插[座排板头] 开关 空开 充电[桩器]
     路灯杆? 灯[杆柱] 电井
 """)
+# Anything that hurts if it falls, including short words with other uses, such as 楼 (building) and 板 (board).
 _HEAVY = _any("""
     墙 [房横大屋木]?梁 [楼预水][板制泥]板? 天花板? 吊[顶灯篮车臂] 屋[顶檐] 房[顶檐子屋] 老[房屋宅] 危[房楼] 阳台
     雨[棚篷] 车棚 顶棚 瓷砖 砖 瓦 玻璃 窗[户框扇] 防盗[窗网] 广告牌 招牌 灯[箱杆罩] 牌子 外机 空调 花盆 太阳能
     水[箱塔] 树 枝 [电灯旗]线?杆 塔吊 脚手架 架子 围挡 [护栏][栏杆] 铁[皮门架] 石[头块] 水泥 混凝土 烟囱 山[体坡]
     [边护]坡 桥 楼梯 冰[锥凌柱溜] 保温层 柱子 板子? 楼
 """)
-_SOON = _any("快要? 就要 马上[就要会]* 随时[都就会可能要有]* 眼看[着就要]* 即将 要 就快 快会")
+_SOON = _any("快要? 就要 马上[就要会]* 随时[都就会可能要有]* 眼看[着就要]* 即将 要 就快 快会")  # "is about to"
+# To fall or break, but not 掉色 (to fade), 倒垃圾 (to tip rubbish) or 断电 (a power cut).
 _FALL = _any("[掉塌垮坠砸](?!色|漆|价|线|钱) 倒(?![垃车水闭班]) 断(?![电水网气]) 脱落 坍 滑下")
 _OPEN_WATER = _any("河 湖 塘 池 水库 江 渠 水[里中沟] 井 化粪 窨 冰窟")
 _NO_ANSWER = _any("没有?人?[应开答回] 不[应开答] 没有?(?:反应|动静|声音?) 无人应 敲不开")
+# A dependant or another person named by a noun, not by a pronoun. It excludes an owner, as in 邻居的 (the neighbour's).
 _SOMEBODY = (
     _any(f"{_DEPENDANT} 老先生 老[婆公] [有个]人 工人 师傅 保安 邻居 孕妇 [男女][的子人士] 小伙子? 姑娘 病人 [叔伯婶]")
     + "(?!的|家的)"
 )
+# A narrower list than `_HEAVY`, mostly of parts of buildings and things fixed above head height.
 _OVERHEAD = _any("""
     [外围院山土]墙 墙体 [房横大屋木]梁 楼板 预制板 水泥[板块] 天花板 吊[顶灯] 屋[顶檐] 阳台 雨[棚篷] 车棚 瓷砖 玻璃
     防盗[窗网] 广告牌 招牌 灯箱 外机 太阳能 树(?![叶苗]) [电灯旗]线?杆 塔吊 脚手架 围挡 铁皮 烟囱
 """)
+# Calls to come quickly, and words for "dangerous" or "urgent".
 _PLEA = _any(
     "快来 快点来 赶[紧快].{0,3}[来派] 马上[来派] 速来 快派 [太很好真]危险 危险[啊得！] 吓[死人] 要出事 紧急(?![联通会出按呼]) 急急"
 )
@@ -159,7 +168,8 @@ _BURNABLE = _any(
     "楼 屋 家 房 间 棚 车 库 堆 草 柴 山 林 店 电池 电瓶 锅 被子 沙发 床 窗帘 纸[箱板壳] 杂物 垃圾 阳台 衣[服物] 空调 箱"
 )
 _BODY = _any("心[口脏窝] 胸[口部]?")
-_LEANS = _any("[歪斜倾晃摇松鼓翘裂] 开裂 变形 下沉 锈[断穿烂] 断[了裂] 空鼓 脱开 掀[起开翻]")
+_LEANS = _any("[歪斜倾晃摇松鼓翘裂] 开裂 变形 下沉 锈[断穿烂] 断[了裂] 空鼓 脱开 掀[起开翻]")  # or cracks, or is loose
+# Words that make such damage serious: 厉害 (badly), 越来越 (more and more).
 _BADLY = _any("""
     厉害 严重 不行 越来越 [好很老]大 [好很][宽长深] 一大[条道块片] [伸塞插][得进] 一半 得快 快[要挨压碰]
     [咔嘎咯吱][吱咔嚓嘎] 在响 [风一][一碰][吹就] 砸 危险 吓 悬[着在] [挂吊]在 耷拉 不敢[住走过] 撑不住
@@ -168,6 +178,8 @@ _BADLY = _any("""
 # A text shows a sign of a danger if any one of its patterns matches. The patterns overlap, and their order is free.
 # The comment on a Chinese pattern gives an example of what it matches. Lookarounds keep out everyday words that
 # begin or end alike, such as the examples after "not". Whether a match counts is decided in `rules.danger`.
+# The number that ends a `_then` or `_near` is the most characters allowed between its two parts. For example,
+# `_near(_GAS, _SMELL, 7)` matches 煤气的味 (one between) and 闻到煤气 (none, in the other order).
 #
 # A phrase that means danger by itself goes into any "Set phrases" list of its kind; "More set phrases" are no different.
 # A word that needs a subject goes into the `_then` or `_near` pattern for that subject, and a new subject into its
@@ -832,7 +844,8 @@ PAST = _any("""
     [0-9]+月(?:份|[0-9]+[日号])
 """)
 ENGLISH_PAST = _english("last_(?:year|month|week|time|winter|summer) ago used_to")
-# After a sign, these say that it was put right, which cancels it unless it is back: 着火了,已经扑灭了.
+# After a sign, these say that it was put right, which cancels it unless it is back: 着火了,已经扑灭了. The lookbehinds
+# keep out a denial, as in 没修好 (not mended), and a light that went out, as in 灯灭了 or 灯也灭了.
 SETTLED = _any("""
     (?<![没未有不能法])(?:修好|[扑熄浇]灭|(?<!灯)(?<!灯也)(?<!灯都)灭[了掉]|找[到回]来?了|[救放]了?出来了|救[出上]|出院|解决了|处理[好完了]|排除|换好|恢复[了正]|康复|抓[到住走]了|拆[掉除]了|加固[好了])
     没事了 虚惊 误报 脱险 已经?(?:回[来家]|出来|送医|好了|处理|解决|修|换|清理|调解|和好|找到) 自己回来了 多亏 幸亏
