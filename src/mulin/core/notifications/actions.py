@@ -125,7 +125,8 @@ def _choose_channel_and_frequency(
     if lacks_gateway or (awaited and way == Channel.NONE):
         way = Channel.CALL
 
-    # The full check of consent needs queries, so it is made only for someone who has withdrawn one.
+    # `has_refused` says only that some contact consent was withdrawn. Whether that applies to this message's subject,
+    # with no valid consent left, takes more queries, and so is checked only for such people.
     may_have_refused = has_refused and way in REMOTE_CHANNELS
     if may_have_refused and people.has_withdrawn_consent(draft.person, Purpose.CONTACT, now=now, subject=draft.number):
         way = Channel.VISIT
@@ -231,13 +232,24 @@ def _clean_channel_address(person: Person, way: str, address: str) -> str:
     return clean_address
 
 
+def _list_notifications_to_reroute(person: Person, *, is_same_gateway: bool) -> list[Notification]:
+    """Return a person's pending notifications, except those that would go back to the gateway where they failed.
+
+    A gateway is a service that sends messages electronically. `is_same_gateway` says that the new preference is such a
+    channel, with the same address as before.
+    """
+    pending = Notification.objects.filter(person=person, done_at=None)
+    if not is_same_gateway:
+        return list(pending)
+
+    # A message gets `announced_at` when it goes to a gateway. If it fails there, it is turned into a call or a visit.
+    failed_at_gateway = Q(announced_at__isnull=False, way__in=MANUAL_CHANNELS)
+    return list(pending.exclude(failed_at_gateway))
+
+
 def _reroute_pending_notifications(person: Person, now: datetime, *, is_same_gateway: bool) -> None:
     """Give a person's pending notifications the channel and time of the new preference; without one they lapse."""
-    all_pending = Notification.objects.filter(person=person, done_at=None)
-    # `announced_at` is set when a message goes to a gateway, and one that fails there becomes a call or a visit. So a
-    # message with both was handed over to the workers, and stays with them unless the gateway has changed.
-    not_handed_over = all_pending.exclude(way__in=MANUAL_CHANNELS, announced_at__isnull=False)
-    pending_notifications = list(not_handed_over if is_same_gateway else all_pending)
+    pending_notifications = _list_notifications_to_reroute(person, is_same_gateway=is_same_gateway)
 
     messages = [
         (Addressee(notification.number, person, notification.place_path), notification)

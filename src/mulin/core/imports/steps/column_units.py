@@ -12,6 +12,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field, replace
+from fractions import Fraction
 from functools import lru_cache
 
 from django.utils.translation import gettext as _
@@ -91,6 +92,7 @@ def _stands_alone(text: str, match: re.Match[str], origin: str) -> bool:
     if _FIGURE_BEFORE.search(before):
         return False
 
+    # In a heading, a unit may follow the column's name directly, as in 原值万元.
     starts_apart = origin == "head" or _BOUNDARY_BEFORE_UNIT.search(before) is not None
     ends_apart = _BOUNDARY_AFTER_UNIT.match(text, match.end()) is not None
     return starts_apart and ends_apart
@@ -136,7 +138,7 @@ def _collect_measurement_units_from_text(
             evidence.hints.append(sentence)
 
     if len(sentences_by_unit) == 1:
-        evidence.column_statements = sentences_by_unit | evidence.column_statements
+        evidence.column_statements = sentences_by_unit | evidence.column_statements  # an earlier sentence is kept
         evidence.is_in_heading |= origin == "head"
     elif sentences_by_unit:  # 单位：元、万元 does not say which column has which
         evidence.hints += sentences_by_unit.values()
@@ -156,25 +158,16 @@ def _infer_unit_from_number_format(form: str, measure_name: str) -> str:
     if measure_name == AREA.name:
         return parsing.find_area_unit(re.sub(r'["\\]', "", form))
 
-    divisor = 10 ** _count_hidden_digits(form)
-
-    # What a displayed 1 is worth, in yuan.
+    divisor = 10 ** _count_hidden_digits(form)  # the stored number is divided by this for display
     unit_match = re.search("[万千亿]|元", form)
-    if unit_match:
-        shown_yuan = parsing.MONEY_UNITS[_normalize_measurement_unit(unit_match.group(), MONEY)]
-    elif divisor > 1:
+    if not unit_match:
         # A format that scales without naming a unit is taken to shorten amounts that are stored in yuan.
-        shown_yuan = divisor
-    else:
-        return ""
+        return YUAN if divisor > 1 else ""
 
-    # The format shows a stored `divisor` as 1, so the stored unit is the one of which `divisor` make `shown_yuan`:
-    #   0.00"万元"   shows a stored 1 as 1万元, so the stored unit is 万元 (1 * 10000 yuan)
-    #   0!.0,"万"    shows a stored 10000 as 1万元, so the stored unit is 元 (10000 * 1 yuan)
-    for unit, yuan_per_unit in parsing.MONEY_UNITS.items():
-        if divisor * yuan_per_unit == shown_yuan:
-            return unit
-    return ""
+    # For `0!.0,"万"`, a displayed 1 is worth 10000 yuan and the divisor is 10000, so a stored 1 is worth 1 yuan.
+    displayed_unit = _normalize_measurement_unit(unit_match.group(), MONEY)
+    yuan_per_stored_one = Fraction(parsing.MONEY_UNITS[displayed_unit], divisor)
+    return next((unit for unit, yuan in parsing.MONEY_UNITS.items() if yuan == yuan_per_stored_one), "")
 
 
 def _count_hidden_digits(number_format: str) -> int:
@@ -321,28 +314,34 @@ def _gather_measurement_unit_clues(
 def _preselect_measurement_unit(evidence: UnitEvidence, measure: Measure, row_count: int) -> str:
     """Return the unit that the spreadsheet establishes for a column beyond doubt, `BY_ROW` if rows state it, or ""."""
     column_units = set(evidence.column_statements)
-    row_units = set(evidence.row_statements)
     if evidence.is_contradicted or len(column_units) > 1:
         return ""
-
-    all_units = column_units | row_units
-    covers_all_rows = bool(column_units) or len(evidence.units_by_line) == row_count
-    # An amount without any unit is assumed to be in yuan. So if some rows say yuan, the silent ones agree with them.
-    # Any other unit must be stated for every row.
-    if len(all_units) == 1 and (covers_all_rows or row_units == {YUAN}):
-        return all_units.pop()
-
-    if not row_units:
-        return ""
-
-    # Only rows state units: either different ones, or not every row does.
     if not column_units:
-        return BY_ROW
+        return _preselect_from_rows_alone(evidence, row_count)
 
-    # Rows differ from the unit stated for the column. That is a conflict, except for an area whose unit is stated
-    # outside its heading: one line above a list of land and buildings cannot name the unit of both.
+    [column_unit] = column_units
+    if all(row_unit == column_unit for row_unit in evidence.row_statements):
+        return column_unit
+
+    # Some rows state another unit. That is a conflict, except for an area whose unit is stated outside its heading:
+    # one line above a list of land and buildings cannot name the unit of both.
     column_unit_may_not_apply = measure is AREA and not evidence.is_in_heading
     return BY_ROW if column_unit_may_not_apply else ""
+
+
+def _preselect_from_rows_alone(evidence: UnitEvidence, row_count: int) -> str:
+    """Return the answer to preselect if no unit is stated for the column as a whole."""
+    row_units = set(evidence.row_statements)
+    if not row_units:
+        return ""
+    if len(row_units) > 1:
+        return BY_ROW
+
+    # The one unit holds for the whole column if every row states it. Yuan also holds for the rows that state nothing,
+    # since an amount without a unit is assumed to be in yuan.
+    [unit] = row_units
+    is_stated_by_every_row = len(evidence.units_by_line) == row_count
+    return unit if is_stated_by_every_row or unit == YUAN else BY_ROW
 
 
 def _list_measurement_unit_choices(

@@ -39,7 +39,7 @@ def ask_about_extra_commas(draft: ImportDraft) -> None:
         draft.sheet = split_overflow_cells(sheet)
         return
 
-    # The surplus stays joined. The columns that repeat it lose their headings, so that it is not read twice.
+    # The surplus stays joined. Any headings after the joined column are blanked, so that it is not read twice.
     blank_headings = [""] * (len(sheet.head) - column - 1)
     draft.sheet = replace(sheet, head=(*sheet.head[: column + 1], *blank_headings))
 
@@ -77,11 +77,12 @@ def _build_extra_csv_commas_question(draft: ImportDraft, lines: list[SheetRow], 
     )
     text = _("%(lines)s的单元格多于列名，可能是“%(column)s”中含逗号且未加引号。多出的内容如何处理？") % placeholders
 
-    # `default` is the answer that the command-line import assumes; with "" it needs one from the user.
-    # If the stray comma was really in an earlier column, every cell after it is shifted. That is likely only in free
-    # text. So joining is assumed if no free text is imported, and the joined column is not imported either.
-    reads_free_text = any(code in FREE_TEXT for code in draft.mapped)
-    is_harmless = column not in draft.mapped.values() and not reads_free_text
-    default = JOIN if is_harmless else ""
+    # If nothing imported can be affected, the command-line import may assume JOIN (`default`); otherwise it must ask.
+    # The answer changes the joined cell, so it matters if that column is imported.
+    imports_joined_column = column in draft.mapped.values()
+    # It also matters if free text is imported: the comma may really belong to that text, which was then cut short.
+    imports_free_text = any(code in FREE_TEXT for code in draft.mapped)
+    default = "" if imports_joined_column or imports_free_text else JOIN
+
     # Not remembered: in the next file the commas may stand in another column.
     return ImportQuestion(KEY, text, choices, default=default, remember=False)

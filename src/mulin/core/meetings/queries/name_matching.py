@@ -67,8 +67,8 @@ def _find_name_and_matching_residents(line: str, viewer: Viewer) -> tuple[str, l
 def find_resident_by_typed_name(line: str, meeting: Meeting, viewer: Viewer) -> Person | None:
     """Find the resident meant by a name, or a name and flat; None if nobody has it, a refusal if in doubt.
 
-    A line with the mark `UNREGISTERED` is not looked up. Only the Chinese mark counts here; the refusals below ask
-    for it in their English translation too.
+    A line with the mark `UNREGISTERED` is not looked up. Unlike `parse_unregistered_name`, this function does not
+    recognise the English "not registered".
     """
     if UNREGISTERED in line:
         return None
@@ -101,19 +101,21 @@ def find_resident_by_typed_name(line: str, meeting: Meeting, viewer: Viewer) -> 
     return None
 
 
+def _clean_pasted_line(pasted_line: str) -> tuple[str, str]:
+    """Return a pasted line reduced to its name and door, and the telephone number that it contains."""
+    without_phone, phone = split_name_and_phone(pasted_line)
+    # `extract_name_and_door` drops a number such as 13800001234, but not "138 0000 1234". On a line marked
+    # `UNREGISTERED`, what is left becomes a guest's name, so there the number is removed first.
+    is_guest = UNREGISTERED in without_phone
+    return extract_name_and_door(without_phone if is_guest else pasted_line), phone
+
+
 def match_pasted_names(text: str, meeting: Meeting, viewer: Viewer) -> list[tuple[str, Person | None, str]]:
     """Return each line of a pasted name list, except its heading, with the matching resident and telephone."""
     matched_lines = []
     doubts = []
     for pasted_line in text.splitlines():
-        without_phone, phone = split_name_and_phone(pasted_line)
-        if UNREGISTERED in without_phone:
-            # The text before the mark becomes a guest's name, so the number must go even if it is spaced out, as in
-            # "138 0000 1234". `extract_name_and_door` alone would leave that in.
-            line = extract_name_and_door(without_phone)
-        else:
-            # Any other line is parsed as it was pasted. `extract_name_and_door` drops a number written in one piece.
-            line = extract_name_and_door(pasted_line)
+        line, phone = _clean_pasted_line(pasted_line)
         is_heading = "姓名" in line.split()
         if not line or is_heading:
             continue
@@ -135,7 +137,8 @@ def list_meeting_sign_ins_of_logins(meeting: Meeting, refs: Collection[str]) -> 
 
     An attendee signs in as a resident, as the holder of an office (such as the committee's director), or by name alone.
     The last two kinds need not have a resident record, so they are also compared with the login's display name.
-    `login.owner` is the resident behind a login: its `person` or else its `resident`, or None if it has neither.
+    `login.owner` is the resident behind a login, if any: the `person` whose card opens it, or else a worker's own
+    `resident` record.
     """
     matches_login = Q(pk__in=[])  # matches nothing
     is_matched_by_name = Q(person=None) | Q(office__isnull=False)

@@ -158,18 +158,21 @@ def _check_notice_period_before_saving(
 
 
 def _describe_late_notice(meeting: Meeting, chosen_procedure: rules.Procedure, now: datetime) -> str:
-    """Return a warning if it is too late to post the notice of a meeting that has just been saved, or "".
-
-    `chosen_procedure` is the form's choice, with today's figures for the whole sub-district. It decides whether there
-    is a notice period that cannot be waived. The days are counted by the procedure saved with the meeting, which may
-    differ: that is the version in force on the meeting's day, with the community's own figures.
-    """
+    """Return a warning if it is too late to post the notice of a meeting that has just been saved, or ""."""
     saved_state = queries.load_meeting_state(meeting)
     is_posting_recorded = bool(saved_state.notices)
-    has_binding_notice_period = chosen_procedure.notice_days and chosen_procedure.is_binding
-    if is_posting_recorded or not has_binding_notice_period:
+    if is_posting_recorded or not _requires_notice(chosen_procedure):
         return ""
-    return describe_late_meeting_notice(saved_state.procedure or rules.NO_PROCEDURE, saved_state, now)
+
+    # `chosen_procedure` has the sub-district's figures. The saved one has the community's own, for the meeting's day.
+    saved_procedure = saved_state.procedure or rules.NO_PROCEDURE
+    return describe_late_meeting_notice(saved_procedure, saved_state, now)
+
+
+def _requires_notice(procedure: rules.Procedure) -> bool:
+    """Return whether a procedure has a notice period that cannot be waived, whether or not a law sets it."""
+    # `is_binding` is true of a meeting that votes, holds a hearing or mediates, for example.
+    return bool(procedure.notice_days and procedure.is_binding)
 
 
 def _save_schedule(
@@ -186,6 +189,7 @@ def _save_schedule(
 
     # By ticking "posted", the user states that the paper notice went up in time and the meeting is only entered late.
     # That skips the check, but is not stored, and does not record a posting.
+    # It is popped because the rest of `cleaned_data` is passed to `call_meeting`.
     was_posted_in_time = cleaned_data.pop("posted", False)
     if not was_posted_in_time:
         _check_notice_period_before_saving(cleaned_data, meeting, old_state, now)
