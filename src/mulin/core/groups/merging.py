@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from datetime import timedelta
+from datetime import date, timedelta
 
 from django.db.models import F, Q
 from django.utils.translation import gettext as _
@@ -31,14 +31,20 @@ def _resolve_duplicate_memberships(work: MergeContext) -> None:
     _end_duplicate_term_of_office(work)
 
 
-def _end_duplicate_term_of_office(work: MergeContext) -> None:
-    """End the shorter term if both records of a person hold the same office.
+def _end_term_on_merged_record(work: MergeContext, office: Office, today: date) -> None:
+    """End a term, and leave it with `work.other`, the record that is merged away.
 
-    `ends_on` is the last day in office, so the term normally ends yesterday. But a database constraint requires an
-    office to end later than it starts, unlike a membership. A term that began yesterday thus lasts through today, and
-    the person would still hold the office twice. The ended term therefore goes to `work.other`, the record that is
-    merged away, whose offices never count as held.
+    The term normally ends yesterday. But a term must end later than it starts, so a new one may still run today. The
+    offices of a merged-away record never count as held, so even then the person does not hold the office twice.
     """
+    yesterday = today - timedelta(days=1)
+    earliest_end = office.starts_on + timedelta(days=1)
+    work.exclude_from_move(office)  # the merge would otherwise move it to `work.kept`
+    work.update_rows(Office.objects.filter(pk=office.pk), ends_on=max(earliest_end, yesterday), person=work.other)
+
+
+def _end_duplicate_term_of_office(work: MergeContext) -> None:
+    """End the shorter term if both records of a person hold the same office."""
     today = to_local_date(work.now)
     offices = filter_offices_held_on(Office.objects.filter(person__in=(work.kept, work.other)), today)
 
@@ -49,10 +55,7 @@ def _end_duplicate_term_of_office(work: MergeContext) -> None:
         if longest_term is None:
             longest_terms[office.group_id, office.title] = office
         elif longest_term.person_id != office.person_id:  # two terms of one record are not the merge's doing
-            earliest_end = office.starts_on + timedelta(days=1)
-            last_day = max(earliest_end, today - timedelta(days=1))
-            work.exclude_from_move(office)
-            work.update_rows(Office.objects.filter(pk=office.pk), ends_on=last_day, person=work.other)
+            _end_term_on_merged_record(work, office, today)
 
 
 def _count_memberships_and_offices(person: Person) -> Iterator[RecordFigure]:

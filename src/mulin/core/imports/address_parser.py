@@ -70,15 +70,10 @@ def parse_home_address(text: str, above: Sequence[str]) -> ParsedHome | None:
     if parsed_address is None:
         return None
 
-    word_match = _BUILDING_WORD.search(name_key, pos=len(parsed_address.compound))
-    word = word_match[1] if word_match else ""
-    if word == "号" and not parsed_address.door:
-        # A bare 12号 is a house in a village without groups. `parse_address` took its only number for a building's, but
-        # here it is a door of the village itself. After an estate's name that reading is not possible.
-        if parsed_address.compound:
-            return None
-        village_name = above[-1]
-        return ParsedHome(estate="", number="", house=village_name, door=parsed_address.building)
+    word = _find_building_word(name_key, estate=parsed_address.compound)
+    is_lone_house_number = word == "号" and not parsed_address.door
+    if is_lone_house_number:
+        return _parse_village_house(parsed_address, above)
     if not (word or parsed_address.door):
         return None
 
@@ -90,6 +85,23 @@ def parse_home_address(text: str, above: Sequence[str]) -> ParsedHome | None:
         unit=parsed_address.unit,
         door=parsed_address.door,
     )
+
+
+def _find_building_word(name_key: str, *, estate: str) -> str:
+    """Return the word after the building's number, such as the 幢 of 桂花园3幢201, or "" if there is none."""
+    # The address begins with the estate's name, which may itself contain such a word. So its length is skipped.
+    word_match = _BUILDING_WORD.search(name_key, pos=len(estate))
+    return word_match[1] if word_match else ""
+
+
+def _parse_village_house(parsed_address: address.Address, above: Sequence[str]) -> ParsedHome | None:
+    """Read an address that is only a number, such as 12号, as that door of the village itself."""
+    if parsed_address.compound:  # it has a name before the number, which `_parse_named_house` did not accept
+        return None
+
+    village_name = above[-1]
+    house_number = parsed_address.building  # `parse_address` takes a lone number for a building's
+    return ParsedHome(estate="", number="", house=village_name, door=house_number)
 
 
 def _parse_named_house(name_key: str) -> ParsedHome | None:

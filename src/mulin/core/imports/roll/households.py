@@ -61,10 +61,14 @@ class HouseholdAssignments:
         """Note a valid row's household for `write`, and return whether it changes a registered resident's household.
 
         `subject` is the person's name, `path` the door, and `known` the registered resident whom the row matched.
+        A row is ignored if it names no household, or if the resident's stored household is newer.
         """
         key = _HouseholdKey(path, row.text(NUMBER), build_name_key(row.text(HEAD)))
         if not (key.number or key.head):
             return False
+
+        if known is not None and not key.number:
+            self._remember_first_key(key, known)
 
         is_changed = known is not None and self._differs_from_record(key, known)
         if known and is_changed:
@@ -83,21 +87,23 @@ class HouseholdAssignments:
             self._changed_paths.add(path)
         return is_changed
 
-    def _differs_from_record(self, key: _HouseholdKey, resident: RegisteredPerson) -> bool:
-        """Return whether a row puts a resident who already has a household into another one.
+    def _remember_first_key(self, key: _HouseholdKey, resident: RegisteredPerson) -> None:
+        """Take the first key under which a member is listed as the list's name for that member's stored household."""
+        household_id, _number = self._stored.get(resident.pk, (None, None))
+        if household_id is not None:
+            self._first_key_by_household.setdefault(household_id, key)
 
-        A key with a 户号 is compared with the stored 户号. A key without one has nothing stored to compare with, so
-        rows are compared with each other: the first such row of a stored household is remembered and counts as
-        unchanged, and a later member who is listed under another key has changed.
-        """
+    def _differs_from_record(self, key: _HouseholdKey, resident: RegisteredPerson) -> bool:
+        """Return whether a row puts a resident who already has a household into another one."""
         household_id, number = self._stored.get(resident.pk, (None, None))
         if household_id is None:
             return False
         if key.number:
             return key.number != number
 
-        first_key = self._first_key_by_household.setdefault(household_id, key)
-        return first_key != key
+        # Without a 户号, only a split can be seen. For example, A and B are stored as one household. A is listed first,
+        # under the head A, and so stays. B is listed under the head B, and so leaves.
+        return key != self._first_key_by_household[household_id]
 
     def write(self, journal: ImportJournal, new_ids: Mapping[int, int], now: datetime) -> None:
         """Put the residents into their households; `new_ids` are the ids of the new residents, by line."""
@@ -160,16 +166,17 @@ class _Door:
     def _belongs_to_other_family(
         self, household: Household, key: _HouseholdKey, head: Person, members: Sequence[Person]
     ) -> bool:
-        """Return whether the head's present household must be left to people whom the list does not put under `key`.
+        """Return whether the head's present household stays with its other members, so that `key` needs a new one.
 
-        For example, parents and their son are stored as one household, and the list gives the son one of his own.
+        For example, parents and their son are stored as one household, and the list gives the son one of his own. He
+        is then the `head`, and his parents are the `others`.
         """
         others = [
             person
             for person, their_household in self.household_of.items()
             if their_household is household and person not in (head, *members)
         ]
-        if not others:
+        if not others:  # nobody would be left in it
             return False
 
         # A household has only one head (户主), so two people who are recorded as heads cannot share one.
@@ -177,10 +184,10 @@ class _Door:
             return True
 
         if key.number:
-            # The caller has found no household with the key's 户号, so any 户号 of this one is another family's.
+            # No household at this door has the son's new 户号. If this one has a 户号 at all, that is the parents'.
             return bool(household.number)
 
-        # Without a 户号 to go by, the first household of the list that claims a stored one keeps it.
+        # With no 户号 to go by, it stays with the parents if they come first in the list, and so were assigned to it.
         return household in self.assigned
 
 
@@ -198,9 +205,8 @@ def _load_doors(paths: Sequence[str]) -> dict[str, _Door]:
 def _save_doors(doors: Collection[_Door], journal: ImportJournal, new_ids: Collection[int], now: datetime) -> None:
     Household.objects.bulk_create(household for door in doors for household in door.households if household.pk is None)
 
-    # The journal keeps the old values that undoing the import restores. That matters only for households that held a
-    # resident before the import, since the others go with their new residents. Nobody has been moved yet, so
-    # `household_id` is still the stored one.
+    # The journal keeps the old values that undoing the import restores. An old 户号 is kept only for a household in
+    # which somebody lived before the import. Nobody has been moved yet, so `household_id` is still the stored one.
     earlier_residents = [person for door in doors for person in door.household_of if person.pk not in new_ids]
     lasting_household_ids = {person.household_id for person in earlier_residents}
     renumbered = [household for door in doors for household in door.renumbered]
@@ -220,4 +226,5 @@ def _save_doors(doors: Collection[_Door], journal: ImportJournal, new_ids: Colle
 
     journal.track_changes(Person, [person.pk for person in moved_people if person.pk not in new_ids])
     Person.objects.bulk_update(moved_people, ["household"], batch_size=BATCH)
+    # With no `reasons`, this opens no review of the households that people have left. It only closes lapsed ones.
     reviews.review_households(former_household_ids, now, reasons=())

@@ -205,8 +205,8 @@ def _parse_mark_text(fact: Fact, flags: Sequence[Fact], parent_flag: Fact | None
 def _parse_resident_mark_column(draft: ImportDraft, fact: Fact, flags: Sequence[Fact], column: int) -> _MarksByText:
     """Map each distinct text of a column to the resident status tags that it states."""
     marks_by_text = defaultdict[str, list[ImportedMark]](list)
-    unknown_texts = dict[str, None]()  # a set that keeps its order
-    cells_with_unknown = []
+    unknown_texts = dict[str, None]()  # the items that could not be parsed, as a set that keeps its order
+    cells_with_unknown = []  # the whole cell of each such item, such as "独居、某某" for "某某"
     # The tag whose detail the column holds, such as 残疾 for its grade.
     parent_flag = next((flag for flag in flags if f"{flag.key}.detail" == fact.key), None)
     for cell_text in list_distinct_values(draft, column):
@@ -276,23 +276,26 @@ def _claim_contact_phone_column(finder: FactColumnFinder, fact: Fact, contact_co
 
 
 def _claim_mark_columns(finder: FactColumnFinder, fact: Fact, contact_columns: Sequence[int]) -> list[int]:
-    """Find the sheet's columns for a fact, and claim them so that no other fact reads them.
-
-    `claim_columns_named` goes by exact headings. `claim_fact_columns` also judges whom a column is about, and takes
-    only those about the row's own person. If a mark has several columns, a row's values are later joined with spaces.
-    """
+    """Find the sheet's columns for a fact, and claim them so that no other fact reads them."""
     if fact.key == CONTACT:
         return _claim_contact_columns(finder, fact)
     if fact.key == CONTACT_PHONE:
         return _claim_contact_phone_column(finder, fact, contact_columns)
-
-    mark_name = fact.headings[0]
-    is_about_relative_or_carer = re.search(RELATIVES, mark_name)  # such as a community's own column 监护人 (guardian)
-    if fact.key == REMARK or is_about_relative_or_carer:
+    if fact.key == REMARK:
         return finder.claim_columns_named(fact.headings)
 
-    is_phone = fact.read is not None  # among marks, only telephone numbers have a parser of their own
-    return finder.claim_fact_columns(fact, several=not is_phone)  # two joined numbers would be no valid number
+    # `claim_fact_columns` takes only columns about the row's own person. A mark such as 监护人 (guardian) is about
+    # somebody else, so it is found by its exact headings instead.
+    mark_name = fact.headings[0]
+    is_about_relative_or_carer = re.search(RELATIVES, mark_name)
+    if is_about_relative_or_carer:
+        return finder.claim_columns_named(fact.headings)
+
+    # The values of several columns are later joined with spaces, which would spoil a telephone number.
+    is_phone = fact.read is not None  # among marks, only telephone numbers have a parser (`read`) of their own
+    if is_phone:
+        return finder.claim_fact_columns(fact, several=False)
+    return finder.claim_fact_columns(fact, several=True)
 
 
 def _parse_optional_yes_no(flag: Fact, text: str) -> ImportedMark | None:
@@ -363,7 +366,10 @@ def _parse_resident_mark_columns(
 
 
 def read_resident_mark_columns(draft: ImportDraft, finder: FactColumnFinder, catalogue: Sequence[Fact]) -> list[int]:
-    """Read all columns of residents' status tags; return the line numbers of those tagged as newcomers."""
+    """Read all columns of residents' status tags; return the line numbers of those tagged as newcomers.
+
+    Lists give 流动人口 (newcomer) among the tags, but it is stored as a kind of hukou, which the caller sets.
+    """
     marks_by_column = _parse_resident_mark_columns(draft, finder, catalogue)
     if not marks_by_column:
         return []
@@ -377,7 +383,8 @@ def read_resident_mark_columns(draft: ImportDraft, finder: FactColumnFinder, cat
             for mark in marks_by_text.get(line.cells[column].text, ())
         ]
         merged_marks = list(_merge_row_resident_marks(stated_marks))
-        if len(merged_marks) < len({mark.name for mark in stated_marks}):  # merging has dropped a tag
+        contradicted_names = {mark.name for mark in stated_marks} - {mark.name for mark in merged_marks}
+        if contradicted_names:
             contradicting_lines.append(line.number)
         if any(mark.name == NEWCOMER and mark.applies for mark in merged_marks):
             newcomer_lines.append(line.number)

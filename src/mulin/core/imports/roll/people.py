@@ -249,16 +249,17 @@ class PeopleImport:
 
         `match` has either a certain `person`, or candidates to `ask` the user about and the reason `why`, or neither.
         """
-        # The user has answered that this row is "not the same person" (不是), but it also fits another resident, about
-        # whom they were not asked. If that resident already has a row, there is nothing left to ask: this one is new.
+        # UNASKED has one candidate. For example, the user has answered that the row is not the Wang at door 101, but it
+        # also fits the Wang at door 202. If an earlier row is that second Wang, this row must be a new person.
         if match.why is MatchDoubt.UNASKED and match.ask[0].pk in self._taken:
             return None
 
         resident = match.person
         is_resident_listed_already = resident is not None and resident.pk in self._taken
-        # The people whom earlier rows of this list will add are in the index too, with negative keys.
-        fits_only_added_people = match.why is MatchDoubt.SEVERAL and all(candidate.pk < 0 for candidate in match.ask)
-        if is_resident_listed_already or fits_only_added_people:
+        # A candidate with a negative key is a new person from an earlier row. If the row fits only such people, it
+        # repeats one of those rows.
+        repeats_new_person = match.why is MatchDoubt.SEVERAL and all(candidate.pk < 0 for candidate in match.ask)
+        if is_resident_listed_already or repeats_new_person:
             raise Wrong("name", _("与前面的行重复。如为另一人，请填写出生年份或电话，并在“同一位”列填“不是”。"))
         if match.ask:
             raise Wrong("name", residents.format_match_question(match, name, self._reader))
@@ -441,16 +442,12 @@ class PeopleImport:
         imported_person: ImportedPerson,
         matched: RegisteredPerson,
     ) -> str:
-        """Queue what a row changes in a registered resident's record.
+        """Queue what a row changes in a registered resident's present record.
 
-        Changes always go to the present `record`. Usually that is also the entry which the row `matched`, but the row
-        may have matched a duplicate that was merged into it.
+        `matched` is the entry that the row was recognised by: that record, or a duplicate that was merged into it.
         """
         record = residents.get_surviving_record(matched)
-
-        # The resident does not move if the row gives the matched door, or only its building or community.
-        stays_at_home = matched.path.startswith(imported_person.home.path)
-        future_home = self._get_stored_home(record) if stays_at_home else imported_person.home
+        future_home = self._choose_future_home(imported_person.home, matched, record)
 
         detail_changes = stored_details.compute_detail_changes(
             row, record.pk, imported_person.name, future_home.path, self._corrections
@@ -460,24 +457,41 @@ class PeopleImport:
             row.note_change(imported_person.name, _("党支部"), "", branch.title)
 
         repeats_record = _is_resident_unchanged(imported_person.said, future_home, record)
-        repeats_known_values = repeats_record or _repeats_merged_duplicate(imported_person, matched, record)
-        if repeats_known_values and not detail_changes and not branch:
-            return "same"
+        if repeats_record or _repeats_merged_duplicate(imported_person, matched, record):
+            return self._plan_details_and_branch_only(record, detail_changes, branch)
 
         # The caller has checked the permission at the matched door, but the record may be in another community.
         self._reader.require_edit_at(record.path)
-        if repeats_known_values:
-            # Only the details or the branch are written. A person with empty values leaves the record's as they are.
-            stored_home = self._get_stored_home(record)
-            blank_person = ImportedPerson(name="", home=stored_home)
-            pending = _PendingResident(blank_person, stored_home, record, detail_changes=detail_changes, branch=branch)
-        else:
-            stored_name = residents.get_display_name(record)
-            self._note_resident_changes(row, imported_person, future_home, record, stored_name)
-            pending = _PendingResident(
-                imported_person, future_home, record, detail_changes=detail_changes, branch=branch
-            )
-        self._rows.append(pending)
+        self._note_resident_changes(row, imported_person, future_home, record, residents.get_display_name(record))
+        self._rows.append(
+            _PendingResident(imported_person, future_home, record, detail_changes=detail_changes, branch=branch)
+        )
+        return "changed"
+
+    def _choose_future_home(
+        self, listed_home: ResolvedHome, matched: RegisteredPerson, record: RegisteredPerson
+    ) -> ResolvedHome:
+        """Return the listed home if it is news, or else the home in the present record.
+
+        It is no news if it is the door of the `matched` entry, or only its building or community. For example, a row
+        that still gives a merged duplicate's door must not move the resident back there.
+        """
+        is_known_home = matched.path.startswith(listed_home.path)
+        return self._get_stored_home(record) if is_known_home else listed_home
+
+    def _plan_details_and_branch_only(
+        self, record: RegisteredPerson, detail_changes: DetailChanges, branch: Group | None
+    ) -> str:
+        """Queue any new details and Party branch of a resident whose name, home, telephone and birth year stay."""
+        if not detail_changes and not branch:
+            return "same"
+
+        self._reader.require_edit_at(record.path)
+        home = self._get_stored_home(record)
+        unchanged_person = ImportedPerson(name="", home=home)  # `write` leaves a stored value alone if given none
+        self._rows.append(
+            _PendingResident(unchanged_person, home, record, detail_changes=detail_changes, branch=branch)
+        )
         return "changed"
 
     def _note_resident_changes(
@@ -597,10 +611,11 @@ def _choose_more_exact_path(home: ResolvedHome, resident: RegisteredPerson | Non
 
 
 def _require_unambiguous_entrance(home: ResolvedHome, residents: ResidentIndex) -> None:
-    """Refuse to take address 3-2-201 for the registered flat 3-201 if it has residents, none in the list.
+    """Refuse a row that may be about another flat than the one that its address was resolved to.
 
-    `home.entrance` is set only if the row names an entrance and was resolved to a flat registered without one. Such a
-    flat is assumed to be in entrance 1, so 3-1-201 is not refused here.
+    For example, the row says 3-2-201 (entrance 2), and only 3-201 is registered. `home.entrance` is then "2". If people
+    live in 3-201 and the list names none of them, it is probably another flat. A flat without an entrance is assumed
+    to be in entrance 1, so 3-1-201 is never refused.
     """
     if home.entrance not in {"", "1"} and residents.has_only_unlisted_residents(home.path):
         message = _(
