@@ -97,7 +97,7 @@ class RoutingTable:
         winning_routes = (choose_assignment_route(routes, place.path, category) for category in categories)
         firm_routes = [route for route in winning_routes if route and route.unit in firms]
         if firm_routes:
-            # The route of the smallest place wins, and then the latest.
+            # Categories may lead to different firms. The route of the smallest place wins, and then the latest.
             return max(firm_routes, key=lambda route: (len(route.place_path), route.pk)).unit
 
         if self._has_been_saved:
@@ -128,21 +128,25 @@ class RoutingTable:
     def _choose_unrouted_handler(self, category: str) -> str:
         """Return the handler of a category that no route gives to a firm or a sub-district unit.
 
-        Saving the table stores no route for a category that is left to the committee. A category without a route is
-        therefore taken to be the committee's, unless there is reason to think that nobody chose that.
+        The choice of COMMITTEE is stored as no route at all. So the question is whether somebody chose the committee,
+        or the category's default still holds.
         """
         default_handler = DEFAULT_HANDLERS.get(category, COMMITTEE)
-        if default_handler == OFFICE:
-            # Before the first save nobody has chosen, so the default holds. But a community that runs the installation
-            # by itself needs no sub-district office, so its committee handles these categories from the start.
-            if self._has_been_saved or is_community_alone():
-                return COMMITTEE
+        if default_handler == OFFICE and self._office_default_holds():
             return next(iter(self.street_units))  # the office comes first
+        if default_handler == FIRM and self._firm_default_holds():
+            return FIRM
+        return COMMITTEE
 
-        # Choosing FIRM stores no route either while no place has a firm. So the default holds until some saved route
-        # leads to a firm.
-        has_saved_route_to_firm = any(route.unit.kind == GroupKind.PROPERTY for route in self._saved.values())
-        return COMMITTEE if has_saved_route_to_firm else default_handler
+    def _office_default_holds(self) -> bool:
+        if self._has_been_saved:  # choosing the office would have left a route, so the committee was chosen
+            return False
+        return not is_community_alone()  # a community that runs the installation by itself needs no office
+
+    def _firm_default_holds(self) -> bool:
+        # While no place has a firm, choosing FIRM leaves no route either, so a missing route proves nothing. Once some
+        # saved route leads to a firm, a category without one must have been left to the committee.
+        return not any(route.unit.kind == GroupKind.PROPERTY for route in self._saved.values())
 
     def plan_routes(self, firms: Mapping[Place, Group | None], handlers: Mapping[str, str]) -> Routes:
         """Return the fewest routing rules that express the chosen firms and handlers, leaving custom rules alone."""
@@ -151,17 +155,11 @@ class RoutingTable:
             committee = self._committees[home.path]
             plan[home, ""] = committee
             for category, handler in handlers.items():
-                community_unit = firms.get(home) if handler == FIRM else self.street_units.get(handler)
-                if community_unit:
-                    plan[home, category] = community_unit
-                if handler != FIRM:
-                    continue
-
-                # An estate needs a rule of its own only if its firm is not the community's.
-                for estate in self.list_estates(home):
-                    estate_firm = firms.get(estate)
-                    if estate_firm != community_unit:
-                        plan[estate, category] = estate_firm or committee
+                if handler == FIRM:
+                    plan |= self._plan_firm_routes(home, category, firms, committee)
+                elif handler in self.street_units:
+                    plan[home, category] = self.street_units[handler]
+                # COMMITTEE needs no rule, since the community's rule for everything else covers it.
 
         custom_keys = {(route.place, route.category) for route in self.custom_routes}
         return {
@@ -169,6 +167,22 @@ class RoutingTable:
             for (place, category), unit in plan.items()
             if (place, category) not in custom_keys and (place, "") not in custom_keys
         }
+
+    def _plan_firm_routes(
+        self, home: Place, category: str, firms: Mapping[Place, Group | None], committee: Group
+    ) -> Routes:
+        """Return the rules that send a category to each place's firm in one community, or else to its committee."""
+        routes: Routes = {}
+        community_firm = firms.get(home)
+        if community_firm:
+            routes[home, category] = community_firm
+
+        # An estate needs a rule of its own only if its firm is not the community's.
+        for estate in self.list_estates(home):
+            estate_firm = firms.get(estate)
+            if estate_firm != community_firm:
+                routes[estate, category] = estate_firm or committee
+        return routes
 
     def save_routes(self, planned: Routes, *, by: Viewer, now: datetime) -> None:
         """End the default report-routing rules that differ from the plan and add the new ones, from today."""

@@ -194,26 +194,21 @@ class _Roster:
 
         The first candidate is nearly always permitted, so the others are checked only where she is not.
         """
-        # Two passes: each task's first candidate, then the rest for the tasks that still have nobody.
-        first_chosen = self._choose_among(preferred_by_task, start=0, stop=1)
-        undecided = [
-            (task, candidates) for task, candidates in preferred_by_task if compute_task_hash(task) not in first_chosen
+        first_candidates = [
+            (task, list(islice(self.iter_candidates(task, preferred), 1))) for task, preferred in preferred_by_task
         ]
-        return first_chosen | self._choose_among(undecided, start=1, stop=None)
+        first_chosen = self._choose_among(first_candidates)
 
-    def _choose_among(
-        self, preferred_by_task: Sequence[tuple[Task, list[_Candidate]]], *, start: int, stop: int | None
-    ) -> dict[str, _Candidate]:
-        """Return each task's first permitted candidate among its candidates `[start:stop]`, by task hash.
-
-        Checking a permission runs the task type's query, so the candidates of all tasks are collected first and
-        checked in one call. A task none of whose candidates is permitted is left out.
-        """
-        candidates_by_task: list[tuple[Task, list[_Candidate]]] = []
+        other_candidates = []
         for task, preferred in preferred_by_task:
-            candidates_in_slice = islice(self.iter_candidates(task, preferred), start, stop)
-            candidates_by_task.append((task, self._end_at_viewer(candidates_in_slice)))
+            if compute_task_hash(task) not in first_chosen:
+                all_but_first = islice(self.iter_candidates(task, preferred), 1, None)
+                other_candidates.append((task, self._end_at_viewer(all_but_first)))
+        return first_chosen | self._choose_among(other_candidates)
 
+    def _choose_among(self, candidates_by_task: Sequence[tuple[Task, list[_Candidate]]]) -> dict[str, _Candidate]:
+        """Return the first permitted of each task's given candidates, by task hash; a task with none is left out."""
+        # Checking a permission runs the task type's query, so all candidates of all tasks are checked in one call.
         permitted_refs_and_hashes = self.find_permitted(
             (candidate.ref, task) for task, candidates in candidates_by_task for candidate in candidates
         )
@@ -242,7 +237,7 @@ class _Roster:
         `had_owner` means that the task has a candidate on a ground other than HEAD.
         """
         chosen = self.staff.viewers[candidate.ref]
-        is_viewer = candidate.ref == self.viewer.ref
+        chose_viewer = candidate.ref == self.viewer.ref
         assignee = Assignee(
             name=chosen.name,
             stands_in_for=self.staff.viewers[candidate.absent_ref].name if candidate.absent_ref else "",
@@ -251,24 +246,37 @@ class _Roster:
         )
 
         if candidate.ground is _Ground.CLAIM:
-            assigned_by = claim.assigned_by if claim else ""  # "" if she took the task herself
-            is_unacknowledged = bool(claim and assigned_by and not claim.acknowledged)
-            is_news = is_viewer and is_unacknowledged and not candidate.absent_ref
-            return replace(assignee, taken=True, is_viewer=is_viewer, assigned_by=assigned_by, is_news=is_news)
+            return _describe_claimant(assignee, candidate, claim, chose_viewer=chose_viewer)
 
+        # Working on a task does not put it in one's name, which is what `is_viewer` means. `worked` is the weaker flag.
         if candidate.ground is _Ground.LAST_STEP:
-            return replace(assignee, worked=is_viewer)
+            return replace(assignee, worked=chose_viewer)
 
-        # The flag `head` means "responsible by default", which a grid's worker is too.
-        if candidate.ground is _Ground.GRID:
-            return replace(assignee, head=True, grid=True, is_viewer=is_viewer)
+        return _describe_default_assignee(assignee, candidate.ground, chose_viewer=chose_viewer, had_owner=had_owner)
 
-        # A head was chosen although the task has another candidate, so that colleague is away or may not do it.
-        if had_owner:
-            return replace(assignee, head=True, passed_on=True, is_viewer=is_viewer)
 
-        # A task that merely falls to a head is shown as unclaimed, so it is not in her name.
-        return replace(assignee, head=True)
+def _describe_claimant(
+    assignee: Assignee, candidate: _Candidate, claim: _Claim | None, *, chose_viewer: bool
+) -> Assignee:
+    """Add the flags of somebody who claimed a task or was assigned it."""
+    assigned_by = claim.assigned_by if claim else ""  # "" if she took the task herself
+    is_unacknowledged = bool(claim and assigned_by and not claim.acknowledged)
+    is_news = chose_viewer and is_unacknowledged and not candidate.absent_ref
+    return replace(assignee, taken=True, is_viewer=chose_viewer, assigned_by=assigned_by, is_news=is_news)
+
+
+def _describe_default_assignee(assignee: Assignee, ground: _Ground, *, chose_viewer: bool, had_owner: bool) -> Assignee:
+    """Add the flags of a grid's worker or a head. Both get `head`, which means "responsible by default"."""
+    by_default = replace(assignee, head=True)
+    if ground is _Ground.GRID:
+        return replace(by_default, grid=True, is_viewer=chose_viewer)
+
+    # A head was chosen although the task has another candidate, so that colleague is away or may not do it.
+    if had_owner:
+        return replace(by_default, passed_on=True, is_viewer=chose_viewer)
+
+    # A task that merely falls to a head is shown as unclaimed. It is not in her name, so `is_viewer` stays false.
+    return by_default
 
 
 def _list_preferred_candidates(task: Task, claim: _Claim | None, last_author: str, grids: GridMap) -> list[_Candidate]:

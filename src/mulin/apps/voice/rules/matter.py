@@ -97,12 +97,15 @@ def _compute_deadline_after_linking(state: MatterState, entry: EntryData, new_st
     """Return a matter's deadline once a voice is linked and the clock runs from `new_start`."""
     is_from_earlier_release = "due" not in entry.payload
     if is_from_earlier_release:
-        # Such an entry stores no deadline. That of an unanswered matter comes forward by as much as the clock's start.
+        # Such an entry stores no deadline. If the clock now starts 2 days earlier, an unanswered matter is due 2 days
+        # earlier too.
         if state.due is not None and state.phase in UNANSWERED:
-            return state.due - (state.clock_start - new_start)
+            brought_forward_by = state.clock_start - new_start
+            return state.due - brought_forward_by
         return state.due
 
-    if not entry.payload["due"]:  # the deadline is unaffected
+    keeps_deadline = not entry.payload["due"]
+    if keeps_deadline:
         return state.due
 
     new_due = parse_entry_datetime(entry.payload["due"])
@@ -202,12 +205,13 @@ def _apply_milestone_under_resolution(state: MatterState, entry: EntryData) -> M
 def _apply_milestone_set(state: MatterState, entry: EntryData) -> MatterState:
     """Mark a matter as planned, with its next milestone's date as the deadline.
 
-    The payload's "due" is the date that the unit named. If that is later than the unit may set by itself, the payload
-    also has "until", the latest date that it may. That is the deadline while the named date awaits approval.
+    The payload's "due" is the date that the unit named. A unit needs approval to plan beyond a certain day. If the
+    named date is beyond it, the payload has that day as "until", which is the deadline while approval is awaited.
     """
     require(state.phase in ANSWERING, _("该事项不在办理中，不能列入计划。"))
     payload = entry.payload
-    if "under_resolution" in payload:
+    is_under_resolution = "under_resolution" in payload
+    if is_under_resolution:
         return _apply_milestone_under_resolution(state, entry)
 
     require(not state.open_commitments, _("已有承诺在办，不能改为列入计划；如有需要请申请延期。"))
@@ -423,21 +427,30 @@ def _reset_for_new_deadline(after: MatterState, old_due: datetime | None) -> Mat
     return replace(after, unpaused_due=None, escalation_steps=after.escalation_steps if is_brought_forward else 0)
 
 
-def _apply_entry_with_hotline_deadline(state: MatterState | None, entry: EntryData) -> MatterState:
-    """Apply a register entry using the matter's own deadline, then cap that deadline at the hotline's again.
+def _apply_entry_to_own_deadline(before: MatterState | None, entry: EntryData) -> MatterState:
+    """Run an entry's transition on a state whose `due` is the matter's own deadline."""
+    after = _TRANSITIONS[entry.verb](before, entry)
+    if before is not None and after.due != before.due and entry.verb not in {"paused", "resumed"}:
+        return _reset_for_new_deadline(after, old_due=before.due)
+    return after
 
-    While a hotline ticket is due before the matter, `due` is the hotline's deadline and `uncapped_due` holds the
-    matter's own. The transitions know nothing of this, and expect the matter's own deadline in `due`.
+
+def _apply_entry_with_hotline_deadline(state: MatterState | None, entry: EntryData) -> MatterState:
+    """Apply a register entry to a matter whose deadline may be capped by that of a hotline ticket.
+
+    If a matter is due on the 20th and its ticket on the 15th, `due` is the 15th and `uncapped_due` the 20th. Without a
+    cap, `uncapped_due` is None. The transitions know nothing of caps, so the cap is lifted first and put back after.
     """
-    uncapped = tickets.restore_matter_own_deadline(state)
-    after = _TRANSITIONS[entry.verb](uncapped, entry)
-    if uncapped is not None and after.due != uncapped.due and entry.verb not in {"paused", "resumed"}:
-        after = _reset_for_new_deadline(after, old_due=uncapped.due)
+    without_cap = tickets.restore_matter_own_deadline(state)
+    after = _apply_entry_to_own_deadline(without_cap, entry)
 
     was_capped = state is not None and state.uncapped_due is not None
-    if after.hotline_deadlines or was_capped:
-        return tickets.cap_with_hotline_deadline(state, after)
-    return after
+    if not after.hotline_deadlines and not was_capped:
+        return after
+
+    # Besides capping, this resets `escalation_steps` if the deadline in force has become later than it was in `state`.
+    # That can happen when a cap ends, so the call is needed even if the last ticket's deadline has just gone.
+    return tickets.cap_with_hotline_deadline(before=state, after=after)
 
 
 def _require_entry_in_order(state: MatterState | None, entry: EntryData) -> None:
@@ -474,6 +487,7 @@ def _note_answer_author(after: MatterState, entry: EntryData) -> MatterState:
 def _track_rounds_and_undo_data(before: MatterState | None, after: MatterState, entry: EntryData) -> MatterState:
     """Keep the handling rounds up to date, and what is needed to undo a verdict, an acceptance or a result.
 
+    A round is one cycle of answer and evaluation, and begins when the matter is opened or reopened.
     A verdict is a closure, reopening or recount that evaluations caused. It is undone if one of them is taken back.
     """
     verdict = second_thoughts.track_undoable_verdict(before, entry)

@@ -92,32 +92,50 @@ def group_voices_by_speaker(voices: Iterable[str], same: Mapping[str, str]) -> I
 
 
 class SpeakerMark(NamedTuple):
-    """A voice's marks: `first` is its speaker's first voice if that is another; `judges` is false for a follower."""
+    """How a voice's say in the verdict is limited.
+
+    For a repeat, `first` is the voice through which its speaker is asked instead. For a follower, `judges` is false.
+    """
 
     first: str = ""
     judges: bool = True
 
 
+def _choose_voice_to_ask(speaker_voices: list[str], state: MatterState) -> str:
+    """Return a speaker's earliest voice that is still in the matter and not withdrawn, or else their very first."""
+    remaining = [voice for voice in speaker_voices if voice in state.voices and voice not in state.withdrawn_voices]
+    return remaining[0] if remaining else speaker_voices[0]
+
+
+def _mark_repeats(state: MatterState) -> dict[str, SpeakerMark]:
+    """Mark all of a speaker's voices but one as repeats. If Wang has the voices 1 and 3, then 3 is a repeat of 1."""
+    # If a voice evaluates and is then moved to another matter, its speaker has had their say in this round here. So
+    # such voices are grouped together with the matter's present ones.
+    voices = state.voices_and_moved_evaluators
+
+    marks = {}
+    for speaker_voices in group_voices_by_speaker(voices, state.first_voice_by_repeat):
+        voice_to_ask = _choose_voice_to_ask(speaker_voices, state)
+        for voice in speaker_voices:
+            if voice != voice_to_ask:
+                marks[voice] = SpeakerMark(first=voice_to_ask)
+    return marks
+
+
 def compute_evaluator_flags(state: MatterState) -> dict[str, SpeakerMark]:
     """Return the marks of the voices that only follow a matter or repeat another voice of their speaker."""
-    flags = {voice: SpeakerMark(judges=False) for voice in state.voices if voice in state.follower_voices}
-    # The loop marks the repeats. No entry records a follower as a repeat of another voice.
-    # A "moved evaluator" is a voice that evaluated this round and has since been moved to another matter. Its
-    # evaluation still counts here for its speaker, so it stays in that speaker's group.
-    for group in group_voices_by_speaker(state.voices_and_moved_evaluators, state.first_voice_by_repeat):
-        # The speaker is asked through their first voice that is still in the matter and not withdrawn.
-        remaining = [voice for voice in group if voice in state.voices and voice not in state.withdrawn_voices]
-        first = remaining[0] if remaining else group[0]
-        flags |= {voice: SpeakerMark(first) for voice in group if voice != first}
-    return flags
+    follower_marks = {voice: SpeakerMark(judges=False) for voice in state.voices if voice in state.follower_voices}
+    return follower_marks | _mark_repeats(state)
 
 
 def flag_newly_linked_voice(state: MatterState, voice: str, payload: Mapping[str, Any]) -> MatterState:
     """Record in a matter's state whether a newly linked voice is a repeat, only follows it, or is withdrawn.
 
-    The payload says so with "same_as", "follows" and "gone". These replace any marks from an earlier link of the voice.
+    The payload of a link is about this one voice: "same_as" is an earlier voice of its speaker, and "follows" and
+    "gone" (withdrawn) are booleans. They replace any marks from an earlier link of the voice.
     """
     # This is only a shortcut: with no mark to remove and none to add, the code below would copy the state unchanged.
+    # The map of repeats is tested as a whole, because the voice may be one of its values as well as a key.
     may_be_marked_already = (
         state.first_voice_by_repeat or voice in state.withdrawn_voices or voice in state.follower_voices
     )
@@ -142,7 +160,10 @@ def flag_newly_linked_voice(state: MatterState, voice: str, payload: Mapping[str
 
 
 def _detach_voice_from_same_speaker_map(same: Mapping[str, str], voice: str) -> dict[str, str]:
-    """Return the same-author map with one report split off; the reports that pointed to it stay one author's."""
+    """Return a copy of `same`, the map from repeats to first voices, without `voice`.
+
+    If it was a speaker's first voice, the next takes its place: {"2": "1", "3": "1"} without "1" is {"3": "2"}.
+    """
     repeats = [other for other, first in same.items() if first == voice]
     unaffected = {other: first for other, first in same.items() if voice not in {other, first}}
     if not repeats:

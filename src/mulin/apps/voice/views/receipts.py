@@ -1,9 +1,11 @@
 """The receipt holder's pages: a voice and its status, with evaluating, supplementing and withdrawing.
 
-A browser has one of two levels of access to a report. With the receipt opened in this session, or the speaker signed
-in, `request.viewer` has the "own" permission and sees everything. Otherwise a long-lived cookie may still remember the
-report. `build_phone_viewer(request)` returns `request.viewer` with those remembered reports added. Only that viewer
-has the permission, and it is used to evaluate and to add to a report, but never to read the words.
+A browser has one of two levels of access to a report:
+
+- Full access, if the receipt was opened in this session or the speaker is signed in. `request.viewer` then has the
+  "own" permission on the report and sees everything.
+- Limited access, if only a long-lived cookie remembers the report. `request.viewer` then lacks that permission. The
+  views use `build_phone_viewer(request)`, which has it, to evaluate and add to the report, but never to show its words.
 """
 
 from __future__ import annotations
@@ -69,31 +71,35 @@ def _get_voice_and_secret(request: Request, number: str) -> tuple[Voice, str]:
     return voice, ""
 
 
+def _list_similar_items(voice: Voice, number: str, viewer: Viewer) -> Sequence[Any]:
+    return find_similar_items(
+        voice.words.text, viewer=viewer, path=voice.place_path, now=timezone.now(), without=number, public=True, most=3
+    )
+
+
+def _require_access_and_check_if_full(request: Request, number: str) -> bool:
+    """Return True for full access to a report and False for limited access; raise Http404 for neither."""
+    _viewer, voice = _get_viewer_and_own_voice(request, number)
+    return gate.has_permission(request.viewer, "own", voice)
+
+
 @declare_page_access(everybody=True)
 def show_new_receipt(request: Request, number: str) -> HttpResponse:
     """Thank the resident and show the new receipt to copy or print, for as long as the session lasts."""
-    _viewer, own_voice = _get_viewer_and_own_voice(request, number)
-    is_only_remembered = not gate.has_permission(request.viewer, "own", own_voice)
-    if is_only_remembered:  # for example, the page was reopened from the browser's history weeks later
+    has_full_access = _require_access_and_check_if_full(request, number)
+    if not has_full_access:  # for example, the page was reopened from the browser's history weeks later
         return redirect("voice:slip", number=number)
 
     voice, secret = _get_voice_and_secret(request, number)
-    viewer = request.viewer
     matter = None
-    similar = []
+    similar: Sequence[Any] = []
     if voice.state == Voice.State.LINKED:
         matter = Matter.objects.filter(links__voice=voice, links__undone_at=None).select_related("thread").first()
     elif voice.state == Voice.State.WAITING and voice.words.shredded_at is None:
-        similar = find_similar_items(
-            voice.words.text,
-            viewer=viewer,
-            path=voice.place_path,
-            now=timezone.now(),
-            without=number,
-            public=True,
-            most=3,
-        )
+        similar = _list_similar_items(voice, number, request.viewer)
 
+    # "voice:slip_door" lists the visitor's own reports. For a worker it leaves out the receipts in the browser, which
+    # may be those of residents at the counter, so a worker is sent to this report's page instead.
     if is_signed_in_for_work(request):
         own_page_url = reverse("voice:slip", args=[number])
     else:
@@ -204,7 +210,10 @@ def _build_supplement_forms(submitted: dict[str, Any]) -> dict[str, Any]:
 
 
 def _render_matter_body(speaker_page: SpeakerPage, now: datetime) -> tuple[str, Sequence[Any]]:
-    """Return the HTML of a report's matter, if it has one, and the matter page's `to_judge` for the evaluation form."""
+    """Return the HTML of a report's matter, if it has one, and what the speaker is asked to evaluate.
+
+    That is `to_judge`: the history lines with the promises, results and explanations since the matter was last opened.
+    """
     if not speaker_page.matter:
         return "", ()
 
