@@ -35,10 +35,13 @@ _DOOR = re.compile(
     r"|\d{1,2} \d{3,4}(?!\d)"  # or "5 201",
     r"|\d{3,5}(?!\d)室?"  # or a flat alone: "1201室".
 )
-# Matches anywhere except after the first Chinese character of a word, which may be a surname. So 刘一名 and 杨加一 are
-# names, and do not hold the counts 一名 ("one person") and 加一 ("plus one").
-_NOT_IN_A_NAME = "(?<!^[一-鿿])(?<![^一-鿿][一-鿿])"
-_COUNT = rf"(\d{{1,2}}|{SPOKEN}(?! ))"  # a number of people: one or two digits, or one Chinese numeral
+_NOT_AFTER_FIRST_CHARACTER_OF_TEXT = "(?<!^[一-鿿])"
+_NOT_AFTER_FIRST_CHARACTER_OF_WORD = "(?<![^一-鿿][一-鿿])"
+# The first Chinese character of a word may be a surname, so no count begins directly after it. For example, 刘一名 and
+# 杨加一 are names, and do not hold the counts 一名 ("one person") and 加一 ("plus one").
+_NOT_IN_A_NAME = _NOT_AFTER_FIRST_CHARACTER_OF_TEXT + _NOT_AFTER_FIRST_CHARACTER_OF_WORD
+# A number of people: one or two digits, or one Chinese numeral that is not followed by a space.
+_COUNT = rf"(\d{{1,2}}|{SPOKEN}(?! ))"
 _AGE = re.compile(rf"(?:\d{{1,3}}|{SPOKEN}{{1,3}})(?:周岁|岁)半?")  # "5岁半", "七十周岁"
 _MISTYPED_DASH = re.compile(r"(?<=\d)(?: ?[一﹣] ?|-{2,}| - ?|- )(?=\d)")  # in "3一201", "3--201", "3 - 201"
 # A number with its unit is a time, a date or a measure, and so neither a door nor a count of people.
@@ -67,11 +70,12 @@ _ADULTS_AND_CHILDREN = re.compile(
 _COMPANION_COUNT = re.compile(
     rf"(?:\+|{_NOT_IN_A_NAME}[加带]) ?{_COUNT} ?(?:[个位名]?(?:人|孩子|小孩|娃|朋友|家属)|[个位名]|(?![一-鿿\d]))"
 )
-# Such as "共3人", "一家三口", "2张票", "×2", "人数:3"
+# A total follows a word such as 共, or is in digits, or is a Chinese numeral that is not part of a name.
+_START_OF_TOTAL = rf"(?:一?共 ?|一家|报名? ?|(?=\d)|{_NOT_IN_A_NAME})"
+_UNIT_OF_TOTAL = r"(?:个?名额|个人|个?大人|[人位名口个]|张?票|张(?![一-鿿]))"  # people, places or tickets
 _STATED_TOTAL = re.compile(
-    rf"(?:一?共 ?|一家|报名? ?|(?=\d)|{_NOT_IN_A_NAME}){_COUNT} ?"
-    r"(?:个?名额|个人|个?大人|[人位名口个]|张?票|张(?![一-鿿]))"
-    r"|(?:[×xX*✖]|人数:?) ?(\d{1,2})(?!\d)"
+    rf"{_START_OF_TOTAL}{_COUNT} ?{_UNIT_OF_TOTAL}"  # "共3人", "一家三口", "2张票"
+    r"|(?:[×xX*✖]|人数:?) ?(\d{1,2})(?!\d)"  # "×2", "人数:3"
 )
 # Such as "夫妻俩", "带孙子"
 _ONE_COMPANION = re.compile(
@@ -148,17 +152,15 @@ def _sum_matched_numbers(match: re.Match[str] | None) -> int:
 
 
 def _extract_party_size(text: str) -> tuple[int, str]:
-    """Return the party's size and the remaining text; a stated total wins over the sum of its parts.
+    """Return the party's size, including the writer, and the remaining text; a stated total wins over its parts."""
+    family_match, text = _split_off_first_regex_match(_ADULTS_AND_CHILDREN, text)  # 2大1小: 3 with the writer
+    companions_match, text = _split_off_first_regex_match(_COMPANION_COUNT, text)  # 带2个孩子: 2 besides the writer
+    pair_match, text = _split_off_first_regex_match(_ONE_COMPANION, text)  # 带孙子: 1 besides the writer
 
-    `_ADULTS_AND_CHILDREN` needs both kinds and includes the writer, so 2大1小 gives 3. Companions are added to the
-    writer, so 带2个孩子 gives 3 and 带孙子 gives 2. 共3人, 2个大人 and a lone 2 are totals.
-    """
-    family_match, text = _split_off_first_regex_match(_ADULTS_AND_CHILDREN, text)
-    companions_match, text = _split_off_first_regex_match(_COMPANION_COUNT, text)
-    pair_match, text = _split_off_first_regex_match(_ONE_COMPANION, text)
-    total_match, text = _split_off_first_regex_match(_STATED_TOTAL, text)
+    # The total is looked for last, or else the 2个 of 带2个孩子 would be taken for one.
+    total_match, text = _split_off_first_regex_match(_STATED_TOTAL, text)  # 共3人
     if total_match is None:
-        total_match, text = _split_off_first_regex_match(_LONE_DIGIT, text)
+        total_match, text = _split_off_first_regex_match(_LONE_DIGIT, text)  # 张三 2
 
     if stated_total := _sum_matched_numbers(total_match):
         return stated_total, text
@@ -205,21 +207,21 @@ def _split_name_words(text: str) -> tuple[tuple[str, ...], bool]:
     """
     text = _SPACED_NAME.sub(r"\1\2\3", _FILLER.sub(" ", text))
     parts = [part.strip() for part in _NAME_SEPARATOR.split(text) if part.strip()]
-    words = tuple(dict.fromkeys(_RUN_OF_LETTERS.findall(" ".join(parts))))
-    full_names = [word for word in words if _FULL_NAME.fullmatch(word)]
+    words_if_split = tuple(dict.fromkeys(_RUN_OF_LETTERS.findall(" ".join(parts))))
+    full_names = [word for word in words_if_split if _FULL_NAME.fullmatch(word)]
     if len(parts) > 1 and len(full_names) > 1:
-        return words, True
+        return words_if_split, True
 
-    unsplit_words = tuple(dict.fromkeys(_RUN_OF_LETTERS.findall(text)))
-    return unsplit_words, False
+    words_as_written = tuple(dict.fromkeys(_RUN_OF_LETTERS.findall(text)))
+    return words_as_written, False
 
 
 def _find_joined_words(remaining_text: str, whole_line: str, door: str) -> frozenset[str]:
     """Return the words that 、, + or & ties to another word, as in 张三+李四.
 
     Some writers put such a sign between all their fields, as in 3-201+张三+上午, where it ties nothing. A sign that
-    stands next to the door is therefore ignored. The door has already been taken out of `remaining_text`, so it is
-    looked for in the `whole_line`.
+    stands next to the door is therefore ignored throughout the line. The door has already been taken out of
+    `remaining_text`, so it is looked for in the `whole_line`.
     """
     door_match = re.search(rf"(\S?) ?{re.escape(door)} ?(\S?)", whole_line) if door else None
     signs_beside_door = door_match.groups() if door_match else ()

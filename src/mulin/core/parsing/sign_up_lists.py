@@ -267,15 +267,17 @@ def _is_continuation(line: _PastedLine, line_above: _PastedLine) -> bool:
 
 
 def _join_continuation_lines(run: list[_PastedLine]) -> None:
-    """Join to a sign-up the lines below it that only add a door, phone or party size, or fill an empty number."""
-    line_above = None
-    for line in list(run):
-        if line_above and _is_continuation(line, line_above):
-            line_above.text = f"{line_above.text} {line.text}".strip()
-            # `remove` would take the first equal line, which may be another one.
-            run[:] = [other_line for other_line in run if other_line is not line]
+    """Join to a sign-up the lines below it that only add a door, phone or party size, or fill an empty number.
+
+    A joined line is removed from `run`, and lives on only in the text of the line above.
+    """
+    kept_lines: list[_PastedLine] = []
+    for line in run:
+        if kept_lines and _is_continuation(line, line_above=kept_lines[-1]):
+            kept_lines[-1].text = f"{kept_lines[-1].text} {line.text}".strip()
         else:
-            line_above = line
+            kept_lines.append(line)
+    run[:] = kept_lines
 
 
 def _is_list_of_event_rules(lines_above: list[_PastedLine], run: list[_PastedLine]) -> bool:
@@ -290,18 +292,22 @@ def _is_list_of_event_rules(lines_above: list[_PastedLine], run: list[_PastedLin
     return bool(lines_above and _RULES_HEADING.search(lines_above[-1].text))
 
 
-def _mark_lines_above_run(lines_above: list[_PastedLine], run: list[_PastedLine], *, is_first_list: bool) -> None:
-    """Set aside the heading among the unnumbered lines above a numbered run.
+def _mark_sentences(lines: list[_PastedLine]) -> None:
+    for line in lines:
+        if line.is_sentence:
+            line.is_set_aside = True
 
-    A line that reads like a sentence is always set aside. Above the first list, so is every line without a door. But if
-    that list starts at 3, the two lines just above it may be the first two sign-ups, written without numbers.
+
+def _mark_title_of_first_list(run: _Run) -> None:
+    """Set aside the lines above the first list that have no door, except those that may be sign-ups without a number.
+
+    For example, in "剪纸课", "张三", "李四", "3. 王五", the numbers 1 and 2 are missing, so 张三 and 李四 are kept.
     """
-    first_number = run[0].number if run else None
+    first_number = run.lines[0].number if run.lines else None
     missing_number_count = first_number - 1 if first_number else 0
-    for lines_between, line in enumerate(reversed(lines_above)):
-        may_stand_for_missing_number = lines_between < missing_number_count
-        is_in_place_of_heading = is_first_list and not may_stand_for_missing_number
-        if line.is_sentence or (is_in_place_of_heading and not line.has_door):
+    title_line_count = max(len(run.lines_above) - missing_number_count, 0)
+    for line in run.lines_above[:title_line_count]:
+        if not line.has_door:
             line.is_set_aside = True
 
 
@@ -317,20 +323,23 @@ def _mark_labelled_headings(lines: list[_PastedLine]) -> None:
             line.is_set_aside = True
 
 
-def _mark_top_of_first_list(lines: list[_PastedLine]) -> None:
-    """Set aside numbered details of the event above the first sign-up, and question a first line that may be a title.
-
-    Until somebody has signed up, "1. 时间: 周六" is the organiser's. "1. #张三#" is a sign-up even there, since after a
-    number "#" is no heading's mark.
-    """
+def _mark_event_details_at_top(lines: list[_PastedLine]) -> None:
+    """Set aside lines such as "1. 时间: 周六" that come before the first sign-up, even though they are numbered."""
     for line in lines:
-        if _starts_with_label(line) and not line.text.startswith("#"):
-            line.is_set_aside = True
+        if line.is_set_aside:
+            continue
 
-        if not line.is_set_aside:
-            if line.number is None and not line.is_personal:  # it may be the title of a list without numbers
-                line.needs_checking = True
-            return
+        is_event_detail = _starts_with_label(line) and not line.text.startswith("#")  # "1. #张三#" is a sign-up
+        if not is_event_detail:
+            return  # the sign-ups have begun
+        line.is_set_aside = True
+
+
+def _question_possible_title(lines: list[_PastedLine]) -> None:
+    """Have a worker check the first remaining line if it may be the title of a list without numbers."""
+    first_line = next((line for line in lines if not line.is_set_aside), None)
+    if first_line and first_line.number is None and not first_line.is_personal:
+        first_line.needs_checking = True
 
 
 def _mark_examples_and_repeated_headings(lines: list[_PastedLine], heading_texts: set[str]) -> None:
@@ -362,7 +371,7 @@ def _build_new_entries_of_run(run: list[_PastedLine], earlier_entries: list[Sign
     """Return a run's entries; empty numbers, and what a copy of the list repeats, are marked as no sign-ups."""
     earlier_texts = {entry.text for entry in earlier_entries}
     repeated_count = sum(line.text in earlier_texts for line in run)
-    is_copy = 2 * repeated_count > len(earlier_texts)  # it repeats most of the entries so far
+    is_copy = repeated_count > len(earlier_texts) / 2  # it repeats most of the entries so far
     for line in run:
         is_copied = is_copy and line.text in earlier_texts
         if not line.text or is_copied:
@@ -387,10 +396,13 @@ def _split_into_raw_lines(text: str) -> list[str]:
 
 def _set_aside_headings(run: _Run, *, is_first_list: bool) -> None:
     """Set aside the organiser's title and details of the event, above a run or within it."""
-    _mark_lines_above_run(run.lines_above, run.lines, is_first_list=is_first_list)
-    _mark_labelled_headings([*run.lines_above, *run.lines])
+    all_lines = [*run.lines_above, *run.lines]
+    _mark_sentences(run.lines_above)
+    _mark_labelled_headings(all_lines)
     if is_first_list:
-        _mark_top_of_first_list([*run.lines_above, *run.lines])
+        _mark_title_of_first_list(run)
+        _mark_event_details_at_top(all_lines)
+        _question_possible_title(all_lines)
 
 
 def _set_aside_organisers_lines(run: _Run, earlier_headings: set[str], *, is_first_list: bool, is_last: bool) -> None:

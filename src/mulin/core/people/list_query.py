@@ -71,8 +71,7 @@ class ResidentQuery:
     grid, ticked or not.
 
     A resident may lack the data that a condition needs, such as the birth year for an age. With the flag
-    `selection.uncounted`, the list shows these people instead. Who they are depends on all conditions together, so in
-    this mode `rows` applies the grids too.
+    `selection.uncounted`, the list shows these people instead.
     """
 
     def __init__(self, request: Request, now: datetime) -> None:
@@ -95,11 +94,19 @@ class ResidentQuery:
         if self.result is None:
             return Person.objects.none()
         if self._shows_people_lacking_data:
-            return self.result.people  # in this mode, those who lack data
+            return self._select_people_lacking_data(self.result)
+        return self._select_people_in_any_grid(self.result)
 
-        conditions = [condition for condition in self.result.conditions if not self._is_left_to_grid_filter(condition)]
-        result_without_grids = replace(self.result, conditions=conditions)
-        return result_without_grids.people  # a queryset that is built from the conditions on first access
+    def _select_people_lacking_data(self, result: SelectionResult) -> QuerySet[Person]:
+        # The selection was run with its flag `uncounted`, so these are its `people`. Who they are depends on all the
+        # conditions together, so the ticked grids are not left for later.
+        return result.people
+
+    def _select_people_in_any_grid(self, result: SelectionResult) -> QuerySet[Person]:
+        """Return the people who meet every condition but that of the ticked grids, which `filters` apply later."""
+        conditions = [condition for condition in result.conditions if not self._is_left_to_grid_filter(condition)]
+        # `people` is computed from `conditions` on first access, so the copy builds a query of its own.
+        return replace(result, conditions=conditions).people
 
     @property
     def _shows_people_lacking_data(self) -> bool:
@@ -127,7 +134,7 @@ class ResidentQuery:
     def count_with_missing_data(self) -> int:
         """Count the people who fail no filter condition but lack the data to check at least one.
 
-        The count is 0 with `selection.uncounted`, because the list itself then shows these people.
+        If the list itself shows these people, `result.uncounted` is empty, and so the count is 0.
         """
         result: SelectionResult | None = self.result
         if result is None or not FilterForm(self.request.GET, self.filters).is_valid():
@@ -187,8 +194,11 @@ class ResidentQuery:
         return [code for code, kind in kinds.items() if kind.is_flag]
 
     def _build_and_also_filter(self) -> ChoiceFilter:
-        """Build the "and also" (并且) filter, where a resident needs every ticked tag; elsewhere one suffices."""
-        # Once a tag is ticked, the other tags are offered as further conditions, each written "mark:<code>".
+        """Build the "and also" (并且) filter, in which a resident must meet every ticked condition.
+
+        In the ordinary filter for marks (tags on a resident), any one ticked mark suffices. To require a second mark,
+        the user ticks it here, so the other marks are offered, as "mark:<code>", once a first one is ticked there.
+        """
         ticked_codes = set(self.request.GET.getlist(MARK)) - {""}
         other_codes = [code for code in self._list_flag_codes() if code not in ticked_codes]
         mark_conditions = [f"{MARK}:{code}" for code in other_codes] if ticked_codes else []

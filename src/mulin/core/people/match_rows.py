@@ -125,10 +125,14 @@ class ImportedListIndex:
         has_other_door = compare_values_if_known(get_door_or_building_path(row.path), person_door) == _CONFLICT
         has_other_phone = compare_values_if_known(row.phone, person.phone) == _CONFLICT
 
-        # The index contains `row` too, so a search is only made if `row` has a value that keeps it from being found.
-        if (has_other_year or has_other_door) and self._has_row_fitting(person, door_or_phone=person_door):
+        # `_has_row_fitting` looks at all rows, including `row`. A hit proves that there is another row only if `row`
+        # itself cannot be the hit, because its year, or the value that is searched for, differs from the person's.
+        door_search_excludes_row = has_other_year or has_other_door
+        if door_search_excludes_row and self._has_row_fitting(person, door_or_phone=person_door):
             return True
-        return (has_other_year or has_other_phone) and self._has_row_fitting(person, door_or_phone=person.phone)
+
+        phone_search_excludes_row = has_other_year or has_other_phone
+        return phone_search_excludes_row and self._has_row_fitting(person, door_or_phone=person.phone)
 
     def _has_row_fitting(self, person: RegisteredPerson, *, door_or_phone: str) -> bool:
         """Return whether any row has the person's name, this door or telephone, and no conflicting birth year."""
