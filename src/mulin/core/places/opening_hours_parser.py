@@ -30,6 +30,7 @@ from mulin.core.places.opening_hours import (
 from mulin.core.refusals import Refusal
 
 NOON = DAY // 2
+_HALF_DAY = 12 * 60  # minutes, as a duration
 EVENING = 17 * 60
 LONGEST = 600  # characters; the short form of a week with other hours on every day fits
 # 5:30-11:00 can only be a morning; 2:00-4:00 and 6:00-9:00 need not be
@@ -141,23 +142,29 @@ class _HoursParser:
     def assign_times_to_days(self) -> None:
         """End a rule that has times by writing them into the week."""
         slots = self._pair_times_into_slots()
-        days = self._list_days_for_times()
-        adds = self._decide_whether_slots_add(days, slots)
-
-        # 每天 does not replace hours that were given for particular days: in 周六 9-12；每天 8-17 Saturday keeps 9-12.
+        target_days = self._list_days_for_times()
+        adds = self._decide_whether_slots_add(target_days, slots)
         if self.is_daily and not adds:
-            days = [day for day in days if day not in self.named_days] or days
+            target_days = self._spare_days_with_own_hours(target_days)
 
         self._reject_days_meant_for_previous_hours(self.days)
-        self._set_time_slots_for_days(days, slots, adds=adds)
+        self._set_time_slots_for_days(target_days, slots, adds=adds)
+        self._end_rule(days_with_hours=target_days, named_no_days=self._are_hours_without_days())
 
+    def _spare_days_with_own_hours(self, days: list[int]) -> list[int]:
+        """Return the days whose hours 每天 (every day) replaces: in 周六 9-12；每天 8-17, Saturday keeps 9-12.
+
+        If earlier rules have named every one of the days, none is spared.
+        """
+        days_not_named_earlier = [day for day in days if day not in self.named_days]
+        return days_not_named_earlier or days
+
+    def _are_hours_without_days(self) -> bool:
+        """Return whether neither this rule nor one that it continues names a day, as in 9-17 or 8-12；14-17."""
         if self.days:
-            named_no_days = False
-        elif self.previous_days:  # it continues the previous rule
-            named_no_days = self.previous_named_no_days
-        else:
-            named_no_days = True
-        self._end_rule(days_with_hours=days, named_no_days=named_no_days)
+            return False
+        continues_previous_rule = bool(self.previous_days)
+        return self.previous_named_no_days if continues_previous_rule else True
 
     def _list_days_for_times(self) -> list[int]:
         """Return the days that the current rule's times are for.
@@ -188,40 +195,39 @@ class _HoursParser:
         return set(zip(opening_minutes, closing_minutes, strict=True))
 
     def _decide_whether_slots_add(self, days: list[int], slots: set[Slot]) -> bool:
-        """Return whether new slots add to the hours that these days have, or replace them; reject a doubtful case."""
+        """Return True if new slots add to these days' hours and False if they replace them; reject a doubtful case."""
         if not self.short_form and _has_overlapping_slots(slots):
             raise _UnparsableHours
 
-        # Slots that overlap the earlier hours replace them: 每天 8-20；周日 9-12. But a rule that only continues the
-        # previous one cannot contradict it.
         earlier_slots = {slot for day in days for slot in self.week[day]}
-        overlaps_earlier_hours = any(
-            start < earlier_end and earlier_start < end
-            for earlier_start, earlier_end in earlier_slots
-            for start, end in slots
-        )
-        if overlaps_earlier_hours:
-            continues_previous_rule = not self.days and self.previous_days
-            if continues_previous_rule:
-                raise _UnparsableHours
-            return False
-
-        # Other slots add if they are for the previous rule's days or for 每天, or are called afternoon hours:
-        # 每天 8-12；周三 下午2点到5点.
-        is_for_same_days = not self.days or set(days) == set(self.previous_days)
-        if is_for_same_days or self.is_daily or self.is_afternoon:
+        if _overlaps_any(slots, earlier_slots):
+            self._require_rule_may_replace_overlapped_hours()
+            return False  # 每天 8-20；周日 9-12
+        if self._are_slots_clearly_additional(days, slots):
             return True
 
-        # In the short form a rule for other days simply replaces their hours, so there is nothing to guess.
-        if self.short_form:
-            return False
-
-        first_start, _first_end = min(slots)
-        if first_start >= EVENING:  # 每天 8-12；周三 19-21
-            return True
-        if earlier_slots:  # in 每天 8-12，周三 14-17 the second hours may be meant in addition or instead
+        # In 每天 8-12，周三 14-17 the second hours may be meant in addition or instead. Only the short form settles
+        # that: there, they replace.
+        if earlier_slots and not self.short_form:
             raise _UnparsableHours
         return False
+
+    def _require_rule_may_replace_overlapped_hours(self) -> None:
+        """Reject a rule that only continues the previous one, and so cannot contradict it: 周一 8-12；11-17."""
+        continues_previous_rule = not self.days and self.previous_days
+        if continues_previous_rule:
+            raise _UnparsableHours
+
+    def _are_slots_clearly_additional(self, days: list[int], slots: set[Slot]) -> bool:
+        """Return whether slots that overlap no earlier hours are certainly meant in addition to them."""
+        is_for_previous_days = not self.days or set(days) == set(self.previous_days)  # 周一 8-12；14-17
+        if is_for_previous_days or self.is_daily:
+            return True
+        if self.is_afternoon:  # 每天 8-12；周三 下午2点到5点
+            return True
+
+        first_start, _first_end = min(slots)
+        return not self.short_form and first_start >= EVENING  # 每天 8-12；周三 19-21
 
     def _reject_days_meant_for_previous_hours(self, days: list[int]) -> None:
         """Reject a rule that names most of the week just after hours that named no days.
@@ -343,28 +349,30 @@ class _HoursParser:
         self.is_afternoon |= self.day_part.startswith(("下", "傍", "晚", "夜"))
 
     def _set_days_closed_or_open(self, text: str, *, closed: bool) -> None:
-        """Handle a word such as 休息 or 照常, which is about the days or the holidays named just before it.
-
-        The word may stand in a bracket or after 除, in the middle of another rule. In 周一至周五（周三除外）9-17 it is
-        about the inner day, 周三, and the outer days still await their hours. In 周一（休息） there is nothing else in
-        the bracket, so it is about the day outside.
-        """
+        """Handle a word such as 休息 or 照常, which is about the days or the holidays named just before it."""
         if self.times:
             self.assign_times_to_days()
 
-        outer_days = self.days[: self.outer_day_count]
-        inner_days = self.days[self.outer_day_count :]
-        if inner_days or self.is_holiday_pending:
-            subject_days, waiting_days = inner_days, outer_days
-        else:
-            subject_days, waiting_days = outer_days, []
-        are_waiting_days_daily = self.is_daily and bool(waiting_days)
+        # In 周一至周五（周三除外）9-17, the word is about 周三, and interrupts the rule for 周一至周五.
+        interrupted_days = self._list_days_of_interrupted_rule()
+        is_interrupted_rule_daily = self.is_daily and bool(interrupted_days)
+        self._write_closed_or_open_rule(self.days[len(interrupted_days) :], text, closed=closed)
+        self._resume_rule(interrupted_days, is_daily=is_interrupted_rule_daily)
 
-        self._write_closed_or_open_rule(subject_days, text, closed=closed)
+    def _list_days_of_interrupted_rule(self) -> list[int]:
+        """Return the days before a bracket or 除, if the exception names days or holidays of its own.
 
-        # Writing that rule clears the state, so the rule that it interrupted, if any, is put back.
-        self.days = waiting_days
-        self.is_daily = are_waiting_days_daily
+        In 周一（休息） the bracket names none. The word is then about 周一 itself, and no rule is interrupted.
+        """
+        exception_names_days = len(self.days) > self.outer_day_count
+        if exception_names_days or self.is_holiday_pending:
+            return self.days[: self.outer_day_count]
+        return []
+
+    def _resume_rule(self, days: list[int], *, is_daily: bool) -> None:
+        """Leave an exception, and go on reading the rule whose `days` still await their hours."""
+        self.days = days
+        self.is_daily = is_daily
         self.is_in_exception = False
         self.outer_day_count = 0
 
@@ -419,7 +427,8 @@ class _HoursParser:
             day = _DAYS[day_name]
             ends_range = self.is_in_range and bool(self.days)
             first_day = self.days[-1] + 1 if ends_range else day
-            day_count = (day - first_day) % 7 + 1  # a range may run over Sunday
+            # A range adds the days after the last one. It may run over Sunday: 周六至周一 has 5 and then adds 6 and 0.
+            day_count = (day - first_day) % 7 + 1
             self.days += [(first_day + offset) % 7 for offset in range(day_count)]
 
     def _consume_time_token(self, text: str) -> None:
@@ -477,7 +486,7 @@ class _HoursParser:
         is_explicit = self.short_form or has_day_part or self.is_next_day
         if not is_explicit:
             if self._closes_twelve_hours_later(start, minute):
-                return minute + NOON
+                return minute + _HALF_DAY
             self._reject_ambiguous_closing_time(start, minute, parsed_time)
 
         if minute <= start:  # on the next day, as in 22点到6点
@@ -489,11 +498,13 @@ class _HoursParser:
     def _closes_twelve_hours_later(self, start: int, minute: int) -> bool:
         """Return whether a bare closing hour certainly means the afternoon, as in 下午2点到5点 and 上午8点到1点.
 
-        An opening time that names its part of the day shows that the writer uses a 12-hour clock. A closing hour from 1
-        to 12 that is not after the opening is then twelve hours later, if that is after the opening on the same day.
+        An opening time that names its part of the day shows that the writer uses a 12-hour clock.
         """
         is_hour_from_1_to_12 = 60 <= minute < NOON + 60
-        return self.opening_has_day_part and is_hour_from_1_to_12 and minute <= start < minute + NOON <= DAY
+        is_not_after_opening = minute <= start  # in 下午2点到5点, 05:00 is before 14:00
+        later_minute = minute + _HALF_DAY
+        fits_when_later = start < later_minute <= DAY  # but 17:00 is after it, on the same day
+        return self.opening_has_day_part and is_hour_from_1_to_12 and is_not_after_opening and fits_when_later
 
     def _reject_ambiguous_closing_time(self, start: int, minute: int, parsed_time: ParsedTime) -> None:
         """Reject a closing time without a part of the day if the slot can be read in two ways."""
@@ -505,7 +516,7 @@ class _HoursParser:
 
         # Taken literally, the slot runs overnight. That is doubted in three cases.
         if not parsed_time.is_half_of_day_known:
-            if minute + NOON > start:  # 9点到5点 probably closes at 17:00
+            if minute + _HALF_DAY > start:  # 9点到5点 probably closes at 17:00
                 raise _AmbiguousTime
             if self.opening_has_day_part:  # 晚上10点到6点 is on a 12-hour clock, but does not say which 6 is meant
                 raise _AmbiguousTime
@@ -515,6 +526,12 @@ class _HoursParser:
 
 def _to_minute_of_day(parsed_time: ParsedTime) -> int:
     return parsed_time.after_midnight // timedelta(minutes=1)
+
+
+def _overlaps_any(slots: set[Slot], other_slots: set[Slot]) -> bool:
+    return any(
+        start < other_end and other_start < end for other_start, other_end in other_slots for start, end in slots
+    )
 
 
 def _has_overlapping_slots(slots: Iterable[Slot]) -> bool:

@@ -40,24 +40,24 @@ def find_heading_rows(grid: RawGrid, known: Collection[str]) -> tuple[int, int]:
     Raises
     ------
     BadTable
-        The list begins with its first entry.
+        The list has no heading row, but starts straight with its data.
     """
     first_lines = grid.lines[:HEADING_SEARCH_ROWS]
     known_counts = [count_known_headings(line, known) for line in first_lines]
     # The first row with at least two known headings, and at least half as many as the best row has.
     required_count = max(2, max(known_counts) / 2)
-    best_index = next((index for index, count in enumerate(known_counts) if count >= required_count), None)
+    heading_index = next((index for index, count in enumerate(known_counts) if count >= required_count), None)
 
-    if best_index is None:
-        best_index = _find_first_wide_row(first_lines, known)
-        if not known_counts[best_index] and not _could_be_heading_row(first_lines[best_index]):
+    if heading_index is None:
+        heading_index = _find_first_wide_row(first_lines, known)
+        if not known_counts[heading_index] and not _could_be_heading_row(first_lines[heading_index]):
             raise BadTable(
                 _("第 %(line)s 行应为列名，但疑似名单数据。请在上方添加一行列名，例如“姓名”“门牌”“电话”。")
-                % {"line": first_lines[best_index].number}
+                % {"line": first_lines[heading_index].number}
             )
 
-    top = best_index
-    below = best_index + 1
+    top = heading_index
+    below = heading_index + 1
     while top and _is_upper_heading_row(first_lines[top - 1], first_lines[top]):
         top -= 1
 
@@ -154,26 +154,38 @@ def build_column_names(heads: Sequence[SheetRow], used: Collection[int], hidden:
 
 
 def _qualify_column_name(column: int, own_names: Sequence[str], groups: Sequence[str], used: Collection[int]) -> str:
-    """Return a column's name, with its group or letter added where the name alone would mislead."""
+    """Return a column's name, with its group or letter added where the name alone would mislead.
+
+    A group is an upper heading that spans several columns. For example, two columns headed 电话 (phone), under the
+    groups 户主 and 配偶, become 电话（户主） and 电话（配偶）. Without groups they get their letters: 电话（C 列）.
+    """
     name = own_names[column]
     group = groups[column]
-    letter = _("%(letter)s 列") % {"letter": format_column_letters(column)}
+    # The columns that have data and this name. The column itself is among them if it has data.
+    namesakes = [other for other, other_name in enumerate(own_names) if name and other_name == name and other in used]
 
-    # The columns with data that bear this name, which may include this one.
-    namesakes = []
-    if name:
-        namesakes = [other for other, other_name in enumerate(own_names) if other_name == name and other in used]
+    is_empty_column = column not in used
+    if is_empty_column:
+        return "" if namesakes else name  # if another 电话 column has data, this one gets no name
 
-    if column not in used:
-        return "" if namesakes else name  # an empty column leaves its name to one with data
     if len(namesakes) > 1:
-        namesake_groups = [groups[other] for other in namesakes]
-        is_group_distinct = group and namesake_groups.count(group) == 1
-        distinction = group if is_group_distinct else letter
-        return f"{name}（{distinction}）"
+        return f"{name}（{_distinguish_column(column, namesakes, groups)}）"
+    # Even the only 电话 gets its group's name if that is somebody else, such as 紧急联系人 (emergency contact).
     if heading_may_mean_other_person(group) and group != name:
         return f"{name}（{group}）"
-    return name or letter
+    return name or _name_column_by_letter(column)
+
+
+def _distinguish_column(column: int, namesakes: Sequence[int], groups: Sequence[str]) -> str:
+    """Return a column's group if no other column of its name is in that group, or else its letter."""
+    group = groups[column]
+    namesake_groups = [groups[other] for other in namesakes]
+    is_group_distinct = group and namesake_groups.count(group) == 1
+    return group if is_group_distinct else _name_column_by_letter(column)
+
+
+def _name_column_by_letter(column: int) -> str:
+    return _("%(letter)s 列") % {"letter": format_column_letters(column)}
 
 
 def _pick_column_heading(texts: Sequence[str]) -> str:

@@ -277,12 +277,14 @@ class WriteupForm(UploadsForm):
         self._set_field_choices("minutes", [("", _("不记时长")), *duration_choices])
 
     def _add_note_fields(self) -> None:
-        """Add a text, a tick and an id for each point that is stored or was sent, and spare ones.
+        """Add a row of fields for each note, which is one point of what was said, and spare rows for new notes.
 
-        Sets `note_count`, the number of such rows, and `reported_ids`, the points that have become reports.
+        A row has the note's text, a tick that turns the note into a resident's report, and the stored note's id.
+        Sets `note_count`, the number of rows, and `reported_ids`, the notes that have become reports.
         """
         stored_notes = queries.list_notes(self.event) if self.event else []
         self.reported_ids = {str(note.uuid) for note in stored_notes if note.report_number}
+        # A submitted form keeps the number of rows that its page had.
         sent_count = sum(f"note-{index}" in self.data for index in range(MAX_NOTES))
         self.note_count = sent_count or min(len(stored_notes) + SPARE_NOTES, MAX_NOTES)
 
@@ -318,9 +320,11 @@ class WriteupForm(UploadsForm):
                 self.fields[name].disabled = True
 
         del self.fields["is_new"]
-        if self.event.own_url:  # only a planned event has a page of its own
+        is_planned_event = bool(self.event.own_url)  # only such an event has a page of its own
+        if is_planned_event:
             del self.fields["minutes"], self.fields["notified_on"]
-            for name in ("title", "room"):  # a planned event may already have a longer one
+            # Its title or room may already exceed this form's limit, so the limit is added to the present length.
+            for name in ("title", "room"):
                 self.fields[name].validators = [MaxLengthValidator(len(self.initial[name]) + _MAX_TITLE_LENGTH)]
 
     def _list_attendee_choices(self, day: date, ticked_keys: set[str]) -> list[AttendeeChoice]:
@@ -372,27 +376,32 @@ class WriteupForm(UploadsForm):
         return [self[f"result-{agenda_item.order}"] for agenda_item in self.details.open_items]
 
     def _clean_party_fields(self, place: Place) -> None:
-        """Complete the branch and what the event counts as from what is known, and ask where that is not enough.
+        """Settle the event's Party branch and `counts_as`, or add an error if the user has to choose them.
 
-        `counts_as` holds the forms of Party meeting that the event counts as in a branch's yearly record. Any event of
-        a Party branch can count, whatever its category. An event of a Party category is assigned to a branch.
+        `counts_as` holds the kinds of Party meeting, such as a members' assembly or a lecture, that the event counts as
+        in a branch's yearly record.
         """
-        cleaned_data = self.cleaned_data
+        category = self.cleaned_data.get("category")
         is_organised_by_branch = self.chosen_group is not None and self.chosen_group.kind == GroupKind.BRANCH
-        if not is_organised_by_branch:
-            if cleaned_data.get("category") in PARTY_CATEGORIES:
-                self._choose_party_branch(place)
-            else:
-                cleaned_data["counts_as"] = []
+        has_party_category = category in PARTY_CATEGORIES
 
-        # A Party meeting must count as something. If nothing is ticked, the forms are read from the title.
-        if cleaned_data.get("category") == Category.PARTY_MEETING and not cleaned_data.get("counts_as"):
-            title = cleaned_data.get("title", "")
-            cleaned_data["counts_as"] = [
-                code.value for code, pattern in PARTY_FORM_WORDS.items() if re.search(pattern, title)
-            ]
-            if not cleaned_data["counts_as"]:
-                self.add_error("counts_as", _("请勾选会议类型：党员大会、支委会、党小组会或党课。"))
+        if has_party_category and not is_organised_by_branch:
+            self._choose_party_branch(place)
+
+        is_party_event = has_party_category or is_organised_by_branch
+        if not is_party_event:
+            self.cleaned_data["counts_as"] = []
+
+        if category == Category.PARTY_MEETING and not self.cleaned_data.get("counts_as"):
+            self._read_counts_as_from_title()
+
+    def _read_counts_as_from_title(self) -> None:
+        """Set `counts_as` to the kinds of meeting that the title names; a Party meeting must count as at least one."""
+        title = self.cleaned_data.get("title", "")
+        meeting_kinds = [code.value for code, pattern in PARTY_FORM_WORDS.items() if re.search(pattern, title)]
+        self.cleaned_data["counts_as"] = meeting_kinds
+        if not meeting_kinds:
+            self.add_error("counts_as", _("请勾选会议类型：党员大会、支委会、党小组会或党课。"))
 
     def _choose_party_branch(self, place: Place) -> None:
         """Make the place's branch the `chosen_group`; ask if it has several, or if another group was chosen."""

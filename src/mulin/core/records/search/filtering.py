@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from itertools import chain
-from typing import Any, TypeVar
+from typing import Any, NamedTuple, TypeVar
 
 from django.db import connections
 from django.db.models import BigIntegerField, BooleanField, Exists, Expression, F, Func, Model, OuterRef, QuerySet
@@ -26,6 +26,13 @@ FTS_TABLE = "records_found"  # SQLite's full-text table over it
 LONGEST = 200  # characters of a search text; the rest is ignored
 
 Row = TypeVar("Row", bound=Model)
+
+
+class _Sql(NamedTuple):
+    """A piece of SQL, and the parameters for its placeholders in their order."""
+
+    text: str
+    parameters: list[Any]
 
 
 class IndexMatch(Func):
@@ -68,27 +75,27 @@ class IndexMatch(Func):
         return f"({key_sql} = {ROWS}.id - %s AND {condition})", (*key_parameters, offset, *condition_parameters)
 
     def _build_tsquery_sql(self) -> tuple[str, list[Any]]:
-        """Return the condition that an index row is of this kind and has the words, with its parameters.
+        """Return the SQL condition that an index row is of this kind and has the words, with its parameters."""
+        first_id = compute_search_key_offset(self.kind)
+        last_id = first_id + KEYS_PER_KIND - 1
+        of_kind = _Sql(f"{ROWS}.id BETWEEN %s AND %s", [first_id, last_id])
 
-        A word is normally found as a phrase of character pairs. That needs their positions, which PostgreSQL does
-        not keep for a long text, so such rows have a second condition. The result has this form:
+        has_words = self._build_phrase_sql()
+        searches_for_words = bool(self.search_query.spellings)  # one entry for each word; none if there are only marks
+        if searches_for_words:
+            long_text = self._build_overflow_sql()
+            has_words = _Sql(f"{has_words.text} OR ({long_text.text})", has_words.parameters + long_text.parameters)
 
-            id BETWEEN first AND last AND (terms @@ 'phrases & (mark | mark)' OR (condition for long texts))
+        return f"{of_kind.text} AND ({has_words.text})", of_kind.parameters + has_words.parameters
+
+    def _build_phrase_sql(self) -> _Sql:
+        """Return the condition that an index row has each word's character pairs one after another.
+
+        The index holds a Chinese text as overlapping pairs, so 停车位 is found as 停车 directly followed by 车位.
+        `search_query.tsquery` says that in the syntax of PostgreSQL's full-text search.
         """
-        offset = compute_search_key_offset(self.kind)
-        last_id = offset + KEYS_PER_KIND - 1
-
-        phrases = [self.search_query.tsquery] if self.search_query.tsquery else []  # there may be marks but no word
-        matches_sql = f"{ROWS}.terms @@ %s::tsquery"
-        match_parameters = [self._join_with_marks(phrases)]
-
-        has_words = bool(self.search_query.spellings)  # marks alone need no positions
-        if has_words:
-            overflow_sql, overflow_parameters = self._build_overflow_sql()
-            matches_sql += f" OR ({overflow_sql})"
-            match_parameters += overflow_parameters
-
-        return f"{ROWS}.id BETWEEN %s AND %s AND ({matches_sql})", [offset, last_id, *match_parameters]
+        phrases = [self.search_query.tsquery] if self.search_query.tsquery else []
+        return _Sql(f"{ROWS}.terms @@ %s::tsquery", [self._join_with_marks(phrases)])
 
     def _join_with_marks(self, parts: Sequence[str]) -> str:
         """Return a tsquery that needs all of `parts` and one of the marks, if any: `a & b & ('m1' | 'm2')`."""
@@ -97,19 +104,21 @@ class IndexMatch(Func):
         any_mark = " | ".join(f"'{term}'" for term in self.marks)
         return " & ".join([*parts, f"({any_mark})"])
 
-    def _build_overflow_sql(self) -> tuple[str, list[str]]:
-        """Return the condition that the row of a long text has the words, with its parameters.
+    def _build_overflow_sql(self) -> _Sql:
+        """Return the condition that the row of a long text has the words.
 
-        Such a row has `OVERFLOW_TERM`. It is found by the character pairs in any order, and then checked with LIKE.
+        For a long text, PostgreSQL cannot tell which character pair follows which. Such a row has `OVERFLOW_TERM`. It
+        is found by the pairs in any order, and then checked with LIKE.
         """
         pairs_in_any_order = self.search_query.tsquery_any_length
         overflow_query = self._join_with_marks([f"'{OVERFLOW_TERM}'", pairs_in_any_order])
 
-        # Each word must occur in one of its spellings, and each spelling has a LIKE pattern.
+        # Each word must occur in one of its spellings, and each spelling has a LIKE pattern. A word with two spellings
+        # and a word with one give: (text LIKE %s OR text LIKE %s) AND (text LIKE %s)
         patterns_by_word = self.search_query.like_any
         word_conditions = [" OR ".join([f"{ROWS}.text LIKE %s"] * len(patterns)) for patterns in patterns_by_word]
         has_all_words = " AND ".join(f"({condition})" for condition in word_conditions)
-        return f"{ROWS}.terms @@ %s::tsquery AND {has_all_words}", [overflow_query, *chain(*patterns_by_word)]
+        return _Sql(f"{ROWS}.terms @@ %s::tsquery AND {has_all_words}", [overflow_query, *chain(*patterns_by_word)])
 
 
 class RareWordMatch(IndexMatch):
@@ -153,7 +162,8 @@ def _exclude_partial_number_matches(rows: QuerySet[Row], search_query: Query, co
             # something that these patterns cannot see, such as a full-width ７号楼. Such a row is kept.
             shows_spelling = Exists(same_row.filter(build_regex_filter("|".join(spellings), columns)))
             shows_whole_number = Exists(same_row.filter(build_regex_filter(whole_number_regex, columns)))
-            rows = rows.filter(shows_whole_number | ~shows_spelling)
+            is_matched_only_by_index = ~shows_spelling
+            rows = rows.filter(shows_whole_number | is_matched_only_by_index)
     return rows
 
 
@@ -162,8 +172,8 @@ def filter_by_search(
 ) -> QuerySet[Row]:
     """Filter rows to those with every search word and, if given, one of the index tags `marks`; newest first.
 
-    With no word and no mark it returns every row, newest first. `few` says that hardly any word occurs in
-    many rows of the kind, as with names. The words are parsed as people type them (`parse_search_question`);
+    With no word and no mark it returns every row, newest first. `few` says that a search of this kind usually finds
+    few rows, as a search for a name does. The words are parsed as people type them (`parse_search_question`);
     `exact` takes them literally.
     """
     text = words[:LONGEST]
