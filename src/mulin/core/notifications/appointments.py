@@ -195,7 +195,7 @@ class _RecipientDates:
         arrived after all, the recipient may believe Tuesday as well.
         """
         self.pending_messages.append(message)
-        # A gateway that gave no answer may have sent it, and a link may have been opened.
+        # `announced_at` is set once the message has been handed to a gateway, which may or may not have sent it.
         may_have_arrived = message.announced_at is not None
         for key, belief in _load_dates_known_to_recipient(message).items():
             # After two person records are merged, two pending messages can cover the same date.
@@ -204,19 +204,23 @@ class _RecipientDates:
                 further_slots.append(belief.current_slot)
             self.dates[key] = _add_slots_known_to_recipient(belief, further_slots)
 
+    def _may_know_unannounced_slot(self, previous: DateBelief, now: datetime) -> bool:
+        """Return whether the recipient may expect a time that no message has told them yet.
+
+        A wording style is `agreed` if people may know its dates without any message. For example, a visit is arranged
+        for Monday and cancelled while its announcement is still pending. By the messages, the recipient expects
+        nothing, but they may know of Monday all the same and must be told of the cancellation.
+        """
+        expects_upcoming_slot = any(slot and slot.over_at > now for slot in previous.believed_slots)
+        return self.subject.style.agreed and not expects_upcoming_slot
+
     def _list_further_believed_slots(
         self, previous: DateBelief, change: DateChange, now: datetime
     ) -> list[Slot | None]:
         """Return what else the recipient may believe about a date, besides `previous.believed_slots`."""
         slots = []
-
-        # Say that a visit is arranged for Monday, and is cancelled while the message that announces it is still
-        # pending. By the messages alone, the recipient expects nothing and need not be told. But in an `agreed` style
-        # they may know of Monday (`previous.current_slot`) without any message.
-        expects_upcoming_slot = any(slot and slot.over_at > now for slot in previous.believed_slots)
-        if self.subject.style.agreed and not expects_upcoming_slot:
-            slots.append(previous.current_slot)
-
+        if self._may_know_unannounced_slot(previous, now):
+            slots.append(previous.current_slot)  # the time that held until this change
         if change.key in self.delivered_slots:  # they may still rely on the last message that reached them
             slots.append(self.delivered_slots[change.key])
         if change.in_doubt:  # after a warning, they may think that it does not take place
@@ -274,12 +278,11 @@ class _RecipientDates:
 
 
 def _get_message_addressee(message: Notification) -> Addressee:
-    return Addressee(
-        message.number,
-        message.person,
-        message.place_path,
-        phone=message.person is None and message.way in REMOTE_CHANNELS,
-    )
+    """Return a stored message's recipient, who has a register `number` and may have no resident record."""
+    # `phone` says that a telephone number is known without such a record. A message that was to go by call or through
+    # a gateway shows that one is.
+    has_phone_without_record = message.person is None and message.way in REMOTE_CHANNELS
+    return Addressee(message.number, message.person, message.place_path, phone=has_phone_without_record)
 
 
 def _load_recipient_dates(
@@ -317,7 +320,7 @@ def _replace_pending_messages(accounts: Iterable[_RecipientDates], now: datetime
 def _apply_changes_to_accounts(
     accounts: dict[tuple[str, object], _RecipientDates],
     notices: Sequence[DateChangeNotice],
-    bystanders: Sequence[tuple[AppointmentSubject, DateChange]],
+    unaddressed_changes: Sequence[tuple[AppointmentSubject, DateChange]],
     now: datetime,
 ) -> None:
     """Apply each notice to its addressee, and each change without one to all who have that date pending."""
@@ -327,7 +330,7 @@ def _apply_changes_to_accounts(
             applied_changes.add((notice.account, notice.change))
             accounts[notice.account].apply_date_change(notice.change, now)
 
-    for subject, change in bystanders:
+    for subject, change in unaddressed_changes:
         for account_key, account in accounts.items():
             about, _recipient = account_key
             is_concerned = about == subject.about and change.key in account.dates
@@ -369,7 +372,11 @@ def announce_date_changes(
 
 
 def _correct_superseded_message(message: Notification, now: datetime) -> None:
-    """Queue a correction for a person who was told a message that a newer one had already replaced."""
+    """Queue a correction for a person who was told a message that a newer one had already replaced.
+
+    This is called when a message is recorded as delivered although it lapsed while a worker or a gateway was passing
+    it on. No correction is queued if the newest message has been delivered too.
+    """
     is_same_recipient = Q(person=message.person) if message.person else Q(number=message.number)
     recipient_messages = _list_date_change_messages([message.about]).filter(is_same_recipient)
     later_messages = list(recipient_messages.filter(pk__gt=message.pk).select_related("person").order_by("pk"))
@@ -380,6 +387,7 @@ def _correct_superseded_message(message: Notification, now: datetime) -> None:
     account = _RecipientDates(
         _get_message_addressee(last_message), last_message.app, _load_notified_appointment(last_message)
     )
+    # `absorb_message` would skip the lapsed messages, but their dates count here too.
     for later_message in later_messages:
         account.dates |= _load_dates_known_to_recipient(later_message)
 

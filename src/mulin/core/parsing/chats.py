@@ -130,22 +130,16 @@ def _match_message_header(line: str, *, any_name: bool = False) -> re.Match[str]
     if len(line) > _MAX_HEADER_LENGTH or _STAMP_ALONE.fullmatch(line):
         return None
 
-    match = None
     for pattern in _MESSAGE_HEADERS:
-        match = pattern.fullmatch(line)
-        if match:
-            break
+        if match := pattern.fullmatch(line):
+            # A label before a time that somebody typed, as in 时间 10:30, is not a speaker.
+            is_label = not _is_machine_timestamp(match) and _LABEL_OR_ADDRESS.fullmatch(match["name"])
+            return None if is_label else match
 
-    if match is None and any_name:
-        match = _ANY_NAME_HEADER.fullmatch(line)
-        if match and _is_machine_timestamp(match):
-            return match
-        return None
-
-    # A label such as 时间 before a time that somebody typed is not a speaker.
-    if match and not _is_machine_timestamp(match) and _LABEL_OR_ADDRESS.fullmatch(match["name"]):
-        return None
-    return match
+    any_name_match = _ANY_NAME_HEADER.fullmatch(line) if any_name else None
+    if any_name_match and _is_machine_timestamp(any_name_match):
+        return any_name_match
+    return None
 
 
 def parse_speaker_name(line: str) -> str:
@@ -154,6 +148,29 @@ def parse_speaker_name(line: str) -> str:
     if match is None or not _is_machine_timestamp(match) or match.groupdict().get("words"):
         return ""
     return _WECOM_NAME_SUFFIX.sub("", match["name"])
+
+
+def _has_plain_name_above_every_time(lines: list[str], stamps: dict[int, re.Match[str]]) -> bool:
+    """Return whether each line that holds only a time stands below what looks like a name without punctuation."""
+    return all(index > 0 and re.fullmatch(f"{_NAME}:?", normalize_input(lines[index - 1])) for index in stamps)
+
+
+def _select_program_written_times(stamps: dict[int, re.Match[str]], follows_blank: list[bool]) -> set[int]:
+    """Return the positions of the times that a program wrote, and above which a name can stand.
+
+    For example, of the lines 加油!, 2026年12月18日 09:12, 我们等到, 10:30, only the second is such a time.
+    """
+    # A name usually begins a paragraph. In a paste whose first two lines are a name and a time, it may stand anywhere.
+    opens_with_name_and_time = 1 in stamps
+    positions = set()
+    for index, stamp in stamps.items():
+        name_index = index - 1
+        if index == 0 or name_index in stamps:  # there is no name above it
+            continue
+        can_be_name_line = follows_blank[name_index] or opens_with_name_and_time
+        if _is_machine_timestamp(stamp) and can_be_name_line:
+            positions.add(index)
+    return positions
 
 
 def _find_detached_timestamps(lines: list[str], follows_blank: list[bool]) -> set[int]:
@@ -168,25 +185,12 @@ def _find_detached_timestamps(lines: list[str], follows_blank: list[bool]) -> se
         if match:
             stamps[index] = match
 
-    # If a name stands above every time, the whole paste has this layout.
-    is_first_line_a_time = 0 in stamps
-    lines_above_stamps = (normalize_input(lines[index - 1]) for index in stamps)
-    if not is_first_line_a_time and all(re.fullmatch(f"{_NAME}:?", line) for line in lines_above_stamps):
+    if _has_plain_name_above_every_time(lines, stamps):
         return set(stamps)
 
-    # That test can fail if one nickname has punctuation (加油!) or one message quotes a time, even in a paste of
-    # this layout. So each time is now judged by itself: a program must have written it, and the line above must be
-    # where a name can stand. That is the start of a paragraph, or anywhere if the paste opens in this layout.
-    is_second_line_a_time = 1 in stamps
-    positions = set()
-    for index, stamp in stamps.items():
-        name_index = index - 1
-        if index == 0 or name_index in stamps:  # there is no name above it
-            continue
-        can_be_name_line = follows_blank[name_index] or is_second_line_a_time
-        if _is_machine_timestamp(stamp) and can_be_name_line:
-            positions.add(index)
-    return positions
+    # Some line above a time is no plain name. It may be a nickname with punctuation or part of a message's text, so
+    # each time is judged by itself.
+    return _select_program_written_times(stamps, follows_blank)
 
 
 def _split_chat_lines(text: str) -> tuple[list[str], set[int]]:
@@ -233,27 +237,27 @@ def _has_same_date_layout(match: re.Match[str], header: re.Match[str]) -> bool:
     return bool(match["month"] and header["month"]) and _get_date_layout(match) == _get_date_layout(header)
 
 
-def _is_dated_unlike_header(match: re.Match[str], header: re.Match[str]) -> bool:
-    """Return whether a line's date shows that the program which wrote a header did not write the line."""
-    if match["month"] and header["month"]:
-        return not _has_same_date_layout(match, header)  # 停水是从 12月16日 08:00 after 小李 12-18 09:11
-
-    # One of them has no month and day. That proves nothing, as after 小李 12-18 09:11 the line 王阿姨 09:12 may be
-    # today's message. It does if the header gives even the year: 我们等到 10:30 after 小李 2026-12-18 09:11.
-    return bool(header["year"])
-
-
 def _is_typed_time_a_header(
     match: re.Match[str], last_header: re.Match[str], *, is_below_last_header: bool, starts_paragraph: bool
 ) -> bool:
-    """Return whether a line is a header although a person could have typed its time, as in 我们等到 10:30."""
+    """Return whether a line is a header although a person could have typed its time, as in 我们等到 10:30.
+
+    The caller has found that the line has no year or seconds, and no date in the same layout as `last_header`.
+    """
     # A header without words on its own line needs the next line as its text.
     is_first_line_of_message = is_below_last_header and not last_header.groupdict().get("words")
     if is_first_line_of_message:
         return False
     if starts_paragraph:  # a blank line above it is taken to part two messages
         return True
-    return not _is_dated_unlike_header(match, last_header)
+
+    # A program that wrote the year in the last header is taken to write it in all of them, and this line has none.
+    if last_header["year"]:  # 我们等到 10:30 after 小李 2026-12-18 09:11
+        return False
+    # Two dates in different layouts do not come from one program: 停水是从 12月16日 08:00 after 小李 12-18 09:11.
+    # Without two dates to compare, the line is accepted. 王阿姨 09:12 after that header may be today's message.
+    has_other_date_layout = match["month"] and last_header["month"]
+    return not has_other_date_layout
 
 
 def _is_header_rather_than_text(
@@ -369,7 +373,7 @@ def _are_names_inline(lines: list[str], lone_name_positions: list[int]) -> bool:
     """Return whether names share a line with the words (王阿姨：灯坏了) or stand alone above them (王阿姨：).
 
     An inline paste can have a line of text that looks like a lone name, such as 物业回复：, so the lines above the
-    first lone name decide. A single such line is too little to go by, as it may be a title such as 群名：桂花苑.
+    first lone name decide. If only one line is above it, that may be a title (群名：桂花苑) and is ignored.
     """
     if not lone_name_positions:
         return True

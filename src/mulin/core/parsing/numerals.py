@@ -55,41 +55,48 @@ def _parse_chinese_numeral_by_magnitude(numeral: str, *, clipped: bool) -> Fract
     if "点" in numeral and "万" not in numeral and "亿" not in numeral:
         return _parse_decimal(numeral)
 
-    sign = next((sign for sign in _UNITS if sign in numeral), "")
-    if not sign or numeral.count(sign) > 1:
+    unit_char = next((char for char in _UNITS if char in numeral), "")
+    if not unit_char or numeral.count(unit_char) > 1:
         return None
 
-    return _parse_numeral_around_unit(numeral, sign, clipped=clipped)
+    return _parse_numeral_around_unit(numeral, unit_char, clipped=clipped)
 
 
-def _parse_numeral_around_unit(numeral: str, sign: str, *, clipped: bool) -> Fraction | None:
+def _parse_numeral_around_unit(numeral: str, unit_char: str, *, clipped: bool) -> Fraction | None:
     """Parse multiplier, unit and remainder: 三, 百 and 二十 of 三百二十."""
-    multiplier_text, _sign, remainder_text = numeral.partition(sign)
-    unit = _UNITS[sign]
-    implied_multiplier = "一" if sign == "十" else ""  # 十二 is 一十二
-    # Only the very last unit of a number can be left out, so a multiplier is never clipped: 一百二万 is refused.
-    multiplier = _parse_chinese_numeral_by_magnitude(multiplier_text or implied_multiplier, clipped=False)
-    # Any number may multiply 万 and 亿, but only a digit the smaller units.
-    fits_unit = unit >= 10**4 or _is_valid_numeral_multiplier(multiplier_text, sign, alone=not remainder_text)
-    if not multiplier or not fits_unit:
+    multiplier_text, _unit_char, remainder_text = numeral.partition(unit_char)
+    unit = _UNITS[unit_char]
+    multiplier = _parse_multiplier(multiplier_text, unit_char, is_last_unit=not remainder_text)
+    if multiplier is None or multiplier == 0:
         return None
     if not remainder_text:
         return multiplier * unit
+    if multiplier.denominator != 1:  # nothing may follow 1.5万
+        return None
 
     remainder = _parse_numeral_after_magnitude(remainder_text, unit, clipped=clipped)
-    is_whole = multiplier.denominator == 1
-    if not is_whole or not remainder or remainder >= unit:
+    if remainder is None or remainder == 0 or remainder >= unit:
         return None
     return multiplier * unit + remainder
 
 
-def _is_valid_numeral_multiplier(multiplier_text: str, sign: str, *, alone: bool) -> bool:
-    """Return whether text may multiply 十, 百 or 千: one digit, or any figure before a final 千 (1.5千)."""
-    if sign == "十":
-        return not multiplier_text or _DIGIT.fullmatch(multiplier_text) is not None
-    if multiplier_text == "两" or _DIGIT.fullmatch(multiplier_text):
+def _parse_multiplier(multiplier_text: str, unit_char: str, *, is_last_unit: bool) -> Fraction | None:
+    """Parse the text before a unit, such as the 三 of 三百; return None if it may not multiply that unit."""
+    if unit_char == "十" and not multiplier_text:  # 十二 is 一十二
+        return Fraction(1)
+    if not _is_valid_numeral_multiplier(multiplier_text, unit_char, is_last_unit=is_last_unit):
+        return None
+    # Only the very last unit of a number can be left out, so a multiplier is never clipped: 一百二万 is refused.
+    return _parse_chinese_numeral_by_magnitude(multiplier_text, clipped=False)
+
+
+def _is_valid_numeral_multiplier(multiplier_text: str, unit_char: str, *, is_last_unit: bool) -> bool:
+    """Return whether text may multiply a unit: any number for 万 and 亿, and as a rule one digit for the others."""
+    if unit_char in {"万", "亿"} or _DIGIT.fullmatch(multiplier_text):
         return True
-    return alone and sign == "千" and _FIGURE.fullmatch(multiplier_text) is not None
+    if multiplier_text == "两":  # 两百 and 两千, but never 两十
+        return unit_char != "十"
+    return is_last_unit and unit_char == "千" and _FIGURE.fullmatch(multiplier_text) is not None  # 1.5千
 
 
 def _parse_numeral_after_magnitude(numeral: str, unit: int, *, clipped: bool) -> Fraction | None:

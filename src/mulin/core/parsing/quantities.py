@@ -31,8 +31,8 @@ _AREA_WORDS = {
 }
 _AREA_WORD = "|".join(map(re.escape, sorted(_AREA_WORDS, key=len, reverse=True)))
 _AREA_IN_TEXT = re.compile(rf"(?<![a-z])(?:{_AREA_WORD})")
-# The unit 万亩, not the figure in 1.2万亩.
-_MAGNITUDE_OF_AREA_UNIT = re.compile(r"(?<!\d)(?<!\d )[万千](?:平|亩|公顷|m)")
+# A 万 or 千 that follows no digit belongs to the unit, as in 面积（万亩）. In 1.2万亩 it belongs to the figure.
+_MAGNITUDE_OF_AREA_UNIT = re.compile(r"(?<!\d)(?<!\d )(?P<magnitude>[万千])(?:平|亩|公顷|m)")
 
 _NUMBER = rf"[点{NUMERAL_SIGNS}.,]+"
 _DIGIT = "[1-9一二两三四五六七八九壹贰叁肆伍陆柒捌玖]"
@@ -41,10 +41,11 @@ _SPACE_WITHIN_NUMBER = re.compile(rf"[{NUMERAL_SIGNS}.,] [.,0-9零一二两三�
 _LATIN_MAGNITUDE = re.compile(r"(?<=\d)[wk](?![a-z])")  # 3w is 3万, 5k is 5千
 _CURRENCY = re.compile(r"(?:(?:人民币|rmb|cny):?)?¥?")
 _SUM = re.compile(rf"(?P<number>{_NUMBER})(?P<yuan>[元圆块]钱?(?:人民币)?|人民币|yuan|rmb)?[整正]?")  # 1.2万元整
-# Such as 35元5角2分 or 5毛. `last` is the 角 of 35块5, and `least` the 分 of 5毛2, whose units are left out.
+# Such as 35元5角2分 or 5毛. The last digit's unit may be left out: `bare_jiao` is the 5 of 35块5, and `bare_fen` the 2
+# of 5毛2.
 _WITH_CHANGE = re.compile(
-    rf"(?:(?P<number>{_NUMBER})[元圆块])?(?:零?(?P<jiao>{_DIGIT})[角毛]|(?<=[元圆块])(?P<last>{_DIGIT})$)?"
-    rf"(?:零?(?P<fen>{_DIGIT})分|(?<=[角毛])(?P<least>{_DIGIT})$)?(?:钱|[整正])?"
+    rf"(?:(?P<number>{_NUMBER})[元圆块])?(?:零?(?P<jiao>{_DIGIT})[角毛]|(?<=[元圆块])(?P<bare_jiao>{_DIGIT})$)?"
+    rf"(?:零?(?P<fen>{_DIGIT})分|(?<=[角毛])(?P<bare_fen>{_DIGIT})$)?(?:钱|[整正])?"
 )
 _THREE_DECIMALS = re.compile(r"\.\d{3}$")  # 3.000 may be 3,000
 _AREA = re.compile(rf"(?P<number>{_NUMBER})(?P<word>{_AREA_WORD})?")
@@ -111,8 +112,8 @@ def _find_largest_chinese_magnitude(number: str) -> str:
 def parse_money(text: str, unit: str = "元") -> Quantity:
     """Parse a sum, possibly zero, into fen; a bare number is in `unit` (of `MONEY_UNITS`), or refused if none.
 
-    The text names its own unit if it has a word for yuan or a magnitude (千, 万 or 亿), and `unit` is then ignored.
-    In a column of 万元, for example, 35 is 350,000 yuan, 800元 is 800 yuan and 1.2万 is 12,000 yuan.
+    A number is bare if it has neither a word for yuan nor a magnitude (千, 万 or 亿). Only a bare number is multiplied
+    by `unit`. In a column of 万元, for example, 35 is 350,000 yuan, 800元 is 800 yuan and 1.2万 is 12,000 yuan.
 
     Examples
     --------
@@ -125,35 +126,43 @@ def parse_money(text: str, unit: str = "元") -> Quantity:
     if match is None:
         return _round_quantity_to_hundredths(_parse_yuan_jiao_fen(normalized_text, text), "元", text)
 
-    # `value` includes the text's own magnitude: 1.2万 gives 12,000.
     value = _parse_number_part(match["number"], text)
     magnitude = _find_largest_chinese_magnitude(match["number"])
-    own_unit = f"{magnitude}元" if magnitude or match["yuan"] else ""  # 1.2万 names 万元, 800元 names 元, and 35 none
-
-    lacks_unit = not own_unit and not unit
-    # 千 is the exception. In a column of 万元 or 亿元, 三千 without a word for yuan may mean 3,000 yuan or 3,000 万元.
-    is_bare_thousands = magnitude == "千" and not match["yuan"]
-    is_column_above_thousands = MONEY_UNITS.get(unit, 1) > MONEY_UNITS["千元"]
-    if lacks_unit or (is_bare_thousands and is_column_above_thousands):
+    is_bare_number = not magnitude and not match["yuan"]
+    if _is_money_unit_ambiguous(magnitude, has_word_for_yuan=bool(match["yuan"]), column_unit=unit):
         raise build_invalid_input_refusal(
             _("无法确定“%(text)s”是元还是万元，请注明单位，例如 8000元 或 1.2万元。"), text
         )
 
-    if (own_unit or unit) == "元" and _THREE_DECIMALS.search(match["number"]):
+    # A sum in yuan has at most two decimals, so 3.000 may be a slip for 3,000.
+    written_unit = unit if is_bare_number else f"{magnitude}元"
+    if written_unit == "元" and _THREE_DECIMALS.search(match["number"]):
         raise _build_unreadable_amount_error(text)
 
-    yuan = value if own_unit else value * MONEY_UNITS[unit]
-    return _round_quantity_to_hundredths(yuan, own_unit, text)
+    if is_bare_number:
+        return _round_quantity_to_hundredths(value * MONEY_UNITS[unit], own_unit="", text=text)
+    # `value` is in yuan already, as 1.2万 was parsed to 12,000. `own_unit` only records how the sum was written.
+    return _round_quantity_to_hundredths(value, own_unit=written_unit, text=text)
+
+
+def _is_money_unit_ambiguous(magnitude: str, *, has_word_for_yuan: bool, column_unit: str) -> bool:
+    """Return whether a sum and the unit of its column ("" for none) leave open how much is meant."""
+    if has_word_for_yuan:
+        return False
+    if magnitude == "千":  # in a column of 万元, 三千 may mean 3,000 yuan or 3,000 万元
+        return MONEY_UNITS.get(column_unit, 1) > MONEY_UNITS["千元"]
+    return not magnitude and not column_unit
 
 
 def _parse_yuan_jiao_fen(normalized_text: str, text: str) -> Fraction:
+    """Parse a whole number of yuan with change in 角 (tenths) or 分 (hundredths); `_SUM` reads sums without change."""
     match = _WITH_CHANGE.fullmatch(normalized_text)
     if match is None:
         raise _build_unreadable_amount_error(text)
 
     yuan = _parse_number_part(match["number"], text, clipped=False)
-    jiao = _parse_number_part(match["jiao"] or match["last"], text)
-    fen = _parse_number_part(match["fen"] or match["least"], text)
+    jiao = _parse_number_part(match["jiao"] or match["bare_jiao"], text)
+    fen = _parse_number_part(match["fen"] or match["bare_fen"], text)
     change = jiao / 10 + fen / 100
     if not change or yuan.denominator != 1:
         raise _build_unreadable_amount_error(text)
@@ -163,6 +172,8 @@ def _parse_yuan_jiao_fen(normalized_text: str, text: str) -> Fraction:
 
 def parse_area(text: str, unit: str = "") -> Quantity:
     """Parse an area into hundredths of a square metre; a bare number needs a `unit` of `AREA_UNITS`.
+
+    A 亩 is 666⅔ square metres, so one and a half (一亩半) are 1,000 and three are 2,000.
 
     Examples
     --------
@@ -176,7 +187,8 @@ def parse_area(text: str, unit: str = "") -> Quantity:
         return _round_quantity_to_hundredths(_parse_area_in_mu(normalized_text, text) * AREA_UNITS["亩"], "亩", text)
 
     own_unit = _AREA_WORDS.get(match["word"], "")
-    repeats_magnitude = unit.startswith("万") and _find_largest_chinese_magnitude(match["number"])  # 3万 under 万亩
+    # In a column of 万亩, 3万 may mean 3 万亩 or 30,000 万亩. It gets the same message as a number without any unit.
+    repeats_magnitude = unit.startswith("万") and _find_largest_chinese_magnitude(match["number"])
     if not own_unit and (not unit or repeats_magnitude):
         raise build_invalid_input_refusal(
             _("无法确定“%(text)s”是亩还是平方米，请注明单位，例如 3.5亩 或 120平方米。"), text
@@ -214,8 +226,7 @@ def find_area_unit(text: str) -> str:
     unit = named_units.pop()
     magnitude_match = _MAGNITUDE_OF_AREA_UNIT.search(normalized_text)
     if magnitude_match:
-        magnitude = magnitude_match[0][0]  # 万 or 千
-        unit = magnitude + unit
+        unit = magnitude_match["magnitude"] + unit
     return unit if unit in AREA_UNITS else ""
 
 

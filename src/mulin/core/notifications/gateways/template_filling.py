@@ -15,6 +15,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
+from typing import NamedTuple
 
 from mulin.core.notifications.message import CONTENT, WILL_CALL, Message
 from mulin.core.notifications.template_fields import TemplateKind
@@ -54,10 +55,18 @@ def _join_sentences(*parts: str) -> str:
     return text
 
 
+class _SubjectNaming(NamedTuple):
+    """Where a message names its subject: in the variable `title`, at the start of the news, or in neither."""
+
+    title: str = ""
+    news_heading: str = ""
+
+
 def _list_ways_to_split_text(text: str, template: Template, note_start: int) -> Iterator[dict[str, str]]:
     """Yield the ways to split a text over the variables `news` and `note`, with as much as possible in `news` first.
 
-    A cut is made between sentences. A comma will do only within the note, which begins at `note_start`.
+    A cut is made between sentences. A comma will do only within the note, which begins at the index `note_start` of
+    `text`. Nothing is yielded if there is a text and the template has neither variable.
     """
     text_variables = [name for name in ("news", "note") if template.uses_variables(name)]
     text = text.removesuffix("。")
@@ -98,29 +107,31 @@ def _list_message_bodies(message: Message, template: Template, values: Mapping[s
 
 
 def _list_short_bodies(message: Message, template: Template, *, event: str, former_time: str) -> list[str]:
-    """List the texts made of the former time, which may be "", and of the `event` label if the template needs it."""
-    if template.uses_variables("event"):
-        return [former_time]
+    """List the short texts for `news`, best first: with the `event` label (时间变更。原定9:00), or without (原定9:00).
 
-    event_and_former_time = _join_sentences(event, former_time)
-    if not template.is_event_specific:  # the general template's fixed text does not say what happened
-        return [event_and_former_time]
-    if message.form == TemplateKind.CANCELLED:  # the fixed text says "cancelled", and the label would only repeat that
-        return [former_time]
-    # The fixed text names only the kind of event, such as a change. The label is more exact, so it is kept if it fits.
-    return [event_and_former_time, former_time]
+    `former_time` is "" if it need not be said. The text without the label is then empty too: nothing is left to say.
+    """
+    with_label = _join_sentences(event, former_time)
+    without_label = former_time
+
+    fixed_text_says_cancelled = template.is_event_specific and message.form == TemplateKind.CANCELLED
+    if template.uses_variables("event") or fixed_text_says_cancelled:  # the label would be a repetition
+        return [without_label]
+    if template.is_event_specific:  # the fixed text names the kind of event, but the label is more exact
+        return [with_label, without_label]
+    return [with_label]  # nothing else in the general template says what happened
 
 
-def _list_ways_to_name_subject(message: Message, template: Template, title: str) -> list[tuple[str, str]]:
-    """List the ways to name a message's subject, best first, each as (the variable `title`, the news's heading)."""
+def _list_ways_to_name_subject(message: Message, template: Template, title: str) -> list[_SubjectNaming]:
+    """List the ways to name a message's subject, best first."""
     ways = []
     if template.uses_variables("title") or not title:
-        ways.append((title, ""))
+        ways.append(_SubjectNaming(title=title))
     if title:
-        ways.append(("", f"{title}："))
+        ways.append(_SubjectNaming(news_heading=f"{title}："))
     # `own_number` means that the recipient holds a receipt with the `number`, which then names the subject by itself.
     if message.own_number and template.uses_variables("number"):
-        ways.append(("", ""))
+        ways.append(_SubjectNaming())
     return ways
 
 
