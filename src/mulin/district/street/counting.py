@@ -187,9 +187,10 @@ def collect_resident_closeness_indicators(latest_month: date, now: datetime) -> 
 
     Closeness is measured in four areas, the `DISTANCES`, such as "care". An indicator's `heading` is its area.
     """
-    # The month must come before the one after `latest_month`, and also before the running one.
-    day_in_first_excluded_month = min(shift_month(latest_month, 1), to_local_date(now))
-    month = compute.find_latest_indicator_month(day_in_first_excluded_month)
+    # `find_latest_indicator_month` looks only at months that ended before the given day. For example, if March is
+    # requested, that day is 1 April. It is never later than today, so the running month is left out.
+    cutoff_day = min(shift_month(latest_month, 1), to_local_date(now))
+    month = compute.find_latest_indicator_month(cutoff_day)
     if month is None:
         return {"month": None, "figures": []}
 

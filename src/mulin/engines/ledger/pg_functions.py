@@ -25,23 +25,32 @@ BEGIN
  SELECT json_build_array(number, hash) INTO v_head FROM {p}_head FOR UPDATE;"""
 
 # Step 2: load the earlier commands that have one of `v_keys`. A command may have written several rows, which all have
-# the number of the first one in `first`. The four queries find:
+# the number of the first one in their column `first`. A row may hold (reserve) minutes without moving them; the later
+# row that ends such a hold names it in `settles`. Likewise, a reversal names the row that it undoes in `reverses`.
 #
-# 1. `v_numbers`: the number of each command's first row.
-# 2. `v_numbers` again: the numbers of all their rows, and of the held rows whose reservation they end (`settles`).
-#    The index on `first` leaves out the first rows themselves, so those are found by `number`.
-# 3. `v_known`: those rows. The same query adds their accounts, `src` and `dst`, to `v_ids`.
-# 4. `v_answers`: the later rows that reverse or settle one of them.
-_LOAD_EARLIER_COMMANDS = """
+# Step 2a: put the number of each command's first row in `v_numbers`. If there is none, the rest of step 2 is skipped.
+_FIND_FIRST_ROWS = """
  SELECT array_agg(DISTINCT first) INTO v_numbers FROM {p}_row WHERE key = ANY(v_keys);
- IF v_numbers IS NOT NULL THEN
+ IF v_numbers IS NOT NULL THEN"""
+
+# Step 2b: widen `v_numbers` to all rows of those commands, and to the holds that they end. The index on `first` leaves
+# out the first rows themselves, so those are found by `number`.
+_FIND_ALL_ROWS = """
   SELECT array_agg(number) || array_agg(settles) INTO v_numbers FROM {p}_row
-   WHERE number = ANY(v_numbers) OR (first = ANY(v_numbers) AND first <> number);
+   WHERE number = ANY(v_numbers) OR (first = ANY(v_numbers) AND first <> number);"""
+
+# Step 2c: load those rows into `v_known`. The same query adds their accounts, `src` and `dst`, to `v_ids`.
+_LOAD_KNOWN_ROWS = """
   SELECT json_agg({row} ORDER BY number), v_ids || array_agg(src) || array_agg(dst) INTO v_known, v_ids
-   FROM {p}_row WHERE number = ANY(v_numbers);
+   FROM {p}_row WHERE number = ANY(v_numbers);"""
+
+# Step 2d: note in `v_answers` which later rows reverse or settle one of them.
+_LOAD_LATER_ROWS = """
   SELECT json_agg(json_build_array(reverses, settles, number)) INTO v_answers FROM {p}_row
    WHERE reverses = ANY(v_numbers) OR settles = ANY(v_numbers);
  END IF;"""
+
+_LOAD_EARLIER_COMMANDS = _FIND_FIRST_ROWS + _FIND_ALL_ROWS + _LOAD_KNOWN_ROWS + _LOAD_LATER_ROWS
 
 # Step 3: if `v_roles` is set, add the ledger's two own accounts. "issue" pays out the minutes that people earn, and
 # "debt" lends the minutes that a reversal cannot get back.

@@ -44,30 +44,36 @@ def _validate_reversal(draft: LedgerDraft, command: Command, row: Row) -> Refuse
 
 
 def _reverse_journal_row(writer: CommandRowWriter, row: Row) -> Refused | None:
-    """Move a journal row's minutes back; the debt account lends any minutes the payer no longer has.
+    """Move a journal row's minutes back, from the account that received them to the one that gave them."""
+    recipient = row.dst or 0  # a transfer always has a `dst`, so `or 0` only narrows the type
+    giver = row.src
+    refusal = _lend_missing_minutes(writer, recipient, row.minutes)
+    if refusal:
+        return refusal
 
-    For example, A gave B 60 minutes (the main row), and 20 of them went on to B's pool as surplus (an added row). The
-    added row is reversed first, and B keeps those 20 even above B's ceiling, because the 60 are paid back next. If the
-    60 then lift A above A's ceiling, the excess goes to A's pool.
-    """
-    draft = writer.draft
-    payer = row.dst or 0  # a transfer always has a `dst`, so `or 0` only narrows the type
-    receiver = row.src
-    minutes = row.minutes
     is_main_row = _is_main_row(row)
+    writer.write_transfer_row("reversal", recipient, giver, row.minutes, main=is_main_row, reverses=row.number)
 
-    room = draft.accounts[payer].room  # the minutes that may still leave the account; None without a limit
-    if room is not None and room < minutes:
-        if "debt" not in draft.roles:
-            return Refused("no_account", "kind=debt")
-        lent_minutes = minutes - max(0, room)
-        writer.write_transfer_row("debt", draft.roles["debt"], payer, lent_minutes, main=False)
-
-    writer.write_transfer_row("reversal", payer, receiver, minutes, main=is_main_row, reverses=row.number)
+    # Minutes that come back from an added row, such as surplus sent to a pool, may leave the account above its ceiling.
+    # They stay there, because the main row is reversed afterwards and needs them.
     if not is_main_row:
         return None
-    # Only the account's own ceiling applies here, and not the policy's cap on savings (`store_cap`).
-    return move_excess_balance_to_pool(writer, receiver, minutes, store_cap=None)
+    # What now exceeds the giver's own ceiling goes to the giver's pool. The policy's cap on savings is not applied.
+    return move_excess_balance_to_pool(writer, giver, row.minutes, store_cap=None)
+
+
+def _lend_missing_minutes(writer: CommandRowWriter, account_id: int, minutes: int) -> Refused | None:
+    """Have the debt account lend an account whatever it lacks to pay back `minutes`."""
+    draft = writer.draft
+    room = draft.accounts[account_id].room  # the minutes that may still leave the account; None without a limit
+    if room is None or room >= minutes:
+        return None
+    if "debt" not in draft.roles:
+        return Refused("no_account", "kind=debt")
+
+    lent_minutes = minutes - max(0, room)
+    writer.write_transfer_row("debt", draft.roles["debt"], account_id, lent_minutes, main=False)
+    return None
 
 
 def apply_reversal(draft: LedgerDraft, command: Command) -> Result:

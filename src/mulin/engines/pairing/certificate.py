@@ -71,44 +71,46 @@ def _compute_missing_helper_penalties(problem: Problem) -> tuple[Ints, Ints]:
     return base_penalty, base_penalty + no_helper_surcharge
 
 
+def _sum_capped_household_prices(problem: Problem, household_price: Ints) -> int:
+    """Add up the household's price for each helper wanted, but never more than the penalty for doing without."""
+    base_penalty, no_helper_penalty = _compute_missing_helper_penalties(problem)
+    wants_helper = problem.demand > 0
+    further_helpers = np.maximum(problem.demand - 1, 0)
+    for_first_helper = np.minimum(household_price, no_helper_penalty) * wants_helper
+    for_further_helpers = np.minimum(household_price, base_penalty) * further_helpers
+    return int((for_first_helper + for_further_helpers).sum())
+
+
+def _sum_slot_bargains(problem: Problem, helper_price: Ints) -> int:
+    """Add up, over every slot (a helper's place for one household), how far its cost is below the helper's price."""
+    total = 0
+    for slot, load_cost in enumerate(problem.load_cost):  # slot 0 is a helper's first household
+        has_slot = problem.capacity > slot
+        total += int(np.maximum(0, helper_price - load_cost)[has_slot].sum())
+    return total
+
+
+def _sum_edge_bargains(problem: Problem, plan: Plan) -> int:
+    """Add up, over every possible pair, how far its cost plus the helper's price is below the household's price."""
+    cost = discount_costs_of_current_pairs(problem, plan.stability)
+    # By edge; `rows` holds each edge's household and `cols` its helper.
+    bargains = plan.household_price[problem.rows] - cost - plan.helper_price[problem.cols]
+    return int(np.maximum(0, bargains).sum())
+
+
 def compute_dual_bound(problem: Problem, plan: Plan) -> int:
     """Return a cost that no plan can go below, computed from the plan's prices (the dual linear programme).
 
-    Each helper that a household wants is either missing, at a penalty, or supplied through an edge (a possible pair)
-    and one of the helper's slots. The bound first counts `household_price` for every helper wanted. It then takes off
-    the most by which any plan could pay less than that:
-
-    - for each helper wanted, the amount by which `household_price` exceeds the penalty (within `household_term`);
-    - for each slot, the amount by which `helper_price` exceeds the slot's load cost (`helper_term`);
-    - for each edge, the amount by which `household_price` exceeds its cost plus `helper_price` (`edge_term`).
-
-    No plan uses a slot or an edge twice, so the result is a lower bound whatever the prices are.
+    The prices are an estimate of what each wanted helper costs. A plan can cost less than that estimate only by using
+    bargains: slots and edges that are cheaper than the prices say. It can use each of them at most once, so the
+    estimate less all bargains is a lower bound, whatever the prices are.
 
     A plan is judged on the problem as it was solved: without the helpers who have left (`plan.left`), and with
     `plan.stability` seconds taken off the cost of each pair that exists today.
     """
     problem = problem.without(plan.left)
-    household_price = plan.household_price
-    helper_price = plan.helper_price
-    cost = discount_costs_of_current_pairs(problem, plan.stability)
-    base_penalty, last_penalty = _compute_missing_helper_penalties(problem)
-
-    # Of the `demand` helpers that a household wants, one is missed at `last_penalty` and the others at `base_penalty`.
-    wants_helper = problem.demand > 0
-    further_helpers = np.maximum(problem.demand - 1, 0)
-    excess_over_last = np.maximum(0, household_price - last_penalty) * wants_helper
-    excess_over_base = np.maximum(0, household_price - base_penalty) * further_helpers
-    household_term = int((problem.demand * household_price - excess_over_base - excess_over_last).sum())
-
-    helper_term = 0
-    for slot, load_cost in enumerate(problem.load_cost):  # slot 0 is a helper's first household
-        has_slot = problem.capacity > slot
-        helper_term += int(np.maximum(0, helper_price - load_cost)[has_slot].sum())
-
-    # By edge; `rows` holds each edge's household and `cols` its helper.
-    edge_surplus = household_price[problem.rows] - cost - helper_price[problem.cols]
-    edge_term = int(np.maximum(0, edge_surplus).sum())
-    return household_term - helper_term - edge_term
+    estimate = _sum_capped_household_prices(problem, plan.household_price)
+    return estimate - _sum_slot_bargains(problem, plan.helper_price) - _sum_edge_bargains(problem, plan)
 
 
 def verify(problem: Problem, plan: Plan) -> Certificate:
@@ -148,11 +150,12 @@ def verify(problem: Problem, plan: Plan) -> Certificate:
     pair_costs = discount_costs_of_current_pairs(problem, plan.stability)[edges]
     cost = int(pair_costs.sum() + total_cost_by_load[load].sum())
 
-    base_penalty, last_penalty = _compute_missing_helper_penalties(problem)
-    missing = problem.demand - served
+    base_penalty, no_helper_penalty = _compute_missing_helper_penalties(problem)
+    # A household with no helper pays `no_helper_penalty` for its first one, and `base_penalty` for any others.
     is_unserved = (served == 0) & (problem.demand > 0)
-    # A household with no helper pays `last_penalty` for one of those it misses, and `base_penalty` for the others.
-    penalty = int((base_penalty * (missing - is_unserved) + last_penalty * is_unserved).sum())
+    missing_first = is_unserved.astype(np.int64)  # 1 or 0
+    missing_further = problem.demand - served - missing_first
+    penalty = int((base_penalty * missing_further + no_helper_penalty * missing_first).sum())
 
     cover = {}
     for risk in range(RISK_CLASSES, 0, -1):

@@ -128,14 +128,17 @@ def _lower_prices_until_settled(links: EdgeArrays, household_price: Ints, helper
 
 
 def compute_dual_prices(problem: Problem, links: EdgeArrays, most_rounds: int = 1_000_000) -> tuple[Ints, Ints] | None:
-    """Return the dual prices of households and helpers: their distances to the sink in the residual network.
+    """Return the prices of households and helpers: the cheapest way for the plan to meet one more request for help.
 
-    Each price is the cheapest way to absorb one more request for help, and the two kinds depend on each other:
+    The two kinds of price depend on each other:
 
-    - A household gives up one of its helpers and pays the penalty, or it takes a candidate whom it does not have yet.
-      That costs the edge's cost plus that helper's price.
-    - A helper uses a free slot at its load cost, or one of the helper's households leaves to make room. That costs the
-      household's price, less the cost of the pair that ends.
+    - A household can use one of its present helpers for the new request, and pay the penalty for the old one. Or it
+      takes a further helper, at the edge's cost plus that helper's price.
+    - A helper can use a free slot, at its load cost. Or one of the helper's households leaves to make room, at that
+      household's price less the cost of the pair that ends.
+
+    For example, the helper H is full, and serves A at a cost of 100. A could instead have G, whose free slot costs 0,
+    at a cost of 250. A's price is then 250, and H's is 250 - 100 = 150.
 
     The prices serve as a proof: `certificate.compute_dual_bound` turns them into a cost that no plan can go below.
 
@@ -146,7 +149,7 @@ def compute_dual_prices(problem: Problem, links: EdgeArrays, most_rounds: int = 
     links : EdgeArrays
         The edges that count.
     most_rounds : int
-        Give up after so many rounds: the plan has a negative cycle, so it is not optimal.
+        Give up after so many rounds. Prices fall without end if some exchange of helpers would make the plan cheaper.
 
     Returns
     -------
@@ -188,6 +191,24 @@ def compute_prohibitive_helper_price(problem: Problem, cost: Ints) -> int:
     return highest_penalty - lowest_cost
 
 
+def _raise_household_savings(links: EdgeArrays, pairs: Ints, household_saving: Ints, helper_saving: Ints) -> None:
+    """Raise `household_saving` in place: ending a pair saves its cost, plus what freeing the helper's slot saves."""
+    households = links.rows[pairs]
+    slot_savings = helper_saving[links.cols[pairs]]
+    is_known = slot_savings > -FAR
+    savings = links.cost[pairs][is_known] + slot_savings[is_known]
+    np.maximum.at(household_saving, households[is_known], savings)  # each keeps its highest saving
+
+
+def _raise_helper_savings(links: EdgeArrays, unused: Ints, household_saving: Ints, helper_saving: Ints) -> None:
+    """Raise `helper_saving` in place: a household that takes the slot brings its saving, less the pair's cost."""
+    helpers = links.cols[unused]
+    mover_savings = household_saving[links.rows[unused]]
+    is_known = mover_savings > -FAR
+    savings = mover_savings[is_known] - links.cost[unused][is_known]
+    np.maximum.at(helper_saving, helpers[is_known], savings)
+
+
 def compute_marginal_savings(problem: Problem, links: EdgeArrays, most_rounds: int = 10_000) -> tuple[Ints, Ints]:
     """Return the saving (never negative) if a household wanted one helper less or a helper had one more slot.
 
@@ -202,10 +223,9 @@ def compute_marginal_savings(problem: Problem, links: EdgeArrays, most_rounds: i
         The plan is not optimal.
 
     """
-    rows, cols, cost, used = links
-    pairs = np.flatnonzero(used)
-    unused = np.flatnonzero(~used)
-    served, load = _count_pairs(problem, rows[pairs], cols[pairs])
+    pairs = np.flatnonzero(links.used)
+    unused = np.flatnonzero(~links.used)
+    served, load = _count_pairs(problem, links.rows[pairs], links.cols[pairs])
 
     # A helper with `load` households pays `problem.load_cost[load - 1]` for the last of them. The leading 0 shifts the
     # costs by one, so that `load` itself is the index.
@@ -214,24 +234,14 @@ def compute_marginal_savings(problem: Problem, links: EdgeArrays, most_rounds: i
     # The savings start from the direct ones, or from -FAR where there is none. A household that lacks a helper stops
     # paying that penalty if it wants one less, just as it would if it got one more.
     household_saving = _compute_extra_helper_gains(problem, served)
-    # A helper who is relieved of a household saves the cost of the last slot in use.
+    # With one more slot at no cost, a helper could move a household there from the last slot in use, and save its cost.
     helper_saving = np.where(load > 0, last_slot_costs[load], -FAR)
-    pair_helpers = cols[pairs]
-    unused_households = rows[unused]
+
+    # Each kind of saving can raise the other, so they are updated in turns until they settle.
     for _ in range(most_rounds):
         previous_saving = helper_saving.copy()
-
-        # A household that gives up a helper saves the pair's cost, and what that helper's free slot saves.
-        has_helper_saving = helper_saving[pair_helpers] > -FAR
-        reached_pairs = pairs[has_helper_saving]
-        savings_by_pair = cost[reached_pairs] + helper_saving[cols[reached_pairs]]
-        np.maximum.at(household_saving, rows[reached_pairs], savings_by_pair)  # each keeps its highest saving
-
-        # A helper's free slot saves what a household would save by moving there, less the new pair's cost.
-        has_household_saving = household_saving[unused_households] > -FAR
-        reached_unused = unused[has_household_saving]
-        savings_by_edge = household_saving[rows[reached_unused]] - cost[reached_unused]
-        np.maximum.at(helper_saving, cols[reached_unused], savings_by_edge)
+        _raise_household_savings(links, pairs, household_saving, helper_saving)
+        _raise_helper_savings(links, unused, household_saving, helper_saving)
         if (previous_saving == helper_saving).all():
             return np.maximum(household_saving, 0), np.maximum(helper_saving, 0)
 

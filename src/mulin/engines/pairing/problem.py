@@ -162,19 +162,19 @@ class Problem:
         return self.units * (most_per_helper - least_per_helper) + 1
 
     def unmet_cost(self, household: int, unit: int) -> int:
-        """Return the penalty for a household that already lacks `unit` helpers and must do without one more.
+        """Return the penalty for one missing helper of a household; `unit` is how many others it is missing already.
 
-        For example, a household that wants two helpers pays for unit 0 when it is down to one helper, and also for
-        unit 1 when it is down to none.
+        For example, a household that wants two helpers and gets none pays the penalties for `unit` 0 and `unit` 1.
         """
-        risk = int(self.risk[household])
-        helpers_left = int(self.demand[household]) - unit - 1
-        is_left_with_nobody = helpers_left == 0
+        already_missing = unit
+        is_left_with_nobody = already_missing + 1 == int(self.demand[household])
+        weight = int(self.risk[household])
 
-        # Being left with nobody is worse than being left with fewer, whatever the risks: nobody at risk 1 weighs 5, and
-        # fewer at risk 4 weighs 4. If no household wants several helpers, the distinction is not needed.
+        # Every household's first helper comes before any household's second. Adding RISK_CLASSES (4) achieves that: a
+        # first helper then weighs 5 to 8, and a further one 1 to 4. If nobody wants a second, nothing is added.
         any_wants_several = self.wanted is not None and bool((self.demand > 1).any())
-        weight = risk + RISK_CLASSES if is_left_with_nobody and any_wants_several else risk
+        if is_left_with_nobody and any_wants_several:
+            weight += RISK_CLASSES
         return weight * self.unmet
 
 

@@ -67,14 +67,14 @@ def convert_limit_to_ms(limit_s: int) -> int:
 def _find_entries_at_link_junctions(
     cost: Costs, points: Snap, foot: AccessCosts, *, towards: bool
 ) -> tuple[Ints, Ints, Ints]:
-    """Return the point, junction and milliseconds for each junction of a what-if link that lies on a point's edge.
+    """Return the point, junction and milliseconds for each station that lies on a point's edge.
 
-    A what-if link is a trial way, which begins and ends at new junctions in the middle of edges (`net.stations`). On an
-    edge u--point--station--v, the point reaches the station without passing u or v.
+    A station is an extra junction in the middle of an edge, where a proposed new path joins the network. On an edge
+    u--point--station--v, the point reaches the station without passing u or v.
     """
     stations = snap_mid_edge_junctions(cost.net)
     station_costs = compute_times_to_edge_ends(cost, stations)
-    # Both functions take the side from which one walks first, and the side to which one walks second.
+    # In these calls the origins of the walks come first, and the destinations second.
     if towards:  # from the station to the point
         station_index, point = find_pairs_on_same_edge(stations, points)
         ms = compute_same_edge_times(stations, station_costs, points, foot, (station_index, point))
@@ -160,8 +160,8 @@ class Reach:
 
         Notes
         -----
-        A function of the times alone: of several equally fast ways on, the lowest junction; of several equally near
-        facilities at one junction, the first. So every method of computing the times gives the same ways.
+        Ties go to the junction, or the facility, with the lowest number. So the result depends only on the times, and
+        not on the method that computed them.
 
         """
         if number not in self._tree_cache:
@@ -286,25 +286,29 @@ def _build_shortest_path_tree(cost: Costs, points: Snap, time: Times) -> tuple[I
     parent = _find_next_junctions(cost, time64)
     parent[time == UNREACHED] = -1
 
-    # An entry is a walk from a junction straight to a facility on an adjoining edge. Keep the fastest entry of each
-    # junction: lexsort orders by its last key first.
-    facility_costs = compute_times_to_edge_ends(cost, points)
-    entry_facility, entry_node, entry_ms = find_network_entry_junctions(cost, points, facility_costs, towards=True)
-    order = np.lexsort((entry_facility, entry_ms, entry_node))
-    fastest_entries = order[_mark_run_starts(entry_node[order])]
-    direct_node = entry_node[fastest_entries]
-    direct_ms = entry_ms[fastest_entries]
-    direct_facility = entry_facility[fastest_entries]
-
-    # A junction's time is that of its fastest way to a facility. If this equals the time of its direct walk, the direct
-    # walk is a fastest way and no further junction follows. Such a junction is a root of the tree.
-    is_root = direct_ms == time64[direct_node]
-    roots = direct_node[is_root]
+    # The way ends at a root: a junction from which one walks straight to the facility.
+    roots, root_facilities = _find_last_junctions(cost, points, time64)
     parent[roots] = -1
-    facility_of_root = np.full(cost.net.size, -1, np.int64)
-    facility_of_root[roots] = direct_facility[is_root]
 
+    # Every other junction has the facility of the root that its way leads to.
+    facility_of_root = np.full(cost.net.size, -1, np.int64)
+    facility_of_root[roots] = root_facilities
     return parent, facility_of_root[_find_tree_roots(parent)]
+
+
+def _find_last_junctions(cost: Costs, facilities: Snap, time_ms: Ints) -> tuple[Ints, Ints]:
+    """Return the junctions whose fastest way goes straight to a facility on an adjoining edge, and those facilities."""
+    facility_costs = compute_times_to_edge_ends(cost, facilities)
+    facility, junction, ms = find_network_entry_junctions(cost, facilities, facility_costs, towards=True)
+
+    # Keep the fastest such walk of each junction: lexsort orders by its last key first.
+    order = np.lexsort((facility, ms, junction))
+    fastest = order[_mark_run_starts(junction[order])]
+
+    # `time_ms` is each junction's best time by any way. A walk that takes longer is beaten by a way via a neighbour.
+    is_best_way = ms[fastest] == time_ms[junction[fastest]]
+    best = fastest[is_best_way]
+    return junction[best], facility[best]
 
 
 def _find_next_junctions(cost: Costs, time_ms: Ints) -> Ints:
@@ -448,6 +452,8 @@ class Several:
 
 def _concatenate_ranges(starts: Ints, lengths: Ints) -> Ints:
     """Return ranges of numbers one after another: the starts [10, 4] and lengths [3, 2] give [10, 11, 12, 4, 5]."""
+    # In the example, the ranges begin at the positions 0 and 3 of the result, so 10 - 0 and 4 - 3 are added to the
+    # positions 0 to 4: the shifts are [10, 10, 10, 1, 1].
     start_in_result = np.cumsum(lengths) - lengths
     shifts = np.repeat(starts - start_in_result, lengths)
     numbers: Ints = np.arange(int(lengths.sum())) + shifts
