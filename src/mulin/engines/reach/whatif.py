@@ -205,8 +205,9 @@ def _find_slower_and_faster_arcs(before: Costs, after: Costs) -> tuple[list[tupl
     rows = topology.rows
     columns = topology.indices
 
-    # A link adds junctions, and so slots. Its junctions are numbered after the old ones, so the slots between two old
-    # junctions are exactly the old slots, in their old order. A new slot counts as impassable before the change.
+    # A link adds junctions, and so slots. Its junctions are numbered after the old ones, and slots are ordered by row
+    # and column. So the slots between two old junctions are exactly the old slots, in their old order.
+    # A new slot counts as impassable before the change.
     old_size = before.net.size
     is_old_slot = (rows < old_size) & (columns < old_size)
     old_weights = np.full_like(after.to_goal, UNREACHED)
@@ -229,23 +230,30 @@ def _compute_least_time_by_junction(entries: SearchStarts, junction_count: int) 
     return least_ms
 
 
+def _find_used_final_walks(reach: Reach, need_index: int) -> SearchStarts:
+    """Return the junctions from which a route goes straight to a facility, with the time of that final walk."""
+    next_junction, _facility = reach.tree(need_index)  # -1 where a route goes on to no other junction
+    junctions, walk_ms = _find_facility_entry_junctions(reach.cost, reach.places[need_index])
+
+    # Both masks have one element for each possible final walk.
+    is_from_last_junction = next_junction[junctions] < 0
+    # A junction next to two facilities has two such walks. Its route takes the one that gives it its time.
+    gives_junction_its_time = walk_ms == reach.time_ms[need_index][junctions]
+
+    is_used = is_from_last_junction & gives_junction_its_time
+    return junctions[is_used], walk_ms[is_used]
+
+
 def _find_route_ends_that_got_worse(reach: Reach, need_index: int, new_entries: SearchStarts) -> list[int]:
     """Return the last junctions of routes whose final walk to a facility is now impossible or slower.
 
     `new_entries` are the final walks after the change: the junctions next to the facilities, with their times to these.
     """
-    next_junction, _facility = reach.tree(need_index)  # -1 where a route goes on to no other junction
-    old_time = reach.time_ms[need_index]
-    new_final_walk_ms = _compute_least_time_by_junction(new_entries, junction_count=len(old_time))
+    used_junctions, old_walk_ms = _find_used_final_walks(reach, need_index)
+    junction_count = len(reach.time_ms[need_index])
+    new_walk_ms = _compute_least_time_by_junction(new_entries, junction_count)[used_junctions]
 
-    # One row for each final walk before the change. A junction next to two facilities has two rows, say of 40 s and
-    # 90 s. Its own time is then at most 40 s, and a route only used the walk whose time equals the junction's.
-    junctions, old_final_walk_ms = _find_facility_entry_junctions(reach.cost, reach.places[need_index])
-    was_last_junction = next_junction[junctions] < 0
-    was_walk_used = was_last_junction & (old_final_walk_ms == old_time[junctions])
-
-    is_now_slower = new_final_walk_ms[junctions] > old_final_walk_ms
-    route_ends: list[int] = junctions[was_walk_used & is_now_slower].tolist()
+    route_ends: list[int] = used_junctions[new_walk_ms > old_walk_ms].tolist()
     return route_ends
 
 
@@ -281,24 +289,27 @@ def _find_junctions_needing_new_route(
 def _find_dijkstra_starts_at_faster_arcs(
     time: Times, after: Costs, stale_nodes: Ints, faster: Iterable[tuple[int, int]]
 ) -> SearchStarts:
-    """Return a start for the junction at which each faster walk begins: its time if it takes that walk.
+    """Return, for each arc that became faster, the junction that it leads from and that junction's time by way of it.
 
-    For example, if the walk from A to B now takes 20 s, and B is 100 s from its facility, A gets a start of 120 s.
-    That needs B's old `time` to be valid, so the walk is skipped if B is unreached, stale or new.
+    For example, if the walk from A to B now takes 20 s, and B is 100 s from its facility, this gives A with 120 s.
+    That needs B's old `time` to be valid, so the arc is skipped if B is unreached, stale or new.
     """
     new_junction_count = after.net.size - len(time)
     has_valid_time = np.concatenate([time < UNREACHED, np.zeros(new_junction_count, bool)])
     has_valid_time[stale_nodes] = False
 
-    walks = [
-        (walk_start, walk_end, after.net.topology.get_arc_slot(row=walk_end, column=walk_start))
-        for walk_end, walk_start in faster
-        if has_valid_time[walk_end]
-    ]
-    walk_table = np.array(walks, np.int64).reshape(-1, 3)  # three columns, even if there are no walks
-    walk_starts, walk_ends, slots = walk_table.T
-    walk_ms = after.to_goal[slots]
-    return walk_starts, time[walk_ends].astype(np.int64) + walk_ms
+    from_junctions = []
+    to_junctions = []
+    slots = []
+    for to_junction, from_junction in faster:  # an arc names the junction that it leads to first
+        if has_valid_time[to_junction]:
+            from_junctions.append(from_junction)
+            to_junctions.append(to_junction)
+            slots.append(after.net.topology.get_arc_slot(row=to_junction, column=from_junction))
+
+    arc_ms = after.to_goal[np.array(slots, np.int64)]
+    onward_ms = time[np.array(to_junctions, np.int64)].astype(np.int64)
+    return np.array(from_junctions, np.int64), onward_ms + arc_ms
 
 
 def _concatenate_dijkstra_starts(first_starts: SearchStarts, second_starts: SearchStarts) -> SearchStarts:
@@ -313,10 +324,11 @@ def _list_slots_of_junctions(cost: Costs, nodes: Ints) -> Ints:
     For example, a row of 2 slots from slot 10 on and a row of 3 from slot 40 on give [10, 11, 40, 41, 42].
     """
     indptr = cost.net.topology.indptr
-    row_lengths = np.diff(indptr)[nodes]
+    row_lengths = np.diff(indptr)[nodes]  # [2, 3]
     row_offsets = np.cumsum(row_lengths) - row_lengths  # where each row begins in the result: [0, 2]
     place_in_row = np.arange(int(row_lengths.sum())) - np.repeat(row_offsets, row_lengths)  # [0, 1, 0, 1, 2]
-    slots: Ints = np.repeat(indptr[nodes], row_lengths) + place_in_row
+    first_slot_of_row = np.repeat(indptr[nodes], row_lengths)  # [10, 10, 40, 40, 40]
+    slots: Ints = first_slot_of_row + place_in_row
     return slots
 
 

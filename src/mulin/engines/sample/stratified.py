@@ -51,32 +51,37 @@ def _compute_shortfalls(counts: Mapping[str, int], sizes: Mapping[str, int], una
     return {stratum: fair_share - sizes[stratum] for stratum, fair_share in fair_shares.items()}
 
 
-def _allocate_one_round(counts: Mapping[str, int], sizes: Mapping[str, int], unallocated: int) -> dict[str, int]:
-    """Return how many households to add to which strata: at least one, and at most `unallocated` in all."""
-    shortfalls = _compute_shortfalls(counts, sizes, unallocated)
+def _allocate_one_round(open_counts: Mapping[str, int], sizes: Mapping[str, int], unallocated: int) -> dict[str, int]:
+    """Return how many households to add to which strata: at least one, and at most `unallocated` in all.
+
+    `open_counts` are the numbers of households in the strata that are not used up, and `sizes` the samples so far.
+    """
+    shortfalls = _compute_shortfalls(open_counts, sizes, unallocated)
     additions = {}
     for stratum, shortfall in shortfalls.items():
         whole_households_lacking = max(0, math.floor(shortfall))
-        households_left = counts[stratum] - sizes[stratum]
+        households_left = open_counts[stratum] - sizes[stratum]
         additions[stratum] = min(whole_households_lacking, households_left)
 
     if any(additions.values()):
-        # A small stratum keeps its `least` even if that is more than its share. The others can then lack more than is
-        # unallocated.
         return _cap_stratum_sample_sizes(additions, unallocated)
 
     # No stratum lacks a whole household, so the one with the largest remainder gets one.
-    neediest = max(counts, key=lambda stratum: (shortfalls[stratum], counts[stratum], stratum))
+    neediest = max(open_counts, key=lambda stratum: (shortfalls[stratum], open_counts[stratum], stratum))
     return {neediest: 1}
 
 
-def _cap_stratum_sample_sizes(sizes: Mapping[str, int], budget: int) -> dict[str, int]:
-    """Trim the strata's sample sizes, serving the largest first, so that their sum is at most `budget`."""
-    capped_sizes = {}
-    for stratum in sorted(sizes, key=lambda stratum: (-sizes[stratum], stratum)):
-        capped_sizes[stratum] = min(sizes[stratum], budget)
-        budget -= capped_sizes[stratum]
-    return capped_sizes
+def _cap_stratum_sample_sizes(additions: Mapping[str, int], unallocated: int) -> dict[str, int]:
+    """Trim the additions, serving the largest first, so that their sum is at most `unallocated`.
+
+    They can exceed it, because a stratum that has more than its fair share gives nothing back. For example, the fair
+    shares of a sample of 10 are 9 and 1, and both strata have 2 so far. The first lacks 7, but only 6 are unallocated.
+    """
+    capped_additions = {}
+    for stratum in sorted(additions, key=lambda stratum: (-additions[stratum], stratum)):
+        capped_additions[stratum] = min(additions[stratum], unallocated)
+        unallocated -= capped_additions[stratum]
+    return capped_additions
 
 
 def equal(counts: Mapping[str, int], total: int) -> dict[str, int]:

@@ -113,7 +113,8 @@ class _BoundedCase(NamedTuple):
 
     bound: int
     price: Ints  # the prices that prove the bound
-    status: SiteStatus  # the case's status, in which every site whose other state cannot beat `upper` is decided too
+    # The case's status, narrowed: a free site is set OUT if no choice with it can beat `upper`, and IN if none without.
+    status: SiteStatus
     split_column: int | None  # the site on which to split the case, or None if it is a leaf
 
 
@@ -207,16 +208,19 @@ def _search_branch_and_bound_tree(
     if root_bound >= upper:  # the root alone proves it
         return Certificate(scale, np.array([_LEAF]), np.array([root.price])), upper, 1
 
+    # The rest of the search leaves out the columns of the sites that the root has ruled out.
     kept_columns = np.flatnonzero(root_status != OUT)
     reduced_problem = problem.restrict_to_sites(kept_columns)
     reduced_status = root_status[kept_columns]
     solver = _CaseSolver(
         problem=reduced_problem, original_columns=kept_columns, upper=upper, scale=scale, kernel=kernel
     )
+    # The certificate names a site by the caller's number for it, which stays the same when columns are left out.
+    site_number_by_column = reduced_problem.sites
 
-    # A checker must rule out the same sites at the root, so the root is recorded with the prices that were used above.
+    # The root is the certificate's first case. Its prices are those that ruled out the sites above.
     first_column = _choose_branching_site(reduced_status, root.often[kept_columns])
-    branches = [int(reduced_problem.sites[first_column])]
+    branches = [int(site_number_by_column[first_column])]
     prices = [root.price]
 
     # Where the bound is close to `upper`, starting from slightly better prices may close both halves at once.
@@ -227,7 +231,9 @@ def _search_branch_and_bound_tree(
     stack = _split_case(reduced_status, start_price, first_column)
     while stack:
         status, parent_price = stack.pop()
-        if len(branches) + len(stack) >= max_nodes or _has_passed(deadline):
+        # Every case that waits on the stack must still go into the certificate, so it counts against the limit too.
+        case_count = len(branches) + len(stack)
+        if case_count >= max_nodes or _has_passed(deadline):
             case = solver.bound_as_leaf(status, parent_price)
         else:
             case = solver.bound_by_ascent(status, parent_price)
@@ -237,7 +243,7 @@ def _search_branch_and_bound_tree(
             branches.append(_LEAF)
             lower = min(lower, case.bound)
         else:
-            branches.append(int(reduced_problem.sites[case.split_column]))
+            branches.append(int(site_number_by_column[case.split_column]))
             stack += _split_case(case.status, case.price, case.split_column)
 
     return Certificate(scale, np.array(branches), np.array(prices)), lower, len(branches)

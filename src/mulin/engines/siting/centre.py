@@ -19,7 +19,7 @@ from mulin.engines.siting.median import MAX_ALTERNATIVES, Alternative, Siting, c
 from mulin.engines.siting.problem import MedianProblem, build_median_problem
 
 Ints = NDArray[np.int64]
-_PRICE_SCALE = 1024
+_PRICE_SCALE = 1024  # the proof's Lagrange multipliers are whole numbers, in units of 1 / 1024 of a cost
 _MAX_NODES_WITHOUT_KERNEL = 100
 
 
@@ -129,17 +129,18 @@ def p_centre(
 def _list_alternative_p_centre_plans(problem: MedianProblem, chosen: Ints, longest: int) -> tuple[Alternative, ...]:
     """Return the plans that differ by one site and whose longest walk is at most `longest`."""
     alternatives = []
-    for position in np.flatnonzero(~problem.fixed[chosen]):  # of a chosen site that may be given up
-        other_sites = np.delete(chosen, position)
+    for position in np.flatnonzero(~problem.fixed[chosen]):  # in `chosen`, of a site that may be given up
+        kept_columns = np.delete(chosen, position)
         # (n,) each demand's walk without that site; if no site is left, the farthest one stands in.
-        walk_without_site = problem.cost[:, other_sites].min(axis=1) if len(other_sites) else problem.cost.max(axis=1)
-        walks_by_new_site = np.minimum(problem.cost, walk_without_site[:, None])  # (n, m)
-        longest_by_new_site = walks_by_new_site.max(axis=0)  # (m,)
+        walk_to_kept = problem.cost[:, kept_columns].min(axis=1) if len(kept_columns) else problem.cost.max(axis=1)
+        # (n, m) each demand's walk if the site of that column is opened instead.
+        walks_by_new_column = np.minimum(problem.cost, walk_to_kept[:, None])
+        longest_by_new_column = walks_by_new_column.max(axis=0)  # (m,)
 
-        acceptable_columns = np.flatnonzero(longest_by_new_site <= longest)
-        for column in np.setdiff1d(acceptable_columns, chosen):
-            sites = np.sort(problem.sites[np.append(other_sites, column)])
-            alternatives.append(Alternative(tuple(sites.tolist()), int(longest_by_new_site[column])))
+        acceptable_columns = np.flatnonzero(longest_by_new_column <= longest)
+        for new_column in np.setdiff1d(acceptable_columns, chosen):
+            site_numbers = np.sort(problem.sites[np.append(kept_columns, new_column)])
+            alternatives.append(Alternative(tuple(site_numbers.tolist()), int(longest_by_new_column[new_column])))
 
     return tuple(sorted(alternatives, key=lambda plan: (plan.value, plan.sites))[:MAX_ALTERNATIVES])
 
@@ -187,19 +188,22 @@ def _prove_covering_radius_minimal(
 ) -> tuple[Certificate | None, int]:
     """Return the proof that no plan has a longest walk below `value`, if one is found, and the nodes that it took.
 
-    A better plan would cost 0 in the coverage problem, and the plan at hand costs at least 1. So the p-median search is
-    asked to beat a cost of 1. If it proves a lower bound of 1 instead, no better plan exists.
+    For example, the plan's longest walk is 300. The proof then shows that every choice of sites leaves at least one
+    demand point with a walk of 300 or more.
     """
     if value == _compute_trivial_bound(problem):
         return None, 0
 
+    # In this problem, a plan's cost is the number of demand points that must walk `value` or more.
     coverage_problem = _build_radius_coverage_problem(problem, value)
-    # The search starts from these multipliers. They are whole numbers, in units of 1 / `_PRICE_SCALE` of the cost.
+    # Branch and bound tries to beat the cost `upper`, here by finding a plan with no such point. If there is none, it
+    # proves that 1 is a lower bound. `root` is the first bound, from which it starts.
     root = compute_root_lagrange_multipliers(coverage_problem, upper=1, scale=_PRICE_SCALE, kernel=kernel)
     node_limit = max_nodes if kernel else min(max_nodes, _MAX_NODES_WITHOUT_KERNEL)
     proof = run_branch_and_bound(coverage_problem, root, _PRICE_SCALE, node_limit, deadline=None, kernel=kernel)
-    leaves_somebody_uncovered = proof.lower >= 1
-    certificate = proof.certificate if leaves_somebody_uncovered else None
+
+    every_plan_has_long_walk = proof.lower >= 1
+    certificate = proof.certificate if every_plan_has_long_walk else None
     return certificate, proof.nodes
 
 
@@ -222,7 +226,6 @@ def _choose_sites_farthest_first(problem: MedianProblem) -> Ints:
 def _find_covering_sites(problem: MedianProblem, radius: int) -> Ints | None:
     """Return p sites that cover every demand within the radius, or None if HiGHS finds no such choice."""
     covers = problem.cost <= radius  # (n, m) whether a site is near enough to a demand
-    # If every site that covers demand A also covers demand B, then covering A covers B, so B's row can go.
     covers = covers[_drop_redundant_coverage_rows(covers)]
     site_count = covers.shape[1]
 
@@ -247,7 +250,10 @@ def _find_covering_sites(problem: MedianProblem, radius: int) -> Ints | None:
 
 
 def _drop_redundant_coverage_rows(covers: NDArray[np.bool_]) -> Ints:
-    """Return the coverage rows that are not a superset of another row, keeping the first of equal rows."""
+    """Return the indexes of the demand points' rows that a cover has to check; of equal rows, the first.
+
+    For example, A is covered by site 1, and B by sites 1 and 2. Whatever covers A covers B too, so B's row is left out.
+    """
     _, first_indexes = np.unique(covers, axis=0, return_index=True)
     distinct_indexes = np.sort(first_indexes)
     rows = covers[distinct_indexes].astype(np.float32)

@@ -74,25 +74,23 @@ class TextFeatures:
     def compute_character_influence(self, length: int, chosen: Sequence[int]) -> npt.NDArray[np.float64]:
         """Return how much each character of the text supports each chosen class against the others.
 
-        An n-gram's part of the decision value (less the mean over the classes) is spread evenly over its occurrences
-        and their characters; the sum is the decision value above the mean, less the bias.
+        For example, the n-gram 路灯 adds 0.8 more to a class than to the average class, and occurs twice in the text.
+        Each occurrence then counts for 0.4, and each of its two characters for 0.2. A character's influence is the sum
+        over all n-grams that cover it.
 
         Returns
         -------
         ndarray of float64, shape (chosen, length of the text)
         """
         influence = np.zeros((len(chosen), length))
-        if not len(self.held):  # the classifier knows none of the text's n-grams
+        knows_any_ngram = len(self.held) > 0
+        if not knows_any_ngram:
             return influence
 
         support_by_feature = self._compute_support_per_occurrence(chosen)
-        for columns in self.columns:  # the n-grams of one size, in reading order
-            ngram_count = len(columns)
-            ngram_size = length - ngram_count + 1  # a text of 5 characters has 4 n-grams of size 2
-            support_per_character = self._arrange_in_reading_order(support_by_feature, columns) / ngram_size
-            # The n-gram at position i covers the characters i to i + ngram_size - 1.
-            for offset in range(ngram_size):
-                influence[:, offset : offset + ngram_count] += support_per_character
+        for ngrams_of_one_size in self.columns:
+            support_by_ngram = self._arrange_in_reading_order(support_by_feature, ngrams_of_one_size)
+            _spread_over_characters(support_by_ngram, influence)
 
         return influence
 
@@ -116,6 +114,20 @@ class TextFeatures:
         feature_indices = np.searchsorted(self.held, columns.clip(min=self.held[0]))
         is_known = columns >= 0
         return np.where(is_known, support_by_feature[:, feature_indices], 0)
+
+
+def _spread_over_characters(support_by_ngram: npt.NDArray[np.float64], influence: npt.NDArray[np.float64]) -> None:
+    """Add each n-gram's support to `influence`, in equal parts for the characters that it covers.
+
+    For example, the text ABC has the n-grams AB and BC of size 2. The first round adds half of their support to their
+    first characters, A and B. The second adds the other half to their second characters, B and C.
+    """
+    text_length = influence.shape[1]
+    ngram_count = support_by_ngram.shape[1]
+    ngram_size = text_length - ngram_count + 1
+    support_per_character = support_by_ngram / ngram_size
+    for offset in range(ngram_size):
+        influence[:, offset : offset + ngram_count] += support_per_character
 
 
 @dataclass(frozen=True)
@@ -155,11 +167,17 @@ class NgramClassifier:
         """
         min_texts = 2 if len(texts) >= _ENOUGH_FOR_RARE else 1
         vocabulary = Vocabulary.learn(texts, settings.sizes, min_texts)
-        counts = vocabulary.build_count_matrix(texts)
-        scale = compute_smoothed_idf(counts) * np.sqrt(_compute_ngram_log_odds_spread(counts, classes, count))
-        vectors = _build_feature_vectors(counts, scale, settings.reach)
-        weights = svm.fit_linear_svm(vectors, classes, count, shares * np.float32(settings.cost))
-        weights *= np.float32(settings.say)
+        ngram_counts = vocabulary.build_count_matrix(texts)
+
+        # An n-gram weighs more the rarer it is, and the better it tells the classes apart.
+        rarity = compute_smoothed_idf(ngram_counts)
+        spread_over_classes = _compute_ngram_log_odds_spread(ngram_counts, classes, class_count=count)
+        scale = rarity * np.sqrt(spread_over_classes)
+
+        vectors = _build_feature_vectors(ngram_counts, scale, settings.reach)
+        error_cost_by_text = shares * np.float32(settings.cost)
+        weights = svm.fit_linear_svm(vectors, classes, count, error_cost_by_text)
+        weights *= np.float32(settings.say)  # this classifier's weight against that of the message's other part
 
         # Kept in half precision, so that a stored model answers exactly as the one just trained.
         return cls(vocabulary, _round_to_float16(scale), _round_to_float16(weights), settings.reach)

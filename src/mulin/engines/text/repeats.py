@@ -129,9 +129,10 @@ def _compare_places(message: _Places, item: _Places) -> float:
 def _weigh_terms(text: str) -> dict[str, float]:
     """Return a text's terms with their weights before rarity; numbers of buildings are compared apart."""
     stripped_text = _STOCK_PHRASE.sub(" ", _BUILDING.sub(" ", normal(text[:_MAX_CHARACTERS])))
-    sizes = [(2, 1 / 2), (3, 1 / 3)]  # a term's length, and the factor on the sum of its characters' weights
+    # A term of two or three characters has the mean of their weights: their sum, times 1/2 or 1/3.
+    factor_by_size = {2: 1 / 2, 3: 1 / 3}
     if len(text) <= _MAX_SHORT_TEXT:
-        sizes.append((1, _SINGLE_CHARACTER_WEIGHT))
+        factor_by_size[1] = _SINGLE_CHARACTER_WEIGHT
 
     terms = dict.fromkeys(_TRANSIT_LINE.findall(stripped_text), 1.0)
     for run in _LATIN_OR_CHINESE_RUN.findall(stripped_text):
@@ -144,7 +145,7 @@ def _weigh_terms(text: str) -> dict[str, float]:
         for weak_word in _WEAK_WORD.finditer(run):
             weights[weak_word.start() : weak_word.end()] = [_WEAK_WEIGHT] * len(weak_word[0])
 
-        for size, factor in sizes:
+        for size, factor in factor_by_size.items():
             for start in range(len(run) - size + 1):
                 terms[run[start : start + size]] = factor * sum(weights[start : start + size])
     return terms
@@ -196,6 +197,14 @@ def find_shared_spans(text: str, other: str) -> list[tuple[int, int]]:
                 start = previous_start
         spans.append((start, position + 2))
     return spans
+
+
+class _Hits(NamedTuple):
+    """The stored terms that a message has too. Each array has one element for each such hit."""
+
+    rows: npt.NDArray[np.intp]  # the stored text that has the term
+    columns: npt.NDArray[np.int32]  # the term's hash
+    weights: npt.NDArray[np.float32]  # the term's weight in that text
 
 
 @dataclass(frozen=True)
@@ -342,37 +351,32 @@ class RepeatIndex:
         return np.concatenate([*sorted_hits, unsorted_hits])
 
     def _sum_shared_weights(self, terms: _Terms) -> npt.NDArray[np.floating]:
-        """Return, for each stored text (row), the summed weight of the terms that it shares with a message.
-
-        For example, two texts have the terms [5, 9] and [2, 5, 7], and the message has 5 and 7. In the joined list
-        [5, 9, 2, 5, 7] these are at the positions 0, 3 and 4, which belong to the rows 0, 1 and 1.
-        """
+        """Return, for each stored text (row), the summed weight of the terms that it shares with a message."""
         if len(self._columns) - len(self._sorted_columns) > _MAX_UNSORTED_TERMS:
             self.sort_terms()
 
-        hit_positions = self._find_term_positions(terms.columns)  # a hit is a stored term that the message has too
-        hit_weights = self._weigh_hits(hit_positions, terms)
-        hit_rows = self._find_rows_of_positions(hit_positions)
-        weight_by_row = np.bincount(hit_rows, weights=hit_weights, minlength=len(self._item_of_row))
+        hits = self._find_hits(terms)
+        weight_by_row = np.bincount(hits.rows, weights=self._weigh_hits(hits, terms), minlength=len(self._item_of_row))
         return weight_by_row.astype(np.float64)
 
-    def _weigh_hits(self, positions: npt.NDArray[np.integer], message_terms: _Terms) -> npt.NDArray[np.float64]:
-        """Return what each of the stored terms at these positions adds to its text's likeness to a message.
+    def _find_hits(self, message_terms: _Terms) -> _Hits:
+        """Return the stored terms that a message has too.
 
-        That is the product of four factors:
-
-        - the term's own weight, from `_weigh_terms`
-        - its emphasis in the stored text, which is lower if it is not in that text's opening
-        - its emphasis in the message, likewise
-        - its rarity among the items
-
-        A stored weight is the product of the first two.
+        For example, two texts have the columns [5, 9] and [2, 5, 7], and the message has 5 and 7. The hits then have
+        the `rows` [0, 1, 1] and the `columns` [5, 5, 7].
         """
-        columns = np.frombuffer(self._columns, np.int32)[positions]
-        stored_weights = np.frombuffer(self._weights, np.float32)[positions]
-        indexes_in_message = np.searchsorted(message_terms.columns, columns)  # they are sorted, and hold each of these
-        message_emphasis = message_terms.emphasis[indexes_in_message]
-        weights: npt.NDArray[np.float64] = stored_weights * self._compute_rarity(columns) * message_emphasis
+        positions = self._find_term_positions(message_terms.columns)
+        return _Hits(
+            rows=self._find_rows_of_positions(positions),
+            columns=np.frombuffer(self._columns, np.int32)[positions],
+            weights=np.frombuffer(self._weights, np.float32)[positions],
+        )
+
+    def _weigh_hits(self, hits: _Hits, message_terms: _Terms) -> npt.NDArray[np.float64]:
+        """Return what each hit counts for: its stored weight, times its rarity and its emphasis in the message."""
+        # The message's columns are sorted and include every hit's, so this finds each hit's term in the message.
+        emphasis = message_terms.emphasis[np.searchsorted(message_terms.columns, hits.columns)]
+        weights: npt.NDArray[np.float64] = hits.weights * self._compute_rarity(hits.columns) * emphasis
         return weights
 
     def _find_rows_of_positions(self, positions: npt.NDArray[np.integer]) -> npt.NDArray[np.intp]:
@@ -409,8 +413,8 @@ class RepeatIndex:
         evidence = shared / (query_weight**_MESSAGE_LENGTH_POWER * text_weight**_TEXT_LENGTH_POWER)
         cosine = shared / (query_weight * text_weight) ** 0.5
 
-        # The more items there are, the likelier it is that one is alike by chance, so more evidence is required. The
-        # two kinds are counted apart, so that a flood of unsorted reports does not hide a known issue.
+        # The more items there are, the likelier it is that one is alike by chance, so more evidence is required.
+        # Distinct items and the others are counted apart, so that a flood of unsorted reports hides no known issue.
         rival_count = self._distinct_items if item.distinct else len(self._items) - self._distinct_items
         required_evidence = _LEAST_EVIDENCE * (1 + rival_count / _FEW_ITEMS) ** _CROWD_POWER
         return float(max(evidence / required_evidence, cosine / _LEAST_COSINE))
