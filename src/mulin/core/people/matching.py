@@ -254,8 +254,8 @@ def _narrow_likely_candidates(
     if agreeing:
         return _keep_best_scored_candidates(agreeing)
 
-    # A conflict can outweigh the number: the same number (+1) at another door (-2) weighs -1. Such a candidate is
-    # still preferred. The number is only a row counter here, and is not used if the list has the name in other rows.
+    # A namesake with the row's number is likely even at another door, although that weighs 1 - 2 = -1. Such a candidate
+    # is still preferred, unless the list has the name in other rows.
     if is_only_row and row.number:
         numbered = [candidate for candidate in likely if candidate.person.number == row.number]
         if numbered:
@@ -263,8 +263,8 @@ def _narrow_likely_candidates(
     return likely
 
 
-def _build_match_result(candidates: list[_ScoredCandidate], *, sure: bool = True) -> MatchResult:
-    """Return the single candidate as the match, or a question if there are several or `sure` is false."""
+def _build_match_result(candidates: list[_ScoredCandidate], *, accept_single: bool = True) -> MatchResult:
+    """Return a question if the candidates are several people; one is the match if `accept_single`, else asked about."""
     # A person may have several entries; the best comes last and replaces the others.
     worst_first = sorted(candidates, key=lambda candidate: candidate.weight)
     best_by_person = {candidate.person.pk: candidate for candidate in worst_first}
@@ -275,36 +275,40 @@ def _build_match_result(candidates: list[_ScoredCandidate], *, sure: bool = True
         return MatchResult(ask=people, why=MatchDoubt.SEVERAL)
 
     (only_candidate,) = best_by_person.values()
-    if sure:
+    if accept_single:
         return MatchResult(only_candidate.person)
     return MatchResult(ask=(only_candidate.person,), why=only_candidate.why)
 
 
+def _is_one_person_without_rival(likely: list[_ScoredCandidate], rivals: list[_ScoredCandidate]) -> bool:
+    """Return whether the likely candidates are all one person, and the rivals include nobody else."""
+    # People are compared by `pk`, because one person may be a candidate several times.
+    likely_ids = {candidate.person.pk for candidate in likely}
+    rival_ids = {candidate.person.pk for candidate in rivals}
+    return len(likely_ids) == 1 and rival_ids <= likely_ids
+
+
 def _choose_among_weak_matches(
-    row: PersonInRow, best_likely: list[_ScoredCandidate], doubtful: list[_ScoredCandidate], *, is_only_row: bool
+    row: PersonInRow, likely: list[_ScoredCandidate], doubtful: list[_ScoredCandidate], *, is_only_row: bool
 ) -> MatchResult:
     """Match a row for which no candidate is sure, or ask the user.
 
-    `best_likely` are the likely candidates that `_narrow_likely_candidates` has kept; the others no longer count.
     `is_only_row` says that the list has no other row of this name.
     """
-    doubtful_namesakes = [candidate for candidate in doubtful if candidate.person.name == row.name]
-    # People are compared by `pk`, because one person may be a candidate several times.
-    likely_ids = {candidate.person.pk for candidate in best_likely}
-    has_doubtful_rival = any(candidate.person.pk not in likely_ids for candidate in doubtful_namesakes)
-    has_unrivalled_person = len(likely_ids) == 1 and not has_doubtful_rival
     is_confirmed_by_user = row.is_same_person
-    if has_unrivalled_person and (is_only_row or is_confirmed_by_user):
-        return _build_match_result(best_likely, sure=True)
+    doubtful_namesakes = [candidate for candidate in doubtful if candidate.person.name == row.name]
 
-    # People of another name are asked about only if there is no doubtful namesake.
-    doubtful_in_question = doubtful_namesakes or doubtful
-    candidates_in_question = best_likely + doubtful_in_question
-    if is_confirmed_by_user:
-        return _build_match_result(_keep_best_scored_candidates(candidates_in_question), sure=True)
+    # One Wang Guifang is likely, no other is in doubt, and the list has her only once or the user said yes: a match.
+    if _is_one_person_without_rival(likely, rivals=doubtful_namesakes) and (is_only_row or is_confirmed_by_user):
+        return _build_match_result(likely)
 
-    # A lone likely candidate gets here when several rows have the name. Its reason is then the default, `SEVERAL`.
-    return _build_match_result(candidates_in_question, sure=False)
+    # Anything else needs the user. People of another name are included only if there is no doubtful namesake.
+    candidates = likely + (doubtful_namesakes or doubtful)
+    if not is_confirmed_by_user:
+        return _build_match_result(candidates, accept_single=False)
+
+    # The user's "same person" does not say who was meant. The best score decides, and a tie is asked about again.
+    return _build_match_result(_keep_best_scored_candidates(candidates))
 
 
 def _judge_candidate_against_row(
@@ -322,7 +326,8 @@ def _judge_candidate_against_row(
         return None
     if verdict is _Fit.SURE:
         return _check_sure_match_against_other_rows(row, person, agreement, list_index)
-    if list_index.is_one_typed_person and person.name == row.name:  # a worker typed the row in; there is no list
+    # A worker typed the row in, so there is no list. This may ask even about a namesake whose verdict is None.
+    if list_index.is_one_typed_person and person.name == row.name:
         return _doubt_typed_namesake(row, person, agreement, verdict)
     if verdict is None:
         return None
@@ -354,19 +359,28 @@ def _check_sure_match_against_other_rows(
     row: PersonInRow, person: RegisteredPerson, agreement: _FieldAgreement, list_index: ImportedListIndex
 ) -> _Fit | MatchDoubt:
     """Return the doubt that the list's other rows raise about an otherwise sure match, or `_Fit.SURE`."""
-    # A match can be sure although a field conflicts. For example, the door agrees (+2) and the telephone
-    # conflicts (-2). If another row then has the person's telephone, either row may be the person's.
+    # A match can be sure although its conflicts weigh as much as its agreements, as with the same door but another
+    # telephone. If another row describes the person too, either row may be the person's.
     is_evidence_inconclusive = agreement.weight <= 0
     if is_evidence_inconclusive and list_index.has_other_row_for(person, row):
         return MatchDoubt.PHONE if agreement.phone == _CONFLICTS else MatchDoubt.MOVED
 
-    # Without a birth year to compare, the person may equally be another row of this name at the door or telephone.
-    if agreement.year == _UNKNOWN:
-        if list_index.has_namesake_of_other_year(row):
-            return MatchDoubt.SEVERAL
-        if agreement.phone != _AGREES and list_index.has_namesake_at_door(row):
-            return MatchDoubt.SEVERAL
+    if agreement.year == _UNKNOWN and _could_be_other_row_of_same_name(row, agreement, list_index):
+        return MatchDoubt.SEVERAL
     return _Fit.SURE
+
+
+def _could_be_other_row_of_same_name(
+    row: PersonInRow, agreement: _FieldAgreement, list_index: ImportedListIndex
+) -> bool:
+    """Return whether a person whose birth year cannot be compared may be another row that has this row's name."""
+    # Two rows share the name and a door or telephone, and differ in birth year. Only the year could tell them apart.
+    if list_index.has_namesake_of_other_year(row):
+        return True
+
+    # Two rows share the name and the door, and differ in telephone. The person's own telephone can tell them apart.
+    is_identified_by_phone = agreement.phone == _AGREES
+    return not is_identified_by_phone and list_index.has_namesake_at_door(row)
 
 
 def _doubt_typed_namesake(
@@ -405,6 +419,7 @@ def _judge_same_name_candidate(row: PersonInRow, person: RegisteredPerson, agree
     if person.left:
         may_be_back = agreement.year != _CONFLICTS and (agrees or _has_few_conflicts(agreement))
         return MatchDoubt.LEFT if may_be_back else None
+    # In another community the door cannot agree, so something else has to.
     if get_community_path(person.path) != get_community_path(row.path):
         may_have_moved_here = agreement.year != _CONFLICTS and agrees_besides_door
         return MatchDoubt.ELSEWHERE if may_have_moved_here else None
@@ -504,11 +519,12 @@ def are_names_similar(name: str, other_name: str) -> bool:
 def _compare_row_with_person(row: PersonInRow, person: RegisteredPerson) -> _FieldAgreement:
     year = compare_values_if_known(row.year, person.year or None)
     if not person.year and row.year and row.year > person.since:
-        year = _CONFLICTS  # nobody is born after being registered
+        year = _CONFLICTS  # `since` is the year of registration, and nobody is born after being registered
 
     number = compare_values_if_known(row.number, person.number)
     if number == _CONFLICTS:
-        # A number is "<list>#<number in it>"; those of different lists, and row counters, cannot conflict.
+        # A number is stored behind the name of its list, as "<list>#A017". Numbers of different lists cannot conflict,
+        # and nor can row counters.
         row_list, _mark, _number = row.number.partition("#")
         person_list, _mark, _number = person.number.partition("#")
         if row_list != person_list or is_mere_row_counter(row.number):

@@ -157,19 +157,24 @@ def _names_somebody_else(word: str, person: Person, neighbours: Sequence[Person]
     return _addresses_somebody_else(form_of_address, person)
 
 
+def _has_title_of_other_sex(form_of_address: re.Match[str], person: Person) -> bool:
+    """Return whether a title contradicts a resident's recorded sex, as 何叔叔 (Uncle He) does for a woman."""
+    has_title = form_of_address["before_title"] is not None  # 老何 (old He) and 小何 (young He) have only a prefix
+    if not has_title or not person.sex:
+        return False
+    return bool(_UNFITTING_ADDRESS_BY_SEX[person.sex].search(form_of_address.string))
+
+
 def _addresses_somebody_else(form_of_address: re.Match[str], person: Person) -> bool:
     """Return whether a form of address, such as 王阿姨 (Auntie Wang) or 老王 (old Wang), is not the resident's.
 
-    The line also has the resident's full name, so the form of address need not identify them. With the right
-    surname, it means somebody else only if its title contradicts the recorded sex.
+    The line also has the resident's full name, so a form of address that is too vague to identify them does no harm.
     """
     word = form_of_address.string
     surname = _get_addressed_surname(form_of_address)
+    # Any character of the name is accepted, so 王桂芳 may be both 王阿姨 and 芳姐 (Sister Fang).
     if surname in person.name:
-        has_title = form_of_address["before_title"] is not None  # 王阿姨 has one, 老王 has none
-        if not has_title or not person.sex:
-            return False
-        return bool(_UNFITTING_ADDRESS_BY_SEX[person.sex].search(word))
+        return _has_title_of_other_sex(form_of_address, person)
 
     # The pattern also matches ordinary words, such as 小区, so the supposed surname has to be a real one.
     # `starts_with_surname` expects a whole name, which the placeholder 某 supplies: 李某 is "a certain Li".
@@ -215,39 +220,55 @@ def _mentions_another_resident(person: Person, mentioned: list[Person]) -> bool:
     for other in mentioned:
         # Writing 高明亮 mentions both 高明亮 and any resident called 高明. Neither is a second name on the line.
         is_within_own_name = other.name_key in person.name_key
-        is_long_or_housemates = len(other.name_key) > 2 or other.place_id == person.place_id
-        if is_long_or_housemates and not is_within_own_name:
+        is_long_name = len(other.name_key) > 2
+        is_housemate = other.place_id == person.place_id
+        if (is_long_name or is_housemate) and not is_within_own_name:
             return True
     return False
 
 
+def _narrow_by_phone_and_door(party: SignUpParty, found: _FoundResidents) -> list[Person]:
+    """Return the named residents who have the line's telephone, if any does, and live at its door, if it gives one."""
+    named_with_phone = [resident for resident in found.named if resident in found.by_phone]
+    residents = named_with_phone or found.named
+    if party.door:
+        return [resident for resident in residents if _lives_at_typed_address(resident, party.door)]
+    return residents
+
+
+def _describe_doubt_about_resident(party: SignUpParty, person: Person, found: _FoundResidents) -> str:
+    """Return why the worker must check a line whose name, and door if it has one, fit only `person`; else ""."""
+    is_door_confirmed = bool(party.door)
+    is_phone_confirmed = person in found.by_phone
+    confirmed = is_door_confirmed or is_phone_confirmed
+
+    may_name_another = _may_name_another_person(party, person, found.neighbours, confirmed=confirmed)
+    if may_name_another or _mentions_another_resident(person, found.mentioned):
+        return _("含有其他姓名或昵称。")
+
+    is_phone_of_other_household = found.by_phone and all(owner.place_id != person.place_id for owner in found.by_phone)
+    if is_phone_of_other_household:
+        return _("该电话属于另一户居民。")
+
+    # A telephone other than the recorded one is accepted only if the door fits.
+    has_other_phone = party.phone and person.phone and not is_phone_confirmed
+    if has_other_phone and not is_door_confirmed:
+        return _("电话与档案不一致。")
+    return ""
+
+
 def _match_by_full_name(party: SignUpParty, found: _FoundResidents) -> LineMatch:
     """Match a line that names at least one resident in full; the match, if any, is one of `found.named`."""
-    named = found.named
-    by_phone = found.by_phone
-
-    # The telephone, if it is that of a named resident, and then the door narrow down which of them is meant.
-    fitting = [resident for resident in named if resident in by_phone]
-    if not fitting:
-        fitting = named
-    if party.door:
-        fitting = [resident for resident in fitting if _lives_at_typed_address(resident, party.door)]
-
-    if len({resident.name_key for resident in named}) > 1:
+    fitting = _narrow_by_phone_and_door(party, found)
+    if len({resident.name_key for resident in found.named}) > 1:
         return LineMatch(question=_("包含多位居民的姓名。"))
     if len(fitting) != 1:
         question = _("有多位同名居民。") if fitting else _("门牌与档案不一致。")
         return LineMatch(question=question)
 
     person = fitting[0]
-    confirmed = bool(party.door) or person in by_phone
-    may_name_another = _may_name_another_person(party, person, found.neighbours, confirmed=confirmed)
-    if may_name_another or _mentions_another_resident(person, found.mentioned):
-        return LineMatch(question=_("含有其他姓名或昵称。"))
-    if by_phone and all(resident.place_id != person.place_id for resident in by_phone):
-        return LineMatch(question=_("该电话属于另一户居民。"))
-    if party.phone and person.phone and not confirmed:
-        return LineMatch(question=_("电话与档案不一致。"))
+    if doubt := _describe_doubt_about_resident(party, person, found):
+        return LineMatch(question=doubt)
 
     before, after = _split_words_at_name(party, person) or ([], [])
     return LineMatch(resident=person, remarks=(*before, *after))

@@ -128,7 +128,10 @@ class SignUpListForm(PasteForm):
         return sum(not line.answer for line in self.plan.new) if self.plan else 0
 
     def clean(self) -> None:
-        """Require an answer for each line; one that may not be a sign-up never becomes a guest by default."""
+        """Require a choice for each line, or make the unanswered lines guests if `rest_as_guests` is ticked.
+
+        A line that `may_be_void` is possibly not a sign-up at all, or repeats one. It always needs a choice.
+        """
         data = self.cleaned_data
         for line, (person_field, _size_field) in self.list_rows():
             if person_field.name in data and not data[person_field.name]:
@@ -171,17 +174,25 @@ def _record_skipped_lines(request: Request, form: SignUpListForm) -> None:
     """
     prefix = _build_skipped_line_token_prefix(request)
     now = timezone.now()
-    choices = [(line, form.cleaned_data[person_field.name]) for line, (person_field, _size_field) in form.list_rows()]
-    withdrawn = []
+    taken_keys = []
+    newly_skipped_keys = []
+    for line, (person_field, _size_field) in form.list_rows():
+        # A line is preselected as skipped if it has a row already, which it keeps, or if it looks like the organiser's
+        # line or a duplicate. Leaving it so is not a new decision of the worker's.
+        was_preselected_as_skipped = line.answer == SKIP
+        if form.cleaned_data[person_field.name] != SKIP:
+            taken_keys.append(line.key)
+        elif not was_preselected_as_skipped:
+            newly_skipped_keys.append(line.key)
+
+    withdrawn_keys = []
     if form.plan:
-        withdrawn = [key for key in form.plan.withdrawn if form.cleaned_data[f"remove{key}"]]
+        withdrawn_keys = [key for key in form.plan.withdrawn if form.cleaned_data[f"remove{key}"]]
 
     with write_to_register(by=request.viewer, now=now):
-        Once.objects.filter(key__in=[prefix + line.key for line, chosen in choices if chosen != SKIP]).delete()
-        # `line.answer` is the preselected choice. Only a skip that was the worker's own decision is recorded.
-        newly_skipped = [line.key for line, chosen in choices if chosen == SKIP and line.answer != SKIP]
-        for key in [*withdrawn, *newly_skipped]:
-            idempotency.claim_form_token(prefix + key, now=now)
+        Once.objects.filter(key__in=[prefix + key for key in taken_keys]).delete()
+        for key in [*withdrawn_keys, *newly_skipped_keys]:
+            idempotency.claim_form_token(prefix + key, now=now)  # creates the row of `Once`
 
 
 def _save_pasted_lines(request: Request, form: SignUpListForm, target: PasteTarget) -> bool:

@@ -66,12 +66,37 @@ def _store_merge(context: MergeContext, taken: Collection[str], *, two_homes: bo
     Merge.objects.create(
         other=context.other,
         kept=context.kept,
-        one_of_each=True,  # rows that a person may have only once were reduced to one
+        # The integrity checks read this. It is False only on the merges of older versions, which could leave a person
+        # with two of a row that may exist only once.
+        one_of_each=True,
         made_at=context.now,
         made_by=context.by.ref,
         steps=context.dump_undo_steps(),
         two_homes=two_homes,
     )
+
+
+def _merge_and_settle_residence(context: MergeContext, taken: Collection[str], *, two_homes: bool) -> None:
+    """Store a merge, and make the merged person either live here or have left.
+
+    A record's `left_on` is None while the person lives here, and the two records may disagree. The one whose home is
+    chosen decides. A departure ends things in other apps, so those have to follow the decision.
+    """
+    kept = context.kept
+    other = context.other
+    either_lived_here = kept.left_on is None or other.left_on is None
+    record_with_home = other if HOME in taken else kept
+
+    # The person lives here, so a departure on either record is treated as over.
+    if record_with_home.left_on is None:
+        departures.record_return_of_departed_people((kept, other), by=context.by, now=context.now)
+
+    _store_merge(context, taken, two_homes=two_homes)
+    kept.refresh_from_db()
+
+    # The person has left, so whatever was still running for a record that lived here ends now.
+    if kept.left_on and either_lived_here:
+        _apply_person_departure(kept, departures.has_died(kept), context.by, context.now)
 
 
 def merge_people(
@@ -103,20 +128,7 @@ def merge_people(
         if kept_person.merged_into_id or absorbed.merged_into_id:
             raise Refusal(_("其中一份档案已与其他档案合并，请刷新页面。"))
 
-        context = MergeContext(kept_person, absorbed, by, now)
-        # `left_on` is None while a person lives here, and the two records may disagree. The one whose home is chosen
-        # decides. If it says that the person lives here, what a departure suspended for the other record resumes.
-        record_with_home = absorbed if HOME in taken else kept_person
-        if record_with_home.left_on is None:
-            departures.record_return_of_departed_people((kept_person, absorbed), by=by, now=now)
-        lived_here_before_merge = kept_person.left_on is None or absorbed.left_on is None
-
-        _store_merge(context, taken, two_homes=two_homes)
-
-        # If instead the chosen record says that the person has left, what still ran for the other record ends now.
-        kept_person.refresh_from_db()
-        if kept_person.left_on and lived_here_before_merge:
-            _apply_person_departure(kept_person, departures.has_died(kept_person), by, now)
+        _merge_and_settle_residence(MergeContext(kept_person, absorbed, by, now), taken, two_homes=two_homes)
 
         search.index_person(kept_person)
         search.remove_person_from_index(absorbed)
@@ -152,12 +164,15 @@ def _apply_person_departure(person: Person, died: bool, by: Viewer, now: datetim
 def _reassign_departures_after_unmerge(context: MergeContext, since: datetime) -> None:
     """After an unmerge, restore what a departure ended for the person who stays, and end it for one who left.
 
-    A departure noted since the merge ended things that belonged to both records. It is therefore undone as a whole,
-    and applied anew to each of the separated records that has left.
+    A `Departure` row records what was ended when a person left. One noted since the merge is on the kept record, but
+    ended things that belonged to both. It is therefore undone as a whole. Each separated record's own `left_on` then
+    says whether that person has left, in which case the departure is applied anew to that record alone.
     """
     later_departures = Departure.objects.filter(person=context.kept, noted_at__gte=since)
+    # Undoing the departures deletes their rows, so these two are read first.
     noted_times = sorted(set(later_departures.values_list("noted_at", flat=True)))
     kept_died = later_departures.filter(died=True).exists()
+
     warnings = departures.undo_departures(later_departures, by=context.by, now=context.now)
     context.said += warnings  # for the worker: what could not be restored
 

@@ -65,8 +65,8 @@ def _build_age_filter(value: str, context: FactContext) -> ConditionMatch:
     """Match people by a band or a range of ages.
 
     With only a birth year, a person has one of two ages: in 2026, somebody born in 1966 is 59 or 60. A range such as
-    "60..69" counts that person as unknown. A band is a filter of the residents' list, which shows that person as 60,
-    the age reached this year. So the band "60" counts them as 60, to agree with the list.
+    "60..69" counts that person as unknown. A band, such as "60" for the same ages, is a filter of the residents' list,
+    which shows that person as 60 today. The band agrees with the list, unless the user asked about a particular day.
     """
     if value == UNKNOWN:
         return ConditionMatch(_NO_YEAR)
@@ -81,20 +81,29 @@ def _build_age_filter(value: str, context: FactContext) -> ConditionMatch:
     old_enough = build_min_age_filter(min_age, day) if min_age else Q()
     certainly_in_range = old_enough & build_under_age_filter(first_age_too_old, day)
 
-    # For 60 to 69 in 2026, the people of 1956 leave the range this year and those of 1966 enter it.
-    leaving_birth_year = day.year - first_age_too_old
-    entering_birth_year = day.year - min_age
+    # For the ages 60 to 69 in 2026, people with only a birth year are counted as follows:
+    #
+    #     born          age        listed as   band "60"   range "60..69"
+    #     1956          69 or 70   70          no          unknown
+    #     1957 - 1965   60 to 69   61 to 69    yes         yes
+    #     1966          59 or 60   60          yes         unknown
+    year_turning_too_old = day.year - first_age_too_old  # 1956
+    year_turning_min_age = day.year - min_age  # 1966
     if _is_band_as_listed(value, context):
-        shown_in_range = Q(birth_date=None, birth_year__range=(leaving_birth_year + 1, entering_birth_year))
+        shown_in_range = Q(birth_date=None, birth_year__range=(year_turning_too_old + 1, year_turning_min_age))
         return ConditionMatch(yes=certainly_in_range | shown_in_range, unknown=_NO_YEAR)
 
-    # This also covers the years between, but whoever is in both `yes` and `unknown` counts as yes.
-    maybe_in_range = Q(birth_date=None, birth_year__range=(leaving_birth_year, entering_birth_year))
+    # This includes 1957 - 1965, but whoever is in both `yes` and `unknown` counts as yes.
+    maybe_in_range = Q(birth_date=None, birth_year__range=(year_turning_too_old, year_turning_min_age))
     return ConditionMatch(yes=certainly_in_range, unknown=_NO_YEAR | maybe_in_range)
 
 
 def _merge_age_ranges(values: list[str], context: FactContext) -> list[str]:
-    """Merge adjacent age ranges: a person aged 79 or 80 is certain only in 70..79 and 80.. taken together."""
+    """Merge adjacent age ranges; this is called with a condition's values before each is turned into a filter.
+
+    Somebody with only a birth year may be either 79 or 80. That person is unknown in both "70..79" and "80..", but
+    certainly in the merged range. A band puts such a person on one side, so bands need no merging.
+    """
     unmerged = [value for value in values if value == UNKNOWN or _is_band_as_listed(value, context)]
     parsed = [_parse_age_range(value) for value in values if value not in unmerged]
     spans = [(low or 0, OLDEST if high is None else high) for low, high in filter(None, parsed)]
@@ -157,42 +166,49 @@ def _load_birthdays(context: FactContext) -> dict[int, Value]:
     }
 
 
+# `headings` are what forms call a fact, and `on_walls` masks its value on a list that is posted in public. `of_anybody`
+# says that a form may ask for it about somebody other than the resident, and `verbatim` that a form gets it as it is.
 FACTS = (
     build_detail_fact(
         "birth_date", gettext_lazy("出生日期"), vocabulary.BIRTH_DATE, erasable=False, on_walls=masks.mask_to_year
     ),
     Fact(
-        "birth_year",
-        gettext_lazy("出生年份"),
-        FactType.NUMBER,
-        vocabulary.BIRTH_YEAR,
-        lambda context: {person.pk: person.birth_year for person in context.people},
-        build_range_criterion("birth_year"),
+        key="birth_year",
+        label=gettext_lazy("出生年份"),
+        type=FactType.NUMBER,
+        headings=vocabulary.BIRTH_YEAR,
+        load=lambda context: {person.pk: person.birth_year for person in context.people},
+        criterion=build_range_criterion("birth_year"),
         read=parsing.parse_birth_year,
         on_walls=masks.show_value,
         of_anybody=True,
     ),
     Fact(
-        "age",
-        gettext_lazy("年龄"),
-        FactType.NUMBER,
-        ("年龄", "周岁", "实足年龄", "实际年龄", "岁数", "现年"),
-        lambda context: {person.pk: _compute_age_if_certain(person, context.day) for person in context.people},
-        Criterion(_build_age_filter, _describe_age_range, (*BANDS, "90..", UNKNOWN), _merge_age_ranges),
+        key="age",
+        label=gettext_lazy("年龄"),
+        type=FactType.NUMBER,
+        headings=("年龄", "周岁", "实足年龄", "实际年龄", "岁数", "现年"),
+        load=lambda context: {person.pk: _compute_age_if_certain(person, context.day) for person in context.people},
+        criterion=Criterion(
+            match=_build_age_filter,
+            describe=_describe_age_range,
+            offered=(*BANDS, "90..", UNKNOWN),
+            join=_merge_age_ranges,
+        ),
         read=lambda text: parsing.parse_int(text.removesuffix("岁").removesuffix("周")),
         on_walls=masks.show_value,
         of_anybody=True,
     ),
     Fact(
-        "birthday",
-        gettext_lazy("生日"),
-        FactType.TEXT,
-        ("出生月日",),
-        _load_birthdays,
-        Criterion(
-            _build_birthday_filter,
-            _describe_birthday_filter,
-            (
+        key="birthday",
+        label=gettext_lazy("生日"),
+        type=FactType.TEXT,
+        headings=("出生月日",),
+        load=_load_birthdays,
+        criterion=Criterion(
+            match=_build_birthday_filter,
+            describe=_describe_birthday_filter,
+            offered=(
                 *(f"{age}-{period}" for age in (80, 90, 100, 60) for period in ("month", "next", "year")),
                 *("any-month", "any-next"),
             ),
