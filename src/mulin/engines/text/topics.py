@@ -140,14 +140,16 @@ def topics(
 
     # Identical messages are clustered as one, and only afterwards mapped back to their senders.
     contents = [(message.title, message.text) for message in messages]
-    distinct_indices = {content: index for index, content in enumerate(dict.fromkeys(contents))}
-    distinct_index_of_message = np.array([distinct_indices[content] for content in contents], np.int64)
+    distinct_contents = list(dict.fromkeys(contents))
     distinct_vectors = build_message_vectors(
-        [title for title, _text in distinct_indices], [text for _title, text in distinct_indices]
+        [title for title, _text in distinct_contents], [text for _title, text in distinct_contents]
     )
 
-    clusters = _cluster_messages(distinct_vectors)[distinct_index_of_message]
-    vectors = distinct_vectors[distinct_index_of_message]
+    # For the messages A, B, A this is [0, 1, 0]. Indexing by it gives each message the result of its content.
+    index_by_content = {content: index for index, content in enumerate(distinct_contents)}
+    content_indices = np.array([index_by_content[content] for content in contents], np.int64)
+    clusters = _cluster_messages(distinct_vectors)[content_indices]
+    vectors = distinct_vectors[content_indices]
 
     now = now or max(message.time for message in messages)
     candidates = []
@@ -195,7 +197,8 @@ def _compute_centroids(
     row_of_member = np.searchsorted(wanted_clusters, clusters[is_member])
     member_count = len(row_of_member)
 
-    # `membership` has a row for each cluster, with a 1 for each of its messages, so the product sums them.
+    # `membership` has a row for each cluster, with a 1 for each of its messages, so the product sums them. For example,
+    # members of the clusters 4, 7, 4 have the `row_of_member` [0, 1, 0], which gives [[1, 0, 1], [0, 1, 0]].
     ones = np.ones(member_count, np.float32)
     membership = scipy.sparse.csr_matrix(
         (ones, (row_of_member, np.arange(member_count))), shape=(len(wanted_clusters), member_count)
@@ -216,12 +219,15 @@ def _merge_similar_clusters(vectors: scipy.sparse.csr_matrix, clusters: npt.NDAr
     # An edge's `row` and `col` are positions in `large_clusters`, and its `data` is their cosine.
     similar_pairs = build_neighbour_graph(centroids, NEIGHBOURS, SAME_CENTRE).tocoo()
 
-    merged_into = np.arange(len(sizes))  # by cluster number; at first each cluster stands for itself
     # lexsort sorts by its last key first: the most similar pair leads, and row and column break ties.
-    edges = np.lexsort((similar_pairs.col, similar_pairs.row, -similar_pairs.data))
-    for edge in edges.tolist():
-        first = merged_into[large_clusters[similar_pairs.row[edge]]]
-        second = merged_into[large_clusters[similar_pairs.col[edge]]]
+    order = np.lexsort((similar_pairs.col, similar_pairs.row, -similar_pairs.data))
+    cluster_pairs = zip(large_clusters[similar_pairs.row[order]], large_clusters[similar_pairs.col[order]], strict=True)
+
+    # `merged_into[n]` is the cluster that now holds the messages of cluster n: [0, 1, 0] after 2 is merged into 0.
+    merged_into = np.arange(len(sizes))
+    for one, other in cluster_pairs:
+        first = merged_into[one]
+        second = merged_into[other]
         if first != second and sizes[first] + sizes[second] <= MAX_TOPIC_SIZE:
             kept_cluster = min(first, second)
             absorbed = max(first, second)
@@ -246,12 +252,13 @@ def _compute_similarities_to_centre(
     rows: scipy.sparse.csr_matrix, columns: npt.NDArray[np.int64], centre: npt.NDArray[np.float64]
 ) -> npt.NDArray[Any]:
     """Return each row's dot product with the centre, which has a value for each of `columns`."""
-    products = rows.data * centre[np.searchsorted(columns, rows.indices)]  # one for each stored value
-
-    row_count = rows.shape[0]
-    values_per_row = np.diff(rows.indptr)
-    row_of_product = np.repeat(np.arange(row_count), values_per_row)
-    return np.bincount(row_of_product, weights=products, minlength=row_count)  # summed by row
+    # Narrow the matrix to `columns`, so that it lines up with `centre`. For example, if `columns` is [7, 900], a value
+    # in column 900 moves to column 1. The values (`data`) and their division into rows (`indptr`) stay as they are.
+    new_column_numbers = np.searchsorted(columns, rows.indices)
+    narrow_rows = scipy.sparse.csr_matrix(
+        (rows.data, new_column_numbers, rows.indptr), shape=(rows.shape[0], len(columns))
+    )
+    return np.asarray(narrow_rows @ centre)
 
 
 def _summarise_message_cluster(

@@ -79,6 +79,8 @@ class _RowClassifier:
 
     `heads.rows` are the rows that hold headings. The whole header, from `heads.top` to `heads.bottom`, also includes
     any rows of hints directly above or below them.
+
+    A row is "ruled" if most of its cells have borders. The table is ruled if one of its first three rows is.
     """
 
     def __init__(
@@ -149,18 +151,22 @@ class _RowClassifier:
         first_text = _read_first_text(content)
         if _FOOTER_TEXT.match(first_text) or self.is_banner(row, content):
             return True
+        if self._has_sign_of_entry(row, content):
+            return False
 
+        # What remains is a sparse row without borders. If the table's rows have borders, this is not one of them.
+        if self.is_ruled_table:
+            return True
+
+        # In a table without borders it may be an incomplete entry, so only a single long text counts as a note.
+        return len(content) == 1 and len(first_text) > _MAX_HEADING_LENGTH
+
+    def _has_sign_of_entry(self, row: int, content: dict[int, Value]) -> bool:
+        """Return whether a row is more than half filled, has borders, or has a serial number."""
         is_mostly_filled = 2 * len(content) > len(self.columns)
         if is_mostly_filled or self.grid.is_ruled(row, self.columns):
-            return False
-
-        has_serial_number = any(str(self.grid.read_row(row).get(column, "")).isdigit() for column in self.serials)
-        if has_serial_number:
-            return False
-
-        # The row is not ruled, so in a ruled table it stands outside.
-        is_lone_note = len(content) == 1 and len(first_text) > _MAX_HEADING_LENGTH
-        return self.is_ruled_table or is_lone_note
+            return True
+        return any(str(self.grid.read_row(row).get(column, "")).isdigit() for column in self.serials)
 
     def is_new_table(self, row: int) -> bool:
         """Return whether a row looks like the header of another table.
@@ -184,7 +190,7 @@ class _RowClassifier:
         body = self.body
         while row <= grid.last:
             content = self.read_content(row)
-            # Merged cells may make one entry several rows high.
+            # An entry is several rows high only if all its cells are merged that far, so the shortest cell decides.
             next_row = min(grid.find_area(row, column).bottom for column in self.columns) + 1
             if content and self.is_repeated_header(row):
                 header_height = self.heads.bottom - self.heads.rows[0] + 1
@@ -270,9 +276,10 @@ class _RowClassifier:
     def mark_example_rows(self, notes: str) -> None:
         """Find the examples among the first few entries; `notes` are the texts above and below the table.
 
-        A row is an example if it or the notes say so, or if it has two of three hints: red print, a made-up value such
-        as 张三, and notes that mention an example. A row with only red print or only a made-up value is a suspect. It
-        is taken for an example only if the table has no real entry, and either way `unsure_example` reports the doubt.
+        A row is an example if it says so, or if it is the only entry and the notes call the first row an example. It is
+        also one if it has two of three hints: red print, a made-up value such as 张三, and notes that mention an
+        example. A row with only red print or only a made-up value is a suspect. It is taken for an example only if the
+        table has no real entry, and either way `unsure_example` reports the doubt.
         """
         entries = self.body.entries
         suspect_rows = []
@@ -335,8 +342,8 @@ class _RowClassifier:
         if row_count > 1 and fills_under_half:
             return True
 
-        # A single row shows no repetition. It counts only if the form asks for a name or number, but the row has
-        # nothing except places.
+        # A table with a single entry shows no repetition. That entry counts as prepared only if the form asks for a
+        # name or number, but it has nothing except places.
         only_names_places = all(_PLACE_HEADING.search(headings.get(column, "")) for column in values_by_column)
         return len(self.body.entries) == 1 and bool(identity_columns) and only_names_places
 
@@ -363,34 +370,49 @@ def _is_instruction_row(grid: SheetView, row: int, text: str) -> bool:
 
 
 def _classify_all_parts(classifier: _RowClassifier) -> list[int]:
-    """Classify a table's rows, going on wherever its header is repeated; return the filled rows left below it.
-
-    A repeated header without a title of its own continues the table, as on the next printed page. With one, it begins
-    another table. The exception is one list in sections, each titled with an age band (80-89岁) or a neighbourhood
-    grid (第一网格, an area of homes, not the sheet's `grid`).
-    """
+    """Classify a table's rows, going on wherever its header is repeated; return the filled rows left below it."""
     grid = classifier.grid
-    heads = classifier.heads
-    end = classifier.classify_rows_from(heads.bottom + 1)
-    rows_below = [row for row in sorted(grid.sheet.cells) if row >= end and grid.read_row(row)]
+    first_row_outside = classifier.classify_rows_from(classifier.heads.bottom + 1)
+    rows_below = [row for row in sorted(grid.sheet.cells) if row >= first_row_outside and grid.read_row(row)]
 
-    while next_header_row := classifier.find_repeated_header(rows_below):
-        title_rows = [
-            row for row in rows_below if row < next_header_row and _is_title_of_second_table(grid, row, heads)
-        ]
-        if title_rows:
-            first_title_row = heads.top - 1  # directly above the table's first header
-            next_title_row = title_rows[-1]  # the nearest above the repeated header
-            section_headings = {row: _read_section_heading(grid, row) for row in (first_title_row, next_title_row)}
-            are_both_sections = all(section_headings.values())
-            if not are_both_sections:
+    while header_row := classifier.find_repeated_header(rows_below):
+        # A repeated header without a title of its own continues the table, as on the next printed page.
+        title_row = _find_title_above_repeated_header(classifier, header_row, rows_below)
+        if title_row is not None:
+            section_headings = _read_headings_if_sections(classifier, title_row)
+            if not section_headings:  # the title begins another table
                 break
             classifier.body.sections |= section_headings
 
-        end = classifier.classify_rows_from(next_header_row)
-        rows_below = [row for row in rows_below if row >= end]
+        first_row_outside = classifier.classify_rows_from(header_row)
+        rows_below = [row for row in rows_below if row >= first_row_outside]
 
     return rows_below
+
+
+def _find_title_above_repeated_header(
+    classifier: _RowClassifier, header_row: int, rows_below_table: Sequence[int]
+) -> int | None:
+    """Return the nearest row above a repeated header that gives it a title of its own, or None."""
+    rows_between = [row for row in rows_below_table if row < header_row]
+    title_rows = [row for row in rows_between if _is_title_of_second_table(classifier.grid, row, classifier.heads)]
+    return title_rows[-1] if title_rows else None
+
+
+def _read_headings_if_sections(classifier: _RowClassifier, title_row: int) -> dict[int, str]:
+    """Return the titles of the first part and a later one, by row, if they are sections of one list; otherwise {}.
+
+    In such a list every part, including the first, is titled with an age band or a neighbourhood such as 第一网格:
+
+        80-89岁         <- first_title_row
+        序号 | 姓名
+        1    | 王芳
+        90岁以上        <- title_row
+        序号 | 姓名
+    """
+    first_title_row = classifier.heads.top - 1
+    headings = {row: _read_section_heading(classifier.grid, row) for row in (first_title_row, title_row)}
+    return headings if all(headings.values()) else {}
 
 
 def _separate_examples_from_entries(

@@ -44,26 +44,27 @@ def split_side_by_side_lists(columns: Sequence[Column]) -> tuple[list[Column], t
     if not all(len(column.heads) > 1 for column in columns):
         return list(columns), ()
 
-    # A panel is one repetition of the columns below the top headings, given by its column offset.
+    # A panel is one repetition of the columns below the top headings. The example has two, at the offsets 0 and 2.
     inner_columns = [
         replace(column, heads=column.heads[1:], serial=column.heads[1:] == ("序号",)) for column in columns
     ]
-    panels = find_repeated_column_group_offsets(inner_columns)
-    width = len(columns) // len(panels)
+    offsets = find_repeated_column_group_offsets(inner_columns)
+    width = len(columns) // len(offsets)
     top_headings = [column.heads[0] for column in columns]
-    labels = top_headings[::width]
-    each_panel_has_label = top_headings == [label for label in labels for _ in range(width)]
-    labels_differ = len(panels) > 1 and len(set(labels)) == len(panels)
+    labels = top_headings[::width]  # the top heading of each panel's first column
+    labels_span_their_panels = all(heading == labels[index // width] for index, heading in enumerate(top_headings))
+    labels_differ = len(set(labels)) == len(offsets)
 
     # The same layout may be a single list: with 老人 and 志愿者 each over 姓名 and 电话, a row describes one pair.
     # The panels are taken as separate lists only if each numbers its own rows, or if their headings sort people
     # into age bands or grids (网格, the areas of a community).
     has_serial_numbers = any(column.serial for column in inner_columns)
     are_separate_lists = has_serial_numbers or all(map(AGE_OR_GRID_HEADING.search, labels))
-    if not (each_panel_has_label and labels_differ and are_separate_lists):
+    has_several_panels = len(offsets) > 1
+    if not (has_several_panels and labels_span_their_panels and labels_differ and are_separate_lists):
         return list(columns), ()
 
-    parts = [Part(label, top=1, bottom=LAST_ROW, panel=panel) for label, panel in zip(labels, panels, strict=True)]
+    parts = [Part(label, top=1, bottom=LAST_ROW, panel=offset) for label, offset in zip(labels, offsets, strict=True)]
     return inner_columns, tuple(parts)
 
 
@@ -88,6 +89,7 @@ def find_statistics_table_repeat_offsets(
     """Return the column offsets at which a statistics table repeats sideways with other row labels.
 
     `labels` are the numbers of the columns with row labels, and the figures begin to the right of column `edge`.
+    That is the last label column, or a column of units (单位) after it.
     For example, in 社区 | 人数 | 社区 | 人数, `labels` is [1] and `edge` is 1. 人数 comes again two columns later,
     and column 1 + 2 holds row labels, so the result is [0, 2].
     """
@@ -98,19 +100,29 @@ def find_statistics_table_repeat_offsets(
         if column.heads == figure_columns[0].heads
     ]
 
-    def has_row_labels_at_column_offset(distance: int) -> bool:
-        # A repetition begins with its copy of the first label column. The first half needs at least one column of
-        # figures, `edge + 1`, so that copy must lie further to the right.
-        label_column = labels[0] + distance
-        if label_column <= edge + 1:
-            return False
-        texts = (grid.read_text(row, label_column) for row in body.entries)
-        return any(text and not looks_like_data_not_heading(text) for text in texts)
+    first_figure_column = edge + 1
 
-    return [0, *filter(has_row_labels_at_column_offset, distances)]
+    offsets = [0]
+    for distance in distances:
+        # A repetition has its own row labels, to the right of the first figures. In 社区 | 人数 | 人数 the heading
+        # comes again one column later, but the labels would then be in column 2, which holds those figures.
+        repeated_label_column = labels[0] + distance
+        if repeated_label_column > first_figure_column and _has_row_labels(grid, body, repeated_label_column):
+            offsets.append(distance)
+    return offsets
+
+
+def _has_row_labels(grid: SheetView, body: TableBody, column: int) -> bool:
+    """Return whether some entry has words in a column, such as a community's name, rather than data such as numbers."""
+    for row in body.entries:
+        text = grid.read_text(row, column)
+        is_data = not text or looks_like_data_not_heading(text)
+        if not is_data:
+            return True
+    return False
 
 
 def copy_row_with_selected_columns(row: Row, columns: range) -> Row:
-    """Return a copy of a table row that keeps only the given columns."""
+    """Return a copy of a table row that keeps only the given columns; `row.open` lists those with an empty cell."""
     values = {column: value for column, value in row.values.items() if column in columns}
     return replace(row, values=values, open=tuple(column for column in row.open if column in columns))

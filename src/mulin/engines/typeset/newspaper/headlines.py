@@ -163,18 +163,26 @@ def break_headline_into_lines(
     return _find_cheapest_breaks("".join(typed_lines), room, most, seams, widths)
 
 
+# One way to break a text: its total cost, the cost of its worst break, and its lines. Tuples compare in that order.
+_Breaks = tuple[int, int, tuple[str, ...]]
+
+
 def _find_cheapest_breaks(
     title: str, line_width: int, max_lines: int, seams: HeadlineBreakCosts, widths: CharWidths
 ) -> tuple[int, tuple[str, ...]] | None:
-    """Return the cost of the worst break and the lines of the cheapest way to break a title, or None."""
+    """Break a title at the lowest total cost; return the cost of its worst break and the lines, or None if too long.
+
+    Each break adds its own cost, and a little more the further the line before it is from an even share of the title.
+    The total only serves to choose the breaks. The caller judges the result by the worst one, such as a split word.
+    """
     space_before = _compute_chinese_latin_spacing(title)
     # `offsets[n]` is the width of the first n characters.
     offsets = [0, *accumulate(widths[char] + space for char, space in zip(title, space_before, strict=False))]
     total_width = offsets[-1]
-    # Breaking lines can remove the spaces, and a closing mark's empty half (`HALF`) may hang in the margin. A title
-    # that is too long for all lines together even without these is given up before the search.
-    least_width = total_width - sum(space_before) - HALF
-    if least_width > line_width * max_lines:
+
+    # Skip the search if the characters alone, less half an em that may hang in the margin, overfill all the lines.
+    characters_width = total_width - sum(space_before)
+    if characters_width - HALF > line_width * max_lines:
         return None
 
     def measure_line_width(start: int, end: int) -> int:
@@ -183,12 +191,12 @@ def _find_cheapest_breaks(
         return offsets[end] - offsets[start] - space_before[start] - hanging_width
 
     @cache
-    def find_best_line_breaks(start: int, lines_left: int) -> tuple[int, int, tuple[str, ...]] | None:
-        """Return the total cost, the cost of the worst break and the lines for the title from `start` on, or None.
+    def find_best_line_breaks(start: int, lines_left: int) -> _Breaks | None:
+        """Return the cheapest way to break the title from `start` on, or None if that does not fit in `lines_left`.
 
         Every possible end of the first line is tried, followed by the best breaks for the rest.
         """
-        if measure_line_width(start, len(title)) <= line_width:
+        if measure_line_width(start, len(title)) <= line_width:  # the last line has no break, and so costs nothing
             return 0, 0, (title[start:].strip(),)
 
         if lines_left <= 1:
@@ -204,7 +212,7 @@ def _find_cheapest_breaks(
 
             rest_cost, rest_worst_break, rest_lines = rest
             break_cost = seams.compute_break_cost(title, end)
-            even_width = total_width // max_lines
+            even_width = total_width // max_lines  # of each line, if the title were spread evenly over all of them
             unevenness = abs(measure_line_width(start, end) - even_width) // _UNEVENNESS_PER_COST
             total_cost = rest_cost + break_cost + unevenness
             worst_break_cost = max(break_cost, rest_worst_break)
@@ -284,7 +292,7 @@ def lay_out_headline(
             break_cost, lines = breaks
             options.append(_HeadlineOption(size, break_cost, lines))
 
-    # Prefer smaller print to line breaks other than the writer's.
+    # Prefer smaller print to line breaks other than the writer's. A title typed as one line stays on one if it can.
     typed_lines = split_title_lines(story.title)
     options_as_typed = [option for option in options if option.lines == typed_lines]
     best = _pick_headline_option(options_as_typed or options)
@@ -295,5 +303,6 @@ def lay_out_headline(
     byline_lines = break_into_lines(story.byline, int(width / SMALL), indent=0, widths=widths) if story.byline else ()
     is_doubtful = best.break_cost >= DOUBTFUL_BREAK_COST
     headline = Headline(best.lines, best.size, deck_lines, byline_lines, rows=0, doubtful=is_doubtful)
+    # The number of rows follows from `Headline.height`, so it is filled in afterwards.
     rows = math.ceil((headline.height + HEADLINE_PADDING) / grid.pitch - _ROW_OVERHANG)
     return replace(headline, rows=rows)
