@@ -11,6 +11,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from enum import Enum, auto
 
 from django.utils.translation import gettext as _
 
@@ -43,8 +44,8 @@ def ask_about_ambiguous_columns(draft: ImportDraft) -> None:
         elif field.personal and "name" in draft.mapped:  # a field that must be about that person
             _ask_whom_column_describes(draft, heads, field)
         else:
-            is_settled = field.code == "door" and _ask_about_address_column(draft, heads, field)
-            if not is_settled and field.code in draft.mapped:
+            lacks_address_column = field.code == "door" and _ask_about_address_column(draft, heads, field)
+            if not lacks_address_column and field.code in draft.mapped:
                 _ask_which_column_holds_field(draft, field, heads.find_columns_named(field, field.keys))
 
 
@@ -267,6 +268,18 @@ def _ask_about_doubtful_columns(
         ask_to_choose_column(draft, field, doubtful_columns, question)
 
 
+class _Variation(Enum):
+    """How a column's value varies among the rows that name the same other person.
+
+    For example, under the headings "name | head of household | birth year", the rows of a son and a daughter name the
+    same head. If they have two birth years, the column DIFFERS. If both have the same one, it REPEATS.
+    """
+
+    DIFFERS = auto()
+    REPEATS = auto()
+    UNKNOWN = auto()  # no two residents with a value name the same other person
+
+
 def _build_column_ownership_question(
     draft: ImportDraft, heads: SheetHeadings, field: ImportField, column: int, owner: ColumnOwner
 ) -> ImportQuestion:
@@ -289,25 +302,26 @@ def _build_column_ownership_question(
     text = _("“%(column)s”位于“%(other)s”之后，可能是后者的信息。该列是否为“%(subject)s”的%(field)s？") % placeholders
     question = ImportQuestion(key="", text=text, choices=((NONE, _("否，属于他人，不导入")),))
 
-    is_repeated = _is_value_repeated_per_other_person(draft, column, name_column, other_name_column)
-    if is_repeated is False:  # None means that the rows do not tell
+    variation = _compare_rows_of_same_other_person(draft, column, name_column, other_name_column)
+    if variation is _Variation.DIFFERS:
+        # One person has one value, so a value that changes while the other person stays the same is not theirs.
         evidence = _("“%(other)s”相同的各行，该列内容不同。") % placeholders
         return replace(question, preselected=head[column], evidence=evidence)
     if owner is ColumnOwner.EARLIER:
         return replace(question, preselected=NONE, evidence=_("“%(subject)s”位于该列之后。") % placeholders)
     # A family may share a telephone, but not a birth year or an identity number. If those repeat with the other
     # person's name, the column may well be that person's, so no default is offered.
-    if is_repeated and field.code in {"birth_year", "id_card"}:
+    if variation is _Variation.REPEATS and field.code in {"birth_year", "id_card"}:
         return replace(question, evidence=_("“%(other)s”相同的各行，该列内容也相同。") % placeholders)
 
     default = head[column] if owner is ColumnOwner.LIKELY else ""
     return replace(question, default=default)
 
 
-def _is_value_repeated_per_other_person(
+def _compare_rows_of_same_other_person(
     draft: ImportDraft, column: int, name_column: int, other_name_column: int
-) -> bool | None:
-    """Return whether import rows naming the same other person repeat a column's value; None if unknown."""
+) -> _Variation:
+    """Return whether a column's value mostly repeats or differs among the rows that name the same other person."""
     first_rows: dict[str, tuple[str, str]] = {}  # the name and the value in each other person's first row
     repeated_count = 0
     differing_count = 0
@@ -317,7 +331,7 @@ def _is_value_repeated_per_other_person(
             continue
 
         first_name, first_value = first_rows.setdefault(other_name, (name, value))
-        if name == first_name:
+        if name == first_name:  # the first row itself, or the same resident again: there is nobody to compare with
             continue
         if value == first_value:
             repeated_count += 1
@@ -325,5 +339,5 @@ def _is_value_repeated_per_other_person(
             differing_count += 1
 
     if not repeated_count and not differing_count:
-        return None
-    return repeated_count > differing_count
+        return _Variation.UNKNOWN
+    return _Variation.REPEATS if repeated_count > differing_count else _Variation.DIFFERS

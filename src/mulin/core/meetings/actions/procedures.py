@@ -66,6 +66,7 @@ def _clean_basis_for_rule_change(source: str, starts_on: date, now: datetime) ->
 
 
 def _refuse_rules_laxer_than_law(superior_rules: Any, changed_figures: Mapping[str, Any]) -> None:
+    """Refuse a figure that is laxer than in `superior_rules`: the shipped law, or the sub-district's rules."""
     kind = rule_kinds.get_rule_kind(superior_rules.code)
     for rule in kind.figures(superior_rules, ()):
         if rule.name in changed_figures and kind.laxer(superior_rules, rule.name, changed_figures[rule.name]):
@@ -73,13 +74,43 @@ def _refuse_rules_laxer_than_law(superior_rules: Any, changed_figures: Mapping[s
             raise Refusal(message % {"title": rule.title, "source": rule.source, "words": rule.words})
 
 
+def _require_newest_rules(code: str) -> Any:
+    """Return the version that starts last, which may be an app's shipped rules; raise 404 for an unknown code."""
+    versions_newest_first = list_rule_versions(code)
+    if not versions_newest_first:
+        raise Http404
+    return versions_newest_first[0]
+
+
+def _is_used_by_a_meeting(code: str, versions: Iterable[ProcedureVersion]) -> bool:
+    version_keys = [f"{code}@{version.starts_on}" for version in versions]  # as `Meeting.procedure` stores them
+    return Meeting.objects.filter(procedure__in=version_keys).exists()
+
+
+def _build_changed_rules(
+    code: str, newest_rules: Any, figures: Mapping[str, Any], *, starts_on: date, source: str
+) -> Any:
+    """Return the newest rules with other figures and another start; refuse them if nothing changes or they are lax."""
+    changed_figures = {name: value for name, value in figures.items() if getattr(newest_rules, name) != value}
+    brings_start_forward = starts_on < newest_rules.starts_on  # a change too, even with the same figures
+    if not changed_figures and not brings_start_forward:
+        raise Refusal(_("内容未修改。"))
+
+    # The limit is the law as shipped, not the newest version, so a figure that was tightened can be relaxed again.
+    shipped_rules = rule_kinds.get_rule_kind(code).shipped.get(code, newest_rules)
+    _refuse_rules_laxer_than_law(shipped_rules, changed_figures)
+
+    sources = {**newest_rules.sources, **dict.fromkeys(changed_figures, source)}
+    return replace(newest_rules, starts_on=starts_on, sources=sources, **changed_figures)
+
+
 def create_procedure_version(
     *, code: str, figures: Mapping[str, Any], starts_on: date, source: str, by: Viewer, now: datetime
 ) -> Any:
     """Change the numeric rules (quorum, periods) of a meeting procedure or of an app, from a given day on.
 
-    Each changed figure gets the new source. The version builds on the newest one, and replaces those
-    starting on or after that day as long as no meeting follows them.
+    Each changed figure gets the new source. The version builds on the newest one, and replaces those that start on or
+    after that day. It is refused if a meeting uses one of those.
     """
     if not by.can_somewhere(VERB):
         raise Http404
@@ -88,36 +119,21 @@ def create_procedure_version(
     with transaction.atomic():
         versions = ProcedureVersion.objects.filter(code=code)
         last_row = versions.select_for_update().order_by("-starts_on").first()
-        # These are parsed rules, newest first. They include an app's shipped rules, which have no row.
-        known_versions = list_rule_versions(code)
-        if not known_versions:
-            raise Http404
+        newest_rules = _require_newest_rules(code)
 
-        newest_rules = known_versions[0]
         replaced_versions = versions.filter(starts_on__gte=starts_on)
-        # In the form in which `Meeting.procedure` names the version that it follows.
-        replaced_keys = [f"{code}@{version.starts_on}" for version in replaced_versions]
-        if Meeting.objects.filter(procedure__in=replaced_keys).exists():
+        if _is_used_by_a_meeting(code, replaced_versions):
             raise Refusal(
                 _("已有 %(day)s 起生效的版本，新版本的生效日期须晚于该日。") % {"day": newest_rules.starts_on}
             )
 
-        changed_figures = {name: value for name, value in figures.items() if getattr(newest_rules, name) != value}
-        if not changed_figures and starts_on >= newest_rules.starts_on:
-            raise Refusal(_("内容未修改。"))
-
-        # The limit is the law as shipped, not the newest version, so a figure that was tightened can be relaxed again.
-        shipped_rules = rule_kinds.get_rule_kind(code).shipped.get(code, newest_rules)
-        _refuse_rules_laxer_than_law(shipped_rules, changed_figures)
-
-        sources = {**newest_rules.sources, **dict.fromkeys(changed_figures, source)}
-        new_rules = replace(newest_rules, starts_on=starts_on, sources=sources, **changed_figures)
+        new_rules = _build_changed_rules(code, newest_rules, figures, starts_on=starts_on, source=source)
 
         replaced_versions.delete()
         # Earlier versions that would still run on that day now end the day before.
         versions.exclude(ends_on__lt=starts_on).update(ends_on=starts_on - timedelta(days=1))
         columns = {
-            "order": last_row.order if last_row else 0,
+            "order": last_row.order if last_row else 0,  # the procedure keeps its position in the list of procedures
             "set_by": by.ref,
             "set_at": now,
             **build_procedure_columns(new_rules),
@@ -148,8 +164,9 @@ def _require_valid_local_override(street_rules: Procedure, place: Place, figures
 def _read_override_sources_in_force(override: LocalFigures | None, local_rules: Any) -> dict[str, str]:
     """Return the source of each figure of a community's override, leaving out those that no longer hold.
 
-    A community's figure stops holding when the sub-district's rule becomes stricter than it. `local_rules` then has
-    the sub-district's figure and source in its place, so its source differs from the one stored in the override.
+    For example, a community chose 5 days' notice, and the sub-district later demands 7. `local_rules`, the rules that
+    really apply there, then has 7 days with the sub-district's source. A figure therefore still holds only if
+    `local_rules` has the source that the override stored for it.
     """
     sources = json.loads(override.sources) if override else {}
     return {name: source for name, source in sources.items() if local_rules.source(name) == source}
@@ -197,6 +214,7 @@ def override_procedure_locally(
     require_permission_at(by, kind.verb, place.path)
     source = _clean_basis_for_rule_change(source, starts_on, now)
     with transaction.atomic():
+        # This also locks the community's row, so that its overrides are changed by one request at a time.
         gate.get_visible_or_404(list_communities().select_for_update(), by, "read", pk=place.pk)
         is_meeting_procedure = kind is rule_kinds.MEETING_RULE_KIND
         get_street_rules = get_procedure_in_force if is_meeting_procedure else get_rules_in_force
