@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import dataclasses
 import math
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from typing import NamedTuple
 
 from mulin.engines.workbook import removal
 from mulin.engines.workbook.body import is_ellipsis_cell, is_placeholder_value
@@ -15,6 +17,14 @@ from mulin.engines.workbook.slots import replace_words
 from mulin.engines.workbook.writer import FormWriter
 
 Values = Mapping[int, Value]
+
+
+class _InheritedValue(NamedTuple):
+    """The value of a merged cell whose top row is removed, with the row that becomes its top row."""
+
+    old_row: int  # as numbered before the rows are moved
+    column: int
+    value: Value
 
 
 class TableWriter(FormWriter):
@@ -77,48 +87,58 @@ class TableWriter(FormWriter):
     def remove_rows(self, removed: Collection[int]) -> None:
         """Take entries out of the list; the others close up within their part, and the last rows become free.
 
-        For example, if row 3 is removed from the rows 3, 4 and 5, then 4 moves to 3 and 5 to 4. Row 3 is emptied and
-        moves to 5, where it is free for a new entry.
+        For example, with entries in the rows 3, 4 and 5, removing row 3 gives the moves {4: 3, 5: 4, 3: 5}. Afterwards
+        the rows 3 and 4 are `kept`, and the emptied row, now 5, is `free`.
         """
-        groups = [self.kept]
+        rows_by_part = [self.kept]
         if self.layout.parts:
-            groups = [[row for row in self.kept if part.top <= row <= part.bottom] for part in self.layout.parts]
+            rows_by_part = [[row for row in self.kept if part.top <= row <= part.bottom] for part in self.layout.parts]
 
-        moves = removal.plan_row_moves(groups, removed)  # from old row number to new, for the removed rows too
-        self._empty_and_move_rows(removed, moves)
+        new_row_by_old = removal.plan_row_moves(rows_by_part, removed)
+        self._empty_and_move_rows(removed, new_row_by_old)
+        self._release_rows(sorted(new_row_by_old[old_row] for old_row in removed))
+        self.renumber_entries(rows_by_part)
 
-        # `kept` and `groups` list the rows that the entries occupy, not the entries. In the example, `kept` was
-        # [3, 4, 5] and becomes [3, 4], because the emptied row has arrived at 5.
-        freed_rows = sorted(moves[row] for row in removed)
-        self.kept = [row for row in self.kept if row not in freed_rows]
-        for row in freed_rows:
+    def _release_rows(self, empty_rows: Sequence[int]) -> None:
+        """Turn these `kept` rows, which no longer hold an entry, into `free` ones."""
+        self.kept = [row for row in self.kept if row not in empty_rows]
+        for row in empty_rows:
             self.reset_freed_row(row)
-        self.free = sorted([*self.free, *freed_rows])
-        self.renumber_entries(groups)
+        self.free = sorted([*self.free, *empty_rows])
 
-    def _empty_and_move_rows(self, removed: Collection[int], moves: dict[int, int]) -> None:
-        """Empty the removed rows and carry out `moves`. Every row number here is an old one, except `moves[row]`."""
-        staying_rows_by_merge = removal.find_surviving_merges(self.sheet, moves, removed)
-        removal.require_movable_rows(self.book.package, self.sheet, moves)
+    def _empty_and_move_rows(self, removed: Collection[int], new_row_by_old: dict[int, int]) -> None:
+        staying_rows_by_merge = removal.find_surviving_merges(self.sheet, new_row_by_old, removed)
+        removal.require_movable_rows(self.book.package, self.sheet, new_row_by_old)
+        inherited_values = self._list_inherited_values(staying_rows_by_merge, removed)  # before they are cleared
 
-        # A merged cell, such as a household's address, has its value in its top row. If that row is removed, the first
-        # row that stays inherits the value.
-        inherited_values = [
-            (staying_rows[0], area.left, self.shown[area.top].get(area.left))
-            for area, staying_rows in staying_rows_by_merge.items()
-            if staying_rows and area.top in removed
-        ]
         for row in removed:
             self.clear_entry(row)
         removal.erase_links_and_comments(self.book.package, self.sheet, removed)
 
-        # Serial numbers stay where they are, unless they are merged over several rows.
+        self.move_rows(new_row_by_old, fixed_columns=self._list_unmerged_serial_columns(staying_rows_by_merge))
+        removal.move_merges(self.sheet, new_row_by_old, staying_rows_by_merge)
+        for inherited in inherited_values:
+            self.write(new_row_by_old[inherited.old_row], inherited.column, inherited.value)
+
+    def _list_inherited_values(
+        self, staying_rows_by_merge: Mapping[Area, Sequence[int]], removed: Collection[int]
+    ) -> list[_InheritedValue]:
+        """Return the values of merged cells that would be lost with the removed rows.
+
+        For example, a household's address is merged over the rows 3 to 5, and so is stored in row 3. If row 3 is
+        removed, row 4 inherits the address.
+        """
+        return [
+            _InheritedValue(old_row=staying_rows[0], column=area.left, value=self.shown[area.top].get(area.left))
+            for area, staying_rows in staying_rows_by_merge.items()
+            if staying_rows and area.top in removed
+        ]
+
+    def _list_unmerged_serial_columns(self, merges: Collection[Area]) -> set[int]:
+        """Return the serial columns that stay in place; a number merged over several rows moves with them."""
         serial_columns = {column.number for column in self.layout.columns if column.serial}
-        merged_columns = {area.left for area in staying_rows_by_merge if area.bottom > area.top}
-        self.move_rows(moves, fixed_columns=serial_columns - merged_columns)
-        removal.move_merges(self.sheet, moves, staying_rows_by_merge)
-        for row, column, value in inherited_values:
-            self.write(moves[row], column, value)
+        merged_columns = {area.left for area in merges if area.bottom > area.top}
+        return serial_columns - merged_columns
 
     def clear_entry(self, row: int) -> None:
         """Empty a row, with the formulas that were typed into it and are not its column's own."""
@@ -277,7 +297,7 @@ class TableWriter(FormWriter):
         if missing_rows <= 0 or not writable_columns:
             return
 
-        if layout.open_ended:
+        if layout.open_ended:  # the list has no ruled rows, and simply goes on below the sheet's last used row
             self.extend_open_ended_list(max(last_row, self.grid.last), missing_rows, writable_columns)
             return
 
@@ -391,24 +411,36 @@ class TableWriter(FormWriter):
             rows_added += self._write_part(part, entries, can_add_rows=has_row_to_copy)
         return rows_added
 
-    def _write_part(self, part: Part, rows: Sequence[Values], *, can_add_rows: bool) -> int:
-        """Write rows into the `free` rows of one part's panel, and return how many rows were inserted."""
-        # `ensure_free_rows` and `write_rows` use every panel of `self.layout`, so they are shown only this part's.
+    @contextmanager
+    def _use_only_panel(self, panel: int) -> Iterator[None]:
+        """Make `ensure_free_rows` and `write_rows` treat one panel as the whole table.
+
+        Example rows are left out too, or else new rows could be inserted after one that lies below this part.
+        """
         full_layout = self.layout
-        self.layout = dataclasses.replace(full_layout, panels=(part.panel,), example_rows=())
-        self.added = 0
-        self.renumbered = True
-        if can_add_rows:
-            self.ensure_free_rows(len(rows))
-        written_count = self.write_rows(rows, start=0)
+        self.layout = dataclasses.replace(full_layout, panels=(panel,), example_rows=())
+        yield
         self.layout = full_layout
 
-        # Rows are left over only if the sheet could not be extended, which is reported as "locked". A plain list would
-        # go on in a further copy of the form, but here that would repeat the other parts.
-        if written_count < len(rows):
+    def _insert_rows_for(self, entry_count: int) -> int:
+        """Make room for this many entries if the sheet allows it, and return how many rows were inserted."""
+        self.ensure_free_rows(entry_count)
+        return self.added
+
+    def _write_part(self, part: Part, entries: Sequence[Values], *, can_add_rows: bool) -> int:
+        """Write entries into the `free` rows of one part's panel, and return how many rows were inserted."""
+        self.added = 0  # until `insert_rows` sets it for this part
+        self.renumbered = True  # each part has its own numbering, whatever is printed in its rows
+        with self._use_only_panel(part.panel):
+            inserted_count = self._insert_rows_for(len(entries)) if can_add_rows else 0
+            written_count = self.write_rows(entries, start=0)
+
+        # Entries are left over only if the sheet could not be extended, which is reported as "locked". A plain list
+        # would go on in a further copy of the form, but here that would repeat the other parts.
+        if written_count < len(entries):
             first_column = self.layout.columns[0].number + part.panel
             raise CellRefusedError("locked", format_cell_reference(part.top, first_column))
-        return self.added
+        return inserted_count
 
     def _find_last_serial(self) -> int:
         """Return the highest serial number of the entries that stay or, if they have none, their count."""
@@ -419,39 +451,52 @@ class TableWriter(FormWriter):
         return max((int(text) for text in serial_texts if text.isdecimal()), default=len(self.kept))
 
     def write_rows(self, rows: Sequence[Values], start: int) -> int:
-        """Write as many rows from index `start` as there is room for, and return how many were written.
+        """Write the entries in `rows`, from index `start`, as far as there is room; return how many were written.
 
-        `start` is above 0 in a further copy of the form, which takes the rows that did not fit into the earlier ones.
+        `start` is above 0 in a further copy of the form, which takes the entries that did not fit into earlier ones.
         """
         places = [(row, panel) for panel in self.layout.panels for row in self.free]  # down one panel, then the next
         last_serial = self._find_last_serial()
-        count = min(len(places), len(rows) - start)
+        must_renumber = self._are_printed_serials_outdated(is_further_copy=start > 0)
 
-        # A form may have serial numbers printed in its free rows. They no longer fit if entries or examples were
-        # cleared or removed (`renumbered`), if rows were inserted (`added`), or in a further copy, which continues the
-        # numbering. A further copy of a protected sheet keeps them, as their cells may be locked.
-        continues_numbering = start > 0 and not self.sheet.protected
-        must_renumber = self.renumbered or bool(self.added) or continues_numbering
+        for index, (sheet_row, panel) in enumerate(places, start=start):
+            serial = last_serial + index + 1
+            if index < len(rows):
+                self._write_serials(sheet_row, panel, rows[index], index, serial=serial, overwrite=must_renumber)
+                self._write_other_values(sheet_row, panel, rows[index], index)
+            elif must_renumber:
+                self._renumber_empty_place(sheet_row, panel, serial=serial)
 
-        # The places that stay empty are visited too, because their printed serial numbers may have to change.
-        for position, (row, panel) in enumerate(places):
-            index = start + position  # in `rows`
-            has_entry = position < count
-            values = rows[index] if has_entry else {}
-            for column in self.serials:
-                has_printed_number = self.shown.get(row, {}).get(column + panel) is not None
-                has_outdated_number = has_printed_number and must_renumber
-                is_unnumbered_entry = has_entry and not has_printed_number
-                if values.get(column) is not None:  # the caller gives a serial number of its own
-                    self.write(row, column + panel, values[column], index=index)
-                elif has_outdated_number or is_unnumbered_entry:
-                    self.write(row, column + panel, last_serial + index + 1)
+        return min(len(places), len(rows) - start)
 
-            for column, value in values.items():
-                if value is not None and column not in self.serials:
-                    self.fill_table_cell(row, column + panel, self.columns[column], value, index)
+    def _are_printed_serials_outdated(self, *, is_further_copy: bool) -> bool:
+        """Return whether the serial numbers that the form has printed in its free rows must be overwritten."""
+        # A further copy continues the numbering, unless its sheet is protected, as the cells may then be locked.
+        continues_numbering = is_further_copy and not self.sheet.protected
+        return self.renumbered or bool(self.added) or continues_numbering
 
-        return count
+    def _has_printed_serial(self, sheet_row: int, column: int) -> bool:
+        return self.shown.get(sheet_row, {}).get(column) is not None
+
+    def _write_serials(
+        self, sheet_row: int, panel: int, entry: Values, index: int, *, serial: int, overwrite: bool
+    ) -> None:
+        """Number an entry with its own serial number if it has one, and otherwise with `serial`."""
+        for column in self.serials:
+            if entry.get(column) is not None:
+                self.write(sheet_row, column + panel, entry[column], index=index)
+            elif overwrite or not self._has_printed_serial(sheet_row, column + panel):
+                self.write(sheet_row, column + panel, serial)
+
+    def _write_other_values(self, sheet_row: int, panel: int, entry: Values, index: int) -> None:
+        for column, value in entry.items():
+            if value is not None and column not in self.serials:
+                self.fill_table_cell(sheet_row, column + panel, self.columns[column], value, index)
+
+    def _renumber_empty_place(self, sheet_row: int, panel: int, *, serial: int) -> None:
+        for column in self.serials:
+            if self._has_printed_serial(sheet_row, column + panel):
+                self.write(sheet_row, column + panel, serial)
 
     def write_cells(self, cells: Mapping[tuple[int, int], Value], *, overwrite: bool = False) -> None:
         """Write values by row and column of the file as it came."""

@@ -209,22 +209,29 @@ class BackupFolder:
     ) -> list[str]:
         """Delete the sets and keys files that the retention rule no longer keeps; return their names.
 
-        The newest set, the one made last and the one named by `spare` stay with their keys, whatever the
-        clock says. If `newer_keys` is given (a file just written here, which opens every older set), the
-        keys of those sets expire by the rule too.
+        `spare` names a set that must not be deleted. `newer_keys` is a keys file that has just been written.
         """
         complete_sets = self.list_complete_sets()
-        protected_names = [spare] if spare else []
-        if complete_sets:
-            protected_names.append(complete_sets[-1].name)
-        if last_made_set := self.find_last_made_set():
-            protected_names.append(last_made_set.name)
-        protected_sets = {parse_backup_set_name(name) for name in protected_names}
-        deleted_sets = _delete_expired_sets(complete_sets, protected_sets, rule, now)
+        protected_set_times = self._list_protected_set_times(complete_sets, spare)
+        deleted_sets = _delete_expired_sets(complete_sets, protected_set_times, rule, now)
 
-        protected_keys = {parse_backup_set_name(_get_keys_file_stem(newer_keys))} if newer_keys else protected_sets
-        deleted_keys = _delete_expired_keys_files(self.list_keys_files(), protected_keys, rule, now)
+        if newer_keys:
+            # A keys file opens every older set too, so the protected sets need only this one.
+            protected_key_times = {parse_backup_set_name(_get_keys_file_stem(newer_keys))}
+        else:
+            protected_key_times = protected_set_times  # a set's own keys file has the same time in its name
+        deleted_keys = _delete_expired_keys_files(self.list_keys_files(), protected_key_times, rule, now)
         return deleted_sets + deleted_keys
+
+    def _list_protected_set_times(self, complete_sets: list[Path], spare: str) -> set[datetime]:
+        """Return the creation times of the sets that stay whatever the retention rule and the clock say."""
+        names = [spare] if spare else []
+        if complete_sets:
+            set_with_newest_data = complete_sets[-1]
+            names.append(set_with_newest_data.name)
+        if last_made_set := self.find_last_made_set():  # a different one only in rare cases, such as after a restore
+            names.append(last_made_set.name)
+        return {parse_backup_set_name(name) for name in names}
 
 
 def _delete_expired_sets(
@@ -254,7 +261,8 @@ def _delete_expired_keys_files(
     # deleted too. That is safe only if a protected file remains; otherwise the folder could be left without any keys.
     has_protected_file = bool(protected & keys_files.keys())
     if has_protected_file:
-        retained = {moment for moment in retained if moment - now < timedelta(days=1)}
+        this_time_tomorrow = now + timedelta(days=1)
+        retained = {moment for moment in retained if moment < this_time_tomorrow}
 
     deleted_names = []
     for moment in sorted(keys_files.keys() - retained - protected):

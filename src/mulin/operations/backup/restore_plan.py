@@ -58,7 +58,8 @@ def _list_fallback_keys(stored_settings: Mapping[str, str]) -> list[str]:
 
 
 def _read_secret_keys(folder: Path, set_manifest: Manifest, typed: str) -> list[str]:
-    """Return a set's secret keys for a recovery key as typed, or in a file, or from the former settings."""
+    """Return a set's secret keys; `typed` is the recovery key, or the path of a key file or former settings file."""
+    recovery_key_text = typed
     path = Path(typed.strip().strip('"'))
     if os.access(path, os.R_OK) and path.is_file():
         former_settings = settings_file.read_settings_file(path)
@@ -66,13 +67,13 @@ def _read_secret_keys(folder: Path, set_manifest: Manifest, typed: str) -> list[
             if fingerprint_secret_key(secret_key) != set_manifest.secret:
                 raise Unusable(recovery_key.WRONG_KEY)
             return [secret_key, *_list_fallback_keys(former_settings)]
-        typed = path.read_text(encoding="utf-8-sig")
+        recovery_key_text = path.read_text(encoding="utf-8-sig")
 
     part = next((part for part in set_manifest.parts if part.name == recovery_key.PART), None)
     if part is None:
         raise Unusable(NO_RECOVERY_PART)
     manifest.require_intact_backup_file(folder / part.name, part.size, part.sha256)
-    return recovery_key.decrypt_secret_keys((folder / part.name).read_bytes(), typed)
+    return recovery_key.decrypt_secret_keys((folder / part.name).read_bytes(), recovery_key_text)
 
 
 def read_backup_keys(source: Path, given: str) -> BackupKeys:
@@ -103,7 +104,8 @@ def choose_restore_target(to_home: Path | None, settings_path: Path, backup: Bac
     given production settings, which a backup of the demo does not need: the demo runs without any settings.
     """
     path = settings_path.resolve()
-    if backup and not is_configured() and not _has_demo_secret_key(backup):
+    is_new_computer = backup is not None and not is_configured() and not _has_demo_secret_key(backup)
+    if is_new_computer:
         new_home = to_home or operating_system.get_data_folder()
         return RestorePlan(new_home.resolve(), path, is_new_computer=True)
 
@@ -111,7 +113,19 @@ def choose_restore_target(to_home: Path | None, settings_path: Path, backup: Bac
     home = to_home.resolve() if to_home else configured_home
     if home == configured_home:
         return RestorePlan(home, path)
+    # The settings file at `path` describes the configured home, so a restore elsewhere leaves it alone.
     return RestorePlan(home, home / settings_file.NAME)
+
+
+def _is_key_set_outside_settings_file(settings_path: Path) -> bool:
+    """Return whether MULIN_SECRET_KEY comes from somewhere else, such as the shell, and so overrides the file.
+
+    At start-up, the file's key is copied into the environment unless one is set there already. A key in the
+    environment that is not the file's was therefore set elsewhere.
+    """
+    environment_key = os.environ.get("MULIN_SECRET_KEY")
+    key_in_file = settings_file.read_settings_file(settings_path).get("MULIN_SECRET_KEY")
+    return environment_key is not None and environment_key != key_in_file
 
 
 def _plan_restored_secret_keys(plan: RestorePlan, backup: BackupKeys) -> None:
@@ -121,17 +135,12 @@ def _plan_restored_secret_keys(plan: RestorePlan, backup: BackupKeys) -> None:
     plan.choices["kept_key"] = backup.manifest.secret
 
     backup_key, *backup_fallbacks = backup.secret_keys
-    environment_key = os.environ.get("MULIN_SECRET_KEY")
-    if backup_key == environment_key:
+    if backup_key == os.environ.get("MULIN_SECRET_KEY"):
         return
 
     plan.new_settings["MULIN_SECRET_KEY"] = backup_key
     plan.new_settings["MULIN_SECRET_KEY_FALLBACKS"] = ",".join(backup_fallbacks)
-
-    # At start-up, the settings file's variables are copied into the environment, unless they are already set there.
-    # If the two keys differ, the environment's came from elsewhere, and will also win over the key planned above.
-    key_in_file = settings_file.read_settings_file(plan.settings_path).get("MULIN_SECRET_KEY")
-    plan.is_key_overridden = environment_key is not None and environment_key != key_in_file
+    plan.is_key_overridden = _is_key_set_outside_settings_file(plan.settings_path)
 
 
 def _plan_further_backups(plan: RestorePlan, backup: BackupKeys) -> None:
@@ -140,7 +149,8 @@ def _plan_further_backups(plan: RestorePlan, backup: BackupKeys) -> None:
         plan.new_settings["MULIN_BACKUP_RECIPIENT"] = backup.manifest.recipient
 
     backup_folder = backup.folder.parent.parent  # a set lies in <backup folder>/sets/
-    if backup_folder.name.startswith(choices.FOLDER_PREFIX):
+    is_on_chosen_disk = backup_folder.name.startswith(choices.FOLDER_PREFIX)
+    if is_on_chosen_disk:
         plan.choices["folder"] = str(backup_folder.resolve())
 
 

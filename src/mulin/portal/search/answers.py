@@ -148,14 +148,12 @@ def _is_of_other_category(question: Reading, listing: Listing) -> bool:
 def _do_all_names_add_a_subject(question: Reading, listing: Listing) -> bool:
     """Return whether each of a listing's names has a subject that the question lacks; names without any are ignored.
 
-    Without a category, nothing says which of a name's subjects is the main one. The listing is therefore on topic
-    only if one of its names says no more than the question does.
+    For example, for a question about 菜场, a name with the subjects {菜场, 公厕} adds {公厕}.
     """
     if not listing.subjects:
         return False
-    subjects_of_each_name = (reading.subjects for reading in listing.readings if reading.subjects)
-    has_name_within_question = any(subjects <= question.subjects for subjects in subjects_of_each_name)
-    return not has_name_within_question
+    added_subjects_by_name = [reading.subjects - question.subjects for reading in listing.readings if reading.subjects]
+    return all(added_subjects_by_name)
 
 
 def _prefer(listings: Sequence[Listing], is_preferred: Callable[[Listing], bool]) -> list[Listing]:
@@ -231,8 +229,9 @@ def _list_routed_bodies(
 ) -> list[Listing]:
     """Return the bodies to which reports of a category go at some places, or in an estate within them."""
     routes = list_assignment_routes_in_force(to_local_date(now))
-    estates = {route.place_path for route in routes if route.place_path.startswith(tuple(paths))}
-    chosen_routes = [choose_assignment_route(routes, path, category) for path in {*paths, *estates}]
+    # A place within one of the `paths`, such as an estate, may have routes of its own, and the asker may live there.
+    inner_paths = {route.place_path for route in routes if route.place_path.startswith(tuple(paths))}
+    chosen_routes = [choose_assignment_route(routes, path, category) for path in {*paths, *inner_paths}]
     unit_keys = {route.unit for route in chosen_routes if route}
     return [listing for listing in listings if listing.section == Section.UNITS and listing.key in unit_keys]
 
@@ -347,7 +346,9 @@ def _has_what_was_asked(question: Reading, listing: Listing) -> bool:
 def _list_covered_sections(question: Reading, listings: Sequence[Listing], *, is_referral: bool) -> frozenset[str]:
     """Return the codes of the search sections that would only repeat an answer that shows all these listings."""
     sections = set() if is_referral else {listing.section for listing in listings}
-    if question.is_question:  # the other listings with the question's words were considered and fitted less well
+    # `is_question` is false for a bare word to look up. For a real question, the other listings with its words were
+    # considered and fitted less well.
+    if question.is_question:
         sections |= {Section.ERRANDS, Section.UNITS, Section.PLACES, Section.HOME_SERVICES}
     return frozenset(section.value for section in sections)
 
