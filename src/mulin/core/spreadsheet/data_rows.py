@@ -94,7 +94,7 @@ def extract_data_rows(
         filled_columns = list_filled_columns(line)
         last_row = data_rows[-1] if data_rows else None
         # A row with only its row number is an unused line of a form, unless a merged cell gives it a value.
-        has_merged_value = _has_merged_value(line, merges_by_column, detector)
+        has_merged_value = _continues_merged_row(line, merges_by_column, detector)
         if not has_merged_value and detector.is_unfilled_row(line, filled_columns, last_row):
             skipped_rows.append(("unfilled", line))
             continue
@@ -187,7 +187,7 @@ def _read_merges_starting_in_row(line: SheetRow, extents: Sequence[tuple[int, in
     return merges
 
 
-def _has_merged_value(
+def _continues_merged_row(
     line: SheetRow, merges_by_column: dict[int, _DownwardMerge], detector: UnfilledRowDetector
 ) -> bool:
     """Return whether a row is covered by a merged cell with a value, such as a name merged over two rows.
@@ -282,10 +282,10 @@ def _is_total_row(first_text: str, other_cells: Sequence[tuple[int, str]], data_
     else:
         return False
 
-    return all(_is_plausible_as_total(column, text, data_rows) for column, text in count_cells)
+    return all(_is_total_of_rows_above(column, text, data_rows) for column, text in count_cells)
 
 
-def _is_plausible_as_total(column: int, text: str, data_rows: Sequence[SheetRow]) -> bool:
+def _is_total_of_rows_above(column: int, text: str, data_rows: Sequence[SheetRow]) -> bool:
     """Return whether a cell of a row that is labelled as a total is plausible as a total, rather than personal data.
 
     Anything that looks like a count or amount (128, ¥1,200.50, 共35人), a further label (小计) or a dash passes without

@@ -158,7 +158,7 @@ def _require_impartial_office(
         raise Refusal(_("该事项由社区承办，社区只能因涉及个人信息隐去居民原话。涉及辱骂的，请由街道办处理。"))
 
 
-def _map_texts_to_max_lengths(stored_texts: ThreadTexts) -> dict[str, int]:
+def _list_column_limits(stored_texts: ThreadTexts) -> dict[str, int]:
     """Map each text to the smallest `max_length` of the columns that hold it, which it must still fit once masked."""
     limits: dict[str, int] = {}
     for column in stored_texts.columns:
@@ -318,7 +318,7 @@ def _hide(
     )
     # Unlike the finder, this masker writes the take-down's number into its placeholders. It remembers the words behind
     # each of them, and `_record_takedown` stores those for restoring.
-    masker = Masker(takedown.pk, words=words, whole_texts=whole_texts, limits=_map_texts_to_max_lengths(locked.stored))
+    masker = Masker(takedown.pk, words=words, whole_texts=whole_texts, limits=_list_column_limits(locked.stored))
     hiding = _Hiding(masker, locked.own_threads, locked.related_threads, affected_texts)
 
     rewrite_result = hiding.hide_in_threads(locked.stored, now)
