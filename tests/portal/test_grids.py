@@ -260,7 +260,7 @@ def test_tasks_of_a_departed_grid_worker_go_to_the_secretary(town: Town, departu
     assignees = [(text, name) for text, name, _is_mine in list_assignments("secretary-gh")]
     assert assignees == [("灯不亮", "secretary"), ("第2网格", "secretary")]
     assert "白小雨" not in Client().get("/near-you/?community=GH").text
-    assert "已不在岗" in town.secretary.get("/desk/grids/").text
+    assert "已离岗" in town.secretary.get("/desk/grids/").text
 
 
 def test_stand_in_gets_the_grid_workers_tasks(town: Town) -> None:

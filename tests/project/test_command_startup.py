@@ -19,8 +19,8 @@ REAL = {"MULIN_MODE": "production", "MULIN_SECRET_KEY": "k7Q-" * 16, "MULIN_HOST
 @pytest.mark.parametrize(
     ("command", "extra", "message"),
     [
-        ("serve", REAL | {"MULIN_SECRET_KEY": ""}, "没有设 MULIN_SECRET_KEY"),
-        ("check", REAL | {"MULIN_SECRET_KEY": ""}, "没有设 MULIN_SECRET_KEY"),
+        ("serve", REAL | {"MULIN_SECRET_KEY": ""}, "未设置 MULIN_SECRET_KEY"),
+        ("check", REAL | {"MULIN_SECRET_KEY": ""}, "未设置 MULIN_SECRET_KEY"),
         ("serve", REAL | {"MULIN_HOSTS": ""}, "未设置网址"),
         ("verify", REAL | {"MULIN_MODE": "real"}, "demo、production"),
         ("verify", REAL, "mulin migrate"),

@@ -213,9 +213,9 @@ def test_the_command_prints_the_option_that_answers(tmp_path, capsys):
 
     for options, expected_text in [
         ((), "--answer which=first  只要第一位"),
-        (("--answer", "which=none"), "可以写：all、first、back、born"),
-        (("--answer", "which=all", "--answer", "what=all"), "没有“what”这个问题"),
-        (("--answer", "which"), "要写成 问题=回答"),
+        (("--answer", "which=none"), "可选：all、first、back、born"),
+        (("--answer", "which=all", "--answer", "what=all"), "本表没有问题“what”"),
+        (("--answer", "which"), "格式应为“问题=回答”"),
     ]:
         status, output = run(*options)
         assert status == 2
