@@ -153,8 +153,7 @@ def _load_door_texts(stops: Sequence[Stop]) -> dict[int, dict[str, str]]:
 def load_roll_values(stops: Sequence[Stop], viewer: Viewer, now: datetime, *, log: bool = True) -> RollValues:
     """Load the roll's values of the facts that these stops ask for.
 
-    Reading a sensitive fact is recorded in the person's access log. A caller may pass `log=False` to skip that only if
-    it shows none of the values, or writes the log itself.
+    Reading a sensitive fact is recorded in the person's access log, unless `log` is False.
     """
     stops_with_facts = [stop for stop in stops if any(question.fact for question in stop.round.questions)]
     facts = get_asked_facts(question for stop in stops_with_facts for question in stop.round.questions)
