@@ -38,7 +38,7 @@ def test_pending_report_drops_its_request_for_evaluation_once_the_matter_closes(
     closed_count = evaluations.close_evaluation_windows(now=later(days=25))
 
     assert closed_count == 1
-    report = next(text for text in list_pending_texts(world.wang, later(days=25)) if "换了" in text)
+    report = list_pending_texts(world.wang, later(days=25))[-3]  # two more texts have followed it
     assert report == "您反映的“楼道灯”，桂花新村物业说已办好：换了。"
     # `short` is the short form of the same message, and it drops the request too.
     assert Notification.objects.get(text__contains="换了").short["news"] == "单位说已办好"
