@@ -307,8 +307,7 @@ class LoginsImport:
         if len(body_places) == 1:
             return body_places.pop()
 
-        # A name that a community shares with its sub-district was ambiguous above, and is taken as the community here.
-        # For any other text, this rejects the row.
+        # This looks only at communities, and rejects the row unless exactly one matches.
         return self._atlas.get_community(text, field="community")
 
     def _choose_default_workplace(self, roles: list[str], only_street: Place | None) -> Place:

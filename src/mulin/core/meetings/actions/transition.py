@@ -69,7 +69,7 @@ class _MeetingBatch:
 
     Each action normally locks the meeting and replays all of its entries. In a batch, that state is handed on instead:
     the batch offers its own transaction first, and each action takes what is offered and offers its own when it ends.
-    An action nested in another one finds nothing on offer, and so reads the state in the normal way.
+    The first action nested in another one finds nothing on offer, and so reads the state in the normal way.
     """
 
     number: str  # the meeting's register number
