@@ -235,6 +235,8 @@ def test_a_household_has_its_heads_values_and_its_members_marks(world: World, ro
         ("age=60..&also=age:80..89&sex=female&on=2026-06-30", "wu"),
         ("age=0..0&on=1990-08-16", "yang"),  # the day of her birth
         ("age=999999..", ""),
+        ("birth_date=1946-01-01..1946-06-30", "lu"),
+        ("birth_date=1990-08-16..1990-08-16", "yang"),
         # "<age>-<period>" finds who reaches that age, or "any" age, this "month", "next" month or this "year".
         ("birthday=80-next&on=2026-06-30", "gu"),
         ("birthday=83-next&on=2025-12-01", "wu"),

@@ -7,9 +7,8 @@ from typing import Any
 
 from django.db.models import DateField
 
-from mulin.core.parsing import parse_date_range
 from mulin.core.people.facts.catalogue import Criterion, Fact, FactChoice, FactContext, FactType, Value
-from mulin.core.people.facts.criteria import build_choice_filter_criterion, build_range_criterion
+from mulin.core.people.facts.criteria import build_choice_filter_criterion, build_range_criterion, parse_date_range
 from mulin.core.people.models import Person
 from mulin.core.workbench.action_pages import Text
 
