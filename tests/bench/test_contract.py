@@ -126,6 +126,15 @@ def test_the_page_keeps_the_last_result_of_each_bench(fake: SimpleNamespace, tmp
     assert text.count("`post.ratio_orm` | 0.5") == 2, "only the two runs of pages still have it"
 
 
+def test_narrowly_missed_target_is_not_rounded_away(fake: SimpleNamespace, tmp_path: Path) -> None:
+    fake.bench = Fake(bench.Figure("search.precision", 0.99998, target=1, at_most=False))
+    page = tmp_path / "performance.md"
+
+    cli.main(["bench", "voice", "--quick", "--markdown", str(page)])
+
+    assert "| `search.precision` | 0.99998 |  |  | ≥ 1 ✗ |  |" in page.read_text(encoding="utf-8")
+
+
 def test_each_part_says_when_and_under_what_load() -> None:
     text = report.describe_run_environment(datetime(2026, 3, 2, 4, 5, tzinfo=UTC), load=(3.21, 2.0, 1.04))
     assert "2026-03-02 04:05 UTC" in text

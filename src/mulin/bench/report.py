@@ -57,8 +57,19 @@ def _format_number(value: float | None) -> str:
     return "—" if value is None else f"{value:,.4g}"
 
 
+def _format_measured_value(figure: Result) -> str:
+    """Return a figure with its unit, with more digits if rounding would make a missed target look reached."""
+    if figure["value"] is None:
+        return "missing"
+
+    number = _format_number(figure["value"])
+    if figure["reached"] is False and number == _format_number(figure["target"]):
+        number = f"{figure['value']:,.8g}"
+    return f"{number} {figure['unit']}".strip()
+
+
 def _format_measurement_table_row(figure: Result) -> str:
-    value = "missing" if figure["value"] is None else f"{_format_number(figure['value'])} {figure['unit']}".strip()
+    value = _format_measured_value(figure)
     peer = ""
     if figure["peer"]:
         peer_value = figure["peer_value"]
