@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from datetime import date
 
 import pytest
 from django.core.cache import cache
@@ -10,6 +11,7 @@ from django.test import Client
 from django.urls import reverse
 from django.utils import timezone
 
+from mulin.apps.nearby.models import HomeService
 from mulin.core.gate import SYSTEM
 from mulin.core.places import bookings, walking_network
 from mulin.core.places.actions import set_place_location
@@ -85,6 +87,17 @@ def test_every_link_opens_while_nothing_is_placed(world: World, mapped: bool) ->
     # No page makes a claim about walking, for which there is no data.
     for url in starts:
         assert not re.search("均可步行到达|持平|0 人步行", office.get(url, follow=True).text), url
+
+
+def test_poster_is_printed_with_a_long_description_of_a_home_service(world: World, worker: Client) -> None:
+    HomeService.objects.create(
+        place_path=world.gh.path, name="桂花食堂", does="送餐上门" * 15, source="电话核实", starts_on=date(2020, 1, 1)
+    )
+
+    response = worker.get(get_building_url("sheet_pdf"))
+
+    assert response.status_code == 200
+    assert response["Content-Type"] == "application/pdf"
 
 
 def test_hours_and_papers_are_kept_without_a_map(worker: Client) -> None:

@@ -8,6 +8,7 @@ from datetime import date
 
 from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
+from django.utils.text import Truncator
 from django.utils.translation import gettext as _
 
 from mulin.apps.nearby.models import HomeService
@@ -21,6 +22,7 @@ from mulin.core.places.queries import choose_duty_phone, find_community_of_path,
 from mulin.engines import typeset
 
 MAX_HOME_SERVICES = 5
+_MAX_SERVICE_LENGTH = 40  # the longest name that `typeset.Facts` takes
 
 
 def _build_walking_time_poster_row(nearest: NearestFacility) -> list[str]:
@@ -87,7 +89,8 @@ def _render_poster_pdf(
     parts: list[typeset.Block] = [table]
     if home_services:
         service_lines = [
-            (service.work, f"{service.title} {service.phone}") for service in home_services[:MAX_HOME_SERVICES]
+            (Truncator(service.work).chars(_MAX_SERVICE_LENGTH), f"{service.title} {service.phone}")
+            for service in home_services[:MAX_HOME_SERVICES]
         ]
         parts += [typeset.Heading(_("上门服务")), typeset.Facts(service_lines)]
 
