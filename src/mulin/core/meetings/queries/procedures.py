@@ -81,7 +81,7 @@ def _list_meeting_procedure_versions_in_force(day: date) -> QuerySet[ProcedureVe
     return _list_procedure_versions_in_force(day).exclude(kind="")
 
 
-def _pick_rule_version_for_day(versions: list[Any], day: date) -> Any:
+def pick_rule_version_for_day(versions: list[Any], day: date) -> Any:
     """Return the first of the versions, given newest first, that has begun by a day; else the oldest."""
     return next((version for version in versions if version.starts_on <= day), versions[-1])
 
@@ -99,7 +99,7 @@ def list_rule_versions(code: str, path: str = "") -> list[Any]:
 
     versions = []
     for day in sorted(start_days, reverse=True):
-        street_rules = _pick_rule_version_for_day(street_versions, day)
+        street_rules = pick_rule_version_for_day(street_versions, day)
         latest_override = next((override for override in overrides if override.starts_on <= day), None)
         versions.append(apply_community_rule_overrides(street_rules, latest_override))
     return versions
@@ -107,7 +107,7 @@ def list_rule_versions(code: str, path: str = "") -> list[Any]:
 
 def get_rules_in_force(code: str, day: date, path: str = "") -> Any:
     """Return the version of a set of rules in force on a day, or the first version for an earlier day."""
-    return _pick_rule_version_for_day(list_rule_versions(code, path), day)
+    return pick_rule_version_for_day(list_rule_versions(code, path), day)
 
 
 def _load_overrides_by_code(day: date, path: str) -> dict[str, LocalFigures]:

@@ -30,6 +30,7 @@ from mulin.core.meetings.queries.procedures import (
     group_multi_meeting_procedures,
     list_app_rules_in_force,
     list_rule_versions,
+    pick_rule_version_for_day,
 )
 from mulin.core.meetings.rules.procedure import Procedure
 from mulin.core.meetings.rules.procedure_text import summarize_procedure
@@ -119,11 +120,6 @@ def _pair_versions_with_last_days(versions: list[Any]) -> list[tuple[Any, date |
     return pairs
 
 
-def _find_version_in_force(versions: list[Any], today: date) -> Any:
-    """Return the newest version that has started, or the oldest if none has; `versions` come newest first."""
-    return next((version for version in versions if version.starts_on <= today), versions[-1])
-
-
 def _get_rules_to_show(version: Any, meeting: Meeting | None) -> Any:
     """Return a version's rules or, for a meeting, the copy of them that it recorded when it was called.
 
@@ -156,7 +152,7 @@ def show_procedure_detail(request: Request, code: str) -> HttpResponse:
         place = _find_requested_community(request)
 
     versions = _list_rule_versions_or_404(code, place)  # newest first
-    current_version = _find_version_in_force(versions, today)
+    current_version = pick_rule_version_for_day(versions, today)
     chosen_version = next(
         (version for version in versions if version.starts_on.isoformat() == version_day), current_version
     )
