@@ -227,26 +227,28 @@ def _mentions_another_resident(person: Person, mentioned: list[Person]) -> bool:
     return False
 
 
-def _narrow_by_phone_and_door(party: SignUpParty, found: _FoundResidents) -> list[Person]:
+def _narrow_by_phone_and_door(party: SignUpParty, line_residents: _FoundResidents) -> list[Person]:
     """Return the named residents who have the line's telephone, if any does, and live at its door, if it gives one."""
-    named_with_phone = [resident for resident in found.named if resident in found.by_phone]
-    residents = named_with_phone or found.named
+    named_with_phone = [resident for resident in line_residents.named if resident in line_residents.by_phone]
+    residents = named_with_phone or line_residents.named
     if party.door:
         return [resident for resident in residents if _lives_at_typed_address(resident, party.door)]
     return residents
 
 
-def _describe_doubt_about_resident(party: SignUpParty, person: Person, found: _FoundResidents) -> str:
+def _describe_doubt_about_resident(party: SignUpParty, person: Person, line_residents: _FoundResidents) -> str:
     """Return why the worker must check a line whose name, and door if it has one, fit only `person`; else ""."""
     is_door_confirmed = bool(party.door)
-    is_phone_confirmed = person in found.by_phone
+    is_phone_confirmed = person in line_residents.by_phone
     confirmed = is_door_confirmed or is_phone_confirmed
 
-    may_name_another = _may_name_another_person(party, person, found.neighbours, confirmed=confirmed)
-    if may_name_another or _mentions_another_resident(person, found.mentioned):
+    may_name_another = _may_name_another_person(party, person, line_residents.neighbours, confirmed=confirmed)
+    if may_name_another or _mentions_another_resident(person, line_residents.mentioned):
         return _("含有其他姓名或昵称。")
 
-    is_phone_of_other_household = found.by_phone and all(owner.place_id != person.place_id for owner in found.by_phone)
+    is_phone_of_other_household = line_residents.by_phone and all(
+        owner.place_id != person.place_id for owner in line_residents.by_phone
+    )
     if is_phone_of_other_household:
         return _("该电话属于另一户居民。")
 
@@ -257,33 +259,33 @@ def _describe_doubt_about_resident(party: SignUpParty, person: Person, found: _F
     return ""
 
 
-def _match_by_full_name(party: SignUpParty, found: _FoundResidents) -> LineMatch:
-    """Match a line that names at least one resident in full; the match, if any, is one of `found.named`."""
-    fitting = _narrow_by_phone_and_door(party, found)
-    if len({resident.name_key for resident in found.named}) > 1:
+def _match_by_full_name(party: SignUpParty, line_residents: _FoundResidents) -> LineMatch:
+    """Match a line that names at least one resident in full; a match is one of `line_residents.named`."""
+    fitting = _narrow_by_phone_and_door(party, line_residents)
+    if len({resident.name_key for resident in line_residents.named}) > 1:
         return LineMatch(question=_("包含多位居民的姓名。"))
     if len(fitting) != 1:
         question = _("有多位同名居民。") if fitting else _("门牌与档案不一致。")
         return LineMatch(question=question)
 
     person = fitting[0]
-    if doubt := _describe_doubt_about_resident(party, person, found):
+    if doubt := _describe_doubt_about_resident(party, person, line_residents):
         return LineMatch(question=doubt)
 
     before, after = _split_words_at_name(party, person) or ([], [])
     return LineMatch(resident=person, remarks=(*before, *after))
 
 
-def _find_addressed_resident(party: SignUpParty, found: _FoundResidents, door_ids: set[int]) -> Person | None:
+def _find_addressed_resident(party: SignUpParty, line_residents: _FoundResidents, door_ids: set[int]) -> Person | None:
     """Return the resident meant by a lone word such as 王阿姨: the only one of that surname, if door and phone fit."""
     name_keys = {build_name_key(word) for word in party.words}
     surnames = _list_surnames(party)
-    same_surname = [person for person in dict.fromkeys(found.neighbours) if person.name[0] in surnames]
+    same_surname = [person for person in dict.fromkeys(line_residents.neighbours) if person.name[0] in surnames]
     if len(name_keys) != 1 or len(same_surname) != 1:
         return None
 
     [person] = same_surname
-    is_confirmed = person in found.by_phone and person.place_id in door_ids
+    is_confirmed = person in line_residents.by_phone and person.place_id in door_ids
     if is_confirmed and not _UNFITTING_ADDRESS_BY_SEX[person.sex].search(party.words[0]):
         return person
     return None
@@ -306,23 +308,23 @@ def _find_residents_for_line(party: SignUpParty, people: Sequence[Person], door_
     return _FoundResidents(by_phone=by_phone, neighbours=neighbours, mentioned=mentioned, named=named)
 
 
-def _rank_candidates(found: _FoundResidents) -> tuple[Person, ...]:
+def _rank_candidates(line_residents: _FoundResidents) -> tuple[Person, ...]:
     """Return the residents to offer to the worker, each once and the likeliest first."""
-    named_neighbours_first = sorted(found.named, key=lambda person: person not in found.neighbours)
-    return tuple(dict.fromkeys([*named_neighbours_first, *found.mentioned, *found.neighbours]))[:MOST]
+    named_neighbours_first = sorted(line_residents.named, key=lambda person: person not in line_residents.neighbours)
+    return tuple(dict.fromkeys([*named_neighbours_first, *line_residents.mentioned, *line_residents.neighbours]))[:MOST]
 
 
 def _match_pasted_line(party: SignUpParty, people: Sequence[Person], door_ids: set[int]) -> LineMatch:
     """Match one line against `people`; `door_ids` are the doors that the line's address may mean."""
-    found = _find_residents_for_line(party, people, door_ids)
-    candidates = _rank_candidates(found)
-    addressed = _find_addressed_resident(party, found, door_ids)
+    line_residents = _find_residents_for_line(party, people, door_ids)
+    candidates = _rank_candidates(line_residents)
+    addressed = _find_addressed_resident(party, line_residents, door_ids)
     has_several_names = bool(party.names)
 
     if party.for_another:
         match = LineMatch(question=_("可能是代他人报名。"))
-    elif found.named:
-        match = _match_by_full_name(party, found)
+    elif line_residents.named:
+        match = _match_by_full_name(party, line_residents)
     elif addressed:
         match = LineMatch(resident=addressed)
     elif candidates:

@@ -82,21 +82,21 @@ def _merge_and_settle_residence(context: MergeContext, taken: Collection[str], *
     A record's `left_on` is None while the person lives here, and the two records may disagree. The one whose home is
     chosen decides. A departure ends things in other apps, so those have to follow the decision.
     """
-    kept = context.kept
+    kept_record = context.kept
     other = context.other
-    either_lived_here = kept.left_on is None or other.left_on is None
-    record_with_home = other if HOME in taken else kept
+    either_lived_here = kept_record.left_on is None or other.left_on is None
+    record_with_home = other if HOME in taken else kept_record
 
     # The person lives here, so a departure on either record is treated as over.
     if record_with_home.left_on is None:
-        departures.record_return_of_departed_people((kept, other), by=context.by, now=context.now)
+        departures.record_return_of_departed_people((kept_record, other), by=context.by, now=context.now)
 
     _store_merge(context, taken, two_homes=two_homes)
-    kept.refresh_from_db()
+    kept_record.refresh_from_db()
 
     # The person has left, so whatever was still running for a record that lived here ends now.
-    if kept.left_on and either_lived_here:
-        _apply_person_departure(kept, departures.has_died(kept), context.by, context.now)
+    if kept_record.left_on and either_lived_here:
+        _apply_person_departure(kept_record, departures.has_died(kept_record), context.by, context.now)
 
 
 def merge_people(
