@@ -97,6 +97,9 @@ def test_every_import_type_has_ending_words():
         ("people", "低保状态", "注销", "注销", "ended skip keep back"),
         ("people", "人员类别", "死亡", "死亡", "ended skip keep back"),
         ("people", "健康状况", "死亡", "死亡", "ended skip keep back"),
+        # A heading that names another person may still be about the row: the head of a household has a row too.
+        ("people", "户主状态", "已故", "已故", "ended skip keep back"),
+        ("people", "子女情况", "随儿子迁出", "随儿子迁出", "ended skip keep back"),
         # Of a remark about anything but a person, only the first status word remains.
         ("facilities", "备注", "春节后已关闭", "关闭", "ended skip keep"),
         ("facilities", "备注", "经营不善倒闭", "倒闭", "ended skip keep"),
@@ -123,6 +126,10 @@ def test_a_word_that_may_end_a_row_is_asked_about(kind, head, cell, word, offere
         ("people", "是否死亡", "否 无"),
         ("people", "是否在职", "否"),
         ("people", "是否常住", "否"),
+        ("people", "配偶状态", "已故 离异"),
+        ("people", "配偶是否在世", "否"),
+        ("homes", "子女是否死亡", "是"),
+        ("stakes", "配偶生存状况", "已故"),
         ("books", "馆藏状态", "在馆 借出 在架"),
         ("books", "备注", "光盘丢失 某某捐赠"),
         ("facilities", "备注", "周一闭馆 晚上10点关门 春节停业"),
@@ -164,6 +171,13 @@ def test_a_widow_and_a_death_get_different_answers():
     assert list_status_questions(draft) == ["state:备注:老伴去世", "state:备注:去世"]
     ended_lines = [line for line, texts in draft.sheet.texts.items() if texts.get("ended")]
     assert ended_lines == [4, 5]  # the last two remarks
+
+
+def test_a_spouses_death_does_not_hide_the_residents_own():
+    draft = prepare_draft("people", "姓名,配偶状态,备注\n孙一,已故,已去世\n孙二,已故,\n")
+
+    assert list_status_questions(draft) == ["state:备注:去世"]
+    assert draft.unread_columns == ["配偶状态"]
 
 
 def test_rare_remarks_that_share_a_question_cannot_all_be_called_deaths():

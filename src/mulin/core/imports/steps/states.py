@@ -60,6 +60,11 @@ _STATE_HEAD = re.compile(
     rf"(?!.*(?:{_OTHER_TOPIC})).{{0,6}}(?:状态|现状)|(?:使用|经营|营业|运营|运行|开放|履行|履约|存续|生存|馆藏)(?:情况|状况)"
     "|状况|status|state"
 )
+# The heading of a relative's status: 配偶状态 or 配偶是否在世. 户主状态 does not match, as a household's head has
+# a row too. Neither does 子女情况, whose free text may say that the row's person has moved away with a child.
+_RELATIVES_STATE_HEAD = re.compile(
+    "(?:配偶|老伴|丈夫|妻子|[父母]亲|父母|子女|儿子|女儿|监护人)的?(?:(?:生存|户籍)?(?:状态|现状|状况)|是否.+)"
+)
 # The heading of a column of free text: 备注, 情况说明, 其他.
 _REMARK_HEAD = re.compile(
     r".*(?:[备附标]注|[变异]动).*|.{0,8}(?:说明|状态|现状|状况|情况|去向|结果|类别|类型|标记|标签)\d?|注|其[他它]|[a-z]{1,2}列"
@@ -127,8 +132,6 @@ class StatusVocabulary:
         A pattern of the whole cells of a state column that need no question.
     others_before, others
         Patterns that make a remark about something else: before the word (老伴去世), or anywhere near (注销了低保).
-    other_heads
-        A pattern that, like `others_before`, makes a whole column about something else.
     name_field
         The field whose brackets may hold such a word: 孙三（迁出）.
     state_field
@@ -145,7 +148,6 @@ class StatusVocabulary:
     endings: tuple[EndedStatus, ...]
     others_before: str = "(?!)"  # this pattern never matches
     others: str = "(?!)"
-    other_heads: str = "(?!)"
     name_field: str = "name"
     state_field: str = ""
     exists: str = "在世|健在|在住|在院|在册|在用|在营|在租|营业|正常(?:营业|使用)?|开放|有效|启用|存续"
@@ -312,13 +314,16 @@ def _is_remark_heading(heading: str) -> bool:
 
 
 def _is_heading_about_something_else(key: str, vocabulary: StatusVocabulary) -> bool:
-    """Return whether a heading is about something other than the row itself, such as a spouse or a benefit."""
-    # The subject is 配偶 in 配偶状态 and in 配偶是否在世.
+    """Return whether a heading is about something other than the row itself, such as a spouse or a former contract."""
+    if vocabulary.about_people and _RELATIVES_STATE_HEAD.fullmatch(key):
+        return True
+
+    # The subject is 原合同 in 原合同状态 and in 原合同是否解除.
     match = re.fullmatch(r"(.+?)(?:状态|现状|状况|情况|类别|类型|是否.+)", key)
     if match is None:
         return False
     subject = match[1]
-    return re.search(f"{vocabulary.other_heads}|{vocabulary.others_before}", subject) is not None
+    return re.search(vocabulary.others_before, subject) is not None
 
 
 def _parse_status_heading(index: int, key: str, vocabulary: StatusVocabulary) -> StatusColumn | None:
