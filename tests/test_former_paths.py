@@ -8,6 +8,7 @@ import sys
 from importlib import import_module
 from importlib.machinery import PathFinder
 from operator import attrgetter
+from pkgutil import resolve_name
 
 import pytest
 
@@ -65,6 +66,27 @@ def test_every_former_name_warns_and_gives_todays_object(path: str) -> None:
         owner, dot, _old_member = old_name.rpartition(".")
         todays_object = attrgetter(f"{owner}{dot}{name}")(import_module(new_module_path or path))
         assert former_object == todays_object, old_name
+
+
+@pytest.mark.usefixtures("_finder_first")
+@pytest.mark.filterwarnings("ignore:.* was renamed to :DeprecationWarning")
+@pytest.mark.parametrize(
+    ("released_path", "todays_name"),
+    [
+        ("apps.voice.personal_data:on_release", "register_voice_erasure_hook"),
+        ("core.notifications.policies:withhold", "register_withheld_notifications"),
+        ("core.people.expected:remark", "register_booking_remark"),
+        ("core.printed:dress", "register_theme_provider"),
+        ("core.records.appendonly:bring", "register_custom_triggers"),
+        ("core.records.appendonly:protect", "register_append_only_model"),
+        ("core.records.entry_text:call_residents", "register_resident_label"),
+        ("core.records.sealed:listen", "register_erasure_listener"),
+        ("apps.voice.desk.diary_phone", "mulin.apps.diary.desk.offline_sync"),
+        ("apps.voice.month_docx", "mulin.apps.reports.month_docx"),
+    ],
+)
+def test_names_of_the_first_two_releases_are_served(released_path: str, todays_name: str) -> None:
+    assert resolve_name(f"mulin.{released_path}").__name__ == todays_name
 
 
 def test_an_unknown_name_is_still_an_error() -> None:
