@@ -11,7 +11,8 @@ from mulin.engines.typeset.document import BadSheet
 from mulin.engines.typeset.fonts import FontBook
 from mulin.engines.typeset.glyphs import TextSanitizer
 from mulin.engines.typeset.newspaper import measuring
-from mulin.engines.typeset.newspaper.cells import FILLER_ROW_RANGE, GAP, CellLayouts, StoryPart
+from mulin.engines.typeset.newspaper.cell_plans import FILLER_ROW_RANGE
+from mulin.engines.typeset.newspaper.cells import GAP, CellLayouts
 from mulin.engines.typeset.newspaper.copyfit import CharWidths, LineBlock
 from mulin.engines.typeset.newspaper.frames import (
     FOLIO_ROWS,
@@ -25,6 +26,7 @@ from mulin.engines.typeset.newspaper.layout import Box, DroppedStory, Frame, Lay
 from mulin.engines.typeset.newspaper.pages import PageSolver, SolvedPage
 from mulin.engines.typeset.newspaper.search import MOST_ON_A_PAGE, PageAssignmentSearch
 from mulin.engines.typeset.newspaper.story import Filler, Story
+from mulin.engines.typeset.newspaper.story_parts import StoryPart
 
 MOST_PAGES: Final = 16
 MOST_PIECES: Final = 200
@@ -85,8 +87,8 @@ class _IssueFitter:
             story_parts,
             self.break_costs,
             self.headline_widths,
-            fillers=self.has_fillers,
-            rows=max(self.rows_by_page),
+            has_fillers=self.has_fillers,
+            tallest_page_rows=max(self.rows_by_page),
         )
         solver = PageSolver(cells, fillers=self.has_fillers)
         search = PageAssignmentSearch(cells, solver, self.rows_by_page, pinned_pages)

@@ -1,7 +1,7 @@
 """Converting solved pages to frames: the position of every headline, photo and block of lines.
 
 A page is a stack of bands. A band holds columns of different widths side by side, and each column stacks pieces.
-A piece is a story or one part of a story, given as its index in `cells.items`.
+A piece is a story or one part of a story, given as its index in `cells.story_parts`.
 """
 
 from __future__ import annotations
@@ -50,42 +50,43 @@ def _build_positioned_story_frame(cells: CellLayouts, piece: int, box: Box) -> F
     """Convert a story's layout within its `box` to columns and rows of the page.
 
     From the top, the box has the headline, the text, any filler, and the `GAP` row that parts it from the next story.
-    A photo takes the top of the rightmost text columns. A table takes the place of a photo, and uses the same fields.
+    The figure, a photo or a table, takes the top of the rightmost text columns. Either one's box is `Frame.photo`.
     """
     plan = cells.get_cell_plan(piece, box.columns, box.rows)
+    division = plan.division
     headline = cells.get_headline(piece, box.columns)
-    top = box.row + headline.rows + plan.air  # `air` is extra rows given to the headline
-    first_photo_column = box.columns - plan.photo_columns
+    top = box.row + headline.rows + division.extra_headline_rows
+    first_figure_column = box.columns - division.figure_columns
 
     # `plan.text` counts columns from the left of the box, and rows from where the text of that column begins.
     text = []
     for column, row, block in plan.text:
-        rows_of_photo_above = plan.photo_rows if column >= first_photo_column else 0
-        text.append((box.column + column, top + row + rows_of_photo_above, block))
+        rows_of_figure_above = division.figure_rows if column >= first_figure_column else 0
+        text.append((box.column + column, top + row + rows_of_figure_above, block))
 
     photo = None
     caption: tuple[str, ...] = ()
     table = None
-    if plan.photo_columns:
-        photo = Box(box.column + first_photo_column, top, plan.photo_columns, plan.photo_rows)
-        caption = cells.get_caption_lines(piece, plan.photo_columns)
-        table = cells.get_wrapped_table(piece, plan.photo_columns)
+    if division.figure_columns:
+        photo = Box(box.column + first_figure_column, top, division.figure_columns, division.figure_rows)
+        caption = cells.get_caption_lines(piece, division.figure_columns)
+        table = cells.get_wrapped_table(piece, division.figure_columns)
 
     filler = None
-    if plan.filler:  # the rows of filler text below the story
-        filler_top = box.row + box.rows - GAP - plan.filler
-        filler = Box(box.column, filler_top, box.columns, plan.filler)
+    if division.filler_rows:
+        filler_top = box.row + box.rows - GAP - division.filler_rows
+        filler = Box(box.column, filler_top, box.columns, division.filler_rows)
 
     return Frame(
-        story=cells.items[piece].story,
-        part=cells.items[piece].part,
+        story=cells.story_parts[piece].story,
+        part=cells.story_parts[piece].part,
         box=box,
         head=headline,
-        air=plan.air,
+        air=division.extra_headline_rows,
         photo=photo,
         caption=caption,
         table=table,
         text=tuple(text),
         filler=filler,
-        white=plan.white,  # the number of lines that stay empty
+        white=plan.empty_lines,
     )

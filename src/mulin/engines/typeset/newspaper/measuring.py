@@ -14,7 +14,6 @@ from mulin.engines.typeset.document import join_lines_with_spaces, split_paragra
 from mulin.engines.typeset.fonts import FontBook
 from mulin.engines.typeset.glyphs import TextSanitizer
 from mulin.engines.typeset.large_print import Heading
-from mulin.engines.typeset.newspaper.cells import StoryPart
 from mulin.engines.typeset.newspaper.copyfit import (
     HAN,
     MARKS,
@@ -26,6 +25,7 @@ from mulin.engines.typeset.newspaper.copyfit import (
 from mulin.engines.typeset.newspaper.grid import COLUMNS, Grid
 from mulin.engines.typeset.newspaper.layout import DroppedStory
 from mulin.engines.typeset.newspaper.story import Filler, Story
+from mulin.engines.typeset.newspaper.story_parts import StoryPart
 from mulin.engines.typeset.rendering import TEMPLATES
 
 ANY_LENGTH: Final = 10**6  # the sanitiser adds no break points, since copyfitting breaks long runs
@@ -148,7 +148,7 @@ def split_long_story(
     page_lines = grid.rows * COLUMNS
     max_part_lines = int(page_lines * MAX_PART_SHARE)
     if total_lines <= max_part_lines:
-        return [StoryPart(story, part=0, runs=runs, photo=photo, table=story.table)]
+        return [StoryPart(story, part=0, text_blocks=runs, photo_pixels=photo, table=story.table)]
 
     first_part_lines = int(page_lines * FIRST_PART_SHARE)
     continuations = math.ceil((total_lines - first_part_lines) / max_part_lines)
@@ -181,7 +181,7 @@ def split_long_story(
         if is_first_part:
             story_parts.append(StoryPart(story, part, part_blocks, photo, table=story.table))
         else:
-            follows = f"（上接第{printed_page - 1}版）"  # "continued from page …"
-            story_parts.append(StoryPart(story, part, part_blocks, photo=None, follows=follows))
+            continued_from = f"（上接第{printed_page - 1}版）"  # "continued from page …"
+            story_parts.append(StoryPart(story, part, part_blocks, photo_pixels=None, continued_from=continued_from))
 
     return story_parts

@@ -21,16 +21,14 @@ from typing import Final
 import numpy as np
 from numpy.typing import NDArray
 
-from mulin.engines.typeset.newspaper.cells import (
+from mulin.engines.typeset.newspaper.cell_costs import (
     EMPTY_LINE_COST,
     FILLER_BOX_COST,
     FILLER_LINE_COST,
-    FILLER_ROW_RANGE,
-    GAP,
     IMPOSSIBLE_COST,
-    CellLayouts,
-    CostsByHeight,
 )
+from mulin.engines.typeset.newspaper.cell_plans import FILLER_ROW_RANGE
+from mulin.engines.typeset.newspaper.cells import GAP, CellLayouts, CostsByHeight
 from mulin.engines.typeset.newspaper.grid import COLUMNS
 
 Column = tuple[int, tuple[int, ...]]
@@ -170,15 +168,15 @@ class PageSolver:
 
     def __init__(self, cells: CellLayouts, *, fillers: bool) -> None:
         self._cells = cells
-        split_story_keys = {story_part.story.key for story_part in cells.items if story_part.part}
+        split_story_keys = {story_part.story.key for story_part in cells.story_parts if story_part.is_continuation}
         # The parts of a split story, of which all or none are printed.
         self._split_pieces = {
-            piece for piece, story_part in enumerate(cells.items) if story_part.story.key in split_story_keys
+            piece for piece, story_part in enumerate(cells.story_parts) if story_part.story.key in split_story_keys
         }
 
         # Every `CostsByHeight` has an entry for each height from 0 to `max_height`, and one more that always holds
         # `IMPOSSIBLE_COST`.
-        max_height = cells.rows + GAP
+        max_height = cells.max_height
         array_length = max_height + 2
         self._upper_heights = _build_upper_height_table(array_length)
         self._strip = _compute_strip_costs(array_length, fillers=fillers)
@@ -233,7 +231,7 @@ class PageSolver:
         Only a required story is ever split over pages, and without one part all the others are useless. So a part costs
         more to leave out than a whole required story.
         """
-        story = self._cells.items[piece].story
+        story = self._cells.story_parts[piece].story
         if piece in self._split_pieces:
             return _SPLIT_STORY_PART_COST
         return REQUIRED_STORY_COST if story.must else _OPTIONAL_STORY_COST + _COST_PER_PRIORITY_POINT * story.priority

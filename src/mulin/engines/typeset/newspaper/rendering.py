@@ -17,7 +17,7 @@ import typst
 from mulin.engines.typeset.dates import format_chinese_date, format_chinese_weekday
 from mulin.engines.typeset.fonts import FontBook
 from mulin.engines.typeset.glyphs import TextSanitizer
-from mulin.engines.typeset.newspaper.cells import CAPTION
+from mulin.engines.typeset.newspaper.cells import CAPTION_LINE_POINTS
 from mulin.engines.typeset.newspaper.copyfit import DEFAULT_WIDTHS, EM, OPENING, CharWidths, LineBlock
 from mulin.engines.typeset.newspaper.frames import MASTHEAD_ROWS
 from mulin.engines.typeset.newspaper.grid import COLUMNS, Grid
@@ -376,7 +376,7 @@ def _draw_photo(grid: Grid, photo: Photo, box: Box, caption: Sequence[str]) -> I
     x = grid.get_column_left(box.column)
     y = grid.get_row_top(box.row)
     width = grid.get_span_width(box.columns)
-    height = box.rows * grid.pitch - len(caption) * CAPTION - 9
+    height = box.rows * grid.pitch - len(caption) * CAPTION_LINE_POINTS - 9
     yield {
         "kind": "photo",
         "x": x,

@@ -1,6 +1,6 @@
 """Local search over the assignment of stories to pages, with each page solved exactly.
 
-A piece is a story or one part of a story, given as its index in `cells.items`. A story with `must` is required.
+A piece is a story or one part of a story, given as its index in `cells.story_parts`. A story with `must` is required.
 """
 
 from __future__ import annotations
@@ -34,9 +34,9 @@ class PageAssignmentSearch:
         self.pages = pages
         self._rows = rows
         self._pinned = pinned
-        self._pieces_by_importance = sorted(range(len(cells.items)), key=self._get_importance_sort_key)
+        self._pieces_by_importance = sorted(range(len(cells.story_parts)), key=self._get_importance_sort_key)
         self._page_by_section = self._assign_pages_to_news_sections()
-        self._assignment = [UNPLACED] * len(cells.items)  # the page of each piece
+        self._assignment = [UNPLACED] * len(cells.story_parts)  # the page of each piece
         self._assign_initial_pages()
 
     def _assign_initial_pages(self) -> None:
@@ -44,7 +44,7 @@ class PageAssignmentSearch:
 
         def get_placing_sort_key(piece: int) -> tuple[bool, bool]:
             is_movable = piece not in self._pinned
-            is_optional = not self.cells.items[piece].story.must
+            is_optional = not self.cells.story_parts[piece].story.must
             return is_movable, is_optional
 
         placing_order = sorted(self._pieces_by_importance, key=get_placing_sort_key)
@@ -57,12 +57,12 @@ class PageAssignmentSearch:
 
     def _get_importance_sort_key(self, piece: int) -> tuple[int, bool, int]:
         """Sort by falling priority; of equal stories the required one comes first, then the earlier one."""
-        story = self.cells.items[piece].story
+        story = self.cells.story_parts[piece].story
         return -story.priority, not story.must, piece
 
     def _assign_pages_to_news_sections(self) -> dict[str, int]:
         """Deal the sections out over the inner pages in turn; in an issue of one page all are on that page."""
-        stories = [story_part.story for story_part in self.cells.items]
+        stories = [story_part.story for story_part in self.cells.story_parts]
         sections = dict.fromkeys(story.section for story in stories if story.section)  # each once, in order
         inner_pages = range(1, len(self._rows))
         return dict(zip(sections, cycle(inner_pages or [_FRONT_PAGE])))
@@ -88,7 +88,7 @@ class PageAssignmentSearch:
             return self._pinned[piece]
 
         area = self.estimate_story_area(piece)
-        is_required = self.cells.items[piece].story.must
+        is_required = self.cells.story_parts[piece].story.must
         open_pages = [page for page in range(len(free_lines)) if self._assignment.count(page) < MOST_ON_A_PAGE]
         fitting_pages = [page for page in open_pages if free_lines[page] >= area * _LEAST_SHARE_OF_AREA]
         if not fitting_pages and is_required and open_pages:
@@ -101,7 +101,7 @@ class PageAssignmentSearch:
         )
 
     def _get_wrong_page_penalty(self, piece: int, page: int) -> int:
-        story = self.cells.items[piece].story
+        story = self.cells.story_parts[piece].story
         if story.priority >= _LEAD_PRIORITY:
             return 0 if page == _FRONT_PAGE else BURIED_LEAD_COST
         if page == _FRONT_PAGE and len(self._rows) > 1:
