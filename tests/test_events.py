@@ -30,6 +30,7 @@ APPS = {
     "checklist",
     "diary",
     "rounds",
+    "sheets",
     "worklog",
 }
 EVENTS = {name: kind for name, kind in vars(events).items() if isinstance(kind, type) and is_dataclass(kind)}

@@ -486,6 +486,15 @@ class FileRemoved:
 
 
 @dataclass(frozen=True)
+class FormRoundExtended:
+    """Event: a round for the form at `form_url` got a later deadline, and needs its file until `needed_until`."""
+
+    form_url: str
+    needed_until: date
+    at: datetime
+
+
+@dataclass(frozen=True)
 class FirstAdminCreated:
     """Event: a new installation gets its first account."""
 

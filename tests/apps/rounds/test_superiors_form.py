@@ -13,6 +13,7 @@ from django.utils import timezone
 from time_machine import TimeMachineFixture
 
 from mulin.apps.sheets.models import Fill
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.people import actions as people
 from mulin.core.people.erasure import erase_person
@@ -163,3 +164,29 @@ def test_a_kept_file_is_encrypted_and_goes_when_somebody_in_it_is_erased(street:
 
     erase_person(person=get_person("沈桂英"), by=SYSTEM, now=timezone.now())
     assert not Fill.objects.get().file
+
+
+def test_the_file_is_kept_for_31_days_after_an_extended_deadline(
+    street: NewStreet, form: Page, time_machine: TimeMachineFixture
+) -> None:
+    today = to_local_date(NOW)
+    table = form.follow("上门补齐").submit(due_on=str(today + timedelta(days=5)))
+    table.follow("编辑任务").submit(due_on=str(today + timedelta(days=60)))
+
+    time_machine.move_to(NOW + timedelta(days=59))
+    street.sign_everybody_out()
+
+    assert Fill.objects.get().kept_until == today + timedelta(days=91)
+    assert len(download_form(street, table.url, "colleague")) == 4
+
+
+def test_an_earlier_deadline_does_not_take_the_file_from_another_round(street: NewStreet, form: Page) -> None:
+    today = to_local_date(NOW)
+    second_start_page = form.follow("上门补齐")
+    form.follow("上门补齐").submit(due_on=str(today + timedelta(days=60)))
+
+    second_table = second_start_page.submit(due_on=str(today + timedelta(days=5)))
+    assert Fill.objects.get().kept_until == today + timedelta(days=91)
+
+    second_table.follow("编辑任务").submit(due_on=str(today + timedelta(days=6)))
+    assert Fill.objects.get().kept_until == today + timedelta(days=91)

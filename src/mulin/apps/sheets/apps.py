@@ -11,9 +11,10 @@ class SheetsConfig(AppConfig):
     verbose_name = "填表"
 
     def ready(self) -> None:
-        """Register the policies, personal data, merging, retention, tasks, job and link on a resident's record."""
+        """Register the policies, personal data, merging, retention, tasks, job, event handler and resident's link."""
         from mulin.apps.sheets import event_forms, merging, personal_data, policies, profile, retention, tasks
-        from mulin.apps.sheets.actions import uploads
+        from mulin.apps.sheets.actions import fills, uploads
+        from mulin.core import events
 
         policies.register_policies()
         uploads.register_conversion_job()
@@ -23,3 +24,4 @@ class SheetsConfig(AppConfig):
         tasks.register_tasks()
         profile.register_resident_profile_section()
         event_forms.register_event_forms()
+        events.subscribe(events.FormRoundExtended, fills.on_form_round_extended)

@@ -24,6 +24,7 @@ from mulin.apps.rounds.rules.kinds import PERIODS
 from mulin.apps.rounds.rules.questions import RoundQuestion, dump_questions, validate_questions
 from mulin.core.access.grid_workers import list_grid_worker_candidates
 from mulin.core.dates import add_months, to_local_date
+from mulin.core.events import FormRoundExtended, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people.facts.dwellings import DOOR_USE
 from mulin.core.people.mark_rules import find_forbidden_topic_in_text
@@ -39,6 +40,7 @@ LONGEST_TITLE = 40
 LONGEST_PURPOSE = 60
 MOST_STOPS = 5000  # of one community
 MAX_ROUND_DURATION = timedelta(days=366)
+FILE_KEPT_AFTER_DEADLINE = timedelta(days=31)  # of a round that fills a form
 _LINK_CODE_BYTES = 9
 
 
@@ -190,6 +192,9 @@ def update_round(*, round_: Round, terms: RoundTerms, by: Viewer, now: datetime)
         Round.objects.filter(pk=locked_round.pk).update(**columns)
         if columns["stored_questions"] != locked_round.stored_questions:
             refresh_stops(locked_round.stops.exclude(outcome="").values_list("pk", flat=True), now)
+
+        if locked_round.form_url and terms.due_on > locked_round.due_on:
+            publish_event(FormRoundExtended(locked_round.form_url, terms.due_on + FILE_KEPT_AFTER_DEADLINE, now))
 
 
 def turn_calls_into_visits(*, round_: Round, terms: RoundTerms, by: Viewer, now: datetime) -> None:

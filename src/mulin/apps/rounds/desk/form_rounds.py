@@ -8,7 +8,6 @@ or "" if the roll has no such field.
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from datetime import timedelta
 from functools import cached_property
 from typing import Any
 
@@ -18,7 +17,7 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.actions.rounds import LONGEST_TITLE, create_rounds
+from mulin.apps.rounds.actions.rounds import FILE_KEPT_AFTER_DEADLINE, LONGEST_TITLE, create_rounds
 from mulin.apps.rounds.desk.starting import build_created_url, build_initial_terms, list_handlers
 from mulin.apps.rounds.forms.rounds import OfferedQuestion, RoundChoices, RoundForm
 from mulin.apps.rounds.models import ROUND_PERMISSION, Round
@@ -38,7 +37,6 @@ from mulin.core.refusals import require
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action
 
-FILE_KEPT_AFTER_DEADLINE = timedelta(days=31)
 _ASKED_WITHOUT_ANSWER = ""  # the cell stays empty, but is no longer a gap
 
 

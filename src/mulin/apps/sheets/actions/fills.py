@@ -14,6 +14,7 @@ from uuid import UUID
 
 from django.db import transaction
 from django.http import Http404
+from django.urls import resolve
 
 from mulin.apps.sheets.models import Fill, Listed, RememberedForm
 from mulin.apps.sheets.queries import files
@@ -32,6 +33,7 @@ from mulin.apps.sheets.rules.setup import (
 )
 from mulin.apps.sheets.rules.titles import follow_title
 from mulin.core import gate
+from mulin.core.events import FormRoundExtended
 from mulin.core.gate import Viewer
 from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
 from mulin.core.people.data_handovers import log_data_handover
@@ -83,12 +85,18 @@ def keep_fill_for_round(*, fill: Fill, opened: OpenForm, plan: FillPlan, until: 
     gate.require_permission(by, "change", fill)
     with transaction.atomic():
         fill.file = encrypt_file(opened.data)
-        fill.kept_until = until
+        fill.kept_until = max(until, fill.kept_until or until)  # an earlier round may need it for longer
         fill.save(update_fields=["file", "kept_until"])
 
         # A sealed file may name these residents. Listing them lets it be deleted when one of them is erased.
         named_people = {line.item.person for line in plan.lines if line.item.person} if fill.sealed else set()
         Listed.objects.bulk_create([Listed(fill=fill, person=person) for person in named_people], ignore_conflicts=True)
+
+
+def on_form_round_extended(event: FormRoundExtended) -> None:
+    """Keep a form's file for as long as its round now needs it, unless the file is already gone."""
+    fill_uuid = resolve(event.form_url).kwargs["uuid"]
+    Fill.objects.filter(uuid=fill_uuid, kept_until__lt=event.needed_until).update(kept_until=event.needed_until)
 
 
 def _extract_blank_form(fill: Fill, opened: OpenForm) -> bytes:
