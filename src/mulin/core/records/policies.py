@@ -7,6 +7,9 @@ from django.db.models import Q, QuerySet
 from mulin.core.gate import Viewer
 from mulin.core.records.models import Attachment, Money, Thread
 
+# Whoever keeps a collective's books uploads the files of these kinds of thread, and need not hold "voice.read".
+BOOKKEEPING_KINDS = ("contract", "statement")
+
 
 class ThreadPolicy:
     """The access policy for threads: public ones for everybody, others for the staff concerned and receipt holders."""
@@ -29,15 +32,20 @@ class ThreadPolicy:
 
 
 class AttachmentPolicy:
-    """The access policy for files: public ones of public threads for all, others for local staff and the unit."""
+    """The access policy for files: public ones of public threads for all, others for local staff and the unit.
+
+    The keeper of a collective's books also reads the files of its contracts and statements.
+    """
 
     def visible(self, rows: QuerySet[Attachment], viewer: Viewer, purpose: str) -> QuerySet[Attachment]:
         """Filter attachments to those the viewer may read, never including residents' own words."""
+        in_keepers_places = viewer.build_scope_filter("collective.keep", "thread__place_path")
         # A resident's own words are handed out only by the thread's app.
         return rows.exclude(audience=Attachment.WORDS).filter(
             Q(audience=Attachment.PUBLIC, thread__public=True)
             | viewer.build_scope_filter("voice.read", "thread__place_path")
             | Q(thread__holder_ref__in=viewer.groups)
+            | (Q(thread__kind__in=BOOKKEEPING_KINDS) & in_keepers_places)
         )
 
     def may(self, viewer: Viewer, verb: str, row: Attachment) -> bool:
@@ -46,7 +54,8 @@ class AttachmentPolicy:
             return False
         is_public = row.audience == Attachment.PUBLIC and row.thread.public
         is_holder = row.thread.holder_ref in viewer.groups
-        return is_public or is_holder or viewer.can("voice.read", row.thread.place_path)
+        is_keeper = row.thread.kind in BOOKKEEPING_KINDS and viewer.can("collective.keep", row.thread.place_path)
+        return is_public or is_holder or is_keeper or viewer.can("voice.read", row.thread.place_path)
 
 
 class MoneyPolicy:
