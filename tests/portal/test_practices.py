@@ -16,6 +16,8 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.governance.rules import compute_next_meeting_deadline
+from mulin.apps.press.actions.permits import create_printing_permit
+from mulin.apps.press.models import Permit
 from mulin.core.access.actions import create_staff_login, grant_role
 from mulin.core.access.capabilities import PERMISSIONS
 from mulin.core.dates import to_local_date
@@ -35,6 +37,7 @@ from mulin.portal.navigation import build_staff_menu
 from mulin.portal.search.sources import FOR_ALL, FOR_STAFF
 from tests import world
 from tests.core.access.sign_in_steps import sign_in
+from tests.laws.test_press import INTERNAL
 from tests.queries import record_statements
 
 pytestmark = pytest.mark.django_db
@@ -113,6 +116,15 @@ def test_reminders_go_and_urgent_or_promised_tasks_stay(town: world.World) -> No
         "sharing.late",  # named as `lasting` in the catalogue of practices
         "governance.demanded",  # likewise
     }
+
+
+def test_a_permit_is_to_be_renewed_while_the_newspaper_is_off(town: world.World) -> None:
+    create_printing_permit(permit=Permit(place=town.gh, **INTERNAL), by=town.clerk, now=world.NOON)
+    switch_practice("newspaper", town.street, on=False)
+
+    # The permit ends on 28 February 2027, and day 320 is 16 January.
+    tasks = records_tasks.list_open_tasks(town.clerk, now=world.later(days=320), only="press.permit")
+    assert [task.due for task in tasks] == [date(2027, 1, 29)]
 
 
 def test_a_secretary_switches_her_own_community_only(town: world.World) -> None:

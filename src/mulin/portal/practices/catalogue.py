@@ -195,7 +195,7 @@ PRACTICES = (
         purpose=_("将社区动态编排成可印刷的报纸。"),
         needs=_("印发前需办理内部资料准印证。"),
         names="press:issue press:permits press:retire_permit press.proof press.sample press.permit",
-        lasting="press.sample",
+        lasting="press.sample press.permit",
         requires="notices",
     ),
     _build_switchable_feature(
