@@ -18,8 +18,10 @@ from typing import Any
 import pytest
 from docx.oxml import parse_xml
 from docx.oxml.ns import nsdecls
+from lxml import etree
 
 from mulin.engines.workbook import Filled, ReadBackError, fill_document
+from mulin.engines.workbook.slots import TextEdit
 from mulin.engines.workbook.word import WordPassage
 from tests.engines.workbook.forms import (
     draw_document,
@@ -192,3 +194,22 @@ def test_a_document_that_does_not_show_what_was_written_is_not_handed_out(monkey
     monkeypatch.setattr(WordPassage, "edit", lambda _passage, _edits: None)
     with pytest.raises(ReadBackError):
         fill_by_heads(draw_document(*APPLICATION), VALUES)
+
+
+@pytest.mark.parametrize(
+    ("texts", "position", "expected"),
+    [
+        (["abc", ""], 4, "abc\nX"),
+        (["abc", "de"], 4, "abc\nXde"),
+        (["abc", ""], 3, "abcX\n"),
+        (["", "", ""], 0, "X\n\n"),
+        (["", "", ""], 1, "\nX\n"),
+    ],
+)
+def test_an_insertion_goes_into_the_paragraph_of_its_position(texts: list[str], position: int, expected: str) -> None:
+    runs = [f"<w:r><w:t>{text}</w:t></w:r>" if text else "" for text in texts]
+    paragraphs = [etree.fromstring(f"<w:p {nsdecls('w')}>{run}</w:p>") for run in runs]
+
+    WordPassage(paragraphs).edit([TextEdit(position, position, "X")])
+
+    assert WordPassage(paragraphs).text == expected

@@ -6,6 +6,7 @@ In Word's XML a paragraph (`p`) holds runs (`r`), and a run holds texts (`t`), s
 
 from __future__ import annotations
 
+from bisect import bisect_right
 from collections.abc import Iterator, Sequence
 from copy import deepcopy
 from typing import NamedTuple
@@ -85,10 +86,12 @@ class WordPassage:
         self.text = ""
         self.plain = ""
         self._nodes: list[tuple[int, int, Element]] = []  # start and end in `text`, and the node
+        self._paragraph_starts: list[int] = []  # in `text`
         for number, paragraph in enumerate(paragraphs):
             if number:
                 self.text += "\n"
                 self.plain += "\n"
+            self._paragraph_starts.append(len(self.text))
             for run in iter_word_children(paragraph, "r"):
                 is_underlined = read_word_value(run, "rPr/u", "single") not in {None, "none"}
                 for node in iter_word_children(run, "t", "sym", "tab", "br"):
@@ -161,33 +164,36 @@ class WordPassage:
 
         An insertion continues the node that holds the character before it.
         """
+        paragraph = self.paragraphs[bisect_right(self._paragraph_starts, position) - 1]
         nodes_before = self._list_nodes_in_span(position - 1, position)
-        if not nodes_before:
-            # The position is at the start of a paragraph. Whichever that is, the text goes to the start of the first.
-            return _PlacedNode(position, self._add_text_node_at_start())
+        if not nodes_before:  # the position is at the start of the paragraph
+            return _PlacedNode(position, _add_text_node_at_start(paragraph))
 
         previous = nodes_before[0]
         if previous.node.tag == f"{W}t":
             return previous
-        return _PlacedNode(position, self._add_text_node_after(previous.node))  # a symbol, tab or break holds no text
+        # A symbol, tab or break holds no text.
+        return _PlacedNode(position, _add_text_node_after(previous.node, paragraph))
 
-    def _add_text_node_at_start(self) -> Element:
-        paragraph = self.paragraphs[0]
-        run = self._build_empty_run()
-        index = 0 if paragraph.find(f"{W}pPr") is None else 1  # the paragraph's properties stay first
-        paragraph.insert(index, run)
-        return etree.SubElement(run, f"{W}t")
 
-    def _add_text_node_after(self, node: Element) -> Element:
-        run = self._build_empty_run()
-        node.getparent().addnext(run)
-        return etree.SubElement(run, f"{W}t")
+def _add_text_node_at_start(paragraph: Element) -> Element:
+    run = _build_empty_run(paragraph)
+    index = 0 if paragraph.find(f"{W}pPr") is None else 1  # the paragraph's properties stay first
+    paragraph.insert(index, run)
+    return etree.SubElement(run, f"{W}t")
 
-    def _build_empty_run(self) -> Element:
-        """Return a new run in the format of the first paragraph."""
-        run = etree.Element(f"{W}r")
-        _copy_run_properties(self.paragraphs[0].find(f"{W}pPr/{W}rPr"), run)
-        return run
+
+def _add_text_node_after(node: Element, paragraph: Element) -> Element:
+    run = _build_empty_run(paragraph)
+    node.getparent().addnext(run)
+    return etree.SubElement(run, f"{W}t")
+
+
+def _build_empty_run(paragraph: Element) -> Element:
+    """Return a new run in the format of a paragraph."""
+    run = etree.Element(f"{W}r")
+    _copy_run_properties(paragraph.find(f"{W}pPr/{W}rPr"), run)
+    return run
 
 
 def _replace_span_in_nodes(text_nodes: Sequence[_PlacedNode], start: int, end: int, text: str) -> None:
