@@ -46,7 +46,7 @@ def test_who_may_act_on_a_fill(s: Scene) -> None:
     s.do(fills.update_form_fill, fill=fill, setup=arguments["opened"].setup, by=s.worker)
     form = s.do(fills.remember_form_setup, **arguments)
     s.do(fills.hand_over_filled_form, recipient="民政办", purpose="发津贴", **arguments)
-    s.do(fills.delete_remembered_form, form=form, by=s.worker)
+    s.do(fills.delete_remembered_form, remembered=form, by=s.worker)
     s.do(fills.keep_fill_for_round, plan=compute_form_fill_values(arguments["opened"]), until=s.today, **arguments)
 
 

@@ -180,9 +180,9 @@ def test_without_the_permission_no_number_matches_and_no_mark_is_written(worker,
     browser_key = worker.client.cookies[encryption.COOKIE].value
 
     open_form = open_stored_form_file(Fill.objects.get(), restricted_viewer, timezone.now(), browser_key)
-    lines = compute_form_fill_values(open_form).lines
+    rows = compute_form_fill_values(open_form).rows
 
-    filled_cells = [{key: value for key, value in line.cells.items() if value} for line in lines]
+    filled_cells = [{key: value for key, value in row.cells.items() if value} for row in rows]
     # Without the number, the first row fits two residents; the second gets the sex, but not the mark.
     assert filled_cells == [{}, {"性别": "男"}]
 

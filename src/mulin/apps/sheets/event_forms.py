@@ -124,14 +124,14 @@ class OwnFormForm(TokenForm):
     )
 
 
-def _fill_record_sheet(data: bytes, row: SourceRow) -> tuple[bytes, str, list[tuple[str, str]]]:
+def _fill_record_sheet(data: bytes, record: SourceRow) -> tuple[bytes, str, list[tuple[str, str]]]:
     """Return a filled record sheet, its content type, and each of its blanks with what was written there."""
     try:
-        form = read_form(data)
-        require(not isinstance(form, Layout), _("这是多行汇总表，请在“填表”中填写。"))
-        blanks = [blank for blank in form.blanks if not blank.reserved]
+        parsed = read_form(data)
+        require(not isinstance(parsed, Layout), _("这是多行汇总表，请在“填表”中填写。"))
+        blanks = [blank for blank in parsed.blanks if not blank.reserved]
         column_keys = {blank.key: KEYS_BY_HEADING.get(normalize_heading(blank.heading), "") for blank in blanks}
-        values = {blank_key: row.values.get(column_key) for blank_key, column_key in column_keys.items()}
+        values = {blank_key: record.values.get(column_key) for blank_key, column_key in column_keys.items()}
         answers = {key: value for key, value in values.items() if value is not None}
         require(answers, _("未识别到可填写的栏目。表中须有“活动主题”“时间”“地点”等栏目名。"))
         filled = fill_document(data, answers)
@@ -143,7 +143,7 @@ def _fill_record_sheet(data: bytes, row: SourceRow) -> tuple[bytes, str, list[tu
     unwritten_keys = {problem.cell for problem in filled.problems}
     written_answers = {key: answer for key, answer in answers.items() if key not in unwritten_keys}
     written_values = [(blank.heading, str(written_answers.get(blank.key, ""))) for blank in blanks]
-    return filled.files[0], TYPES[f".{form.extension}"], written_values
+    return filled.files[0], TYPES[f".{parsed.extension}"], written_values
 
 
 def _download_filled_sheet(request: Request, event: Event, token: str) -> HttpResponse:

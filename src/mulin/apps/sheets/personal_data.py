@@ -28,11 +28,11 @@ def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(Listed.objects.filter(person=person))
 
 
-def _is_row_about(row: PlannedRow, person: Person) -> bool:
+def _is_row_about(planned_row: PlannedRow, person: Person) -> bool:
     """Return whether a submitted row is about the person; a row that was matched to nobody is recognised by name."""
-    if row.item.people:
-        return person.uuid in row.item.people
-    return person.name in row.cells.values()
+    if planned_row.subject.people:
+        return person.uuid in planned_row.subject.people
+    return person.name in planned_row.cells.values()
 
 
 def _erase_person_from_fills(person: Person, by: Viewer, now: datetime) -> ErasureResult:
@@ -44,11 +44,15 @@ def _erase_person_from_fills(person: Person, by: Viewer, now: datetime) -> Erasu
     Fill.objects.filter(is_in_answers | is_in_kept_file).update(answers="", file=b"", file_name="")
 
     for fill in Fill.objects.filter(listed__person=person).exclude(submitted_rows=b"").defer("file"):
-        rows = submissions.decrypt_rows(bytes(fill.submitted_rows))
-        if rows is None:  # they cannot be decrypted, so the person's rows cannot be picked out, and all of them go
+        planned_rows = submissions.decrypt_rows(bytes(fill.submitted_rows))
+        if (
+            planned_rows is None
+        ):  # they cannot be decrypted, so the person's rows cannot be picked out, and all of them go
             fill.submitted_rows = b""
         else:
-            fill.submitted_rows = submissions.encrypt_rows([row for row in rows if not _is_row_about(row, person)])
+            fill.submitted_rows = submissions.encrypt_rows(
+                [planned_row for planned_row in planned_rows if not _is_row_about(planned_row, person)]
+            )
         fill.save(update_fields=["submitted_rows"])
 
     deleted_count, _counts_by_model = Listed.objects.filter(person=person).delete()

@@ -89,7 +89,7 @@ def keep_fill_for_round(*, fill: Fill, opened: OpenForm, plan: FillPlan, until: 
         fill.save(update_fields=["file", "kept_until"])
 
         # A sealed file may name these residents. Listing them lets it be deleted when one of them is erased.
-        named_people = {line.item.person for line in plan.lines if line.item.person} if fill.sealed else set()
+        named_people = set(plan.listed_residents) if fill.sealed else set()
         Listed.objects.bulk_create([Listed(fill=fill, person=person) for person in named_people], ignore_conflicts=True)
 
 
@@ -105,15 +105,15 @@ def _extract_blank_form(fill: Fill, opened: OpenForm) -> bytes:
         return b""
 
     content = opened.data
-    form = opened.form
+    parsed = opened.parsed
     if opened.layout and _has_content_to_discard(opened):
         content = empty_form(content, opened.layout) or b""
         if not content:
             return b""
         # The worker's choice of `kind` was made for the filled table, so the emptied one is parsed without it.
-        form = parse_form_file(content, replace(opened.setup, kind=""), opened.viewer)
+        parsed = parse_form_file(content, replace(opened.setup, kind=""), opened.viewer)
 
-    return b"" if may_contain_personal_data(content, form) else content
+    return b"" if may_contain_personal_data(content, parsed) else content
 
 
 def _is_safe_to_empty(opened: OpenForm) -> bool:
@@ -144,11 +144,11 @@ def remember_form_setup(*, fill: Fill, opened: OpenForm, by: Viewer, now: dateti
 
     blank = _extract_blank_form(fill, opened)
     # An uploaded file may be named after a resident.
-    file_name = f"{fill.title[:_MAX_FILE_STEM_LENGTH]}.{opened.form.extension}"
+    file_name = f"{fill.title[:_MAX_FILE_STEM_LENGTH]}.{opened.parsed.extension}"
     file_fields = {"blank": blank, "file_name": file_name} if blank else {}
 
     fill.form, _created = RememberedForm.objects.update_or_create(
-        headings_key=hash_form_headings(list_fillable_form_fields(opened.form)),
+        headings_key=hash_form_headings(list_fillable_form_fields(opened.parsed)),
         title_key=strip_dates_from_title(fill.title),
         defaults={**setup_fields, **file_fields, "saved_by": by.ref, "saved_at": now},
     )
@@ -170,7 +170,7 @@ def confirm_proposed_setup(setup: FormSetup, plan: FillPlan) -> FormSetup:
 
 def log_form_handover(opened: OpenForm, plan: FillPlan, recipient: str, purpose: str) -> None:
     """Log, for each person in a filled form, that their data was handed over, and in which columns."""
-    used_keys = {key for line in plan.lines for key, value in line.cells.items() if value is not None}
+    used_keys = {key for planned_row in plan.rows for key, value in planned_row.cells.items() if value is not None}
     used_keys -= list_withheld_form_fields(opened)
     columns = [slot.label for slot in opened.slots if slot.key in used_keys]
 
@@ -189,13 +189,13 @@ def mark_form_fill_done(fill: Fill, opened: OpenForm, plan: FillPlan) -> None:
     """Mark a form as filled in and record which residents it listed."""
     fill.setup = opened.setup.to_json()
     fill.done_at = opened.now
-    fill.rows = len(plan.lines)
+    fill.rows = len(plan.rows)
     fill.title = mask_identity_numbers_in_text(opened.setup.title) or fill.title
     fill.save(update_fields=["setup", "done_at", "rows", "title"])
 
     listed_people = set()
     if opened.setup.mode in LISTS:
-        listed_people = {line.item.person for line in plan.lines if line.item.person}
+        listed_people = set(plan.listed_residents)
     fill.listed.all().delete()
     Listed.objects.bulk_create(Listed(fill=fill, person=person) for person in listed_people)
 
@@ -229,7 +229,7 @@ def hand_over_filled_form(
     require(not plan.refusal, plan.refusal)
     other_sheets = plan_other_sheets(opened, log=True)
 
-    # A form without a table describes one person or record, so each line of the plan gets its own copy. The exception
+    # A form without a table describes one person or record, so each row of the plan gets its own copy. The exception
     # is a form whose blanks ask for counts, which is filled in once.
     is_copy_for_each = opened.layout is None and opened.setup.mode != RowMode.COUNTS
     download = files.build_file_download(
@@ -237,7 +237,7 @@ def hand_over_filled_form(
         files.write_filled_file(opened, plan, other_sheets),
         # If the title has moved on to another month, so does the file's name: "11月津贴.xlsx" becomes "12月津贴.xlsx".
         follow_title(fill.file_name, opened.setup.title, opened.day),
-        labels=[line.item.label for line in plan.lines] if is_copy_for_each else (),
+        labels=[planned_row.subject.label for planned_row in plan.rows] if is_copy_for_each else (),
         in_old_format=in_old_format,
     )
 
@@ -263,7 +263,7 @@ def hand_over_filled_form(
     return download, list(named_people)
 
 
-def delete_remembered_form(*, form: RememberedForm, by: Viewer) -> None:
+def delete_remembered_form(*, remembered: RememberedForm, by: Viewer) -> None:
     """Delete a remembered form with its blank file."""
-    gate.require_permission(by, "forget", form)
-    form.delete()
+    gate.require_permission(by, "forget", remembered)
+    remembered.delete()

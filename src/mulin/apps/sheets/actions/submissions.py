@@ -45,15 +45,15 @@ _NOT_ADDED_UP = re.compile("[率比均]|电话|手机|[代编]码")
 
 
 def _store_submitted_content(
-    fill: Fill, setup: FormSetup, rows: list[PlannedRow], gaps: submissions.SubmissionGaps
+    fill: Fill, setup: FormSetup, planned_rows: list[PlannedRow], gaps: submissions.SubmissionGaps
 ) -> None:
     """Replace a fill's file with what the office needs to join it with the other communities' answers."""
     is_counts = setup.mode == RowMode.COUNTS
     is_list_completed_by_community = setup.is_submission and not is_counts
 
     fill.file = b""
-    fill.figures = submissions.serialize_figures(rows) if is_counts else ""
-    fill.submitted_rows = submissions.encrypt_rows(rows) if is_list_completed_by_community else b""
+    fill.figures = submissions.serialize_figures(planned_rows) if is_counts else ""
+    fill.submitted_rows = submissions.encrypt_rows(planned_rows) if is_list_completed_by_community else b""
     fill.gaps = json.dumps(gaps, ensure_ascii=False)
     fill.save(update_fields=["file", "figures", "submitted_rows", "gaps"])
 
@@ -73,9 +73,10 @@ def _build_rows_for_office(
 ) -> list[PlannedRow]:
     """Return the rows that the office receives: the values of the `plan`, and all that the community typed itself."""
     office_blank = submissions.open_collected_form(collection, by, now)
-    rows = submissions.list_submitted_rows(office_blank, opened, plan)
-    _write_joined_file(office_blank, rows)  # a trial run, which refuses any value that the office's file cannot take
-    return rows
+    planned_rows = submissions.list_submitted_rows(office_blank, opened, plan)
+    # This is a trial run, which refuses any value that the office's file cannot take.
+    _write_joined_file(office_blank, planned_rows)
+    return planned_rows
 
 
 def _build_final_setup(fill: Fill, setup: FormSetup, plan: FillPlan) -> FormSetup:
@@ -95,7 +96,7 @@ def _lock_open_answer(fill: Fill) -> Answer:
 
 def _log_handover_to_office(opened: OpenForm, office_rows: list[PlannedRow], final_setup: FormSetup) -> None:
     """Log whose data the office receives, and in which columns, including those that the community typed itself."""
-    log_form_handover(opened, FillPlan(lines=office_rows), final_setup.recipient, final_setup.purpose)
+    log_form_handover(opened, FillPlan(rows=office_rows), final_setup.recipient, final_setup.purpose)
 
 
 def _replace_submitted_fill(answer: Answer, fill: Fill) -> None:
@@ -164,23 +165,25 @@ def merge_submitted_community_forms(
     require(fills, _("暂无社区报送。"))
 
     blank = submissions.open_collected_form(collection, by, now)
-    rows: list[PlannedRow] = []
+    planned_rows: list[PlannedRow] = []
     for fill in fills:
         if blank.setup.mode == RowMode.COUNTS:
-            _add_figures(rows, submissions.parse_figures(fill.figures))
+            _add_figures(planned_rows, submissions.parse_figures(fill.figures))
         else:
-            rows += _continue_household_numbers(blank, rows, _load_community_rows(blank, fill))
+            planned_rows += _continue_household_numbers(blank, planned_rows, _load_community_rows(blank, fill))
 
     file_name = f"{only.place.name}-{collection.file_name}" if only else collection.file_name
-    download = files.build_file_download(blank, _write_joined_file(blank, rows), file_name, in_old_format=in_old_format)
-    joined_plan = FillPlan(rows)
+    download = files.build_file_download(
+        blank, _write_joined_file(blank, planned_rows), file_name, in_old_format=in_old_format
+    )
+    joined_plan = FillPlan(planned_rows)
     log_form_handover(blank, joined_plan, recipient, purpose)
     return download, joined_plan.people
 
 
-def _write_joined_file(blank: OpenForm, rows: list[PlannedRow]) -> Filled:
+def _write_joined_file(blank: OpenForm, planned_rows: list[PlannedRow]) -> Filled:
     """Write rows into the blank form; refuse rather than lose a value that it does not take."""
-    joined_plan = FillPlan(rows)
+    joined_plan = FillPlan(planned_rows)
     joined_plan.blanks = CellFormatter(blank, joined_plan).get_blank_values()
     filled = files.write_filled_file(blank, joined_plan)
 
@@ -192,27 +195,26 @@ def _write_joined_file(blank: OpenForm, rows: list[PlannedRow]) -> Filled:
     return filled
 
 
-def _add_figures(joined_rows: list[PlannedRow], rows: Sequence[PlannedRow]) -> None:
-    """Add one community's `rows` of counts to `joined_rows`, in place.
+def _add_figures(joined_rows: list[PlannedRow], planned_rows: Sequence[PlannedRow]) -> None:
+    """Add one community's `planned_rows` of counts to `joined_rows`, in place.
 
-    `row.row` is the number of a row in the blank form's worksheet, and `row.cells` holds its figures by column.
-    Figures in the same row and column are added up. A row that the community named itself has the number 0, and is
-    appended.
+    Figures in the same row and column of the blank form are added up. A row that the community named itself has the
+    number 0, and is appended.
     """
-    joined_by_number = {row.row: row for row in joined_rows if row.row}
-    for row in rows:
-        if not row.row:
-            joined_rows.append(row)
-        elif row.row in joined_by_number:
-            _add_cells(joined_by_number[row.row], row)
+    joined_by_number = {joined_row.row_number: joined_row for joined_row in joined_rows if joined_row.row_number}
+    for planned_row in planned_rows:
+        if not planned_row.row_number:
+            joined_rows.append(planned_row)
+        elif planned_row.row_number in joined_by_number:
+            _add_cells(joined_by_number[planned_row.row_number], planned_row)
         else:
-            joined_rows.append(row)
-            joined_by_number[row.row] = row
+            joined_rows.append(planned_row)
+            joined_by_number[planned_row.row_number] = planned_row
 
 
-def _add_cells(joined_row: PlannedRow, row: PlannedRow) -> None:
-    """Add the cells of `row` to those of `joined_row`; a cell that only one of them has keeps its value."""
-    for key, value in row.cells.items():
+def _add_cells(joined_row: PlannedRow, planned_row: PlannedRow) -> None:
+    """Add the cells of `planned_row` to those of `joined_row`; a cell that only one of them has keeps its value."""
+    for key, value in planned_row.cells.items():
         if key in joined_row.cells:
             joined_row.cells[key] = _add_values(key, joined_row.cells[key], value)
         else:
@@ -238,31 +240,31 @@ def _load_community_rows(blank: OpenForm, fill: Fill) -> list[PlannedRow]:
     setup = FormSetup.from_json(fill.setup)
     was_filled_from_records = not setup.is_submission
     if was_filled_from_records:
-        community_form = replace(blank, setup=setup, place=fill.place)
+        opened = replace(blank, setup=setup, place=fill.place)
         reported_people = list_people_in_filled_form(fill, blank.viewer)
-        plan = compute_form_fill_values(community_form, log=True, reported=reported_people)
+        plan = compute_form_fill_values(opened, log=True, reported=reported_people)
         require(not plan.refusal, plan.refusal)
-        return plan.lines
+        return plan.rows
 
     require(blank.viewer.can(SENSITIVE, fill.place_path), _("社区报送的表格可能含有敏感信息，您无权查看。"))
-    rows = submissions.decrypt_rows(bytes(fill.submitted_rows))
-    if rows is None:
+    planned_rows = submissions.decrypt_rows(bytes(fill.submitted_rows))
+    if planned_rows is None:
         raise Refusal(_("%(place)s报送的表格已过保存期限，请退回并由社区重新报送。") % {"place": fill.place.title})
-    return rows
+    return planned_rows
 
 
 def _continue_household_numbers(
-    blank: OpenForm, earlier_rows: Sequence[PlannedRow], rows: list[PlannedRow]
+    blank: OpenForm, earlier_rows: Sequence[PlannedRow], planned_rows: list[PlannedRow]
 ) -> list[PlannedRow]:
-    """Raise the household numbers (户序号) of `rows` in place, so that they follow those of the earlier rows."""
+    """Raise the household numbers (户序号) of `planned_rows` in place, to follow those of the earlier rows."""
     slot = blank.find_column_by_source(HOUSEHOLD_SERIAL)
     if slot is None:
-        return rows
+        return planned_rows
 
-    earlier_numbers = (row.cells.get(slot.key) for row in earlier_rows)
+    earlier_numbers = (planned_row.cells.get(slot.key) for planned_row in earlier_rows)
     last_number = max((number for number in earlier_numbers if isinstance(number, int)), default=0)
-    for row in rows:
-        number = row.cells.get(slot.key)
+    for planned_row in planned_rows:
+        number = planned_row.cells.get(slot.key)
         if isinstance(number, int):
-            row.cells[slot.key] = last_number + number
-    return rows
+            planned_row.cells[slot.key] = last_number + number
+    return planned_rows

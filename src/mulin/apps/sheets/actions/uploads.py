@@ -104,15 +104,15 @@ def _choose_old_format(upload: Upload, opened: OpenForm) -> str:
     setup, as a community's copy does from the office's blank form. That must fit the file: a .docx cannot become "xls".
     """
     old_format = upload.old_format or opened.setup.old_format
-    fits_file = libreoffice.NEW_FORMATS.get(old_format) == opened.form.extension
+    fits_file = libreoffice.NEW_FORMATS.get(old_format) == opened.parsed.extension
     return old_format if fits_file else ""
 
 
 def _may_name_people(upload: Upload, opened: OpenForm) -> bool:
-    # `opened.source` is set if the form is about records other than residents, such as hotline tickets. A form on
+    # `opened.record_type` is set if the form is about records other than residents, such as hotline tickets. A form on
     # which one record's number is already printed is treated like one that names people.
-    names_a_record = opened.source is not None and bool(find_printed_record_key(opened, opened.source))
-    return names_a_record or may_contain_personal_data(upload.data, opened.form)
+    names_a_record = opened.record_type is not None and bool(find_printed_record_key(opened, opened.record_type))
+    return names_a_record or may_contain_personal_data(upload.data, opened.parsed)
 
 
 def _read_upload(fill: Fill, upload: Upload, by: Viewer, now: datetime) -> None:
@@ -124,7 +124,7 @@ def _read_upload(fill: Fill, upload: Upload, by: Viewer, now: datetime) -> None:
     fill.sealed = _may_name_people(upload, opened)  # a sealed file is stored encrypted under the browser's key
     require(upload.secret or not fill.sealed, _("该文件可能含有居民信息，请重新上传。"))
     fill.file = encryption.encrypt_upload(upload.data, upload.secret) if fill.sealed else upload.data
-    fill.form = proposal.form  # the `RememberedForm` from an earlier upload of the same form, or None
+    fill.form = proposal.remembered
     fill.title = proposal.title
     fill.setup = setup.to_json()
     fill.day = opened.day

@@ -133,7 +133,7 @@ def show_form_collection(request: Request, uuid: UUID) -> HttpResponse:
     collection = gate.get_visible_or_404(Collection.objects.all(), viewer, "read", uuid=uuid)
     answer_rows = _build_community_submission_rows(collection, viewer)
     setup = FormSetup.from_json(collection.setup)
-    waiting_names = [row["answer"].place.title for row in answer_rows if not row["answer"].fill_id]
+    waiting_names = [answer_row["answer"].place.title for answer_row in answer_rows if not answer_row["answer"].fill_id]
     has_submissions = len(waiting_names) < len(answer_rows)
     is_open = collection.closed_at is None
 

@@ -1,7 +1,7 @@
 """The actions that change how one sheet of a form is filled in.
 
 `setup.mode` says what the form is about: a list of residents or households (`LISTS`), `ONE` person, `COUNTS`, or the
-records of another `SOURCE`, such as hotline tickets. `opened.layout` describes the sheet's table, and is None for a
+`RECORDS` of an app, such as hotline tickets. `opened.layout` describes the sheet's table, and is None for a
 form that has only labelled blanks. `opened.day` is the reference date of the data. `answers` are the worker's choices
 for this one fill, such as which resident a row means.
 
@@ -52,7 +52,7 @@ _MAX_ROW_NUMBER_DIGITS = 6
 class SheetCorrections:
     """The corrections of one sheet's selection, columns, codes, rows and layout.
 
-    A `form` parameter is the Django form that the worker posted. `opened.form` is the parsed spreadsheet, and
+    A `form` parameter is the Django form that the worker posted. `opened.parsed` is the parsed spreadsheet, and
     `fill.form` is the database record of the form, which its fills share.
     """
 
@@ -63,7 +63,7 @@ class SheetCorrections:
         self.plan = plan
         self.setup = opened.setup
         self.viewer = request.viewer
-        other_sheet = opened.form.sheet if opened.is_other_sheet else ""
+        other_sheet = opened.parsed.sheet if opened.is_other_sheet else ""
         # `change(setup=..., ...)` stores a new setup for this sheet.
         self.change = partial(fills.update_form_fill, fill=fill, by=request.viewer, other_sheet=other_sheet)
 
@@ -96,7 +96,7 @@ class SheetCorrections:
     def _build_title_override(self, day: date, *, is_update: bool) -> str:
         """Return the printed title with its month moved to suit `day`, or "" if it needs no change."""
         last_fill = list_completed_form_fills(self.fill.form, self.fill.place).exclude(pk=self.fill.pk).first()
-        printed_title = self.opened.form.title
+        printed_title = self.opened.parsed.title
         return propose_title(printed_title, day, last_fill, is_update=is_update)
 
     def start_update(self, _form: object) -> None:
@@ -114,7 +114,7 @@ class SheetCorrections:
 
         # If `opened.day` is still the date printed in the file, and is past, it moves on: on 10 July, 31 May becomes
         # 31 July. Any other date stays.
-        return propose_update_date(opened.day, printed=opened.form.day, today=to_local_date(opened.now))
+        return propose_update_date(opened.day, printed=opened.parsed.day, today=to_local_date(opened.now))
 
     def cancel_update(self, _form: object) -> None:
         """Keep every row that the file came with, and only fill its empty cells."""
@@ -155,7 +155,7 @@ class SheetCorrections:
             title = reread_form.title or title
             chosen_setup = replace(chosen_setup, query=None)
 
-        return replace(self.opened, setup=chosen_setup, form=reread_form), title
+        return replace(self.opened, setup=chosen_setup, parsed=reread_form), title
 
     def _keep_slot_assignments(self, new_setup: FormSetup) -> FormSetup:
         """Return the new setup with the worker's earlier choices of what goes into each slot.
@@ -228,7 +228,7 @@ class SheetCorrections:
         }
         if self.setup.mode == RowMode.ONE:
             actions["person"] = Action(_("选择居民"), self.save_person, PersonForm, button=_("保存"), icon="user-round")
-        elif self.setup.mode == RowMode.SOURCE and opened.layout is None:  # a form about one record, found by its key
+        elif self.setup.mode == RowMode.RECORDS and opened.layout is None:  # a form about one record, found by its key
             actions["record"] = Action(
                 _("填写编号"),
                 lambda form: self.change(setup=self.setup, answers={RECORD: form.cleaned_data["key"]}),
@@ -265,7 +265,7 @@ class SheetCorrections:
         plan = self.plan
         start = self.request.GET.get("start", "")
         is_row_number = start.isdecimal() and len(start) <= _MAX_ROW_NUMBER_DIGITS
-        first_row = int(start) if is_row_number else 0
+        first_row_number = int(start) if is_row_number else 0
 
         # `plan.update` is set while a list is brought up to date. The worker then decides on the rows that are about
         # to be removed, and on those that were matched to no resident.
@@ -280,7 +280,7 @@ class SheetCorrections:
             "rows": Action(
                 _("逐行核对"),
                 self.save_row_answers,
-                partial(RowsForm, opened=self.opened, plan=plan, start=first_row),
+                partial(RowsForm, opened=self.opened, plan=plan, start=first_row_number),
                 offered=needs_checking,
                 button=_("保存"),
                 note=_("未确认的行不会填写。"),

@@ -3,7 +3,7 @@
 A higher office sends a form as an Excel or Word file, and a worker has it filled from the residents' records.
 `opened.layout` is the form's table, or None for a form about one person or record. `opened.has_rows` means that the
 table came with people in it, whose rows are to be completed. `setup.mode` says what a row stands for: residents or
-households, counts of them (COUNTS), or another app's records (SOURCE). `setup.query` selects the residents, and is
+households, counts of them (COUNTS), or another app's records (RECORDS). `setup.query` selects the residents, and is
 None until the worker has chosen whom to list.
 
 A gap is a column that the records leave empty for some people. A round is a door-to-door survey that asks for them.
@@ -122,8 +122,8 @@ class FillPage:
     @property
     def kind(self) -> str:
         """Return what a row or a copy of the form stands for."""
-        if self.opened.source:
-            return str(self.opened.source.title)
+        if self.opened.record_type:
+            return str(self.opened.record_type.title)
         if self.setup.mode == RowMode.ONE and self.setup.is_about_household:
             return _("一户一表")
         return str(MODES.get(RowMode(self.setup.mode), ""))
@@ -131,7 +131,7 @@ class FillPage:
     @cached_property
     def gaps(self) -> list[FormGap]:
         """Return the columns that could be asked at the doors."""
-        return list(list_form_gaps(self.opened, self.plan.lines))
+        return list(list_form_gaps(self.opened, self.plan.rows))
 
     @cached_property
     def rounds(self) -> list[GapRound]:
@@ -143,7 +143,7 @@ class FillPage:
     def build_gapped_form(self) -> GappedForm:
         """Return the description of this form and its gaps from which a round is started."""
         opened = self.opened
-        people = [line.item.person for line in self.plan.lines if line.item.person]
+        people = self.plan.listed_residents
         # `heads` are a column's headings; one without any is not counted.
         visible_columns = [slot for slot in opened.slots if slot.column and slot.heads and not slot.column.hidden]
         # The people of a sheet that came with rows are those in the file, not the result of a query.
@@ -173,7 +173,7 @@ class FillPage:
             now=self.opened.now,
             in_old_format=form.cleaned_data.get("old_format", False),
         )
-        logged_field = self.opened.source.field if self.opened.source else "name"
+        logged_field = self.opened.record_type.field if self.opened.record_type else "name"
         return serve_filled_file(download, people, logged_field)
 
     def send(self, form: SendToCommunitiesForm) -> str:
@@ -262,7 +262,7 @@ class FillPage:
     def _build_send_action(self) -> Action:
         note = _("每个社区将收到一条待办，按当前的各列设置、条件和日期填报。")
         if self.setup.others:
-            note += _("仅收集工作表“%(sheet)s”。") % {"sheet": self.opened.form.sheet}
+            note += _("仅收集工作表“%(sheet)s”。") % {"sheet": self.opened.parsed.sheet}
 
         # The uploaded file itself is sent out, not the filled one that `names_people` describes. An upload that may
         # contain personal data is stored encrypted (`sealed`), and must not go to other communities.
@@ -303,7 +303,7 @@ class FillPage:
         has_table = self.opened.layout is not None
         is_about_one_subject = not has_table and self.setup.mode != RowMode.COUNTS
         if is_about_one_subject:
-            if self.setup.mode == RowMode.SOURCE:
+            if self.setup.mode == RowMode.RECORDS:
                 return "record"
             wants_copy_for_everybody = self.opened.answers.get(FOR_EACH)
             return "who" if wants_copy_for_everybody else "person"
@@ -409,7 +409,7 @@ def show_other_sheet(request: Request, uuid: UUID, number: int) -> HttpResponse:
 
     page = FillPage(request, fill, opened)
     first_url = reverse("sheets:fill", args=[fill.uuid])
-    title = opened.setup.title or opened.form.title or opened.form.sheet
+    title = opened.setup.title or opened.parsed.title or opened.parsed.sheet
     record = replace(record, title=title, parent=Link(record.title, first_url), context=page.build_context)
     next_step = page.find_next_step() or Link(_("返回并下载整个文件"), first_url)
     return serve_record(request, record, page.build_actions(), next_step=next_step)

@@ -95,17 +95,17 @@ def _list_remembered_forms(viewer: Viewer) -> QuerySet[RememberedForm]:
     return gate.filter_visible(remembered_forms.order_by("-saved_at", "-pk"), viewer, "list")
 
 
-def _describe_form_row_meaning(form: RememberedForm) -> str:
-    mode = RowMode(FormSetup.from_json(form.setup).mode)
+def _describe_form_row_meaning(remembered: RememberedForm) -> str:
+    mode = RowMode(FormSetup.from_json(remembered.setup).mode)
     return str(MODES.get(mode, _("一事一行")))
 
 
-def _build_fill_again_button_cell(form: RememberedForm, query: dict[str, str] | None = None) -> Cell:
-    has_blank_file = getattr(form, "size", 0)  # annotated by `_list_remembered_forms`
+def _build_fill_again_button_cell(remembered: RememberedForm, query: dict[str, str] | None = None) -> Cell:
+    has_blank_file = getattr(remembered, "size", 0)  # annotated by `_list_remembered_forms`
     if not has_blank_file:
         return Cell(_("上传新表"), href=reverse("sheets:forms", query={"do": "upload"}), style="button")
     label = _("填写此表") if query else _("再次填写")
-    return Cell(label, post=reverse("sheets:again", args=[form.uuid], query=query))
+    return Cell(label, post=reverse("sheets:again", args=[remembered.uuid], query=query))
 
 
 def _build_bulk_delete_action(viewer: Viewer, ticked: list[RememberedForm]) -> Action:
@@ -113,7 +113,7 @@ def _build_bulk_delete_action(viewer: Viewer, ticked: list[RememberedForm]) -> A
         may_delete = all(gate.has_permission(viewer, "forget", ticked_form) for ticked_form in ticked)
         require(may_delete, _("只有街道办和最后保存者可以删除。"))
         for ticked_form in ticked:
-            delete_remembered_form(form=ticked_form, by=viewer)
+            delete_remembered_form(remembered=ticked_form, by=viewer)
 
     return Action(
         _("删除"),
@@ -172,13 +172,13 @@ def list_forms_for_resident(request: Request, uuid: UUID) -> HttpResponse:
     return serve_list(request, listing)
 
 
-def _choose_place_for_form_fill(viewer: Viewer, form: RememberedForm, person: Person | None) -> Place:
+def _choose_place_for_form_fill(viewer: Viewer, remembered: RememberedForm, person: Person | None) -> Place:
     """Return the resident's community, else where the viewer last filled the form, else the first place."""
     places = list_permitted_places(viewer, FILL_PERMISSION)
     if person:
         place = find_community_of_path(person.place_path)
     else:
-        own_fills = form.fills.filter(made_by=viewer.ref, place__in=places, done_at__isnull=False)
+        own_fills = remembered.fills.filter(made_by=viewer.ref, place__in=places, done_at__isnull=False)
         last_place_ids = list(own_fills.order_by("-done_at", "-pk").values_list("place", flat=True)[:1])
         place = places.filter(pk__in=last_place_ids).first()
 
@@ -193,17 +193,17 @@ def refill_remembered_form(request: Request, uuid: UUID) -> HttpResponse:
     """Start filling in a blank form that was saved for reuse."""
     viewer = request.viewer
     person_param = request.GET.get("person")
-    form = gate.get_visible_or_404(RememberedForm.objects.all(), viewer, "read", uuid=uuid)
+    remembered = gate.get_visible_or_404(RememberedForm.objects.all(), viewer, "read", uuid=uuid)
     if person_param and not parse_uuid(person_param):
         raise Http404
 
     person = get_person_or_404(viewer, parse_uuid(person_param), FILL_PERMISSION) if person_param else None
     with refusal_as_message(request, messages.WARNING):
-        require(form.blank, _("该表格上次含有名单，文件未保存。请重新上传，原填写设置仍可沿用。"))
+        require(remembered.blank, _("该表格上次含有名单，文件未保存。请重新上传，原填写设置仍可沿用。"))
         secret = encryption.get_browser_secret(request)
         fill = start_form_fill(
-            upload=Upload(form.file_name, bytes(form.blank), secret, is_stored_blank=True),
-            place=_choose_place_for_form_fill(viewer, form, person),
+            upload=Upload(remembered.file_name, bytes(remembered.blank), secret, is_stored_blank=True),
+            place=_choose_place_for_form_fill(viewer, remembered, person),
             person=person.uuid if person else None,
             by=viewer,
             now=timezone.now(),

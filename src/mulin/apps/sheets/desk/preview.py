@@ -69,7 +69,7 @@ class FillPreview:
         self.slots = {slot.key: slot for slot in self.opened.slots}
         self.is_counts = self.opened.setup.mode == RowMode.COUNTS
         shown_count = SHOWN_COUNTS if self.is_counts else SHOWN_ROWS
-        self.shown_lines = self.plan.lines[:shown_count]
+        self.shown_rows = self.plan.rows[:shown_count]
         self.differences = self.plan.differences[:SHOWN_NAMES]  # pre-filled cells that disagree with the roll
         self.age_changes = self.plan.update.age_changes[:SHOWN_NAMES] if self.plan.update else []
 
@@ -80,7 +80,7 @@ class FillPreview:
             require(not self.plan.refusal, self.plan.refusal)
             plan = self.plan
             if not self.opened.layout:  # each line would be a copy of the whole file; the preview needs only one
-                plan = replace(plan, lines=plan.lines[:1])
+                plan = replace(plan, rows=plan.rows[:1])
             return write_filled_file(self.opened, plan), ""
         return None, attempt.why
 
@@ -103,12 +103,12 @@ class FillPreview:
         self._log_people_added_or_removed()
 
     def _log_people_in_shown_rows(self) -> None:
-        difference_lines = [difference.line for difference in (*self.differences, *self.age_changes)]
-        shown_items = [line.item for line in (*self.shown_lines, *difference_lines)]
-        if record_type := self.opened.source:  # set if the rows are an app's records, such as hotline tickets
-            self._log_people_in_records(shown_items, field=record_type.field)
+        difference_rows = [difference.planned_row for difference in (*self.differences, *self.age_changes)]
+        shown_subjects = [planned_row.subject for planned_row in (*self.shown_rows, *difference_rows)]
+        if record_type := self.opened.record_type:  # set if the rows are an app's records, such as hotline tickets
+            self._log_people_in_records(shown_subjects, field=record_type.field)
         else:
-            self._log_residents(shown_items)
+            self._log_residents(shown_subjects)
 
     def _log_people_in_records(self, records: list[RowSubject], *, field: str) -> None:
         """Log one access to `field` for everybody whose data the records show."""
@@ -116,24 +116,21 @@ class FillPreview:
         uuids = {person_uuid for record in records for person_uuid in record.people}
         log_person_access(uuids, field=field, purpose=row_subjects.PURPOSE, viewer=opened.viewer, now=opened.now)
 
-    def _log_residents(self, items: list[RowSubject]) -> None:
-        """Log the sensitive fields that the form reads about the residents whom `items` are about.
+    def _log_residents(self, subjects: list[RowSubject]) -> None:
+        """Log the sensitive fields that the form reads about the residents whom `subjects` are about.
 
         The row loader logs each such field as it reads it, so the rows are loaded again and then discarded.
         """
-        residents = list(dict.fromkeys(item.person for item in items if item.person))
+        residents = list(dict.fromkeys(subject.person for subject in subjects if subject.person))
         if not residents:
             return
         # A form that lists whole households would otherwise also load, and log, members who are not in `residents`.
-        skip_other_members = True
-        row_subjects.load_person_or_household_rows(
-            self.opened, residents, log=True, one_row_per_household=skip_other_members
-        )
+        row_subjects.load_person_or_household_rows(self.opened, residents, log=True, only_given_people=True)
 
     def _log_household_members_on_form(self) -> None:
         """Log the fields of the small table of household members that a form about one person may have."""
-        if self.opened.setup.mode == RowMode.ONE and self.shown_lines:
-            members = Person.objects.filter(uuid__in=self.shown_lines[0].item.people)
+        if self.opened.setup.mode == RowMode.ONE and self.shown_rows:
+            members = Person.objects.filter(uuid__in=self.shown_rows[0].subject.people)
             row_subjects.load_member_rows(self.opened, list(members), log=True)
 
     def _log_people_added_or_removed(self) -> None:
@@ -155,26 +152,26 @@ class FillPreview:
         """Return each visible column's label, and in a count table whom it counts."""
         return [(slot.label, self.plan.measure_descriptions.get(slot.key, "")) for slot in self.columns]
 
-    def _find_uploaded_value(self, line: PlannedRow, slot: Slot) -> Any:
+    def _find_uploaded_value(self, planned_row: PlannedRow, slot: Slot) -> Any:
         """Return what the uploaded file holds in a cell, or None if it holds nothing or that is not kept."""
         layout = self.opened.layout
         column = slot.column
-        if not (layout and column and line.row):
+        if not (layout and column and planned_row.row_number):
             return None
         if self.plan.update and column.serial:  # an update numbers the rows anew
             return None
 
         for row in layout.rows:
-            if row.number == line.row:
+            if row.number == planned_row.row_number:
                 return row.values.get(column.number)
         return None
 
-    def _holds_formula(self, line: PlannedRow, slot: Slot) -> bool:
+    def _holds_formula(self, planned_row: PlannedRow, slot: Slot) -> bool:
         """Return whether a cell is in a column of formulas, or in a total row that has no cell to fill."""
         if not slot.column:
             return False
         total_rows = self.opened.layout.total_rows if self.opened.layout else ()
-        sheet_row_number = line.row
+        sheet_row_number = planned_row.row_number
         return slot.column.formula or any(row.number == sheet_row_number and not row.open for row in total_rows)
 
     def _shows_serial_number(self, slot: Slot) -> bool:
@@ -186,29 +183,29 @@ class FillPreview:
     def _names_row(self, slot: Slot) -> bool:
         """Return whether a column holds the resident's name, or the key of the record that a row is about."""
         fact = self.opened.setup.get(slot).fact
-        source = self.opened.source
-        return fact == "name" or (source is not None and fact == source.key)
+        record_type = self.opened.record_type
+        return fact == "name" or (record_type is not None and fact == record_type.key)
 
     def _format_masked_value(self, slot: Slot, value: Any) -> object:
         return self.formatter.mask_for_preview(slot, format_cell_value(slot, value))
 
-    def _build_cell(self, line: PlannedRow, slot: Slot, number: int) -> Cell:
-        if figure := line.figures.get(slot.key):
+    def _build_cell(self, planned_row: PlannedRow, slot: Slot, number: int) -> Cell:
+        if figure := planned_row.figures.get(slot.key):
             return Cell(str(figure.count.number), href=figure.count.url) if figure.count else Cell("—")
-        if slot.key in line.changed_cells:  # only ages are written over, and they need no masking
-            return Cell(format_cell_value(slot, line.changed_cells[slot.key]))
+        if slot.key in planned_row.changed_cells:  # only ages are written over, and they need no masking
+            return Cell(format_cell_value(slot, planned_row.changed_cells[slot.key]))
 
-        uploaded_value = self._find_uploaded_value(line, slot)
+        uploaded_value = self._find_uploaded_value(planned_row, slot)
         if uploaded_value is not None:
             return Cell(self._format_masked_value(slot, uploaded_value), style="soft")
-        if self._holds_formula(line, slot):
+        if self._holds_formula(planned_row, slot):
             return Cell(_("公式"), style="soft")
         if self._shows_serial_number(slot):
             return Cell(str(number))
 
-        text = self._format_masked_value(slot, line.cells.get(slot.key))
+        text = self._format_masked_value(slot, planned_row.cells.get(slot.key))
         is_link = bool(text) and self._names_row(slot)
-        href = line.item.url if is_link else ""
+        href = planned_row.subject.url if is_link else ""
         return Cell(text, href=href)
 
     @property
@@ -216,20 +213,22 @@ class FillPreview:
         """Return the label, whom it counts, and the cells, for the first rows of a list or those of a count table."""
         # A count table has one line for each row slot, in the same order, with a description of whom it counts. Other
         # tables have no row slots, so all their lines get "".
-        descriptions = [self.plan.measure_descriptions.get(slot.key, "") for slot in self.slots.values() if slot.row]
+        descriptions = [
+            self.plan.measure_descriptions.get(slot.key, "") for slot in self.slots.values() if slot.row_number
+        ]
 
         table_rows = []
-        for index, line in enumerate(self.shown_lines):
-            label = self._get_row_label(line)
+        for index, planned_row in enumerate(self.shown_rows):
+            label = self._get_row_label(planned_row)
             description = descriptions[index] if index < len(descriptions) else ""
-            cells = [self._build_cell(line, slot, number=index + 1) for slot in self.columns]
+            cells = [self._build_cell(planned_row, slot, number=index + 1) for slot in self.columns]
             table_rows.append((label, description, cells))
         return table_rows
 
     @property
     def has_labels(self) -> bool:
         """Return whether the table's rows have labels of their own, as in a count table."""
-        return any(slot.row for slot in self.slots.values()) or bool(self._parts)
+        return any(slot.row_number for slot in self.slots.values()) or bool(self._parts)
 
     @property
     def _parts(self) -> tuple[Part, ...]:
@@ -238,10 +237,10 @@ class FillPreview:
             return ()
         return self.opened.layout.parts
 
-    def _get_row_label(self, line: PlannedRow) -> str:
+    def _get_row_label(self, planned_row: PlannedRow) -> str:
         if self._parts:
-            return self._parts[line.part].label
-        return line.item.label if self.has_labels else ""
+            return self._parts[planned_row.part].label
+        return planned_row.subject.label if self.has_labels else ""
 
     @property
     def blanks(self) -> list[tuple[str, object]]:
@@ -262,7 +261,7 @@ class FillPreview:
                     {
                         "slot": slot,
                         "count": len(subjects),
-                        "items": subjects[:SHOWN_NAMES],
+                        "subjects": subjects[:SHOWN_NAMES],
                         "required": _is_required_column(slot),
                     }
                 )
@@ -280,7 +279,7 @@ class FillPreview:
         """
         if not slot.column or not self._is_unassigned(slot):
             return False
-        return any(line.is_filled(slot) for line in self.plan.lines)
+        return any(planned_row.is_filled(slot) for planned_row in self.plan.rows)
 
     def _keeps_uploaded_values(self, slot: Slot) -> bool:
         """Return whether a column has no data source but already holds values in the uploaded file."""
@@ -350,10 +349,10 @@ class FillPreview:
     def uncounted(self) -> list[tuple[str, Any]]:
         """Return the count table's cells where missing data left some people uncounted."""
         cells = []
-        for line in self.shown_lines:
-            for key, figure in line.figures.items():
+        for planned_row in self.shown_rows:
+            for key, figure in planned_row.figures.items():
                 if figure.count and figure.count.uncounted:
-                    cells.append((f"{line.item.label} · {self.slots[key].label}", figure.count))
+                    cells.append((f"{planned_row.subject.label} · {self.slots[key].label}", figure.count))
         return cells[:SHOWN_NAMES]
 
     @property
@@ -383,7 +382,7 @@ class FillPreview:
             slot = difference.slot
             sheet_value = self._format_masked_value(slot, difference.sheet_value)
             roll_value = self._format_masked_value(slot, difference.roll_value)
-            rows.append((difference.line, slot.label, sheet_value, roll_value))
+            rows.append((difference.planned_row, slot.label, sheet_value, roll_value))
         return rows
 
     @property
@@ -391,7 +390,7 @@ class FillPreview:
         """Return each resident whose age an update changes, with the old and the new value."""
         return [
             (
-                change.line.item,
+                change.planned_row.subject,
                 format_cell_value(change.slot, change.sheet_value),
                 format_cell_value(change.slot, change.roll_value),
             )
@@ -413,10 +412,10 @@ class FillPreview:
     def _explain_empty_counts(self) -> Iterator[str]:
         """Yield a sentence for each reason why cells of a count table have no figure."""
         cells_by_reason: dict[str, list[tuple[str, str]]] = {}  # a cell is a row's label and a column's key
-        for line in self.plan.lines:
-            for key, figure in line.figures.items():
+        for planned_row in self.plan.rows:
+            for key, figure in planned_row.figures.items():
                 if figure.count is None:
-                    cells_by_reason.setdefault(figure.blank_reason, []).append((line.item.label, key))
+                    cells_by_reason.setdefault(figure.blank_reason, []).append((planned_row.subject.label, key))
 
         for reason, cells in cells_by_reason.items():
             labels = _("、").join(self._name_empty_cells(cells))
@@ -426,10 +425,10 @@ class FillPreview:
         """Name a wholly empty row by its own label, and any other empty cell by its column's."""
         empty_cells = set(cells)
         empty_row_labels = []
-        for line in self.plan.lines:
-            cells_of_row = {(line.item.label, key) for key in line.figures}
+        for planned_row in self.plan.rows:
+            cells_of_row = {(planned_row.subject.label, key) for key in planned_row.figures}
             if cells_of_row and cells_of_row <= empty_cells:
-                empty_row_labels.append(line.item.label)
+                empty_row_labels.append(planned_row.subject.label)
 
         column_labels = [self.slots[key].label for row_label, key in cells if row_label not in empty_row_labels]
         return [*empty_row_labels, *dict.fromkeys(column_labels)]
@@ -464,7 +463,7 @@ class FillPreview:
         if self._has_unreadable_id_numbers():
             yield _("加密密钥丢失，部分身份证号无法读取，已留空。请联系管理员。")
         if plan.unplaced_subjects:
-            names = _("、").join(item.label for item in plan.unplaced_subjects[:SHOWN_NAMES])
+            names = _("、").join(subject.label for subject in plan.unplaced_subjects[:SHOWN_NAMES])
             yield _("%(n)s 人不属于表中任何部分，未填入：%(names)s") % {
                 "n": len(plan.unplaced_subjects),
                 "names": names,
@@ -479,8 +478,8 @@ class FillPreview:
     def _count_cells_awaiting_choice(self) -> int:
         asked_keys = {slot.key for slot in self.slots.values() if self.opened.setup.get(slot).source == BY_ROW}
         waiting_count = 0
-        for line in self.plan.lines:
-            waiting_count += sum(key in asked_keys and value is None for key, value in line.cells.items())
+        for planned_row in self.plan.rows:
+            waiting_count += sum(key in asked_keys and value is None for key, value in planned_row.cells.items())
         return waiting_count
 
     def _list_file_warnings(self) -> Iterator[str]:

@@ -47,7 +47,7 @@ def list_other_sheet_questions(sheet: PlannedSheet) -> list[Question]:
     texts = [question.text for question in list_questions(sheet.opened, sheet.plan)]
     if sheet.plan.refusal:
         texts = [_("未填写。") + sheet.plan.refusal]
-    return [Question(_("%(sheet)s：%(text)s") % {"sheet": sheet.opened.form.sheet, "text": text}) for text in texts]
+    return [Question(_("%(sheet)s：%(text)s") % {"sheet": sheet.opened.parsed.sheet, "text": text}) for text in texts]
 
 
 def _list_layout_doubts(opened: OpenForm) -> Iterator[Question]:

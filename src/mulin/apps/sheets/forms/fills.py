@@ -114,7 +114,7 @@ class ResidentSelectionForm(forms.Form):
     """A form for the residents to list and the reference date, with only the fields that fit the sheet.
 
     `setup.mode` says what the sheet holds: a list of people or households (LISTS), one person's details (ONE), counts
-    (COUNTS), or another app's records (SOURCE). `opened.came_filled` means that the upload already had people or
+    (COUNTS), or another app's records (RECORDS). `opened.came_filled` means that the upload already had people or
     figures in it. `opened.has_rows` is narrower: it had people, and they are being kept, not cleared by `replace_rows`.
     """
 
@@ -153,22 +153,22 @@ class ResidentSelectionForm(forms.Form):
             "first_day": row_subjects.get_form_period_start(opened),
             "place": opened.place.path,
             "update_rows": setup.update_rows,
-            "title": setup.title or opened.form.title,
+            "title": setup.title or opened.parsed.title,
             "for_each": bool(opened.answers.get(FOR_EACH)),
         }
 
         # A table's title can be edited if it names a month or quarter, so that last month's file can be used again.
         is_shown_by_field = {
             "day": True,
-            "first_day": setup.mode == RowMode.SOURCE,
+            "first_day": setup.mode == RowMode.RECORDS,
             "wall": setup.mode not in {RowMode.COUNTS, RowMode.ONE},
             "replace_rows": opened.came_filled,
             "update_rows": opened.came_filled and setup.mode in LISTS,
             "for_each": setup.mode == RowMode.ONE,
-            "title": opened.layout and find_title_month(opened.form.title, opened.day),
+            "title": opened.layout and find_title_month(opened.parsed.title, opened.day),
         }
         shown_fields = {name for name, is_shown in is_shown_by_field.items() if is_shown}
-        if setup.mode != RowMode.SOURCE:  # the rows are residents, not an app's records
+        if setup.mode != RowMode.RECORDS:  # the rows are residents, not an app's records
             shown_fields |= self._set_up_condition_fields()
 
         self.fields = {name: field for name, field in self.fields.items() if name in shown_fields}
@@ -350,7 +350,7 @@ class ResidentSelectionForm(forms.Form):
         if "update_rows" in values:
             changes["update_rows"] = self._is_switched_on("update_rows") and not values["replace_rows"]
         if "title" in self.changed_data:
-            is_original_title = values["title"] == self.opened.form.title
+            is_original_title = values["title"] == self.opened.parsed.title
             changes["title"] = "" if is_original_title else collapse_whitespace(values["title"])
 
         has_condition_fields = "age_from" in values

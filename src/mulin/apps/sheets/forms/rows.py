@@ -39,13 +39,13 @@ def _list_rows_needing_answers(
 ) -> list[int]:
     """Return the rows that may stay or go, and the planned rows that have several candidates or cells to choose."""
     matches = {match.row.number: match for match in plan.matches}
-    planned_rows = {line.row for line in plan.lines if line.row}
+    planned_numbers = {planned_row.row_number for planned_row in plan.rows if planned_row.row_number}
 
     def needs_answer(number: int) -> bool:
         if number in undecided_rows:
             return True
         is_ambiguous = number in matches and bool(matches[number].candidates)
-        return number in planned_rows and (has_asked_columns or is_ambiguous)
+        return number in planned_numbers and (has_asked_columns or is_ambiguous)
 
     return [number for number in row_numbers if needs_answer(number)]
 
@@ -71,7 +71,9 @@ class RowsForm(forms.Form):
         matches = {match.row.number: match for match in plan.matches}
         layout_rows = opened.layout.rows if opened.layout else ()
         rows = {row.number: row for row in layout_rows}
-        planned_row_names = {line.row: line.item.label for line in plan.lines if line.row}
+        planned_row_names = {
+            planned_row.row_number: planned_row.subject.label for planned_row in plan.rows if planned_row.row_number
+        }
         undecided_rows = _list_undecided_rows(plan)
 
         row_numbers = _list_rows_needing_answers(rows, plan, undecided_rows, has_asked_columns=bool(asked_slots))

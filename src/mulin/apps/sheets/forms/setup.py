@@ -68,10 +68,10 @@ class LayoutForm(forms.Form):
 
         # ONE is the mode of a form without a table, and this form is offered only for tables.
         modes: list[tuple[str, Any]] = [(mode.value, label) for mode, label in MODES.items() if mode != RowMode.ONE]
-        # SOURCE means that the rows are records other than residents. It is a single choice, labelled after the
+        # RECORDS means that the rows are records other than residents. It is a single choice, labelled after the
         # first type of record; on saving, the type is picked from the columns, and the first is the fallback.
         if available_sources := row_sources.list_row_sources(opened.viewer):
-            modes.append((RowMode.SOURCE.value, available_sources[0].title))
+            modes.append((RowMode.RECORDS.value, available_sources[0].title))
         self.fields["mode"].choices = modes  # type: ignore[attr-defined]
 
     def clean_examples(self) -> list[int]:
@@ -226,13 +226,13 @@ def format_form_field_label(slot: Slot) -> str:
 
     A slot is one of three things. A `blank` is a single place to write in; if it is part of a small table, such as
     that of family members, `line` is its line there, from 1 ("姓名 2"). A `column` of the main table gets its letter
-    ("B 姓名"). A labelled `row` of a count table gets its row number in the sheet ("5 党员").
+    ("B 姓名"). A labelled row of a count table gets its row number in the sheet ("5 党员").
     """
     if slot.blank and slot.blank.line:
         return f"{slot.blank.heading} {slot.blank.line}"
     if slot.column:
         return f"{slot.column.letter} {slot.label}"
-    return f"{slot.row} {slot.label}" if slot.row else slot.label
+    return f"{slot.row_number} {slot.label}" if slot.row_number else slot.label
 
 
 class CodesForm(forms.Form):

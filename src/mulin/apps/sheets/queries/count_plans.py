@@ -55,9 +55,9 @@ class _RowCounter:
     column_measures: Sequence[Measure | None]
 
     def fill_counts(
-        self, line: PlannedRow, row_measure: Measure | None, *, row_label: str = "", sheet_row: Row | None = None
+        self, planned_row: PlannedRow, row_measure: Measure | None, *, row_label: str = "", sheet_row: Row | None = None
     ) -> None:
-        """Write a row's figures into its planned line.
+        """Write a row's figures into its planned row.
 
         `sheet_row` is the row as it stands in the uploaded file, or None for a new row. A text that is printed there
         always stays. A printed number stays too, unless the worker chose to replace the file's figures.
@@ -72,9 +72,9 @@ class _RowCounter:
 
             figure = self._count_cell(row_measure, column_measure, cell_label=row_label + slot.label)
             if is_empty or self.formatter.opened.setup.replace_rows:
-                _write_figure(line, slot, figure)
+                _write_figure(planned_row, slot, figure)
             else:
-                self._note_difference(line, slot, figure, printed_value)
+                self._note_difference(planned_row, slot, figure, printed_value)
 
     def _count_cell(self, row_measure: Measure | None, column_measure: Measure | None, *, cell_label: str) -> CountCell:
         # If the row's or the column's label says "total population", the title's conditions do not narrow the cell.
@@ -83,18 +83,20 @@ class _RowCounter:
         criteria = count_tables.build_cell_counting_criteria(base_measure, row_measure, column_measure)
         return self.counter.count_cell(criteria)
 
-    def _note_difference(self, line: PlannedRow, slot: Slot, figure: CountCell, printed_value: Any) -> None:
+    def _note_difference(self, planned_row: PlannedRow, slot: Slot, figure: CountCell, printed_value: Any) -> None:
         """Add a printed number to the plan's differences if the count came out otherwise."""
         if figure.count and figure.count.number != printed_value:
-            linked_row = PlannedRow(RowSubject(line.item.label, url=figure.count.url), row=line.row)
+            linked_row = PlannedRow(
+                RowSubject(planned_row.subject.label, url=figure.count.url), row_number=planned_row.row_number
+            )
             difference = CellDifference(linked_row, slot, sheet_value=printed_value, roll_value=figure.count.number)
             self.formatter.plan.differences.append(difference)
 
 
-def _write_figure(line: PlannedRow, slot: Slot, figure: CountCell) -> None:
+def _write_figure(planned_row: PlannedRow, slot: Slot, figure: CountCell) -> None:
     """Plan one cell. A figure has no `count` if the cell cannot be counted, as when its label is not understood."""
-    line.figures[slot.key] = figure  # for the preview
-    line.cells[slot.key] = figure.count.number if figure.count else None  # for the file
+    planned_row.figures[slot.key] = figure  # for the preview
+    planned_row.cells[slot.key] = figure.count.number if figure.count else None  # for the file
 
 
 def plan_count_table(formatter: CellFormatter) -> None:
@@ -107,7 +109,7 @@ def plan_count_table(formatter: CellFormatter) -> None:
     columns = [
         slot for slot in list_writable_columns(opened) if opened.setup.get(slot).source.startswith((AS_LABELLED, COUNT))
     ]
-    label_slots = [slot for slot in opened.slots if slot.row]  # one for each labelled row
+    label_slots = [slot for slot in opened.slots if slot.row_number]  # one for each labelled row
 
     column_measures = counter.parse_axis_measures(columns)
     row_measures = counter.parse_axis_measures(label_slots)
@@ -145,28 +147,30 @@ def _note_how_labels_were_read(
 def _plan_labelled_row(row_counter: _RowCounter, slot: Slot, measure: Measure | None, sheet_row: Row) -> None:
     """Plan the figures of a row whose label says whom it counts, such as an age band."""
     formatter = row_counter.formatter
-    line = PlannedRow(RowSubject(slot.label, url=""), row=slot.row)
-    row_counter.fill_counts(line, measure, row_label=slot.label, sheet_row=sheet_row)
-    _add_manually_entered_counts(formatter, line, slot, sheet_row)
-    formatter.plan.lines.append(line)
+    planned_row = PlannedRow(RowSubject(slot.label, url=""), row_number=slot.row_number)
+    row_counter.fill_counts(planned_row, measure, row_label=slot.label, sheet_row=sheet_row)
+    _add_manually_entered_counts(formatter, planned_row, slot, sheet_row)
+    formatter.plan.rows.append(planned_row)
 
 
 def _plan_submitted_rows(formatter: CellFormatter, sheet_rows: Sequence[Row]) -> None:
     """List the rows of a table that a community filled in itself, with no cells to write, so that its figures stay."""
-    formatter.plan.lines = [PlannedRow(RowSubject(label="", url=""), row=sheet_row.number) for sheet_row in sheet_rows]
+    formatter.plan.rows = [
+        PlannedRow(RowSubject(label="", url=""), row_number=sheet_row.number) for sheet_row in sheet_rows
+    ]
 
 
 def _plan_area_rows(formatter: CellFormatter, row_counter: _RowCounter) -> None:
     """Plan the figures of a form that names no rows."""
     opened = formatter.opened
     plan = formatter.plan
-    for measure, item in _list_areas(row_counter.counter):
-        line = formatter.build_planned_row(item, list_writable_columns(opened))
-        row_counter.fill_counts(line, measure)
-        plan.lines.append(line)
+    for measure, subject in _list_areas(row_counter.counter):
+        planned_row = formatter.build_planned_row(subject, list_writable_columns(opened))
+        row_counter.fill_counts(planned_row, measure)
+        plan.rows.append(planned_row)
 
     if not opened.layout:  # a form without a table has only blanks, which take the figures of its one row
-        plan.blanks = plan.lines[0].cells
+        plan.blanks = plan.rows[0].cells
 
 
 def _list_areas(counter: ResidentCounter) -> list[tuple[Measure, RowSubject]]:
@@ -183,11 +187,11 @@ def _list_areas(counter: ResidentCounter) -> list[tuple[Measure, RowSubject]]:
     rows = []
     for measure, community, grid in areas:
         # The values are keyed by data source, and fill the form's columns for the community, grid and subdistrict.
-        item = RowSubject(label=f"{community} {grid}".strip(), url="")
-        item.values[FACT + "community"] = community
-        item.values[FACT + "grid"] = grid
-        item.values[FACT + "street"] = subdistrict.name if subdistrict else None
-        rows.append((measure, item))
+        subject = RowSubject(label=f"{community} {grid}".strip(), url="")
+        subject.values[FACT + "community"] = community
+        subject.values[FACT + "grid"] = grid
+        subject.values[FACT + "street"] = subdistrict.name if subdistrict else None
+        rows.append((measure, subject))
     return rows
 
 
@@ -205,7 +209,7 @@ def _ask_about_title(formatter: CellFormatter, *, depends_on_title: bool) -> Non
     if is_selection_chosen or is_completed_by_community:
         return
 
-    is_title_understood = propose_resident_query(opened, opened.form.title, counting=True) is not None
+    is_title_understood = propose_resident_query(opened, opened.parsed.title, counting=True) is not None
     if is_title_understood:
         return
 
@@ -247,7 +251,9 @@ def _list_label_questions(
     return [question % {"labels": _("、").join(dict.fromkeys(unclear_labels))}]
 
 
-def _add_manually_entered_counts(formatter: CellFormatter, line: PlannedRow, row_slot: Slot, sheet_row: Row) -> None:
+def _add_manually_entered_counts(
+    formatter: CellFormatter, planned_row: PlannedRow, row_slot: Slot, sheet_row: Row
+) -> None:
     """Write into a labelled row the fixed values that a worker typed for that row or for whole columns.
 
     A value typed for the row goes into all its cells, in place of any counts. A value typed for a column goes only
@@ -257,7 +263,7 @@ def _add_manually_entered_counts(formatter: CellFormatter, line: PlannedRow, row
     fillable_columns = [
         column
         for column in list_writable_columns(formatter.opened)
-        if _get_column_number(column) in sheet_row.open or column.key in line.figures
+        if _get_column_number(column) in sheet_row.open or column.key in planned_row.figures
     ]
 
     is_typed_for_row = formatter.opened.setup.get(row_slot).source == TYPED
@@ -265,16 +271,18 @@ def _add_manually_entered_counts(formatter: CellFormatter, line: PlannedRow, row
         row_value = formatter.get_constant_value(row_slot)
         if row_value is not None:
             for column in fillable_columns:
-                line.cells[column.key] = row_value
-                line.figures.pop(column.key, None)  # or the preview would show the count instead of the typed value
+                planned_row.cells[column.key] = row_value
+                planned_row.figures.pop(
+                    column.key, None
+                )  # or the preview would show the count instead of the typed value
         return
 
-    is_about_other_place = any(figure.is_elsewhere for figure in line.figures.values())
-    has_counts = any(figure.count for figure in line.figures.values())
+    is_about_other_place = any(figure.is_elsewhere for figure in planned_row.figures.values())
+    has_counts = any(figure.count for figure in planned_row.figures.values())
     if is_about_other_place or not has_counts:
         return
 
     for column in fillable_columns:
         column_value = formatter.get_constant_value(column)  # None for a column that is counted
         if column_value is not None:
-            line.cells[column.key] = column_value
+            planned_row.cells[column.key] = column_value

@@ -207,7 +207,7 @@ class ResidentCounter:
     @cached_property
     def wholes(self) -> dict[str, Whole]:
         """Return, by key, the row or column of which each 其中 counts a part."""
-        rows = [slot for slot in self.opened.slots if slot.row]
+        rows = [slot for slot in self.opened.slots if slot.row_number]
         return find_wholes(list_columns_or_blanks(self.opened)) | find_wholes(rows)
 
     @cached_property
@@ -232,7 +232,7 @@ class ResidentCounter:
             counts_households = True if HOUSEHOLDS in query else None
             return Measure(Selection.from_query(query).conditions, households=counts_households)
 
-        is_section = slot.row and slot.heads and slot.heads[-1].endswith("情况")  # a heading between the rows
+        is_section = slot.row_number and slot.heads and slot.heads[-1].endswith("情况")  # a heading between the rows
         if source != AS_LABELLED or is_section:
             return None
         return self._parse_label(slot)
@@ -305,16 +305,16 @@ class ResidentCounter:
 
         The first `shared_head_count` headings only repeat those of the slot's whole, and are skipped.
         """
-        form = self.opened.form
+        parsed = self.opened.parsed
         heads = _list_narrowing_heads(slot, shared_head_count)
-        is_about_age = re.search("年龄|老年人|老人|高龄", "".join((form.title, *slot.heads)))
+        is_about_age = re.search("年龄|老年人|老人|高龄", "".join((parsed.title, *slot.heads)))
         if is_about_age:
             heads[-1] = labels.add_age_unit(heads[-1])
 
         # A hint such as 不含低保 (excluding welfare recipients) is read like a bracket in the label: 老年人(不含低保).
         bracketed_hint = f"({slot.hint})" if _NARROWING_HINT.search(slot.hint) else ""
         qualifiers = labels.list_bracketed_qualifiers(slot.printed + bracketed_hint, slot.heads)
-        definitions = [text for head in heads for text in labels.find_definitions(head, form.notes)]
+        definitions = [text for head in heads for text in labels.find_definitions(head, parsed.notes)]
         return [*heads, *qualifiers, *definitions]
 
     def is_elsewhere(self, measure: Measure | None) -> bool:
@@ -556,13 +556,15 @@ class ResidentCounter:
         return _("不在本次填报范围内")  # the selection was refused
 
 
-def build_cell_counting_criteria(title: Measure, row: Measure | None, column: Measure | None) -> Measure | None:
+def build_cell_counting_criteria(
+    title_measure: Measure, row_measure: Measure | None, column_measure: Measure | None
+) -> Measure | None:
     """Combine title, row and column into the criteria for whom a cell counts; labels override the title."""
-    if row is None or column is None:
+    if row_measure is None or column_measure is None:
         return None
 
-    label_conditions = (*row.conditions, *column.conditions)
+    label_conditions = (*row_measure.conditions, *column_measure.conditions)
     label_keys = {condition.key for condition in label_conditions}
-    title_conditions = (condition for condition in title.conditions if condition.key not in label_keys)
+    title_conditions = (condition for condition in title_measure.conditions if condition.key not in label_keys)
     conditions = tuple(dict.fromkeys((*title_conditions, *label_conditions)))
-    return Measure(conditions, households=bool(row.households or column.households))
+    return Measure(conditions, households=bool(row_measure.households or column_measure.households))

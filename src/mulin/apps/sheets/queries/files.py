@@ -95,7 +95,7 @@ def _map_values_to_blanks(opened: OpenForm, values: Mapping[str, WrittenValue]) 
 
 
 def _fill_copies(opened: OpenForm, plan: FillPlan) -> Filled:
-    copies = [fill_document(opened.data, _map_values_to_blanks(opened, line.cells)) for line in plan.lines]
+    copies = [fill_document(opened.data, _map_values_to_blanks(opened, planned_row.cells)) for planned_row in plan.rows]
     problems = [problem for copy in copies for problem in copy.problems]
     return Filled([copy.files[0] for copy in copies], problems, copies[0].uncomputed)
 
@@ -110,10 +110,12 @@ def _build_layout_with_serial_columns(opened: OpenForm) -> Layout:
     return replace(layout, columns=columns)
 
 
-def _map_values_to_columns(line: PlannedRow, column_numbers: Mapping[str, int]) -> dict[int, Any]:
+def _map_values_to_columns(planned_row: PlannedRow, column_numbers: Mapping[str, int]) -> dict[int, Any]:
     """Return a planned row's values by column number; the plan holds them by slot key."""
     return {
-        column_numbers[key]: value for key, value in line.cells.items() if value is not None and key in column_numbers
+        column_numbers[key]: value
+        for key, value in planned_row.cells.items()
+        if value is not None and key in column_numbers
     }
 
 
@@ -132,25 +134,24 @@ def _fill_sheet(opened: OpenForm, plan: FillPlan, data: bytes) -> Filled:
     layout = _build_layout_with_serial_columns(opened)
     column_numbers = {slot.key: slot.column.number for slot in opened.slots if slot.column}
 
-    # `line.row` is the row's number in the file, or 0 for a new row.
-    new_lines = [line for line in plan.lines if not line.row]
-    existing_lines = [line for line in plan.lines if line.row]
+    new_rows = [planned_row for planned_row in plan.rows if not planned_row.row_number]
+    existing_rows = [planned_row for planned_row in plan.rows if planned_row.row_number]
 
     # Both are keyed by (row number, column number).
     values_for_empty_cells: dict[tuple[int, int], Any] = {}
     overwriting_values: dict[tuple[int, int], Any] = {}
-    for line in existing_lines:
-        for column_number, value in _map_values_to_columns(line, column_numbers).items():
-            values_for_empty_cells[line.row, column_number] = value
-        for key, value in line.changed_cells.items():
-            overwriting_values[line.row, column_numbers[key]] = value
+    for planned_row in existing_rows:
+        for column_number, value in _map_values_to_columns(planned_row, column_numbers).items():
+            values_for_empty_cells[planned_row.row_number, column_number] = value
+        for key, value in planned_row.changed_cells.items():
+            overwriting_values[planned_row.row_number, column_numbers[key]] = value
 
-    # A list may be divided into sections (`layout.parts`); `line.part` says into which of them a new row goes.
-    parts_of_new_rows = [line.part for line in new_lines] if layout.parts else []
+    # A list may be divided into sections (`layout.parts`); `planned_row.part` says into which of them a new row goes.
+    parts_of_new_rows = [planned_row.part for planned_row in new_rows] if layout.parts else []
     return fill_sheet(
         data,
         layout,
-        rows=[_map_values_to_columns(line, column_numbers) for line in new_lines],
+        rows=[_map_values_to_columns(planned_row, column_numbers) for planned_row in new_rows],
         parts=parts_of_new_rows,
         cells=values_for_empty_cells,
         blanks=_map_values_to_blanks(opened, plan.blanks),
@@ -166,7 +167,7 @@ def build_file_download(
 ) -> Download:
     """Wrap a filled file as a download. Several files go into one ZIP archive, each with its label if it has one."""
     files = filled.files
-    extension = f".{opened.form.extension}"
+    extension = f".{opened.parsed.extension}"
     if in_old_format and opened.setup.old_format:
         files = _convert_to_old_format(opened, files)
         extension = f".{opened.setup.old_format}"
@@ -189,7 +190,7 @@ def build_file_download(
 def _convert_to_old_format(opened: OpenForm, files: Sequence[bytes]) -> list[bytes]:
     """Convert files while the worker waits, and not in a job, as a filled file is never stored."""
     require(len(files) <= MOST_CONVERTED, _("份数过多，无法一次转为旧格式，请选择新格式下载。"))
-    if opened.form.extension == "xlsx":
+    if opened.parsed.extension == "xlsx":
         last_row = max(sheet.extent.bottom for data in files for sheet in Workbook(data).sheets)
         require(last_row <= OLD_LAST_ROW, _("行数超出旧格式的上限，请选择新格式下载。"))
-    return [convert_office_file(data, opened.form.extension, opened.setup.old_format) for data in files]
+    return [convert_office_file(data, opened.parsed.extension, opened.setup.old_format) for data in files]

@@ -62,16 +62,16 @@ def open_stored_form_file(fill: Fill, viewer: Viewer, now: datetime, secret: str
 
     setup = FormSetup.from_json(fill.setup)
     answers = json.loads(fill.answers or "{}")
-    form = parse_form_file(data, setup, viewer)
+    parsed = parse_form_file(data, setup, viewer)
 
     # `fill.day` is the date as of which the residents are listed. If it was simply the day of the upload, and the
     # file has since been kept for a round of visits, it moves on to today, so that whoever has died drops out.
     # It stays if the form prints a date, or if the office set one when it sent the form out (a collection).
     is_kept_for_round = fill.kept_until is not None
-    is_day_prescribed = form.day or fill.collection_id
+    is_day_prescribed = parsed.day or fill.collection_id
     follows_today = is_kept_for_round and fill.day == to_local_date(fill.made_at) and not is_day_prescribed
     day = to_local_date(now) if follows_today else fill.day
-    return OpenForm(data, form, setup, fill.place, day, viewer, now, answers)
+    return OpenForm(data, parsed, setup, fill.place, day, viewer, now, answers)
 
 
 def find_conversion_job(fill: Fill, viewer: Viewer) -> Job | None:
@@ -126,7 +126,7 @@ def compare_with_previous_list(fill: Fill, opened: OpenForm, plan: FillPlan) -> 
     if opened.setup.mode not in LISTS or plan.refusal or plan.update:
         return None
 
-    listed_people = dict.fromkeys(line.item.person for line in plan.lines if line.item.person)  # each once, in order
+    listed_people = dict.fromkeys(plan.listed_residents)  # each once, in order
     if opened.has_rows:
         return _compare_with_selection(opened, plan, listed_people)
 

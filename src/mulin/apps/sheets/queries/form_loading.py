@@ -59,8 +59,8 @@ _ANY_TAG = re.compile("<[^>]*>")
 def parse_form_file(data: bytes, setup: FormSetup, viewer: Viewer) -> Layout | Document:
     """Parse the layout of an Excel or Word form; raise `BadFile` if it cannot be filled."""
     headings = {normalize_heading(heading) for fact in facts.list_facts(viewer) for heading in fact.headings}
-    for source in row_sources.list_row_sources(viewer):
-        for column in source.columns:
+    for record_type in row_sources.list_row_sources(viewer):
+        for column in record_type.columns:
             headings.update(column.headings)
 
     first_and_last_head_row = (setup.head_rows[0], setup.head_rows[-1]) if setup.head_rows else None
@@ -92,7 +92,7 @@ def has_identity_number(text: str) -> bool:
     return any(len(number) > MOBILE_DIGITS for number in _PERSONAL_NUMBER.findall(text))
 
 
-def _has_blank_for_name(form: Document) -> bool:
+def _has_blank_for_name(parsed: Document) -> bool:
     """Return whether a one-person form still has an empty place for that person's own name.
 
     A `reserved` blank is for a signature or a seal. One under several headings, such as ("代办人", "姓名"), may be for
@@ -100,7 +100,7 @@ def _has_blank_for_name(form: Document) -> bool:
     """
     return any(
         re.search("姓名|申请人|户主", blank.heading) and not blank.reserved and len(blank.heads) == 1
-        for blank in form.blanks
+        for blank in parsed.blanks
     )
 
 
@@ -114,14 +114,14 @@ def _strip_xml_tags(xml: str) -> str:
     return _ANY_TAG.sub(" ", joined_runs)
 
 
-def may_contain_personal_data(data: bytes, form: Layout | Document) -> bool:
+def may_contain_personal_data(data: bytes, parsed: Layout | Document) -> bool:
     """Return whether a file may name people: in rows, on another sheet, or by a number outside its examples."""
-    if _may_name_people_on_own_sheet(form) or _may_name_people_on_other_sheets(data, form):
+    if _may_name_people_on_own_sheet(parsed) or _may_name_people_on_other_sheets(data, parsed):
         return True
 
-    example_text = " ".join(form.notes)
-    if isinstance(form, Layout):
-        example_text += " ".join(f" {column.example} {column.hint}" for column in form.columns)
+    example_text = " ".join(parsed.notes)
+    if isinstance(parsed, Layout):
+        example_text += " ".join(f" {column.example} {column.hint}" for column in parsed.columns)
 
     with zipfile.ZipFile(io.BytesIO(data)) as package:
         parts = [package.read(name).decode("utf-8", "ignore") for name in package.namelist() if name.endswith(".xml")]
@@ -130,38 +130,38 @@ def may_contain_personal_data(data: bytes, form: Layout | Document) -> bool:
     return any(number not in example_text for text in texts for number in _PERSONAL_NUMBER.findall(text))
 
 
-def _may_name_people_on_own_sheet(form: Layout | Document) -> bool:
-    if isinstance(form, Layout):
+def _may_name_people_on_own_sheet(parsed: Layout | Document) -> bool:
+    if isinstance(parsed, Layout):
         # The parser doubts whether an example row is a real person, or has seen a second table below the first.
-        has_doubtful_rows = bool({"example", "second-table"} & set(form.doubts))
-        has_filled_rows = form.kind == "rows"  # as opposed to a blank list or a count table
+        has_doubtful_rows = bool({"example", "second-table"} & set(parsed.doubts))
+        has_filled_rows = parsed.kind == "rows"  # as opposed to a blank list or a count table
         return has_filled_rows or has_doubtful_rows
-    return not _has_blank_for_name(form)  # the name may have been filled in already
+    return not _has_blank_for_name(parsed)  # the name may have been filled in already
 
 
-def _may_name_people_on_other_sheets(data: bytes, form: Layout | Document) -> bool:
+def _may_name_people_on_other_sheets(data: bytes, parsed: Layout | Document) -> bool:
     # Each table of a Word file counts as a sheet. The other tables are not inspected, so any of them may name people.
-    if isinstance(form, Layout) and form.extension == "docx":
+    if isinstance(parsed, Layout) and parsed.extension == "docx":
         return len(list_word_sheets(OfficePackage(data))) > 1
 
-    is_in_workbook = bool(form.sheet)  # a one-person form in a Word file has no sheet
-    return is_in_workbook and _has_names_on_other_worksheets(data, form)
+    is_in_workbook = bool(parsed.sheet)  # a one-person form in a Word file has no sheet
+    return is_in_workbook and _has_names_on_other_worksheets(data, parsed)
 
 
-def _has_names_on_other_worksheets(data: bytes, form: Layout | Document) -> bool:
+def _has_names_on_other_worksheets(data: bytes, parsed: Layout | Document) -> bool:
     """Return whether another worksheet, even a hidden one, has entries under a name heading or cannot be read."""
     try:
         sheets = read_all_sheets(data, most_bytes=ALL_BYTES)
-        return any(_has_entries_under_name_heading(lines) for name, lines in sheets if name != form.sheet)
+        return any(_has_entries_under_name_heading(rows) for name, rows in sheets if name != parsed.sheet)
     except BadTable:
         return True
 
 
-def _has_entries_under_name_heading(lines: list[SheetRow]) -> bool:
+def _has_entries_under_name_heading(rows: list[SheetRow]) -> bool:
     name_columns: set[int] = set()
-    for line in lines:
+    for row in rows:
         # A formula that was never computed reads as its own text, and names nobody.
-        texts = {column: cell.text for column, cell in enumerate(line.cells) if not cell.text.startswith("=")}
+        texts = {column: cell.text for column, cell in enumerate(row.cells) if not cell.text.startswith("=")}
         if any(texts.get(column) for column in name_columns):
             return True
         name_columns |= {column for column, text in texts.items() if "".join(text.split()).endswith("姓名")}
@@ -183,7 +183,7 @@ class OpenForm:
     """A parsed form being filled by one viewer for a place and date. `answers` come from `models.Fill`."""
 
     data: bytes
-    form: Layout | Document
+    parsed: Layout | Document
     setup: FormSetup
     place: Place
     day: date
@@ -195,12 +195,12 @@ class OpenForm:
     @cached_property
     def slots(self) -> list[Slot]:
         """Return the form's fillable slots: columns, labelled rows and blanks."""
-        return list_fillable_form_fields(self.form)
+        return list_fillable_form_fields(self.parsed)
 
     @property
     def layout(self) -> Layout | None:
         """Return the form's table layout, or None for a one-person form."""
-        return self.form if isinstance(self.form, Layout) else None
+        return self.parsed if isinstance(self.parsed, Layout) else None
 
     @property
     def came_filled(self) -> bool:
@@ -231,13 +231,13 @@ class OpenForm:
         return {fact.key: fact for fact in facts.list_facts(self.viewer, self.place.path)}
 
     @property
-    def source(self) -> row_sources.RowSource | None:
-        """Return the provider of the form's rows, if they are records other than residents and are permitted."""
-        if self.setup.mode != RowMode.SOURCE:
+    def record_type(self) -> row_sources.RowSource | None:
+        """Return the form's type of record, such as hotline tickets; None for residents or without permission."""
+        if self.setup.mode != RowMode.RECORDS:
             return None
 
-        permitted_sources = row_sources.list_row_sources(self.viewer)
-        return next((source for source in permitted_sources if source.name == self.setup.source), None)
+        permitted_types = row_sources.list_row_sources(self.viewer)
+        return next((record_type for record_type in permitted_types if record_type.name == self.setup.source), None)
 
     def select_residents(self, *conditions: Condition) -> Selection:
         """Return the selection of the place's residents who meet the conditions on the reference date."""

@@ -51,11 +51,11 @@ _FOR_STAFF = re.compile(
 )
 
 
-class Row(Protocol):
+class _PlannedRow(Protocol):
     """A planned row, as far as its gaps depend on it."""
 
-    item: RowSubject
-    row: int  # its number in the uploaded file, or 0 for a new row
+    subject: RowSubject
+    row_number: int  # in the uploaded file, or 0 for a new row
 
     def is_filled(self, slot: Slot) -> bool:
         """Return whether something is written into the row's cell."""
@@ -63,7 +63,7 @@ class Row(Protocol):
 
 def compute_form_key(opened: OpenForm) -> str:
     """Return what names a form in every upload of it: its headings, and its title without dates."""
-    identity = f"{hash_form_headings(opened.slots)} {strip_dates_from_title(opened.form.title)}"
+    identity = f"{hash_form_headings(opened.slots)} {strip_dates_from_title(opened.parsed.title)}"
     return hashlib.sha256(identity.encode()).hexdigest()
 
 
@@ -116,18 +116,22 @@ def _list_options(slot: Slot) -> tuple[str, ...]:
     return ("是", "否") if is_yes_or_no else ()
 
 
-def _is_cell_unanswered(row: Row, slot: Slot, source: str, answers: dict[int, dict[str, str | bool]]) -> bool:
+def _is_cell_unanswered(
+    planned_row: _PlannedRow, slot: Slot, source: str, answers: dict[int, dict[str, str | bool]]
+) -> bool:
     """Return whether a cell stays empty, and its resident still lives here and has not answered for it."""
-    person = row.item.person
+    person = planned_row.subject.person
     if not person or person.left_on is not None or slot.key in answers.get(person.pk, {}):
         return False
-    return row.item.values.get(source) is None and not row.is_filled(slot)
+    return planned_row.subject.values.get(source) is None and not planned_row.is_filled(slot)
 
 
-def _takes_answer(row: Row, column_number: int, open_columns_by_row: Mapping[int, Collection[int]]) -> bool:
+def _takes_answer(
+    planned_row: _PlannedRow, column_number: int, open_columns_by_row: Mapping[int, Collection[int]]
+) -> bool:
     """Return whether a planned row's cell can be written; in a row that the file came with, it must be empty there."""
-    sheet_row_number = row.row  # 0 for a new row
-    return not sheet_row_number or column_number in open_columns_by_row[sheet_row_number]
+    is_new_row = not planned_row.row_number
+    return is_new_row or column_number in open_columns_by_row[planned_row.row_number]
 
 
 def _can_be_asked(opened: OpenForm, slot: Slot, withheld_keys: Collection[str]) -> bool:
@@ -137,8 +141,8 @@ def _can_be_asked(opened: OpenForm, slot: Slot, withheld_keys: Collection[str]) 
     return slot.writable and slot.key not in withheld_keys and is_open_to_answers(opened, slot)
 
 
-def list_form_gaps(opened: OpenForm, rows: Sequence[Row]) -> Iterator[FormGap]:
-    """Yield each column that is empty for somebody who was not asked yet; `rows` are the rows planned for the list.
+def list_form_gaps(opened: OpenForm, planned_rows: Sequence[_PlannedRow]) -> Iterator[FormGap]:
+    """Yield each column that is empty for somebody who was not asked yet.
 
     Several columns may need the same fact of a resident's record, as age and year of birth both need the date of
     birth. Only the first of them with an empty cell is yielded, so that the question is asked once.
@@ -162,9 +166,15 @@ def list_form_gaps(opened: OpenForm, rows: Sequence[Row]) -> Iterator[FormGap]:
             continue
 
         source = opened.setup.get(slot).source
-        unanswered_rows = [row for row in rows if _is_cell_unanswered(row, slot, source, answers)]
-        open_rows = [row for row in unanswered_rows if _takes_answer(row, column.number, open_columns_by_row)]
-        people = frozenset(row.item.person.pk for row in open_rows if row.item.person)
+        unanswered_rows = [
+            planned_row for planned_row in planned_rows if _is_cell_unanswered(planned_row, slot, source, answers)
+        ]
+        open_rows = [
+            planned_row
+            for planned_row in unanswered_rows
+            if _takes_answer(planned_row, column.number, open_columns_by_row)
+        ]
+        people = frozenset(planned_row.subject.person.pk for planned_row in open_rows if planned_row.subject.person)
         if not people:
             continue
 

@@ -3,10 +3,10 @@
 A form is a file from a higher authority, and a fill is one occasion on which it is filled in. Its data refer to one
 day, the reference date. `opened.layout` describes the form's table, and is None for a form of only labels and blanks.
 
-A `Slot` is a part to fill: a column, a named row of a count table (`slot.row` is its number), or a single blank such as
+A `Slot` is a part to fill: a column, a named row of a count table (it has a `row_number`), or a single blank such as
 填报日期：____ (`slot.blank`). `slot.heads` are its headings, outermost first. The setup gives each slot a source, a
 string that says what fills it: for example "fact:phone" for the resident's telephone, or "" for nothing. A fact is a
-field of the residents' register. `RowMode.SOURCE` is something else: it means that the rows are another app's records.
+field of the residents' register.
 """
 
 from __future__ import annotations
@@ -54,22 +54,23 @@ _IDENTIFYING_SOURCES = {*NAMES, sources.FACT + "id_number"}
 
 def is_for_public_posting(opened: OpenForm, title: str) -> bool:
     """Return whether a form's title or notes say that the list will be posted publicly."""
-    return bool(_PUBLIC_POSTING.search(title) or re.search("(?:予|予以)公[示布]|公示期", " ".join(opened.form.notes)))
+    return bool(_PUBLIC_POSTING.search(title) or re.search("(?:予|予以)公[示布]|公示期", " ".join(opened.parsed.notes)))
 
 
 def find_remembered_form(opened: OpenForm, title: str) -> RememberedForm | None:
     """Return the remembered form with the same headings, preferring the same title, else the newest."""
-    headings_key = hash_form_headings(list_fillable_form_fields(opened.form))
+    headings_key = hash_form_headings(list_fillable_form_fields(opened.parsed))
     candidates = list(
         RememberedForm.objects.defer("blank").filter(headings_key=headings_key).order_by("-saved_at", "-pk")
     )
     newest_form = candidates[0] if candidates else None
-    return next((form for form in candidates if form.title_key == strip_dates_from_title(title)), newest_form)
+    same_titled_forms = (candidate for candidate in candidates if candidate.title_key == strip_dates_from_title(title))
+    return next(same_titled_forms, newest_form)
 
 
-def list_completed_form_fills(form: RememberedForm | None, place: Place) -> QuerySet[Fill]:
+def list_completed_form_fills(remembered: RememberedForm | None, place: Place) -> QuerySet[Fill]:
     """Return the occasions on which a form was completely filled in for a place, newest first."""
-    fills = Fill.objects.filter(form__in=[form] if form else [], place=place, done_at__isnull=False)
+    fills = Fill.objects.filter(form__in=[remembered] if remembered else [], place=place, done_at__isnull=False)
     return fills.defer("file").order_by("-done_at", "-pk")
 
 
@@ -179,7 +180,7 @@ def propose_resident_query(opened: OpenForm, *candidates: str, counting: bool = 
 def list_form_title_candidates(opened: OpenForm, title: str) -> tuple[str, ...]:
     """Return the titles that may say whom a form lists; with several worksheets, first with the tab's name added."""
     has_several_sheets = opened.layout is not None and len(opened.layout.sheets) > 1
-    return (f"{title}:{opened.form.sheet}", title) if has_several_sheets else (title,)
+    return (f"{title}:{opened.parsed.sheet}", title) if has_several_sheets else (title,)
 
 
 def _find_fact_key(opened: OpenForm, heading: str) -> str:
@@ -196,23 +197,23 @@ def _list_slots_to_assign(opened: OpenForm, slots: Sequence[Slot]) -> list[Slot]
 
 def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormSetup:
     """Return the setup that a form's headings suggest; `mode` says what a row stands for, and is inferred if empty."""
-    all_slots = list_fillable_form_fields(opened.form)
+    all_slots = list_fillable_form_fields(opened.parsed)
     slots = _list_slots_to_assign(opened, all_slots)
     find_fact_key = partial(_find_fact_key, opened)
 
     # The first proposal reads each heading as a fact about a resident. Its result helps to infer the mode.
     sources_by_heading = headings.propose_data_sources_for_fields(slots, find_fact_key)
     sources_by_heading |= headings.propose_contacts_of_emergency_list(slots, title)
-    record_type = _find_record_type_for_columns(opened, slots, default_to_first=mode == RowMode.SOURCE)
+    record_type = _find_record_type_for_columns(opened, slots, default_to_first=mode == RowMode.RECORDS)
     if not mode:
-        texts = " ".join((title, *opened.form.notes))
+        texts = " ".join((title, *opened.parsed.notes))
         mode = _infer_form_row_meaning(opened, slots, sources_by_heading, texts, has_source=record_type is not None)
 
     # The final proposal depends on the mode. Only counts and lists of residents build on the first one.
     if mode == RowMode.ONE:  # one person's details go into blanks, even if the form also has a table
         blanks = [slot for slot in all_slots if slot.blank]
         proposed_sources = _propose_sources_for_one_person(blanks, title, find_fact_key)
-    elif mode == RowMode.SOURCE:  # the rows are records other than residents
+    elif mode == RowMode.RECORDS:  # the rows are records other than residents
         proposed_sources = headings.map_form_fields_to_record_fields(slots, record_type) if record_type else {}
     elif mode == RowMode.COUNTS:
         proposed_sources = _propose_sources_for_counts(slots, sources_by_heading)
@@ -226,7 +227,7 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
         query = propose_resident_query(opened, *list_form_title_candidates(opened, title))
 
     record_type_name = ""
-    if record_type and mode == RowMode.SOURCE:
+    if record_type and mode == RowMode.RECORDS:
         record_type_name = record_type.name
 
     return replace(
@@ -248,7 +249,7 @@ def _build_assignments(slots: Sequence[Slot], proposed_sources: dict[str, str], 
 
         if mode == RowMode.COUNTS:
             is_unsure = True
-        elif mode == RowMode.SOURCE:
+        elif mode == RowMode.RECORDS:
             is_unsure = False
         else:
             is_unsure = headings.is_guess(slot, previous, proposed_sources)
@@ -280,7 +281,7 @@ def _propose_sources_for_counts(slots: Sequence[Slot], by_heading: dict[str, str
     date_or_signature_keys = {slot.key for slot in slots if _is_date_or_signature_blank(slot)}
     reporting_unit_keys = {slot.key for slot in slots if _REPORTING_UNIT_LABEL.fullmatch(slot.label)}
     # If the form does not name its rows, Mulin must number each row and say which area it is about.
-    must_name_rows = not any(slot.row for slot in slots)
+    must_name_rows = not any(slot.row_number for slot in slots)
     row_naming_sources = {sources.SERIAL, sources.FACT + "community", sources.FACT + "grid", sources.FACT + "street"}
 
     proposed = {}
@@ -327,11 +328,11 @@ def _infer_form_row_meaning(
 ) -> RowMode:
     """Infer what one row of a form stands for; `has_source` says that its columns fit another app's records."""
     if has_source:
-        return RowMode.SOURCE
+        return RowMode.RECORDS
     if opened.layout is None:  # without a table, the form either asks for figures or is about one person
         return RowMode.COUNTS if _asks_for_counts(opened, slots, proposed) else RowMode.ONE
 
-    is_summary = _SUMMARY_WORD.search(opened.form.title + opened.form.sheet) is not None
+    is_summary = _SUMMARY_WORD.search(opened.parsed.title + opened.parsed.sheet) is not None
     vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
     count_like_slots = [slot for slot in slots if slot.heads and (is_summary or _COUNTING_WORD.search(slot.label))]
     has_count_label = any(labels.parse_count_table_label(slot.heads[-1], vocabulary) for slot in count_like_slots)
@@ -343,7 +344,7 @@ def _infer_form_row_meaning(
 
     # The last step looks in `texts` for words such as 成员 (member). In a column's label, such a word is taken to mean
     # the members of a household only if the title speaks of families.
-    if _FAMILY_WORD.search(opened.form.title):
+    if _FAMILY_WORD.search(opened.parsed.title):
         texts += "".join(slot.label for slot in slots)
     return headings.infer_person_or_household_rows(proposed.values(), texts)
 
@@ -360,10 +361,10 @@ def _asks_for_counts(opened: OpenForm, blanks: Sequence[Slot], proposed: dict[st
     return len(count_slots) > 1 and not any(_HOUSEHOLD_SIZE.match(slot.label) for slot in blanks)
 
 
-def find_printed_record_key(opened: OpenForm, source: row_sources.RowSource) -> str:
+def find_printed_record_key(opened: OpenForm, record_type: row_sources.RowSource) -> str:
     """Return the key, such as a ticket's number, that a form for one record already shows, or ""."""
-    key_headings = next(column.headings for column in source.columns if column.key == source.key)
-    entries = opened.form.entries if isinstance(opened.form, Document) else ()
+    key_headings = next(column.headings for column in record_type.columns if column.key == record_type.key)
+    entries = opened.parsed.entries if isinstance(opened.parsed, Document) else ()
     return next((text for label, text in entries if label in key_headings), "")
 
 
@@ -448,7 +449,7 @@ def _propose_fields_from_saved_forms(opened: OpenForm, unassigned_slots: Sequenc
     sources_by_key: dict[str, set[str]] = {}
     for stored_setup in RememberedForm.objects.values_list("setup", flat=True):
         setup = FormSetup.from_json(stored_setup)
-        if setup.mode == RowMode.SOURCE:
+        if setup.mode == RowMode.RECORDS:
             continue
         for key in wanted_keys & setup.slots.keys():
             if setup.slots[key].fact in opened.catalogue:

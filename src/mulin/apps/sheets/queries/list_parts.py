@@ -18,7 +18,7 @@ from mulin.core.refusals import require
 
 
 def assign_rows_to_sections(
-    opened: OpenForm, plan: FillPlan, items: Sequence[RowSubject]
+    opened: OpenForm, plan: FillPlan, subjects: Sequence[RowSubject]
 ) -> list[tuple[int, RowSubject]]:
     """Pair each row with its section of the list (`Layout.parts`); a resident who fits two appears in both.
 
@@ -26,7 +26,7 @@ def assign_rows_to_sections(
     """
     parts = opened.layout.parts if opened.layout else ()
     if not parts:
-        return [(0, item) for item in items]
+        return [(0, subject) for subject in subjects]
 
     counter = count_tables.ResidentCounter(opened)
     measures = trim_overlapping_age_bands([counter.parse_section_label(part.label) for part in parts])
@@ -38,10 +38,12 @@ def assign_rows_to_sections(
     placements: list[tuple[int, RowSubject]] = []
     for part_index, resident_ids in enumerate(ids_by_part):
         if resident_ids:
-            placements += [(part_index, item) for item in items if item.person and item.person.pk in resident_ids]
+            placements += [
+                (part_index, subject) for subject in subjects if subject.person and subject.person.pk in resident_ids
+            ]
 
-    placed_ids = {id(item) for _part_index, item in placements}
-    plan.unplaced_subjects = [item for item in items if id(item) not in placed_ids]
+    placed_ids = {id(subject) for _part_index, subject in placements}
+    plan.unplaced_subjects = [subject for subject in subjects if id(subject) not in placed_ids]
     return placements
 
 

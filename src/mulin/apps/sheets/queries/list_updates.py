@@ -1,6 +1,6 @@
 """Bringing the list in a worker's own file up to date: who goes, who comes, and whose age has changed.
 
-The roll is the register of residents. `plan.matches` ties each row of the file to a resident, and `plan.lines` are the
+The roll is the register of residents. `plan.matches` ties each row of the file to a resident, and `plan.rows` are the
 rows to be written. A list may be divided into parts, such as one for each age band. A placement is a pair of a part's
 index and a resident who belongs there.
 """
@@ -33,9 +33,9 @@ REMOVE = "remove"
 FEWEST_TO_QUESTION = 3  # rows; where more than these and more than half go, the selection is probably wrong
 
 
-def build_fate_key(row: int) -> str:
+def build_fate_key(row_number: int) -> str:
     """Return the key of the worker's answer on whether a row stays."""
-    return f"fate:{row}"
+    return f"fate:{row_number}"
 
 
 def plan_list_update(formatter: CellFormatter, *, log: bool) -> None:
@@ -61,7 +61,7 @@ def plan_list_update(formatter: CellFormatter, *, log: bool) -> None:
 
     update = PlannedUpdate()
     plan.update = update
-    wanted_subjects = [*(item for _part, item in placements), *plan.unplaced_subjects]
+    wanted_subjects = [*(subject for _part, subject in placements), *plan.unplaced_subjects]
     _choose_rows_to_remove(opened, update, plan.matches, wanted_subjects, undecided_people)
     _drop_removed_rows(formatter, {match.row.number for match in update.removed})
     _update_ages(formatter, update, layout)
@@ -78,11 +78,11 @@ def _has_lists_side_by_side(opened: OpenForm) -> bool:
     return headings.count("序号") > 1 or all(headings.count(heading) > 1 for heading in headings)
 
 
-def _list_row_people(opened: OpenForm, item: RowSubject) -> set[UUID]:
+def _list_row_people(opened: OpenForm, subject: RowSubject) -> set[UUID]:
     """Return the uuids of those whose row this is; a household's row may bear the name of any member."""
     if opened.setup.mode == RowMode.HOUSEHOLDS:
-        return set(item.people)
-    return set(item.people[:1])  # the row's own person comes first, before the head of the household
+        return set(subject.people)
+    return set(subject.people[:1])  # the row's own person comes first, before the head of the household
 
 
 def _choose_rows_to_remove(
@@ -93,7 +93,7 @@ def _choose_rows_to_remove(
     undecided_people: set[Person],
 ) -> None:
     """Remove those who have left or no longer belong; a row that the roll cannot judge stays."""
-    belonging_uuids = {uuid for item in wanted_subjects for uuid in _list_row_people(opened, item)}
+    belonging_uuids = {uuid for subject in wanted_subjects for uuid in _list_row_people(opened, subject)}
     for match in matches:
         if person := match.person:
             no_longer_belongs = person.uuid not in belonging_uuids and person not in undecided_people
@@ -107,14 +107,16 @@ def _choose_rows_to_remove(
 
 def _drop_removed_rows(formatter: CellFormatter, row_numbers: set[int]) -> None:
     plan = formatter.plan
-    # A line's `item` is a `RowSubject`, which is not hashable, so these are told apart by identity.
-    dropped_ids = {id(line.item) for line in plan.lines if line.row in row_numbers}
-    plan.lines = [line for line in plan.lines if line.row not in row_numbers]
-    plan.differences = [difference for difference in plan.differences if difference.line.row not in row_numbers]
+    # A `RowSubject` is not hashable, so these are told apart by identity.
+    dropped_ids = {id(planned_row.subject) for planned_row in plan.rows if planned_row.row_number in row_numbers}
+    plan.rows = [planned_row for planned_row in plan.rows if planned_row.row_number not in row_numbers]
+    plan.differences = [
+        difference for difference in plan.differences if difference.planned_row.row_number not in row_numbers
+    ]
 
     # `plan.missing` lists, for each column, the subjects whose value the roll lacks.
-    for items in plan.missing.values():
-        items[:] = [item for item in items if id(item) not in dropped_ids]
+    for subjects in plan.missing.values():
+        subjects[:] = [subject for subject in subjects if id(subject) not in dropped_ids]
 
 
 def _update_ages(formatter: CellFormatter, update: PlannedUpdate, layout: Layout) -> None:
@@ -123,19 +125,21 @@ def _update_ages(formatter: CellFormatter, update: PlannedUpdate, layout: Layout
     plan = formatter.plan
     rows = {row.number: row for row in layout.rows}
     age_slots = [slot for slot in list_writable_columns(opened) if opened.setup.get(slot).fact == "age"]
-    for line in plan.lines:
+    for planned_row in plan.rows:
         for slot in age_slots:
             if not slot.column:
                 continue
-            old_age = rows[line.row].values.get(slot.column.number)
-            is_age_known = line.item.values.get(opened.setup.get(slot).source) is not None
+            old_age = rows[planned_row.row_number].values.get(slot.column.number)
+            is_age_known = planned_row.subject.values.get(opened.setup.get(slot).source) is not None
             if old_age is None or not is_age_known:
                 continue
 
-            new_age = _add_printed_age_unit(formatter.format_slot_value(line.item, slot, report=False), old_age)
+            new_age = _add_printed_age_unit(
+                formatter.format_slot_value(planned_row.subject, slot, report=False), old_age
+            )
             if _is_cell_outdated(slot.column, old_age, new_age):
-                line.changed_cells[slot.key] = new_age
-                update.age_changes.append(CellDifference(line, slot, old_age, new_age))
+                planned_row.changed_cells[slot.key] = new_age
+                update.age_changes.append(CellDifference(planned_row, slot, old_age, new_age))
 
     # `plan.differences` shows the worker the cells that disagree with the roll and are left as they are. Outdated ages
     # were noted there before the update, but are now rewritten.
@@ -160,9 +164,9 @@ def _is_cell_outdated(column: Column, old_value: object, new_value: WrittenValue
     return must_be_emptied or not matches_resident_roll_value(old_value, written_value)
 
 
-def find_part_of_row(layout: Layout, row: int) -> int:
+def find_part_of_row(layout: Layout, row_number: int) -> int:
     """Return the index of the part of a list in which a row stands."""
-    return next((index for index, part in enumerate(layout.parts) if part.top <= row <= part.bottom), 0)
+    return next((index for index, part in enumerate(layout.parts) if part.top <= row_number <= part.bottom), 0)
 
 
 class _ListedResidents:
@@ -184,8 +188,8 @@ class _ListedResidents:
 
 def _group_parts_by_person(placements: Sequence[tuple[int, RowSubject]]) -> dict[Person | None, set[int]]:
     parts_by_person: dict[Person | None, set[int]] = defaultdict(set)
-    for part, item in placements:
-        parts_by_person[item.person].add(part)
+    for part, subject in placements:
+        parts_by_person[subject.person].add(part)
     return parts_by_person
 
 
@@ -202,28 +206,32 @@ def _add_rows(
     fitting_parts = _group_parts_by_person(placements)
     household_numbers = _read_household_numbers(opened, placements, listed.match_by_uuid)
 
-    for part, item in placements:
-        uuids = _list_row_people(opened, item)
+    for part, subject in placements:
+        uuids = _list_row_people(opened, subject)
         if match := listed.find_match(uuids):
             present_part = find_part_of_row(layout, match.row.number)
-            if present_part not in fitting_parts[item.person]:
+            if present_part not in fitting_parts[subject.person]:
                 _move_row(formatter, update, match, part)  # does nothing if the row has been moved or removed
         elif not listed.may_include(uuids):
-            _add_row(formatter, update, item, part, household_numbers)
+            _add_row(formatter, update, subject, part, household_numbers)
 
 
 def _add_row(
-    formatter: CellFormatter, update: PlannedUpdate, item: RowSubject, part: int, household_numbers: dict[object, Any]
+    formatter: CellFormatter,
+    update: PlannedUpdate,
+    subject: RowSubject,
+    part: int,
+    household_numbers: dict[object, Any],
 ) -> None:
     """Plan a row for a resident whom the file does not list yet."""
-    if not item.person:
+    if not subject.person:
         return
 
     # The households were numbered from 1 when their rows were loaded. The new row must follow the file's numbering.
-    loaded_household_number = item.values.get(HOUSEHOLD_SERIAL)
-    item.values[HOUSEHOLD_SERIAL] = household_numbers.get(loaded_household_number)
-    formatter.plan.lines.append(formatter.build_planned_row(item, list_writable_columns(formatter.opened), part))
-    update.added.append(item.person)
+    loaded_household_number = subject.values.get(HOUSEHOLD_SERIAL)
+    subject.values[HOUSEHOLD_SERIAL] = household_numbers.get(loaded_household_number)
+    formatter.plan.rows.append(formatter.build_planned_row(subject, list_writable_columns(formatter.opened), part))
+    update.added.append(subject.person)
 
 
 def _read_household_numbers(
@@ -240,16 +248,16 @@ def _read_household_numbers(
 
     column = slot.column.number
     file_number_by_roll_number: dict[object, Any] = {}
-    for _part, item in placements:
-        own_uuid = item.people[0]
+    for _part, subject in placements:
+        own_uuid = subject.people[0]
         if match := matches.get(own_uuid):
-            file_number_by_roll_number.setdefault(item.values.get(HOUSEHOLD_SERIAL), match.row.values.get(column))
+            file_number_by_roll_number.setdefault(subject.values.get(HOUSEHOLD_SERIAL), match.row.values.get(column))
 
     printed_numbers = (str(match.row.values.get(column)) for match in matches.values())
     highest_number = max((int(number) for number in printed_numbers if number.isdecimal()), default=0)
     next_numbers = count(highest_number + 1)
-    for _part, item in placements:
-        roll_number = item.values.get(HOUSEHOLD_SERIAL)
+    for _part, subject in placements:
+        roll_number = subject.values.get(HOUSEHOLD_SERIAL)
         if roll_number not in file_number_by_roll_number:
             file_number_by_roll_number[roll_number] = next(next_numbers)
     return file_number_by_roll_number
@@ -257,13 +265,15 @@ def _read_household_numbers(
 
 def _move_row(formatter: CellFormatter, update: PlannedUpdate, match: RowMatch, part: int) -> None:
     """Plan a row anew in another part of the list, with everything that it holds."""
-    line = next((line for line in formatter.plan.lines if line.row == match.row.number), None)
-    if line is None:  # the row was removed, or has been moved already to another part that the resident fits
+    planned_row = next(
+        (planned_row for planned_row in formatter.plan.rows if planned_row.row_number == match.row.number), None
+    )
+    if planned_row is None:  # the row was removed, or has been moved already to another part that the resident fits
         return
 
-    cells = read_row_cells(formatter.opened, match.row, line)
-    formatter.plan.lines.remove(line)
-    formatter.plan.lines.append(PlannedRow(line.item, cells, part=part))
+    cells = read_row_cells(formatter.opened, match.row, planned_row)
+    formatter.plan.rows.remove(planned_row)
+    formatter.plan.rows.append(PlannedRow(planned_row.subject, cells, part=part))
     update.moved.append(match)
 
 
@@ -280,8 +290,8 @@ def _read_own_cell_value(row: Row, column_number: int, *, is_household_number: b
     return None if is_merged_from_above and is_figure else value
 
 
-def read_row_cells(opened: OpenForm, row: Row, line: PlannedRow) -> dict[str, WrittenValue]:
-    """Return, by column, what a `row` of the file holds once its planned `line` is written; no serial number."""
+def read_row_cells(opened: OpenForm, row: Row, planned_row: PlannedRow) -> dict[str, WrittenValue]:
+    """Return, by column, what a `row` of the file holds once its `planned_row` is written; no serial number."""
     cells: dict[str, WrittenValue] = {}
     for slot in opened.slots:
         if not slot.column or slot.column.serial:
@@ -293,6 +303,6 @@ def read_row_cells(opened: OpenForm, row: Row, line: PlannedRow) -> dict[str, Wr
             )
 
     # The plan fills the empty cells for which it has a value.
-    cells |= {key: value for key, value in line.cells.items() if value is not None}
+    cells |= {key: value for key, value in planned_row.cells.items() if value is not None}
     # It also overwrites outdated cells, and may empty one, such as the tick of an age band that the resident has left.
-    return cells | line.changed_cells
+    return cells | planned_row.changed_cells

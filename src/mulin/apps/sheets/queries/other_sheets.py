@@ -30,7 +30,7 @@ def build_answer_prefix(sheet: str) -> str:
 def list_other_sheet_names(first: OpenForm) -> list[str]:
     """Return the further sheets that could be filled."""
     sheets = first.layout.sheets if first.layout else ()
-    other_names = [name for name in sheets if name != first.form.sheet]
+    other_names = [name for name in sheets if name != first.parsed.sheet]
     return other_names[: MOST_SHEETS - 1]  # the first sheet counts too
 
 
@@ -39,8 +39,8 @@ def open_other_sheet(first: OpenForm, setup: FormSetup) -> OpenForm | None:
     prefix = build_answer_prefix(setup.sheet)
     answers = {key.removeprefix(prefix): answer for key, answer in first.answers.items() if key.startswith(prefix)}
     with catch_refusal():
-        form = parse_form_file(first.data, setup, first.viewer)
-        other_sheet = replace(first, form=form, setup=setup, answers=answers, is_other_sheet=True)
+        parsed = parse_form_file(first.data, setup, first.viewer)
+        other_sheet = replace(first, parsed=parsed, setup=setup, answers=answers, is_other_sheet=True)
         return other_sheet if other_sheet.layout else None
     return None  # the sheet was refused
 
@@ -64,7 +64,7 @@ def propose_other_sheet(first: OpenForm, name: str) -> OpenForm | None:
     other_sheet = open_other_sheet(first, FormSetup(sheet=name))
     if other_sheet is None:
         return None
-    title = other_sheet.form.title or name
+    title = other_sheet.parsed.title or name
     return replace(other_sheet, setup=propose_form_setup(other_sheet, title))
 
 
@@ -91,5 +91,5 @@ def propose_other_setups(first: OpenForm) -> dict[str, FormSetup]:
 
 def _identify_sheet(opened: OpenForm) -> tuple[str, str, str]:
     """Return what two sheets share if one repeats the other: the headings, and the title and name without dates."""
-    form = opened.form
-    return hash_form_headings(opened.slots), strip_dates_from_title(form.title), strip_dates_from_title(form.sheet)
+    parsed = opened.parsed
+    return hash_form_headings(opened.slots), strip_dates_from_title(parsed.title), strip_dates_from_title(parsed.sheet)

@@ -4,8 +4,7 @@ A slot is a column or a single blank of the form, and `slot.heads` are its headi
 register of residents, and a fact is one of its fields.
 
 `assignment.source` is a string that says what fills a slot. For example, "fact:phone" is a fact, "is:sex:female" (`IS`)
-is whether the resident meets a condition, and `MARKS` is all the resident's tags. `opened.source` is something else: it
-is set if the rows are another app's records instead of residents.
+is whether the resident meets a condition, and `MARKS` is all the resident's tags.
 
 A `Word` is a text that forms spell in different ways. It is matched with a slot's choices before it is written.
 """
@@ -37,11 +36,11 @@ from mulin.core.people.models import Person
 
 @dataclass
 class PlannedRow:
-    """A row to write into a form, with cells keyed by field; `row` is its existing number, or 0 if new."""
+    """A row to write into a form, with cells keyed by field."""
 
-    item: RowSubject
+    subject: RowSubject
     cells: dict[str, WrittenValue] = field(default_factory=dict)
-    row: int = 0
+    row_number: int = 0  # in the uploaded sheet, or 0 for a new row
     figures: dict[str, CountCell] = field(default_factory=dict)
     part: int = 0  # of `Layout.parts`
     changed_cells: dict[str, WrittenValue] = field(default_factory=dict)  # written over what the row held
@@ -55,7 +54,7 @@ class PlannedRow:
 class CellDifference:
     """A pre-filled cell that disagrees with the roll and is left unchanged."""
 
-    line: PlannedRow
+    planned_row: PlannedRow
     slot: Slot
     sheet_value: object
     roll_value: object
@@ -79,7 +78,7 @@ class FillPlan:
     `refusal` says why nothing can be filled yet. `missing`, `unrecorded` and `codes` are keyed by slot.
     """
 
-    lines: list[PlannedRow] = field(default_factory=list)
+    rows: list[PlannedRow] = field(default_factory=list)
     blanks: dict[str, WrittenValue] = field(default_factory=dict)
     refusal: str = ""
     scope_description: str = ""
@@ -100,7 +99,14 @@ class FillPlan:
     @property
     def people(self) -> list[UUID]:
         """Return the uuids of everybody whose data the filled file discloses."""
-        return list(dict.fromkeys(person_uuid for line in self.lines for person_uuid in line.item.people))
+        return list(
+            dict.fromkeys(person_uuid for planned_row in self.rows for person_uuid in planned_row.subject.people)
+        )
+
+    @property
+    def listed_residents(self) -> list[Person]:
+        """Return the resident of each row that is about one, in the order of the rows."""
+        return [planned_row.subject.person for planned_row in self.rows if planned_row.subject.person]
 
     @property
     def new_codes(self) -> dict[tuple[str, str], FormattedValue]:
@@ -130,11 +136,11 @@ class CellFormatter:
     def __init__(self, opened: OpenForm, plan: FillPlan) -> None:
         self.opened = opened
         self.plan = plan
-        self.notes = " ".join(opened.form.notes)  # the instructions printed on the form
+        self.notes = " ".join(opened.parsed.notes)  # the instructions printed on the form
         self.withheld_slot_keys = list_withheld_form_fields(opened)
         nothing_symbol = opened.layout.nothing if opened.layout else ""
         self.nothing_symbol = nothing_symbol or None  # what the form wants for "there is none", such as /
-        columns = opened.source.columns if opened.source else ()
+        columns = opened.record_type.columns if opened.record_type else ()
         self.optional_sources = {FACT + column.key for column in columns if column.optional}
         self.private_keys = {column.key for column in columns if column.private}
         self.has_entrance_field = opened.setup.uses_source(FACT + "entrance")
@@ -153,32 +159,32 @@ class CellFormatter:
         """Return the values for the blanks around a table, such as the filing date (填报日期)."""
         return {slot.key: self.get_constant_value(slot) for slot in self.opened.slots if slot.blank}
 
-    def format_slot_value(self, item: RowSubject, slot: Slot, *, report: bool = True) -> WrittenValue:
+    def format_slot_value(self, subject: RowSubject, slot: Slot, *, report: bool = True) -> WrittenValue:
         """Return a person's or record's value formatted for a form field; None leaves the cell empty.
 
         With `report=False` the value is only for comparing a filled cell with the roll. It therefore comes from the
         roll alone, without the answers given on door-to-door rounds, and causes no warning in the plan.
         """
         assignment = self.opened.setup.get(slot)
-        answer = self._find_door_answer(item, slot) if report else None
+        answer = self._find_door_answer(subject, slot) if report else None
         if answer is not None:
             return self._format_door_answer(slot, answer)
 
         if slot.key in self.withheld_slot_keys:  # the viewer may not read its fact, or a public list may not show it
             return None
 
-        # `item.values` is keyed by what fills a slot: a fact such as "fact:phone", or the household's serial number.
-        has_loaded_value = assignment.source in item.values
+        # `subject.values` is keyed by what fills a slot: a fact such as "fact:phone", or the household's serial number.
+        has_loaded_value = assignment.source in subject.values
         varies_by_row = bool(assignment.fact) or assignment.source == MARKS or has_loaded_value
         if not varies_by_row:
             return self.get_constant_value(slot)
-        return self._format_roll_value(item, slot, assignment, report=report)
+        return self._format_roll_value(subject, slot, assignment, report=report)
 
     def _format_roll_value(
-        self, item: RowSubject, slot: Slot, assignment: SlotAssignment, *, report: bool
+        self, subject: RowSubject, slot: Slot, assignment: SlotAssignment, *, report: bool
     ) -> WrittenValue:
         """Format a value from the residents' roll, or from another kind of record."""
-        value = self._read_value(item, slot)
+        value = self._read_value(subject, slot)
 
         # None means that a value is unknown. `NotRecorded` means that there is none, such as the grade of disability
         # of somebody who has no disability.
@@ -194,7 +200,7 @@ class CellFormatter:
         formatted = self._spell_for_slot(value, slot, assignment)
         if report:
             is_yes_no = self._is_yes_no_fact(assignment.fact)
-            self._record_new_code_or_missing_value(item, slot, value, formatted, is_yes_no=is_yes_no)
+            self._record_new_code_or_missing_value(subject, slot, value, formatted, is_yes_no=is_yes_no)
         return formatted.value
 
     def _convert_record_text_to_word(self, value: Value, slot: Slot) -> Value:
@@ -202,14 +208,14 @@ class CellFormatter:
 
         A private text stays plain, because the page on which a worker confirms such matches shows them unmasked.
         """
-        if self.opened.source and isinstance(value, str) and slot.choices and not self._is_private_column(slot):
+        if self.opened.record_type and isinstance(value, str) and slot.choices and not self._is_private_column(slot):
             return Word(value)
         return value
 
     def _is_yes_no_fact(self, key: str) -> bool:
         """Return whether the rows are residents and this fact of theirs is a yes or no, such as Party membership."""
         fact = self.opened.catalogue.get(key)
-        return not self.opened.source and fact is not None and fact.type == FactType.YES_NO
+        return not self.opened.record_type and fact is not None and fact.type == FactType.YES_NO
 
     def _spell_for_slot(self, value: Value, slot: Slot, assignment: SlotAssignment) -> FormattedValue:
         """Spell a value as the form does: as one of the slot's choices or codes, or as the form's notes quote it."""
@@ -223,10 +229,10 @@ class CellFormatter:
             _strip_preprinted_place_suffix(value, slot), slot, assignment, title=fact_name, notes=self.notes
         )
 
-    def _read_value(self, item: RowSubject, slot: Slot) -> Value:
+    def _read_value(self, subject: RowSubject, slot: Slot) -> Value:
         """Return as much of a value as the field is to show: masked, as an age band, or without its entrance."""
         assignment = self.opened.setup.get(slot)
-        value = item.values.get(assignment.source)
+        value = subject.values.get(assignment.source)
         # The fact "door" is the door number, such as 2单元301. If the form asks for the entrance (单元)
         # separately, only 301 is left.
         if assignment.fact == "door" and isinstance(value, str) and self.has_entrance_field:
@@ -242,12 +248,12 @@ class CellFormatter:
     def _door_answers(self) -> dict[int, dict[str, str | bool]]:
         return gaps.load_door_answers(self.opened)
 
-    def _find_door_answer(self, item: RowSubject, slot: Slot) -> str | bool | None:
+    def _find_door_answer(self, subject: RowSubject, slot: Slot) -> str | bool | None:
         """Return what a resident answered on a door-to-door round for a cell that the roll leaves empty."""
-        answer = self._door_answers.get(item.person.pk, {}).get(slot.key) if item.person else None
+        answer = self._door_answers.get(subject.person.pk, {}).get(slot.key) if subject.person else None
         if answer is None or slot.key in self.withheld_slot_keys or not gaps.is_open_to_answers(self.opened, slot):
             return None
-        roll_value = item.values.get(self.opened.setup.get(slot).source)
+        roll_value = subject.values.get(self.opened.setup.get(slot).source)
         return answer if roll_value is None else None
 
     def _format_door_answer(self, slot: Slot, answer: str | bool) -> WrittenValue:  # noqa: FBT001 - a value
@@ -269,7 +275,7 @@ class CellFormatter:
         return self.opened.setup.get(slot).fact in self.private_keys
 
     def _record_new_code_or_missing_value(
-        self, item: RowSubject, slot: Slot, value: Value, formatted: FormattedValue, *, is_yes_no: bool
+        self, subject: RowSubject, slot: Slot, value: Value, formatted: FormattedValue, *, is_yes_no: bool
     ) -> None:
         """Note in the plan what the worker should check about a cell: the code used for it, or that it is empty."""
         # `formatted.word` is the roll's own word, and is set only if the form needs a code in its place, such as 1 for
@@ -283,16 +289,16 @@ class CellFormatter:
             if expects_yes_or_no:
                 self.plan.unrecorded[slot.key] += 1
         elif value in {None, ""} and self.opened.setup.get(slot).source not in self.optional_sources:
-            self.plan.missing[slot.key].append(item)
+            self.plan.missing[slot.key].append(subject)
 
-    def build_planned_row(self, item: RowSubject, slots: Iterable[Slot], part: int = 0) -> PlannedRow:
+    def build_planned_row(self, subject: RowSubject, slots: Iterable[Slot], part: int = 0) -> PlannedRow:
         """Return the row to write for a person or record, with a formatted value for each form field."""
-        return PlannedRow(item, {slot.key: self.format_slot_value(item, slot) for slot in slots}, part=part)
+        return PlannedRow(subject, {slot.key: self.format_slot_value(subject, slot) for slot in slots}, part=part)
 
     def _get_mask(self, key: str) -> masks.Mask:
         """Return the function that masks a fact, or a column of another app's records, in a public list."""
         fact = self.opened.catalogue.get(key)
-        if not self.opened.source:
+        if not self.opened.record_type:
             return fact.on_walls if fact else masks.show_value
         if key not in self.private_keys:
             return masks.show_value
@@ -312,7 +318,7 @@ class CellFormatter:
         fact = self.opened.catalogue.get(key)
         is_masked_fact = fact is not None and fact.is_masked_on_pages
         is_private_column = key in self.private_keys
-        rows_are_residents = not self.opened.source
+        rows_are_residents = not self.opened.record_type
         is_hidden = is_masked_fact if rows_are_residents else is_private_column
 
         if is_hidden and isinstance(value, str | date) and not value_formats.is_masked(str(value)):

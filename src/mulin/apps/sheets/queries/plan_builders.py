@@ -53,7 +53,7 @@ def compute_form_fill_values(
             plan_forms_for_residents(formatter, log=log)
         elif mode == RowMode.COUNTS:
             plan_count_table(formatter)
-        elif mode == RowMode.SOURCE:  # another app's records, such as tickets, instead of residents
+        elif mode == RowMode.RECORDS:  # another app's records, such as tickets, instead of residents
             if has_table:
                 _compute_record_list_values(formatter)
             else:
@@ -94,24 +94,26 @@ def _compute_resident_list_values(formatter: CellFormatter, reported: Sequence[P
 
     columns = list_writable_columns(opened)
     # A list of household members normally adds everybody who lives with one of `people`. A community's reported people
-    # include them already, and `one_row_per_household=True` is how the loader is told to add nobody.
-    adds_nobody = reported is not None
-    subjects = row_subjects.load_person_or_household_rows(opened, people, log=log, one_row_per_household=adds_nobody)
+    # include them already.
+    is_reported = reported is not None
+    subjects = row_subjects.load_person_or_household_rows(opened, people, log=log, only_given_people=is_reported)
     placements = assign_rows_to_sections(opened, plan, subjects)
-    plan.lines = [formatter.build_planned_row(item, columns, part) for part, item in placements]
+    plan.rows = [formatter.build_planned_row(subject, columns, part) for part, subject in placements]
 
 
-def _note_difference(formatter: CellFormatter, line: PlannedRow, slot: Slot, sheet_value: object) -> None:
+def _note_difference(formatter: CellFormatter, planned_row: PlannedRow, slot: Slot, sheet_value: object) -> None:
     """Note in the plan a filled cell that says something other than the roll, whether in words or as a code."""
     fact_key = formatter.opened.setup.get(slot).fact
-    roll_value = formatter.format_slot_value(line.item, slot, report=False)  # only compared, so it raises no warnings
+    roll_value = formatter.format_slot_value(
+        planned_row.subject, slot, report=False
+    )  # only compared, so it raises no warnings
     # A heading may print codes, as in 性别（1.男 2.女）. A cell that says 1 then agrees with the roll's 男.
     coded_value = slot.column.codes.get(str(roll_value), roll_value) if slot.column else roll_value
     is_same = any(
         value_formats.matches_resident_roll_value(sheet_value, value, fact_key) for value in (roll_value, coded_value)
     )
     if _says_something(formatter, roll_value) and not is_same:
-        formatter.plan.differences.append(CellDifference(line, slot, sheet_value, roll_value))
+        formatter.plan.differences.append(CellDifference(planned_row, slot, sheet_value, roll_value))
 
 
 def _says_something(formatter: CellFormatter, value: object) -> bool:
@@ -119,20 +121,20 @@ def _says_something(formatter: CellFormatter, value: object) -> bool:
     return value not in (None, formatter.nothing_symbol)
 
 
-def _read_row_choice(formatter: CellFormatter, row: Row, item: RowSubject, slot: Slot, column: int) -> WrittenValue:
+def _read_row_choice(formatter: CellFormatter, row: Row, subject: RowSubject, slot: Slot, column: int) -> WrittenValue:
     """Return the worker's choice for one cell, or else what the resident answered on a door-to-door round."""
     answer = formatter.opened.answers.get(f"cell:{row.number}:{column}")
-    return answer if answer in slot.choices else formatter.format_slot_value(item, slot)
+    return answer if answer in slot.choices else formatter.format_slot_value(subject, slot)
 
 
-def _complete_existing_row(formatter: CellFormatter, row: Row, item: RowSubject, *, is_matched: bool) -> None:
+def _complete_existing_row(formatter: CellFormatter, row: Row, subject: RowSubject, *, is_matched: bool) -> None:
     """Plan the values for the empty cells of a row that came with the file, and check its other cells.
 
-    `is_matched` means that the row was recognised as a current resident or a record, whose values are in `item`.
+    `is_matched` means that the row was recognised as a current resident or a record, whose values are in `subject`.
     Without a match, only the columns that are chosen by hand for each row (`BY_ROW`) are filled.
     """
     opened = formatter.opened
-    line = PlannedRow(item, row=row.number)
+    planned_row = PlannedRow(subject, row_number=row.number)
     for slot in list_writable_columns(opened):
         column = slot.column.number if slot.column else 0  # in a table, each of these slots has a column
         assignment = opened.setup.get(slot)
@@ -140,15 +142,15 @@ def _complete_existing_row(formatter: CellFormatter, row: Row, item: RowSubject,
         can_be_written = column in row.open  # the cell is empty, and is not locked or covered by a merged cell
         if can_be_written:
             if assignment.source == BY_ROW:
-                line.cells[slot.key] = _read_row_choice(formatter, row, item, slot, column)
+                planned_row.cells[slot.key] = _read_row_choice(formatter, row, subject, slot, column)
             elif is_matched:
-                line.cells[slot.key] = formatter.format_slot_value(item, slot)
+                planned_row.cells[slot.key] = formatter.format_slot_value(subject, slot)
         elif is_matched and assignment.fact:
             sheet_value = row.values.get(column)
             if sheet_value != "" and _says_something(formatter, sheet_value):
-                _note_difference(formatter, line, slot, sheet_value)
+                _note_difference(formatter, planned_row, slot, sheet_value)
 
-    formatter.plan.lines.append(line)
+    formatter.plan.rows.append(planned_row)
 
 
 def _compute_prefilled_row_values(formatter: CellFormatter, *, log: bool) -> None:
@@ -159,7 +161,7 @@ def _compute_prefilled_row_values(formatter: CellFormatter, *, log: bool) -> Non
     rows = opened.layout.rows if opened.layout else ()
     if opened.setup.is_submission and not identifying_slot:
         # This is a community's completed file, whose rows are taken as they are.
-        plan.lines = [PlannedRow(RowSubject(label="", url=""), row=row.number) for row in rows]
+        plan.rows = [PlannedRow(RowSubject(label="", url=""), row_number=row.number) for row in rows]
         return
 
     require(identifying_slot, _("表中已有内容，但未识别到姓名或身份证号列。请在“调整各列”中指定。"))
@@ -194,32 +196,36 @@ def _compute_record_list_values(formatter: CellFormatter) -> None:
     """Plan a list of records other than residents: all those of its period, or those whose keys it already has."""
     opened = formatter.opened
     plan = formatter.plan
-    source = opened.source
-    if source is None:
+    record_type = opened.record_type
+    if record_type is None:
         raise Refusal(_("您没有填写此类表格的权限。"))
 
     if not opened.has_rows or opened.layout is None:
         has_sections = opened.layout and opened.layout.parts
         require(not has_sections, describe_ambiguous_form_sections(opened))
-        placeholders = {"what": source.title, "first": row_subjects.get_form_period_start(opened), "last": opened.day}
+        placeholders = {
+            "what": record_type.title,
+            "first": row_subjects.get_form_period_start(opened),
+            "last": opened.day,
+        }
         plan.scope_description = _("%(what)s，%(first)s 至 %(last)s") % placeholders
-        plan.lines = [
-            formatter.build_planned_row(item, list_writable_columns(opened))
-            for item in row_subjects.load_non_resident_record_rows(opened)
+        plan.rows = [
+            formatter.build_planned_row(subject, list_writable_columns(opened))
+            for subject in row_subjects.load_non_resident_record_rows(opened)
         ]
         return
 
-    key_slot = opened.find_column_by_source(FACT + source.key)
+    key_slot = opened.find_column_by_source(FACT + record_type.key)
     require(key_slot, _("表中已有内容，但未识别到编号列。请在“调整各列”中指定。"))
     keys = [matching.read_cell_text(row, key_slot) for row in opened.layout.rows]
     records = row_subjects.load_non_resident_record_rows(opened, [key for key in keys if key])
-    record_by_key = {_normalize_record_key(item.values.get(FACT + source.key)): item for item in records}
+    record_by_key = {_normalize_record_key(subject.values.get(FACT + record_type.key)): subject for subject in records}
     plan.scope_description = _("表中已有编号，仅补全空白")
     for row, key in zip(opened.layout.rows, keys, strict=True):
-        item = record_by_key.get(_normalize_record_key(key))
-        if not item:
+        subject = record_by_key.get(_normalize_record_key(key))
+        if not subject:
             plan.not_found.append((row.number, key))
-        _complete_existing_row(formatter, row, item or RowSubject(label=key, url=""), is_matched=item is not None)
+        _complete_existing_row(formatter, row, subject or RowSubject(label=key, url=""), is_matched=subject is not None)
 
 
 def _normalize_record_key(key: object) -> str:

@@ -88,7 +88,7 @@ def get_fact_word(fact: Fact) -> Word:
 def list_withheld_form_fields(opened: OpenForm) -> set[str]:
     """Return the keys of form fields left empty because the viewer may not read them or the list is public."""
     # Other apps' records and count tables do not show a resident's facts.
-    if opened.setup.mode in {RowMode.SOURCE, RowMode.COUNTS}:
+    if opened.setup.mode in {RowMode.RECORDS, RowMode.COUNTS}:
         return set()
 
     is_posted_publicly = opened.setup.wall  # as on a notice wall
@@ -185,17 +185,22 @@ def load_person_rows(opened: OpenForm, people: Sequence[Person], *, log: bool) -
     """Return each person's values for a form's row. With `log`, access to sensitive values is logged."""
     sources = _list_form_data_sources(opened)
     own_values = _load_facts(opened, people, _list_own_fact_keys(opened, sources), log=log)
-    items = [build_empty_row_for_person(person) for person in people]
-    for person, item in zip(people, items, strict=True):
-        item.values = _map_data_sources_to_values(opened, sources, own_values[person.pk])
+    subjects = [build_empty_row_for_person(person) for person in people]
+    for person, subject in zip(people, subjects, strict=True):
+        subject.values = _map_data_sources_to_values(opened, sources, own_values[person.pk])
 
     if head_sources := [source for source in sources if source.startswith(HEAD)]:
-        _add_values_of_heads(opened, people, items, head_sources, log=log)
-    return items
+        _add_values_of_heads(opened, people, subjects, head_sources, log=log)
+    return subjects
 
 
 def _add_values_of_heads(
-    opened: OpenForm, people: Sequence[Person], items: Sequence[RowSubject], head_sources: Sequence[str], *, log: bool
+    opened: OpenForm,
+    people: Sequence[Person],
+    subjects: Sequence[RowSubject],
+    head_sources: Sequence[str],
+    *,
+    log: bool,
 ) -> None:
     """Add to each person's row the values of their household's head, whose data the row then discloses too."""
     households = facts.group_households(people, viewer=opened.viewer, day=opened.day, now=opened.now)
@@ -206,12 +211,12 @@ def _add_values_of_heads(
 
     heads = set(head_by_member.values())
     head_values = _load_facts(opened, heads, _list_named_fact_keys(head_sources), log=log)
-    for person, item in zip(people, items, strict=True):
+    for person, subject in zip(people, subjects, strict=True):
         if head := head_by_member.get(person.pk):
-            item.people += (head.uuid,)
+            subject.people += (head.uuid,)
             for source in head_sources:
                 fact = opened.catalogue[source.removeprefix(HEAD)]
-                item.values[source] = _convert_resident_value_for_form(fact, head_values[head.pk])
+                subject.values[source] = _convert_resident_value_for_form(fact, head_values[head.pk])
 
 
 def load_member_rows(opened: OpenForm, members: Sequence[Person], *, log: bool) -> list[RowSubject]:
@@ -221,10 +226,10 @@ def load_member_rows(opened: OpenForm, members: Sequence[Person], *, log: bool) 
     keys = _list_named_fact_keys(own_sources.values())
     roll_values = _load_facts(opened, members, keys, log=log)
 
-    items = [build_empty_row_for_person(member) for member in members]
-    for member, item in zip(members, items, strict=True):
-        item.values = _map_form_sources_to_values(opened, own_sources, roll_values[member.pk])
-    return items
+    subjects = [build_empty_row_for_person(member) for member in members]
+    for member, subject in zip(members, subjects, strict=True):
+        subject.values = _map_form_sources_to_values(opened, own_sources, roll_values[member.pk])
+    return subjects
 
 
 def group_by_household(opened: OpenForm, people: Sequence[Person]) -> list[facts.HouseholdRow]:
@@ -254,19 +259,19 @@ def load_household_rows(opened: OpenForm, people: Sequence[Person], *, log: bool
         households, keys, viewer=opened.viewer, now=opened.now, day=opened.day, purpose=PURPOSE, log=log
     )
 
-    items = []
+    subjects = []
     for number, household in enumerate(households, 1):
         household_values = roll_values[household.head.pk]
         if not household.has_head:
             household_values = _clear_personal_values(household_values)
 
-        item = build_empty_row_for_person(household.head)
-        item.values = _map_form_sources_to_values(opened, read_source_by_form_source, household_values)
-        item.values[HOUSEHOLD_SERIAL] = number
-        item.people = tuple(member.uuid for member in household.members)
-        items.append(item)
+        subject = build_empty_row_for_person(household.head)
+        subject.values = _map_form_sources_to_values(opened, read_source_by_form_source, household_values)
+        subject.values[HOUSEHOLD_SERIAL] = number
+        subject.people = tuple(member.uuid for member in household.members)
+        subjects.append(subject)
 
-    return items
+    return subjects
 
 
 def _clear_personal_values(household_values: Mapping[str, facts.Value]) -> dict[str, facts.Value]:
@@ -282,20 +287,18 @@ def _clear_personal_values(household_values: Mapping[str, facts.Value]) -> dict[
 
 
 def load_person_or_household_rows(
-    opened: OpenForm, people: Sequence[Person], *, log: bool, one_row_per_household: bool = False
+    opened: OpenForm, people: Sequence[Person], *, log: bool, only_given_people: bool = False
 ) -> list[RowSubject]:
     """Return the rows for the chosen people, according to the form's mode.
 
     - HOUSEHOLDS: one row for each of their households.
-    - MEMBERS: one row for each member of their households, including the members who are not in `people`.
+    - MEMBERS: one row for each member of their households, or with `only_given_people` for each of `people`.
     - Any other mode: one row for each of `people`.
-
-    Despite its name, `one_row_per_household` does not merge rows. It only stops MEMBERS from adding other members.
     """
     if opened.setup.mode == RowMode.HOUSEHOLDS:
         return load_household_rows(opened, people, log=log)
     if opened.setup.mode == RowMode.MEMBERS:
-        return _load_rows_grouped_by_household(opened, people, only_given_people=one_row_per_household, log=log)
+        return _load_rows_grouped_by_household(opened, people, only_given_people=only_given_people, log=log)
 
     has_household_number_column = HOUSEHOLD_SERIAL in _list_form_data_sources(opened)
     if has_household_number_column:
@@ -310,13 +313,13 @@ def _load_rows_grouped_by_household(
     households = group_by_household(opened, people)
     # `household.chosen` are those of its members who are in `people`.
     member_lists = [household.chosen if only_given_people else household.members for household in households]
-    items = load_person_rows(opened, [member for members in member_lists for member in members], log=log)
+    subjects = load_person_rows(opened, [member for members in member_lists for member in members], log=log)
 
     household_numbers = (number for number, members in enumerate(member_lists, 1) for _member in members)
-    for item, number in zip(items, household_numbers, strict=True):
-        item.values[HOUSEHOLD_SERIAL] = number
+    for subject, number in zip(subjects, household_numbers, strict=True):
+        subject.values[HOUSEHOLD_SERIAL] = number
 
-    return items
+    return subjects
 
 
 def get_form_period_start(opened: OpenForm) -> date:
@@ -327,11 +330,11 @@ def get_form_period_start(opened: OpenForm) -> date:
 
 def load_non_resident_record_rows(opened: OpenForm, keys: Collection[str] | None = None) -> list[RowSubject]:
     """Return the non-resident records for a form: those with the given keys, or those in its period."""
-    source = opened.source
-    if source is None:
+    record_type = opened.record_type
+    if record_type is None:
         return []
     query = RowQuery(opened.viewer, opened.place.path, get_form_period_start(opened), opened.day, keys)
     return [
-        RowSubject(row.label, row.url, {FACT + key: value for key, value in row.values.items()}, row.people)
-        for row in source.list_rows(query)
+        RowSubject(record.label, record.url, {FACT + key: value for key, value in record.values.items()}, record.people)
+        for record in record_type.list_rows(query)
     ]

@@ -1,12 +1,12 @@
 """Plausibility checks of a planned file. A doubtful value is left empty, and each finding becomes a question.
 
-A slot is one fillable part of a form: a table's `column`, a count table's `row`, or a `blank`, which is a single field
+A slot is one fillable part of a form: a table's `column`, a count table's row, or a `blank`, which is a single field
 such as "Name: ____". A slot's source says what fills it: FACT + "sex" is the resident's own sex, HEAD + "sex" that of
 the head of the resident's household, and MEMBER + "sex" that of a family member listed on the resident's form.
 
-`opened.layout` is the form's table, or None if it has only blanks. `opened.setup.mode` says what each of `plan.lines`
+`opened.layout` is the form's table, or None if it has only blanks. `opened.setup.mode` says what each of `plan.rows`
 is about: a resident (PEOPLE, MEMBERS), a household (HOUSEHOLDS), a row of figures (COUNTS) or another kind of record
-(SOURCE). With ONE, the form has no table, and each line is a whole copy of it.
+(RECORDS). With ONE, the form has no table, and each row is a whole copy of it.
 """
 
 from __future__ import annotations
@@ -38,38 +38,38 @@ _SEXES = {"male": "男", "female": "女"}
 
 def check_plan_for_sense(opened: OpenForm, plan: FillPlan) -> None:
     """Add a question to the plan for whatever in the filled file would make no sense."""
-    rows = {}  # those that the file came with and keeps, by number
+    uploaded_rows = {}  # those that the file came with and keeps, by number
     if opened.layout and not opened.setup.replace_rows:
-        rows = {row.number: row for row in opened.layout.rows}
+        uploaded_rows = {row.number: row for row in opened.layout.rows}
 
-    plan.questions += _check_dropdowns(opened, plan, rows)
+    plan.questions += _check_dropdowns(opened, plan, uploaded_rows)
     if opened.setup.mode == RowMode.COUNTS:
         plan.questions += _check_parts(opened, plan)
-    elif opened.setup.mode != RowMode.SOURCE:
+    elif opened.setup.mode != RowMode.RECORDS:
         plan.questions += _check_owners(opened, plan)
-        plan.questions += _check_identity_numbers(opened, plan, rows)
+        plan.questions += _check_identity_numbers(opened, plan, uploaded_rows)
 
     keys = [slot.key for slot in opened.slots if opened.setup.get(slot).source not in _LABEL_SOURCES]
-    plan.is_empty = all(line.cells.get(key) is None for line in plan.lines for key in keys)
+    plan.is_empty = all(planned_row.cells.get(key) is None for planned_row in plan.rows for key in keys)
 
 
-def _read_final_value(line: PlannedRow, slot: Slot, rows: Mapping[int, Row]) -> object:
+def _read_final_value(planned_row: PlannedRow, slot: Slot, uploaded_rows: Mapping[int, Row]) -> object:
     """Return what a cell will hold once the file is written.
 
-    `line.changed_cells` overwrite what the file came with, as when an age is brought up to date. `line.cells` are
-    the other planned values. Where neither has a value, the cell keeps what it has in `rows`, the uploaded rows.
+    `changed_cells` overwrite what the file came with, as when an age is brought up to date. `cells` are the other
+    planned values. Where neither has a value, the cell keeps what was uploaded.
     """
-    if slot.key in line.changed_cells:
-        return line.changed_cells[slot.key]
+    if slot.key in planned_row.changed_cells:
+        return planned_row.changed_cells[slot.key]
 
-    planned_value = line.cells.get(slot.key)
-    if planned_value is None and line.row in rows and slot.column is not None:
-        return rows[line.row].values.get(slot.column.number)
+    planned_value = planned_row.cells.get(slot.key)
+    if planned_value is None and planned_row.row_number in uploaded_rows and slot.column is not None:
+        return uploaded_rows[planned_row.row_number].values.get(slot.column.number)
     return planned_value
 
 
-def _name_lines(lines: Sequence[PlannedRow]) -> str:
-    names = [line.item.label or str(line.row) for line in lines]
+def _name_rows(planned_rows: Sequence[PlannedRow]) -> str:
+    names = [planned_row.subject.label or str(planned_row.row_number) for planned_row in planned_rows]
     ellipsis = "…" if len(names) > MOST_NAMED else ""
     return _("、").join(names[:MOST_NAMED]) + ellipsis
 
@@ -82,7 +82,7 @@ def _is_allowed(slot: Slot, value: object) -> bool:
     return written_value is None or str(written_value).strip() in {*slot.choices, *slot.column.codes.values()}
 
 
-def _check_dropdowns(opened: OpenForm, plan: FillPlan, rows: Mapping[int, Row]) -> Iterator[str]:
+def _check_dropdowns(opened: OpenForm, plan: FillPlan, uploaded_rows: Mapping[int, Row]) -> Iterator[str]:
     """Question each value that a drop-down would refuse; one that Mulin planned is also left out."""
     for slot in opened.slots:
         if slot.column:
@@ -90,24 +90,26 @@ def _check_dropdowns(opened: OpenForm, plan: FillPlan, rows: Mapping[int, Row]) 
         else:
             # A blank's `choices` are either the words beside its tick boxes or the entries of a drop-down.
             has_dropdown = slot.blank is not None and slot.blank.kind != "boxes"
-        # The value of a blank above or below a table, such as the date of filling, is not in `plan.lines`.
+        # The value of a blank above or below a table, such as the date of filling, is not in `plan.rows`.
         is_beside_table = slot.blank and opened.layout
         if not has_dropdown or not slot.choices or is_beside_table:
             continue
 
-        values = ((line, _read_final_value(line, slot, rows)) for line in plan.lines)
-        refused_lines = [line for line, value in values if value is not None and not _is_allowed(slot, value)]
-        planned_lines = [line for line in refused_lines if line.is_filled(slot)]
-        uploaded_lines = [line for line in refused_lines if not line.is_filled(slot)]
-        for line in planned_lines:
-            line.cells[slot.key] = None
+        values = ((planned_row, _read_final_value(planned_row, slot, uploaded_rows)) for planned_row in plan.rows)
+        refused_rows = [
+            planned_row for planned_row, value in values if value is not None and not _is_allowed(slot, value)
+        ]
+        filled_rows = [planned_row for planned_row in refused_rows if planned_row.is_filled(slot)]
+        prefilled_rows = [planned_row for planned_row in refused_rows if not planned_row.is_filled(slot)]
+        for planned_row in filled_rows:
+            planned_row.cells[slot.key] = None
 
-        if planned_lines:
+        if filled_rows:
             question = _("%(column)s：内容不在下拉选项中，未填写（%(names)s）。")
-            yield question % {"column": slot.label, "names": _name_lines(planned_lines)}
-        if uploaded_lines:
+            yield question % {"column": slot.label, "names": _name_rows(filled_rows)}
+        if prefilled_rows:
             question = _("%(column)s：表中原有内容不在下拉选项中，请核对（%(names)s）。")
-            yield question % {"column": slot.label, "names": _name_lines(uploaded_lines)}
+            yield question % {"column": slot.label, "names": _name_rows(prefilled_rows)}
 
 
 def _index_uploaded_count_rows(opened: OpenForm) -> dict[int, Row]:
@@ -116,15 +118,15 @@ def _index_uploaded_count_rows(opened: OpenForm) -> dict[int, Row]:
     if not layout or opened.setup.replace_rows:
         return {}
 
-    rows: dict[int, Row] = {}
+    uploaded_rows: dict[int, Row] = {}
     for row in (*layout.rows, *layout.total_rows):  # a table in two halves has two rows of one number
-        earlier_values = rows[row.number].values if row.number in rows else {}
-        rows[row.number] = Row(row.number, values={**earlier_values, **row.values}, open=())
-    return rows
+        earlier_values = uploaded_rows[row.number].values if row.number in uploaded_rows else {}
+        uploaded_rows[row.number] = Row(row.number, values={**earlier_values, **row.values}, open=())
+    return uploaded_rows
 
 
 class _Cell(NamedTuple):
-    line: PlannedRow
+    planned_row: PlannedRow
     column: Slot
 
 
@@ -146,50 +148,51 @@ def _pair_cells_of_part_columns(columns: Sequence[Slot], plan: FillPlan) -> Iter
     for column in columns:
         whole = wholes.get(column.key)
         if whole and _is_upper_limit(whole):
-            for line in plan.lines:
-                yield _PartAndWhole(part=_Cell(line, column), whole=_Cell(line, whole.slot))
+            for planned_row in plan.rows:
+                yield _PartAndWhole(part=_Cell(planned_row, column), whole=_Cell(planned_row, whole.slot))
 
 
 def _pair_cells_of_part_rows(
     row_slots: Sequence[Slot], columns: Sequence[Slot], plan: FillPlan
 ) -> Iterator[_PartAndWhole]:
     """Yield the two cells to compare in every column of figures, for each row that counts a part of another."""
-    # The plan has one line for each named row of the table, in the same order. A table that names no rows has lines
-    # but no row slots, hence the zip is not strict.
-    line_by_key = dict(zip((slot.key for slot in row_slots), plan.lines, strict=False))
+    # The plan has one row for each named row of the table, in the same order. A table that names no rows has
+    # planned rows but no row slots, hence the zip is not strict.
+    planned_row_by_key = dict(zip((slot.key for slot in row_slots), plan.rows, strict=False))
     for part_key, whole in find_wholes(row_slots).items():
         if not _is_upper_limit(whole):
             continue
         for column in columns:
             if not _is_label(column):
                 yield _PartAndWhole(
-                    part=_Cell(line_by_key[part_key], column), whole=_Cell(line_by_key[whole.slot.key], column)
+                    part=_Cell(planned_row_by_key[part_key], column),
+                    whole=_Cell(planned_row_by_key[whole.slot.key], column),
                 )
 
 
 def _list_cells_with_wholes(opened: OpenForm, plan: FillPlan) -> list[_PartAndWhole]:
     """Return each cell of a count table that counts a part (其中), together with the cell that counts its whole."""
     columns = list_columns_or_blanks(opened)
-    row_slots = [slot for slot in opened.slots if slot.row]
+    row_slots = [slot for slot in opened.slots if slot.row_number]
     return [*_pair_cells_of_part_columns(columns, plan), *_pair_cells_of_part_rows(row_slots, columns, plan)]
 
 
 def _check_parts(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
     """Question each figure that exceeds its whole; one that Mulin computed is also left out."""
-    rows = _index_uploaded_count_rows(opened)
-    for (line, slot), (whole_line, whole_slot) in _list_cells_with_wholes(opened, plan):
-        part = _read_final_value(line, slot, rows)
-        total = _read_final_value(whole_line, whole_slot, rows)
+    uploaded_rows = _index_uploaded_count_rows(opened)
+    for (planned_row, slot), (whole_row, whole_slot) in _list_cells_with_wholes(opened, plan):
+        part = _read_final_value(planned_row, slot, uploaded_rows)
+        total = _read_final_value(whole_row, whole_slot, uploaded_rows)
         if isinstance(part, int | Decimal) and isinstance(total, int | Decimal) and part > total:
             placeholders = {
-                "part": _name_cell(line, slot),
-                "whole": _name_cell(whole_line, whole_slot),
+                "part": _name_cell(planned_row, slot),
+                "whole": _name_cell(whole_row, whole_slot),
                 "n": part,
                 "all": total,
             }
-            if line.is_filled(slot):
-                line.cells[slot.key] = None
-                line.figures.pop(slot.key, None)
+            if planned_row.is_filled(slot):
+                planned_row.cells[slot.key] = None
+                planned_row.figures.pop(slot.key, None)
                 yield _("“%(part)s”为 %(n)s，大于“%(whole)s”的 %(all)s，未填写，请核对。") % placeholders
             else:
                 yield _("“%(part)s”为 %(n)s，大于“%(whole)s”的 %(all)s，请核对。") % placeholders
@@ -205,8 +208,8 @@ def _is_label(slot: Slot) -> bool:
     return bool(slot.column and (slot.column.serial or re.search("[代编]码|编号|[率比均]", slot.label)))
 
 
-def _name_cell(line: PlannedRow, slot: Slot) -> str:
-    return " · ".join(filter(None, (line.item.label, slot.label)))
+def _name_cell(planned_row: PlannedRow, slot: Slot) -> str:
+    return " · ".join(filter(None, (planned_row.subject.label, slot.label)))
 
 
 def _is_own_identity_source(assignment: SlotAssignment) -> bool:
@@ -254,8 +257,8 @@ def _list_slots_before(opened: OpenForm, slot: Slot) -> Sequence[Slot]:
     return opened.slots[: opened.slots.index(slot)]
 
 
-def _is_every_line_about_head(opened: OpenForm) -> bool:
-    """Return whether each line of the plan is filled for the head of a household, and never for another member."""
+def _is_every_row_about_head(opened: OpenForm) -> bool:
+    """Return whether each row of the plan is filled for the head of a household, and never for another member."""
     if opened.setup.mode == RowMode.HOUSEHOLDS:
         return True
     if not _asks_only_for_head_name(opened):
@@ -273,26 +276,28 @@ def _check_owners(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
     For example, a list of residents may have the columns "head's name | ID number". In the row for the head's son, the
     son's number would stand beside his father's name.
     """
-    if _is_every_line_about_head(opened):
+    if _is_every_row_about_head(opened):
         return
 
     for slot in _list_misplaced_identity_slots(opened):
-        lines = [line for line in plan.lines if line.is_filled(slot) and not _is_head(line)]
-        for line in lines:
-            line.cells[slot.key] = None
-        if lines:
+        planned_rows = [
+            planned_row for planned_row in plan.rows if planned_row.is_filled(slot) and not _is_head(planned_row)
+        ]
+        for planned_row in planned_rows:
+            planned_row.cells[slot.key] = None
+        if planned_rows:
             question = _(
                 "%(column)s：该列紧邻户主姓名，但对应的不是户主，未填写（%(names)s）。请在“调整各列”中改为户主的信息。"
             )
-            yield question % {"column": slot.label, "names": _name_lines(lines)}
+            yield question % {"column": slot.label, "names": _name_rows(planned_rows)}
 
 
-def _is_head(line: PlannedRow) -> bool:
-    resident_name = line.item.label
-    return line.item.values.get(FACT + "head_name") == resident_name
+def _is_head(planned_row: PlannedRow) -> bool:
+    resident_name = planned_row.subject.label
+    return planned_row.subject.values.get(FACT + "head_name") == resident_name
 
 
-def _check_identity_numbers(opened: OpenForm, plan: FillPlan, rows: Mapping[int, Row]) -> Iterator[str]:
+def _check_identity_numbers(opened: OpenForm, plan: FillPlan, uploaded_rows: Mapping[int, Row]) -> Iterator[str]:
     """Question a sex or a birth date that contradicts the identity number beside it."""
     # Group the slots by the person whom they describe. A form for one resident may list the family, a member to a row.
     # All those blanks have the prefix MEMBER, so they are told apart by their row number, `blank.line`.
@@ -307,13 +312,19 @@ def _check_identity_numbers(opened: OpenForm, plan: FillPlan, rows: Mapping[int,
 
     for slots in slots_by_person.values():
         if "id_number" in slots and len(slots) > 1:
-            lines = [line for line in plan.lines if _contradicts_identity_number(line, slots, rows)]
-            if lines:
-                yield _("性别或出生日期与身份证号不一致，请核对（%(names)s）。") % {"names": _name_lines(lines)}
+            planned_rows = [
+                planned_row
+                for planned_row in plan.rows
+                if _contradicts_identity_number(planned_row, slots, uploaded_rows)
+            ]
+            if planned_rows:
+                yield _("性别或出生日期与身份证号不一致，请核对（%(names)s）。") % {"names": _name_rows(planned_rows)}
 
 
-def _contradicts_identity_number(line: PlannedRow, slots: Mapping[str, Slot], rows: Mapping[int, Row]) -> bool:
-    values = {fact: _read_final_value(line, slot, rows) for fact, slot in slots.items()}
+def _contradicts_identity_number(
+    planned_row: PlannedRow, slots: Mapping[str, Slot], uploaded_rows: Mapping[int, Row]
+) -> bool:
+    values = {fact: _read_final_value(planned_row, slot, uploaded_rows) for fact, slot in slots.items()}
     number = ""
     with catch_refusal():
         number = parse_identity_number(str(values["id_number"])) if values["id_number"] else ""

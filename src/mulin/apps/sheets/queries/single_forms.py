@@ -1,7 +1,7 @@
 """Building the plan of a form for one person, household or record: a copy of the file for each.
 
 A `CellFormatter` also holds the opened form and the plan being built. Such a form has single fields (blanks) rather
-than a table, so each of `plan.lines` is one whole copy. `plan.blanks` has the values of the first copy, which the
+than a table, so each of `plan.rows` is one whole copy. `plan.blanks` has the values of the first copy, which the
 preview shows. A copy may have a small table with a line for each member of the household.
 """
 
@@ -49,13 +49,13 @@ def _load_copy_subjects(
     if opened.setup.is_about_household:
         return list(zip(row_subjects.load_household_rows(opened, people, log=log), households, strict=True))
 
-    items = row_subjects.load_person_rows(opened, people, log=log)
+    subjects = row_subjects.load_person_rows(opened, people, log=log)
     # A household's `chosen` are those of its `members` who are among `people`.
     household_by_person = {person: household for household in households for person in household.chosen}
-    return [(item, household_by_person[person]) for item, person in zip(items, people, strict=True)]
+    return [(subject, household_by_person[person]) for subject, person in zip(subjects, people, strict=True)]
 
 
-def _load_rows_by_member(opened: OpenForm, households: list[HouseholdRow], *, log: bool) -> dict[Person, RowSubject]:
+def _load_member_subjects(opened: OpenForm, households: list[HouseholdRow], *, log: bool) -> dict[Person, RowSubject]:
     """Return the values of every member of these households; there are none if the form has no table of members."""
     members = []
     if any(opened.setup.get(slot).source.startswith(MEMBER) for slot in opened.slots):
@@ -76,19 +76,20 @@ def plan_forms_for_residents(formatter: CellFormatter, *, log: bool) -> None:
     message = _("每次最多填写 %(most)s 份，当前为 %(n)s 份。请按网格或其他条件分批填写。")
     require(copy_count <= MOST_COPIES, message % {"most": MOST_COPIES, "n": copy_count})
 
-    subjects = _load_copy_subjects(opened, people, households, log=log)
-    rows_by_member = _load_rows_by_member(opened, [household for _item, household in subjects], log=log)
-    for item, household in subjects:
-        members = _list_members(opened, item, household, rows_by_member)
-        plan.lines += _plan_copies(formatter, item, members)
+    subjects_with_households = _load_copy_subjects(opened, people, households, log=log)
+    copy_households = [household for _subject, household in subjects_with_households]
+    subject_by_member = _load_member_subjects(opened, copy_households, log=log)
+    for subject, household in subjects_with_households:
+        members = _list_members(opened, subject, household, subject_by_member)
+        plan.rows += _plan_copies(formatter, subject, members)
 
-        # `item.people` are those whose data the copies disclose, which includes the members listed on them.
+        # `subject.people` are those whose data the copies disclose, which includes the members listed on them.
         member_uuids = [uuid for member in members for uuid in member.people]
-        item.people = tuple(dict.fromkeys((*item.people, *member_uuids)))
+        subject.people = tuple(dict.fromkeys((*subject.people, *member_uuids)))
 
-    first_item, _household = subjects[0]  # `_select_people` refuses an empty selection
-    plan.blanks = plan.lines[0].cells if plan.lines else {}
-    plan.scope_description = plan.scope_description or first_item.label
+    first_subject, _household = subjects_with_households[0]  # `_select_people` refuses an empty selection
+    plan.blanks = plan.rows[0].cells if plan.rows else {}
+    plan.scope_description = plan.scope_description or first_subject.label
 
 
 def _select_people(formatter: CellFormatter) -> list[Person]:
@@ -116,17 +117,17 @@ def _is_subject_left_out_of_members(opened: OpenForm, household: HouseholdRow) -
     # A household's form names its head, which it can only if the roll records one. Another form names its resident if
     # it has a field for the name.
     is_named_above = household.has_head if setup.is_about_household else setup.uses_source(FACT + "name")
-    instructions = " ".join((*opened.form.notes, *(slot.hint for slot in opened.slots)))
+    instructions = " ".join((*opened.parsed.notes, *(slot.hint for slot in opened.slots)))
     return is_named_above and not _INCLUDES_HEAD.search(instructions)
 
 
 def _list_members(
-    opened: OpenForm, subject: RowSubject, household: HouseholdRow, rows_by_person: dict[Person, RowSubject]
+    opened: OpenForm, subject: RowSubject, household: HouseholdRow, subject_by_person: dict[Person, RowSubject]
 ) -> list[RowSubject]:
     """Return the rows for a copy's small table of members, with their relations left empty where they are unknown."""
-    member_rows = [rows_by_person[person] for person in household.members if person in rows_by_person]
+    members = [subject_by_person[person] for person in household.members if person in subject_by_person]
     if _is_subject_left_out_of_members(opened, household):
-        member_rows = [row for row in member_rows if row.person != subject.person]
+        members = [member for member in members if member.person != subject.person]
 
     # The roll knows only how members are related to the head (户主). A column such as "relation to the applicant" can
     # therefore be filled only if the applicant is the head: the head's son is not the son of the head's mother.
@@ -134,11 +135,11 @@ def _list_members(
         "户主" in slot.label for slot in opened.slots if opened.setup.get(slot).source == MEMBER + "relation"
     )
     if asks_relation_to_head or subject.person == household.head:
-        return member_rows
-    return [replace(row, values={**row.values, MEMBER + "relation": None}) for row in member_rows]
+        return members
+    return [replace(member, values={**member.values, MEMBER + "relation": None}) for member in members]
 
 
-def _plan_copies(formatter: CellFormatter, item: RowSubject, members: Sequence[RowSubject]) -> list[PlannedRow]:
+def _plan_copies(formatter: CellFormatter, subject: RowSubject, members: Sequence[RowSubject]) -> list[PlannedRow]:
     """Return the copies for one person or household.
 
     The table of members has a fixed number of rows, and those who do not fit go onto a further copy. For example, five
@@ -147,18 +148,18 @@ def _plan_copies(formatter: CellFormatter, item: RowSubject, members: Sequence[R
     opened = formatter.opened
     member_slots = [slot for slot in opened.slots if opened.setup.get(slot).source.startswith(MEMBER)]
     own_slots = [slot for slot in opened.slots if slot.writable and slot not in member_slots]
-    own_cells = formatter.build_planned_row(item, own_slots).cells
+    own_cells = formatter.build_planned_row(subject, own_slots).cells
     members_per_copy = max(map(_get_line, member_slots), default=1)
 
     copies = []
     for start in range(0, max(1, len(members)), members_per_copy):  # one copy even without members
-        member_by_row_number = dict(enumerate(members[start : start + members_per_copy], start=1))
+        member_by_line = dict(enumerate(members[start : start + members_per_copy], start=1))
         cells = {
-            slot.key: formatter.format_slot_value(member_by_row_number[_get_line(slot)], slot)
+            slot.key: formatter.format_slot_value(member_by_line[_get_line(slot)], slot)
             for slot in member_slots
-            if _get_line(slot) in member_by_row_number
+            if _get_line(slot) in member_by_line
         }
-        copies.append(PlannedRow(item, own_cells | cells))
+        copies.append(PlannedRow(subject, own_cells | cells))
     return copies
 
 
@@ -170,17 +171,17 @@ def _get_line(slot: Slot) -> int:
 def plan_form_for_one_record(formatter: CellFormatter) -> None:
     """Plan a form about one record, such as the reply to a hotline's ticket."""
     opened = formatter.opened
-    source = opened.source  # the provider of this kind of record; None unless it is one that the viewer may use
-    if source is None:
+    record_type = opened.record_type  # None unless it is one that the viewer may use
+    if record_type is None:
         raise Refusal(_("您没有填写此类表格的权限。"))
 
-    key = opened.answers.get(RECORD) or find_printed_record_key(opened, source)
+    key = opened.answers.get(RECORD) or find_printed_record_key(opened, record_type)
     require(key, _("请先填写该表对应的编号。"))
-    items = row_subjects.load_non_resident_record_rows(opened, [key])
-    require(items, _("未找到“%(key)s”，请核对编号。") % {"key": key[:_MAX_QUOTED_LENGTH]})
+    records = row_subjects.load_non_resident_record_rows(opened, [key])
+    require(records, _("未找到“%(key)s”，请核对编号。") % {"key": key[:_MAX_QUOTED_LENGTH]})
 
-    record = items[-1]  # should the source return several records for the key, the last one is used
-    line = formatter.build_planned_row(record, [slot for slot in opened.slots if slot.writable])
-    formatter.plan.lines = [line]
-    formatter.plan.blanks = line.cells
-    formatter.plan.scope_description = line.item.label
+    record = records[-1]  # should several records have the key, the last one is used
+    planned_row = formatter.build_planned_row(record, [slot for slot in opened.slots if slot.writable])
+    formatter.plan.rows = [planned_row]
+    formatter.plan.blanks = planned_row.cells
+    formatter.plan.scope_description = planned_row.subject.label

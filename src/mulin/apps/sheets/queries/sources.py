@@ -67,7 +67,7 @@ def _list_count_table_choices(opened: OpenForm) -> Choices:
 
     # If the form prints no row labels, the rows are generated: one for each community or grid if a column takes that
     # name, and otherwise one for the whole place. Only such rows have an area's name to put into a column.
-    has_named_rows = any(slot.row for slot in opened.slots)
+    has_named_rows = any(slot.row_number for slot in opened.slots)
     if not has_named_rows:
         area_keys = [key for key in ("street", "community", "grid") if key in catalogue]
         choices += [(sources.FACT + key, str(catalogue[key].label)) for key in area_keys]
@@ -76,8 +76,8 @@ def _list_count_table_choices(opened: OpenForm) -> Choices:
 
 def list_data_source_choices(opened: OpenForm) -> Choices:
     """Return the data fields on offer for a form, from the resident roll or from the form's type of record."""
-    if opened.setup.mode == RowMode.SOURCE:
-        columns = opened.source.columns if opened.source else ()
+    if opened.setup.mode == RowMode.RECORDS:
+        columns = opened.record_type.columns if opened.record_type else ()
         return [(sources.FACT + column.key, str(column.title)) for column in columns]
 
     if opened.setup.mode == RowMode.COUNTS:
@@ -105,7 +105,7 @@ def list_data_source_choices(opened: OpenForm) -> Choices:
 def _list_choices_for_kind_of_slot(opened: OpenForm, slot: Slot) -> Choices:
     """Return the choices that only some slots have: the date, serial numbers, row-by-row values and members' data."""
     choices = []
-    if not slot.row:
+    if not slot.row_number:
         choices.append((sources.TODAY, _("填表日期")))
     if slot.column:
         choices.append((sources.SERIAL, _("序号")))
@@ -119,7 +119,7 @@ def _list_choices_for_kind_of_slot(opened: OpenForm, slot: Slot) -> Choices:
     if opened.has_rows and slot.choices:
         choices.append((sources.BY_ROW, _("逐行选择")))
 
-    # A form for one person may have a small table of the family. Only its blanks have a `line`, counted from 1.
+    # A form for one person may have a small table of the family. Only its blanks have a `planned_row`, counted from 1.
     is_in_table_of_members = slot.blank and slot.blank.line
     if is_in_table_of_members and opened.setup.mode == RowMode.ONE:
         choices += [
@@ -132,7 +132,7 @@ def _list_choices_for_kind_of_slot(opened: OpenForm, slot: Slot) -> Choices:
 def list_field_data_source_choices(opened: OpenForm, slot: Slot, of_facts: Choices) -> Choices:
     """Return all choices for filling one form field: constants, serial numbers and data fields (`of_facts`).
 
-    A slot is a table's `column`, a count table's `row`, or a `blank` outside any table.
+    A slot is a table's `column`, a count table's row, or a `blank` outside any table.
     """
     choices = [(sources.EMPTY, _("留空")), (sources.TYPED, _("统一填写"))]
     # A blank beside a table, such as the reporting unit above it, is about no resident and can take no data field.

@@ -2,7 +2,7 @@
 
 The sub-district's office sends out a `blank` form, and each community hands in its own copy (`opened`). A slot is a
 part of a form that can be filled. It is either a column (`slot.column`) or, in a table of counts, a labelled row
-(`slot.row` is its number). A slot's key is built from its headings, so it is the same in both files.
+(`slot.row_number` is its number). A slot's key is built from its headings, so it is the same in both files.
 """
 
 from __future__ import annotations
@@ -61,8 +61,8 @@ def open_collected_form(collection: Collection, viewer: Viewer, now: datetime) -
 def require_same_headings(blank: OpenForm, completed: OpenForm) -> None:
     """Refuse a completed file whose columns, or rows of counts, are not those of the form that was sent."""
 
-    def list_labels(form: OpenForm) -> Counter[str]:
-        layout = form.layout
+    def list_labels(opened: OpenForm) -> Counter[str]:
+        layout = opened.layout
         if layout is None:
             return Counter()
 
@@ -99,15 +99,15 @@ def list_submitted_rows(blank: OpenForm, opened: OpenForm, plan: FillPlan) -> li
 
     rows = {row.number: row for row in layout.rows}
     submitted_rows = []
-    for line in plan.lines:
-        is_existing_row = line.row != _NEW_ROW
+    for planned_row in plan.rows:
+        is_existing_row = planned_row.row_number != _NEW_ROW
         if is_existing_row:
-            cells = read_row_cells(opened, rows[line.row], line)
-            part = find_part_of_row(layout, line.row)
+            cells = read_row_cells(opened, rows[planned_row.row_number], planned_row)
+            part = find_part_of_row(layout, planned_row.row_number)
         else:
-            cells = line.cells
-            part = line.part
-        submitted_rows.append(PlannedRow(line.item, _keep_cells_for(blank, cells, plan), part=part))
+            cells = planned_row.cells
+            part = planned_row.part
+        submitted_rows.append(PlannedRow(planned_row.subject, _keep_cells_for(blank, cells, plan), part=part))
     return submitted_rows
 
 
@@ -127,9 +127,9 @@ def _map_keys_to_column_numbers(opened: OpenForm, layout: Layout, *, with_label_
 
 
 def _read_count_cells(
-    file_row: Row, line: PlannedRow, column_numbers: dict[str, int], *, replace_rows: bool
+    file_row: Row, planned_row: PlannedRow, column_numbers: dict[str, int], *, replace_rows: bool
 ) -> dict[str, WrittenValue]:
-    """Return one row of counts by column key: what the file holds, overridden by the figures planned in `line`."""
+    """Return one row of counts by column key: what the file holds, overridden by the planned figures."""
     # By column number, a row has its typed `values`, the `results` of its formulas, and its `open` (empty) cells.
     used_columns = {*file_row.values, *file_row.results, *file_row.open}
     file_values = {**file_row.results, **file_row.values}
@@ -137,7 +137,7 @@ def _read_count_cells(
         key: file_values.get(number) for key, number in column_numbers.items() if number in used_columns
     }
     # An empty planned cell overrides the file's figure only if the file's figures are to be replaced.
-    return cells | {key: value for key, value in line.cells.items() if value is not None or replace_rows}
+    return cells | {key: value for key, value in planned_row.cells.items() if value is not None or replace_rows}
 
 
 def _list_submitted_counts(blank: OpenForm, opened: OpenForm, layout: Layout, plan: FillPlan) -> list[PlannedRow]:
@@ -149,23 +149,23 @@ def _list_submitted_counts(blank: OpenForm, opened: OpenForm, layout: Layout, pl
     - The other has only column headings, and every community writes its own rows. These are submitted as new rows.
       The community's total row is left out, as it would stand among them like one more row of figures.
     """
-    blank_row_numbers = {slot.key: slot.row for slot in blank.slots if slot.row}
+    blank_row_numbers = {slot.key: slot.row_number for slot in blank.slots if slot.row_number}
     writes_own_rows = not blank_row_numbers
     column_numbers = _map_keys_to_column_numbers(opened, layout, with_label_columns=writes_own_rows)
 
     # These three have one entry for each row of the table: its slot, what the file holds, and what Mulin has planned.
-    row_slots = [slot for slot in opened.slots if slot.row]
+    row_slots = [slot for slot in opened.slots if slot.row_number]
     submitted_rows = []
-    for row_slot, file_row, line in zip(row_slots, list_count_table_rows(layout), plan.lines, strict=True):
+    for row_slot, file_row, planned_row in zip(row_slots, list_count_table_rows(layout), plan.rows, strict=True):
         is_about_other_community = row_slot.key in plan.elsewhere_keys
         is_total = file_row in layout.total_rows
         if is_about_other_community or (is_total and writes_own_rows):
             continue
 
-        cells = _read_count_cells(file_row, line, column_numbers, replace_rows=opened.setup.replace_rows)
+        cells = _read_count_cells(file_row, planned_row, column_numbers, replace_rows=opened.setup.replace_rows)
         kept_cells = _keep_cells_for(blank, cells, plan)
         row_number = blank_row_numbers.get(row_slot.key, _NEW_ROW)
-        submitted_rows.append(PlannedRow(line.item, kept_cells, row=row_number))
+        submitted_rows.append(PlannedRow(planned_row.subject, kept_cells, row_number=row_number))
     return submitted_rows
 
 
@@ -181,14 +181,14 @@ def _keep_cells_for(blank: OpenForm, cells: dict[str, Any], plan: FillPlan) -> d
     return {key: value for key, value in cells.items() if key in kept_keys}
 
 
-def summarize_gaps(fill: Fill, opened: OpenForm, plan: FillPlan, rows: list[PlannedRow]) -> SubmissionGaps:
+def summarize_gaps(fill: Fill, opened: OpenForm, plan: FillPlan, planned_rows: list[PlannedRow]) -> SubmissionGaps:
     """Count a submission's empty cells, and the residents who meet the office's conditions and are not listed."""
     return SubmissionGaps(
-        empty=_count_empty_cells(opened, rows), unlisted=_count_unlisted_residents(fill, opened, plan)
+        empty=_count_empty_cells(opened, planned_rows), unlisted=_count_unlisted_residents(fill, opened, plan)
     )
 
 
-def _count_empty_cells(opened: OpenForm, rows: list[PlannedRow]) -> dict[str, int]:
+def _count_empty_cells(opened: OpenForm, planned_rows: list[PlannedRow]) -> dict[str, int]:
     """Return the number of empty cells by column label, for the columns that have any.
 
     In a `tick` column, "yes" is written as √ and "no" as an empty cell, so an empty cell there is not a gap. A row's
@@ -201,7 +201,9 @@ def _count_empty_cells(opened: OpenForm, rows: list[PlannedRow]) -> dict[str, in
         if slot.column and not slot.column.tick and not _OPTIONAL_COLUMN_LABEL.search(slot.label)
     ]
     empty_counts = {
-        slot.label: sum(slot.key in row.cells and row.cells[slot.key] is None for row in rows)
+        slot.label: sum(
+            slot.key in planned_row.cells and planned_row.cells[slot.key] is None for planned_row in planned_rows
+        )
         for slot in expected_slots
     }
     return {label: count for label, count in empty_counts.items() if count}
@@ -209,7 +211,7 @@ def _count_empty_cells(opened: OpenForm, rows: list[PlannedRow]) -> dict[str, in
 
 def _count_unlisted_residents(fill: Fill, opened: OpenForm, plan: FillPlan) -> int:
     """Return how many residents meet the office's conditions but are missing from a list that the community typed."""
-    lists_other_records = opened.setup.mode == RowMode.SOURCE  # its rows are not residents
+    lists_other_records = opened.setup.mode == RowMode.RECORDS  # its rows are not residents
     if not opened.has_rows or lists_other_records:
         return 0
 
@@ -233,24 +235,28 @@ def _decode_value(stored: Any) -> WrittenValue:
     return readers[kind](text)  # type: ignore[operator, no-any-return]
 
 
-def serialize_figures(rows: list[PlannedRow]) -> str:
+def serialize_figures(planned_rows: list[PlannedRow]) -> str:
     """Return a count table's rows as JSON."""
-    return json.dumps([[row.row, row.cells] for row in rows], ensure_ascii=False, default=_encode_value)
+    stored_rows = [[planned_row.row_number, planned_row.cells] for planned_row in planned_rows]
+    return json.dumps(stored_rows, ensure_ascii=False, default=_encode_value)
 
 
 def parse_figures(text: str) -> list[PlannedRow]:
     """Parse the rows of `serialize_figures`."""
     return [
         PlannedRow(
-            RowSubject(label="", url=""), {key: _decode_value(value) for key, value in cells.items()}, row=number
+            RowSubject(label="", url=""), {key: _decode_value(value) for key, value in cells.items()}, row_number=number
         )
         for number, cells in json.loads(text)
     ]
 
 
-def encrypt_rows(rows: list[PlannedRow]) -> bytes:
+def encrypt_rows(planned_rows: list[PlannedRow]) -> bytes:
     """Encrypt a list's rows with the server's key, each with the people whom it is about."""
-    stored_rows = [[row.part, [str(uuid) for uuid in row.item.people], row.cells] for row in rows]
+    stored_rows = [
+        [planned_row.part, [str(uuid) for uuid in planned_row.subject.people], planned_row.cells]
+        for planned_row in planned_rows
+    ]
     return encrypt_file(json.dumps(stored_rows, ensure_ascii=False, default=_encode_value).encode())
 
 

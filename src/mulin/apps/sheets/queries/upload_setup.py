@@ -1,12 +1,12 @@
 """How an uploaded file is to be filled: as the last time, as its headings suggest, or as the office has asked.
 
-An `OpenForm` (`opened`) is a parsed file, `opened.form`, with the `setup` for filling it. It is immutable, so each step
+An `OpenForm` (`opened`) is a `parsed` file with the `setup` for filling it. It is immutable, so each step
 returns a new one. `opened.came_filled` says that the file already holds people or figures. A `RememberedForm` stores
 the setup of a form that was filled before, and a `Fill` is one occasion on which a place filled it.
 
 These fields of a setup matter here:
 
-- `slots` says what fills each slot: a column, a single field, or a labelled row (`slot.row`) in a table of counts.
+- `slots` says what fills each slot: a column, a single field, or a labelled row in a table of counts.
 - `update_rows` brings the file's list up to date, whereas `replace_rows` discards the file's rows and starts afresh.
 - `wall` says that the result will be posted publicly, so its values are masked.
 """
@@ -35,11 +35,11 @@ _MAX_TITLE_LENGTH = 120  # that of the models' `title`
 
 
 class Proposal(NamedTuple):
-    """An opened form with its proposed setup and reference date; `form` is the remembered form that it is."""
+    """An opened form with its proposed setup and reference date."""
 
     opened: OpenForm
     title: str
-    form: RememberedForm | None
+    remembered: RememberedForm | None  # from an earlier upload of the same form
 
 
 def parse_uploaded_form(data: bytes, head_row: int | None, place: Place, viewer: Viewer, now: datetime) -> OpenForm:
@@ -59,31 +59,33 @@ def parse_uploaded_form(data: bytes, head_row: int | None, place: Place, viewer:
         if overrides_detection and fits_file:
             with catch_refusal():
                 setup = FormSetup(sheet=sheet, head_rows=head_rows or None)
-                retried = replace(opened, form=parse_form_file(data, setup, viewer), setup=setup)
+                retried = replace(opened, parsed=parse_form_file(data, setup, viewer), setup=setup)
                 if initial_setup.find_remembered_form(retried, title=""):
                     return retried
     return opened
 
 
-def _is_own_list(form: RememberedForm | None, last_fill: Fill | None) -> bool:
+def _is_own_list(remembered: RememberedForm | None, last_fill: Fill | None) -> bool:
     """Return whether the upload continues a list that the place keeps in Mulin from one period to the next.
 
     That is so if the place has filled the form before, and either Mulin has kept an empty copy of its file
-    (`form.blank`, which is b"" otherwise) or that last fill was itself an update of the list.
+    (`remembered.blank`, which is b"" otherwise) or that last fill was itself an update of the list.
     """
-    if not (form and last_fill):
+    if not (remembered and last_fill):
         return False
-    return bool(form.blank) or FormSetup.from_json(last_fill.setup).update_rows
+    return bool(remembered.blank) or FormSetup.from_json(last_fill.setup).update_rows
 
 
 def _choose_title(opened: OpenForm, file_title: str) -> str:
-    printed_title = mask_identity_numbers_in_text(collapse_whitespace(opened.form.title))
+    printed_title = mask_identity_numbers_in_text(collapse_whitespace(opened.parsed.title))
     return (printed_title or file_title)[:_MAX_TITLE_LENGTH]
 
 
-def _apply_first_setup(opened: OpenForm, form: RememberedForm | None, title: str, last_fill: Fill | None) -> OpenForm:
-    if form:
-        return _apply_remembered_setup(opened, form, title, last_fill)
+def _apply_first_setup(
+    opened: OpenForm, remembered: RememberedForm | None, title: str, last_fill: Fill | None
+) -> OpenForm:
+    if remembered:
+        return _apply_remembered_setup(opened, remembered, title, last_fill)
     return _apply_setup_from_headings(opened, title)
 
 
@@ -91,7 +93,7 @@ def _move_to_next_period(
     opened: OpenForm, last_fill: Fill | None, *, is_own_list: bool, is_stored_blank: bool
 ) -> OpenForm:
     """Propose the reference date and, for a file from an earlier period, the update of its list and title."""
-    dated = replace(opened, day=initial_setup.propose_next_reference_date(opened.form.day, last_fill, opened.now))
+    dated = replace(opened, day=initial_setup.propose_next_reference_date(opened.parsed.day, last_fill, opened.now))
     if is_own_list or is_stored_blank:
         return _follow_last_fill_in_all_sheets(dated, last_fill, is_stored_blank=is_stored_blank)
     return dated
@@ -117,13 +119,13 @@ def propose_uploaded_form(opened: OpenForm, file_title: str, *, is_stored_blank:
     else:
         is_own_list = _is_own_list(same_form, last_fill)
         proposed = _move_to_next_period(proposed, last_fill, is_own_list=is_own_list, is_stored_blank=is_stored_blank)
-    return Proposal(proposed, title, form=same_form)
+    return Proposal(proposed, title, remembered=same_form)
 
 
-def _keep_if_same_title(form: RememberedForm | None, title: str) -> RememberedForm | None:
+def _keep_if_same_title(remembered: RememberedForm | None, title: str) -> RememberedForm | None:
     """Return the form if it has this title, apart from any dates, and otherwise None."""
-    if form and form.title_key == strip_dates_from_title(title):
-        return form
+    if remembered and remembered.title_key == strip_dates_from_title(title):
+        return remembered
     return None
 
 
@@ -189,7 +191,7 @@ def _follow_last_fill(opened: OpenForm, last_fill: Fill | None, *, is_stored_bla
         setup = replace(setup, update_rows=True, replace_rows=False)
 
     if opened.layout and (is_update or is_stored_blank):
-        title = initial_setup.propose_title(opened.form.title, opened.day, last_fill, is_update=is_update)
+        title = initial_setup.propose_title(opened.parsed.title, opened.day, last_fill, is_update=is_update)
         setup = replace(setup, title=title)
 
     return setup
@@ -210,36 +212,38 @@ def _complete_setup_from_file(setup: FormSetup, opened: OpenForm, title: str, *,
     return replace(setup, query=query, wall=is_posted_publicly, others=other_setups)
 
 
-def _apply_remembered_setup(opened: OpenForm, form: RememberedForm, title: str, last_fill: Fill | None) -> OpenForm:
+def _apply_remembered_setup(
+    opened: OpenForm, remembered: RememberedForm, title: str, last_fill: Fill | None
+) -> OpenForm:
     """Apply a form's saved setup; if the title differs, keep only its columns, not its selection or recipient.
 
     A setup's `query` selects the residents to list. It is "" for all of them, and None if no selection has been chosen,
     in which case one is proposed from the title.
     """
-    stored_setup = FormSetup.from_json(last_fill.setup if last_fill else form.setup)
+    stored_setup = FormSetup.from_json(last_fill.setup if last_fill else remembered.setup)
 
     # A list of residents needs a table, and a form for one person has none, so neither's setup fits the other. Counts
-    # and other records (SOURCE) can be filled into either kind of file.
-    fits_either_kind = stored_setup.mode in {RowMode.SOURCE, RowMode.COUNTS}
+    # and other records (RECORDS) can be filled into either kind of file.
+    fits_either_kind = stored_setup.mode in {RowMode.RECORDS, RowMode.COUNTS}
     is_form_for_one = opened.layout is None
     was_form_for_one = stored_setup.mode == RowMode.ONE
     if is_form_for_one != was_form_for_one and not fits_either_kind:
         return replace(opened, setup=initial_setup.propose_form_setup(opened, title))
 
     setup = _adapt_setup_to_file(stored_setup, opened)
-    is_other_form = form.title_key != strip_dates_from_title(title)
+    is_other_form = remembered.title_key != strip_dates_from_title(title)
     if is_other_form:
         setup = _keep_only_columns(setup)
     setup = _complete_setup_from_file(setup, opened, title, is_other_form=is_other_form)
-    return replace(opened, setup=setup, form=parse_form_file(opened.data, setup, opened.viewer))
+    return replace(opened, setup=setup, parsed=parse_form_file(opened.data, setup, opened.viewer))
 
 
 def _adapt_setup_to_file(stored_setup: FormSetup, opened: OpenForm) -> FormSetup:
     """Return a stored setup with this file's sheet and header rows, and without what held for the earlier file."""
     setup = replace(_forget_last_month(stored_setup), sheet=opened.setup.sheet, head_rows=opened.setup.head_rows)
 
-    # A setup's `sheet` is the name that was asked for, or "" to let the parser choose. `form.sheet` is the one it read.
-    is_another_sheet = stored_setup.sheet and stored_setup.sheet != opened.form.sheet
+    # A setup's `sheet` is the name that was asked for, or "" to let the parser choose. `parsed.sheet` was read.
+    is_another_sheet = stored_setup.sheet and stored_setup.sheet != opened.parsed.sheet
     if is_another_sheet:
         setup = replace(setup, query=None)  # another sheet with the same headings lists other people
 
@@ -283,11 +287,11 @@ def propose_completed_form(
 
     # In a table of counts, the community may have written row labels that the office's setup does not know. Such a row
     # is set to AS_LABELLED, which counts the residents whom its label describes. The office's own settings win.
-    row_defaults = {slot.key: SlotAssignment(AS_LABELLED) for slot in first_reading.slots if slot.row}
+    row_defaults = {slot.key: SlotAssignment(AS_LABELLED) for slot in first_reading.slots if slot.row_number}
     setup = replace(setup, slots={**row_defaults, **setup.slots})
 
     # The parser leaves example rows out of the table, so the file is parsed again now that they are known.
-    opened = replace(first_reading, setup=setup, form=parse_form_file(data, setup, viewer))
+    opened = replace(first_reading, setup=setup, parsed=parse_form_file(data, setup, viewer))
 
     require(opened.layout and opened.layout.rows, _("该文件尚未填写内容。如无内容可报，请点击“开始填报”后直接报送。"))
     return Proposal(opened, collection.title, collection.form)
@@ -301,16 +305,16 @@ def _open_completed_copy(data: bytes, blank: OpenForm, place: Place) -> OpenForm
     """
     kind = "counts" if blank.setup.mode == RowMode.COUNTS else "rows"
     setup = replace(blank.setup, kind=kind, example_rows=None, is_submission=True, replace_rows=False)
-    opened = replace(blank, data=data, form=_parse_completed_sheet(data, blank, setup), place=place)
+    opened = replace(blank, data=data, parsed=_parse_completed_sheet(data, blank, setup), place=place)
 
     doubts_examples = opened.layout and "example" in opened.layout.doubts
-    return replace(opened, setup=replace(setup, sheet=opened.form.sheet, checked=not doubts_examples))
+    return replace(opened, setup=replace(setup, sheet=opened.parsed.sheet, checked=not doubts_examples))
 
 
 def _parse_completed_sheet(data: bytes, blank: OpenForm, setup: FormSetup) -> Layout | Document:
     """Parse the sheet that has the blank form's name or, if it has been renamed, the first with a table."""
     with catch_refusal():
-        return parse_form_file(data, replace(setup, sheet=blank.form.sheet), blank.viewer)
+        return parse_form_file(data, replace(setup, sheet=blank.parsed.sheet), blank.viewer)
     return parse_form_file(data, replace(setup, sheet=""), blank.viewer)
 
 

@@ -602,9 +602,9 @@ def _find_record_column_key(slot: Slot, key_by_heading: Mapping[str, str]) -> st
     return ""
 
 
-def map_form_fields_to_record_fields(slots: Sequence[Slot], source: RowSource) -> dict[str, str]:
+def map_form_fields_to_record_fields(slots: Sequence[Slot], record_type: RowSource) -> dict[str, str]:
     """Propose the data for each field of a form whose rows are records other than residents."""
-    key_by_heading = {heading: column.key for column in source.columns for heading in column.headings}
+    key_by_heading = {heading: column.key for column in record_type.columns for heading in column.headings}
     proposed = {}
     for slot in slots:
         if not slot.writable:
@@ -612,7 +612,7 @@ def map_form_fields_to_record_fields(slots: Sequence[Slot], source: RowSource) -
 
         if slot.column and slot.column.serial:
             proposed[slot.key] = SERIAL
-        elif not slot.row:  # a count table's rows get no proposal
+        elif not slot.row_number:  # a count table's rows get no proposal
             key = _find_record_column_key(slot, key_by_heading)
             proposed[slot.key] = FACT + key if key else EMPTY
 

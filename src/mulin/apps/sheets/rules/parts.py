@@ -38,7 +38,7 @@ def find_wholes(slots: Sequence[Slot]) -> dict[str, Whole]:
         if not (slot.heads and earlier_slots):
             continue
 
-        if slot.row:
+        if slot.row_number:
             whole = _find_enclosing_row(slot, earlier_slots)
         else:
             whole = _find_marked_whole(slot, earlier_slots, wholes)

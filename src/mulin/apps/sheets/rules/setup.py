@@ -17,17 +17,14 @@ from mulin.engines.workbook import Blank, Column, Document, Layout, Row
 
 
 class RowMode(StrEnum):
-    """What one row of a form stands for, such as a person, a household or another kind of record.
-
-    For `SOURCE`, `FormSetup.source` names a source of `core.exports.row_sources`.
-    """
+    """What one row of a form stands for, such as a person, a household or another kind of record."""
 
     PEOPLE = "people"
     HOUSEHOLDS = "households"
     MEMBERS = "members"  # households, with a row for each member
     ONE = "one"  # the whole form is about one person
     COUNTS = "counts"
-    SOURCE = "source"
+    RECORDS = "source"  # another app's records, such as hotline tickets
 
 
 LISTS = (RowMode.PEOPLE, RowMode.HOUSEHOLDS, RowMode.MEMBERS)
@@ -66,7 +63,7 @@ class Slot:
     label: str
     column: Column | None = None
     blank: Blank | None = None
-    row: int = 0
+    row_number: int = 0  # in the sheet; 0 unless the slot is a row of a count table
     unit: str = ""
     printed: str = ""  # the heads of a column or row with their brackets
 
@@ -125,7 +122,7 @@ class FormSetup:
     """
 
     mode: str = RowMode.PEOPLE
-    source: str = ""
+    source: str = ""  # the name of the record type in the mode RECORDS; "source" is its key in the stored JSON
     slots: Mapping[str, SlotAssignment] = field(default_factory=dict)
     query: str | None = None
     wall: bool = False  # the list will be posted publicly, so values are masked
@@ -192,11 +189,11 @@ class FormSetup:
         return replace(self, slots=slots, query=query, update_rows=False, title="", others=others)
 
 
-def list_fillable_form_fields(form: Layout | Document) -> list[Slot]:
+def list_fillable_form_fields(parsed: Layout | Document) -> list[Slot]:
     """Return a form's fillable columns, count table rows and blanks; duplicate headings are numbered."""
     key_counts: Counter[str] = Counter()
     slots = []
-    for raw_slot in _iter_fields_from_form_layout(form):
+    for raw_slot in _iter_fields_from_form_layout(parsed):
         # Keys and labels are stored, and a row of people may have been taken for the heads.
         slot = replace(
             raw_slot,
@@ -212,26 +209,26 @@ def list_fillable_form_fields(form: Layout | Document) -> list[Slot]:
     return slots
 
 
-def list_count_table_rows(form: Layout) -> list[Row]:
+def list_count_table_rows(layout: Layout) -> list[Row]:
     """Return a count table's rows and total rows from the top; a table in two halves has two per row number."""
-    if form.kind != "counts":
+    if layout.kind != "counts":
         return []
-    return sorted((*form.rows, *form.total_rows), key=lambda row: row.number)
+    return sorted((*layout.rows, *layout.total_rows), key=lambda row: row.number)
 
 
-def _iter_fields_from_form_layout(form: Layout | Document) -> Iterator[Slot]:
-    if isinstance(form, Layout):
-        for column in form.columns:
-            is_unit_column = form.kind == "counts" and column.heading == "单位"
-            if column.number not in form.label_columns and not is_unit_column:
+def _iter_fields_from_form_layout(parsed: Layout | Document) -> Iterator[Slot]:
+    if isinstance(parsed, Layout):
+        for column in parsed.columns:
+            is_unit_column = parsed.kind == "counts" and column.heading == "单位"
+            if column.number not in parsed.label_columns and not is_unit_column:
                 label = " / ".join(column.heads) or column.letter
                 yield Slot("/".join(column.heads), column.heads, label, column=column, printed=column.label)
-        for row in list_count_table_rows(form):
+        for row in list_count_table_rows(parsed):
             key = "row:" + "/".join(row.heads)
             label = " / ".join(row.heads)
-            yield Slot(key, row.heads, label, row=row.number, unit=row.unit, printed=row.label)
+            yield Slot(key, row.heads, label, row_number=row.number, unit=row.unit, printed=row.label)
 
-    for blank in form.blanks:
+    for blank in parsed.blanks:
         key = "blank:" + "/".join(blank.heads)
         label = " / ".join(blank.heads)
         printed = f"{label}({blank.hint.strip('()（）')})" if blank.hint else label
