@@ -18,15 +18,9 @@ from mulin.apps.rounds.actions.roll_updates import FactChange, RollField
 from mulin.apps.rounds.models import Answer, Attempt
 from mulin.apps.rounds.queries.roll_values import is_shown_value
 from mulin.apps.rounds.queries.stops import load_people_at_stops
-from mulin.apps.rounds.rules.questions import (
-    LONGEST_ANSWER,
-    NO_VALUE,
-    NOTHING,
-    UNCHANGED,
-    Consequence,
-    RoundQuestion,
-    parse_answer,
-)
+from mulin.apps.rounds.rules.answer_parsing import LONGEST_ANSWER, parse_answer
+from mulin.apps.rounds.rules.consequences import Consequence
+from mulin.apps.rounds.rules.questions import DECLINED_OR_UNSURE, NOTHING, UNCHANGED, RoundQuestion
 from mulin.apps.rounds.sealing import seal_value
 from mulin.core import events
 from mulin.core.gate import Viewer
@@ -63,19 +57,18 @@ def clean_answer(question: RoundQuestion, fact: Fact | None, typed: str) -> str:
     """Return an answer's whole value, or raise `Refusal`.
 
     `fact` is the roll's field that the question asks for, or None. Fixed words can stand in place of its value:
-    `UNCHANGED` confirms the roll's value, `NOTHING` empties it, and those in `NO_VALUE` (declined, unsure) leave it
-    alone.
+    `UNCHANGED` confirms the roll's value, `NOTHING` empties it, and those in `DECLINED_OR_UNSURE` leave it alone.
     """
     text = collapse_whitespace(typed)
     if fact is None:
         # The question may name a field that has been retired since the round began. Its fixed words are still taken:
-        # these two here, and those in `NO_VALUE` by `parse_answer`, which accepts them for every question.
+        # these two here, and those in `DECLINED_OR_UNSURE` by `parse_answer`, which accepts them for every question.
         is_field_retired = bool(question.fact)
         if is_field_retired and text in {UNCHANGED, NOTHING}:
             return text
         return parse_answer(question, text)
 
-    if text in {*NO_VALUE, UNCHANGED}:
+    if text in {*DECLINED_OR_UNSURE, UNCHANGED}:
         return text
     if text in SAID_NOTHING and fact.type is FactType.TEXT:
         return NOTHING
@@ -111,7 +104,7 @@ class AnswerWriter:
         with catch_refusal() as caught:
             value = clean_answer(question, fact, answer_input.value)
             answer.value = value
-            if fact and value not in NO_VALUE:  # declined or unsure answers leave the roll alone
+            if fact and value not in DECLINED_OR_UNSURE:  # those leave the roll alone
                 roll = RollField(self.attempt.stop, question, fact, self.by, self.now)
                 self._update_roll(roll, answer, answer_input)
 

@@ -18,7 +18,7 @@ from mulin.apps.rounds.models import ROUND_PERMISSION, Channel, Reply, Round, St
 from mulin.apps.rounds.queries.roll_values import get_asked_facts
 from mulin.apps.rounds.queries.stops import build_resident_filter
 from mulin.apps.rounds.queries.targets import Target
-from mulin.apps.rounds.rules.questions import Consequence
+from mulin.apps.rounds.rules.consequences import Consequence
 from mulin.apps.rounds.sealing import open_value, seal_value
 from mulin.core.gate import Viewer
 from mulin.core.people.queries import list_residents_by_name, narrow_namesakes

@@ -20,15 +20,10 @@ from mulin.apps.rounds.models import Attempt, Round, Stop
 from mulin.apps.rounds.queries.doors import read_channel, read_day
 from mulin.apps.rounds.queries.roll_values import RollValues, get_asked_facts, load_roll_values
 from mulin.apps.rounds.queries.stops import RELATED, load_people_at_stops, load_progress, log_round_access
+from mulin.apps.rounds.rules.answer_parsing import LONGEST_ANSWER
+from mulin.apps.rounds.rules.consequences import Consequence
 from mulin.apps.rounds.rules.progress import StopProgress
-from mulin.apps.rounds.rules.questions import (
-    DECLINED,
-    LONGEST_ANSWER,
-    UNSURE,
-    Consequence,
-    RoundQuestion,
-    translate_wording,
-)
+from mulin.apps.rounds.rules.questions import DECLINED, UNSURE, RoundQuestion, translate_wording
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.dates import to_local_date
 from mulin.core.i18n.language import format_short_date

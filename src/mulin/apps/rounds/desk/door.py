@@ -37,7 +37,8 @@ from mulin.apps.rounds.queries.stops import (
     load_progress,
     log_round_access,
 )
-from mulin.apps.rounds.rules.questions import RECEIVED, RoundQuestion
+from mulin.apps.rounds.rules.consequences import RECEIVED
+from mulin.apps.rounds.rules.questions import RoundQuestion
 from mulin.core import gate
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.dates import to_local_date

@@ -17,18 +17,10 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.answers import AnswerInput
 from mulin.apps.rounds.models import Attempt
-from mulin.apps.rounds.rules.questions import (
-    DECLINED,
-    LONGEST_ANSWER,
-    NOTHING,
-    SEPARATOR,
-    UNCHANGED,
-    UNSURE,
-    Consequence,
-    RoundQuestion,
-    find_consequence,
-    translate_wording,
-)
+from mulin.apps.rounds.rules.answer_parsing import LONGEST_ANSWER
+from mulin.apps.rounds.rules.consequences import Consequence, find_consequence
+from mulin.apps.rounds.rules.option_lists import SEPARATOR
+from mulin.apps.rounds.rules.questions import DECLINED, NOTHING, UNCHANGED, UNSURE, RoundQuestion, translate_wording
 from mulin.core.forms.fields import TickedKeysField
 from mulin.core.people.fact_editing import is_phone_fact, list_fact_choices
 from mulin.core.people.facts import Fact, FactType

@@ -13,7 +13,8 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.rounds.actions.rounds import LONGEST_PURPOSE, LONGEST_TITLE, RoundTerms
 from mulin.apps.rounds.rules.kinds import PERIODS
-from mulin.apps.rounds.rules.questions import RoundQuestion, split_options, translate_wording
+from mulin.apps.rounds.rules.option_lists import split_options
+from mulin.apps.rounds.rules.questions import RoundQuestion, translate_wording
 from mulin.core.forms.fields import DayField, TokenForm
 from mulin.core.people.fact_editing import is_editable_fact, list_fact_choices
 from mulin.core.people.facts import Fact, find_fact_by_heading

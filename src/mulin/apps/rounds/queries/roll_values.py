@@ -12,7 +12,8 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.models import Answer, Round, Stop
 from mulin.apps.rounds.queries.stops import PURPOSE
-from mulin.apps.rounds.rules.questions import NO_VALUE, NOTHING, SEPARATOR, RoundQuestion, translate_wording
+from mulin.apps.rounds.rules.option_lists import SEPARATOR
+from mulin.apps.rounds.rules.questions import DECLINED_OR_UNSURE, NOTHING, RoundQuestion, translate_wording
 from mulin.core.gate import Viewer
 from mulin.core.people.fact_editing import format_fact_text, list_fact_choices, mask_fact_text
 from mulin.core.people.facts import NO, Fact, get_facts, load_fact_values
@@ -58,7 +59,7 @@ def describe_value(question: RoundQuestion, fact: Fact | None, value: str) -> st
         return str(choices[value])
     if question.kind == MANY:
         return SEPARATOR.join(map(translate_wording, value.split(SEPARATOR)))
-    is_declined_or_unsure = value in NO_VALUE
+    is_declined_or_unsure = value in DECLINED_OR_UNSURE
     may_be_built_in_wording = question.kind == ONE or question.fact or is_declined_or_unsure
     return translate_wording(value) if may_be_built_in_wording else value
 
@@ -104,7 +105,7 @@ class RollValues:
         if question.fact not in self.facts:
             return value
 
-        is_declined_or_unsure = value in NO_VALUE
+        is_declined_or_unsure = value in DECLINED_OR_UNSURE
         if is_declined_or_unsure:
             return value
         if roll_text := self.get_masked_text(stop, question):

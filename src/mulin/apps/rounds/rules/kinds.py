@@ -8,7 +8,8 @@ from django.utils.translation import gettext_lazy as _
 from django.utils.translation import gettext_noop
 
 from mulin.apps.rounds.models import Round
-from mulin.apps.rounds.rules.questions import RECEIVED, RoundQuestion
+from mulin.apps.rounds.rules.consequences import RECEIVED
+from mulin.apps.rounds.rules.questions import RoundQuestion
 from mulin.core.questions import NUMBER, ONE, TEXT
 from mulin.core.workbench.action_pages import Text
 

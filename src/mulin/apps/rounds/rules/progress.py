@@ -7,7 +7,8 @@ from dataclasses import dataclass
 from functools import cached_property
 
 from mulin.apps.rounds.models import Answer, Attempt, Channel, Round, Stop
-from mulin.apps.rounds.rules.questions import RECEIVED, Consequence, RoundQuestion
+from mulin.apps.rounds.rules.consequences import RECEIVED, Consequence
+from mulin.apps.rounds.rules.questions import RoundQuestion
 
 UNRESOLVED = (Answer.State.CONFLICT, Answer.State.REFUSED)
 
