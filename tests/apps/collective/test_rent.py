@@ -74,14 +74,6 @@ def test_a_term_ends_on_the_day_before_its_anniversary(first, years, last):
 
 
 @pytest.mark.parametrize(
-    ("numerator", "denominator", "expected"),
-    [(0, 7, 0), (149, 100, 1), (150, 100, 2), (250, 100, 3), (300, 100, 3), (1, 3, 0), (2, 3, 1), (7, 1, 7)],
-)
-def test_a_half_is_rounded_up(numerator, denominator, expected):
-    assert rent.divide_half_up(numerator, denominator) == expected
-
-
-@pytest.mark.parametrize(
     ("rise", "rise_years", "day", "expected"),
     [
         (0, 1, "2030-05-15", 10_000_00),

@@ -21,6 +21,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.collective.models import KINDS, Asset, Contract, Payout, Portion
 from mulin.apps.collective.rules import rent
 from mulin.core.parsing import amounts
+from mulin.rounding import divide_half_up
 
 BoardData = dict[str, Any]
 Pairs = list[tuple[str, str]]
@@ -176,7 +177,7 @@ def _list_lease_warnings(lease: BoardData) -> Iterator[str]:
             warning = _("租期较长，租金偏低：单价仅为附近同类的 %(n)s%%。")
         else:
             warning = _("租金偏低：单价仅为附近同类的 %(n)s%%。")
-        yield warning % {"n": rent.divide_half_up(100 * lease["price"], lease["usual"])}
+        yield warning % {"n": divide_half_up(100 * lease["price"], lease["usual"])}
 
     if lease["too_long"]:
         yield _("租期超过二十年，超过的部分无效（《民法典》第 705 条）。")

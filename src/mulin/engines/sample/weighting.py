@@ -7,6 +7,8 @@ from dataclasses import dataclass
 
 import numpy as np
 
+from mulin.rounding import divide_half_up
+
 MILLION = 1_000_000
 ROUNDS = 200
 TOLERANCE = 1e-9
@@ -135,11 +137,6 @@ def compute_effective_sample_size(weights: Sequence[int]) -> tuple[int, int]:
     squares = sum(weight * weight for weight in weights)
     if not squares:
         return 0, 1000
-    effective_tenths = _divide_to_nearest(10 * total * total, squares)
-    design_permille = _divide_to_nearest(1000 * len(weights) * squares, total * total)
+    effective_tenths = divide_half_up(10 * total * total, squares)
+    design_permille = divide_half_up(1000 * len(weights) * squares, total * total)
     return effective_tenths, design_permille
-
-
-def _divide_to_nearest(dividend: int, divisor: int) -> int:
-    """Divide exactly and round half up, without a float."""
-    return (2 * dividend + divisor) // (2 * divisor)

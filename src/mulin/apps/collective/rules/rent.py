@@ -9,6 +9,7 @@ from itertools import count, takewhile
 from statistics import median_high, median_low
 
 from mulin.core.dates import add_months
+from mulin.rounding import divide_half_up
 
 DAY = timedelta(days=1)
 ONCE = 0  # as `months`: the whole rent is due on the first day
@@ -75,11 +76,6 @@ def get_accounting_period(day: date, months: int) -> tuple[date, date]:
 def compute_term_end(starts_on: date, years: int) -> date:
     """Return the last day of a term of the given number of years."""
     return add_months(starts_on, 12 * years) - DAY
-
-
-def divide_half_up(dividend: int, divisor: int) -> int:
-    """Divide two integers, rounding a half up."""
-    return (2 * dividend + divisor) // (2 * divisor)
 
 
 def _compute_rent_for_year(terms: RentTerms, lease_year: int, day: date) -> int:
