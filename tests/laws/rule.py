@@ -1,4 +1,4 @@
-"""One line of the table of rules. Each subject has a file here that lists its lines and runs `Rule.check` on them."""
+"""One line of the table of rules. Each subject has a file here that lists its lines and tries both cases of each."""
 
 from __future__ import annotations
 
