@@ -27,9 +27,10 @@ from django.utils.translation import gettext as _
 from mulin.apps.sheets.actions.fills import confirm_proposed_setup, log_form_handover, mark_form_fill_done
 from mulin.apps.sheets.models import Answer, Collection, Fill
 from mulin.apps.sheets.queries import files, submissions
+from mulin.apps.sheets.queries.cell_formatting import CellFormatter
 from mulin.apps.sheets.queries.fills import list_people_in_filled_form
 from mulin.apps.sheets.queries.form_loading import OpenForm
-from mulin.apps.sheets.queries.plan import CellFormatter, FillPlan, PlannedRow
+from mulin.apps.sheets.queries.plan import FillPlan, PlannedRow
 from mulin.apps.sheets.queries.plan_builders import compute_form_fill_values
 from mulin.apps.sheets.rules.setup import HOUSEHOLD_SERIAL, FormSetup, RowMode
 from mulin.apps.sheets.rules.value_formats import WrittenValue

@@ -25,12 +25,10 @@ from django.utils.translation import gettext_noop
 from mulin.apps.sheets import encryption
 from mulin.apps.sheets.actions import collections, fills, submissions
 from mulin.apps.sheets.desk.corrections import SheetCorrections
-from mulin.apps.sheets.desk.preview import SHOWN_NAMES, FillPreview
+from mulin.apps.sheets.desk.preview.page import FillPreview
+from mulin.apps.sheets.desk.preview.values import SHOWN_NAMES
 from mulin.apps.sheets.desk.questions import Question, list_other_sheet_questions, list_questions
-from mulin.apps.sheets.forms.fills import (
-    FileRecipientForm,
-    SendToCommunitiesForm,
-)
+from mulin.apps.sheets.forms.fills import FileRecipientForm, SendToCommunitiesForm
 from mulin.apps.sheets.forms.setup import MODES
 from mulin.apps.sheets.models import Answer, Fill
 from mulin.apps.sheets.policies import COLLECT_PERMISSION
@@ -38,11 +36,7 @@ from mulin.apps.sheets.queries.files import Download
 from mulin.apps.sheets.queries.fills import compare_with_previous_list, find_conversion_job, open_stored_form_file
 from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION, OpenForm
 from mulin.apps.sheets.queries.gaps import can_have_gaps, compute_form_key, list_form_gaps
-from mulin.apps.sheets.queries.other_sheets import (
-    PlannedSheet,
-    open_other_sheets,
-    plan_other_sheets,
-)
+from mulin.apps.sheets.queries.other_sheets import PlannedSheet, open_other_sheets, plan_other_sheets
 from mulin.apps.sheets.queries.plan import FillPlan
 from mulin.apps.sheets.queries.plan_builders import compute_form_fill_values
 from mulin.apps.sheets.queries.single_forms import FOR_EACH

@@ -70,8 +70,8 @@ class LayoutForm(forms.Form):
         modes: list[tuple[str, Any]] = [(mode.value, label) for mode, label in MODES.items() if mode != RowMode.ONE]
         # RECORDS means that the rows are records other than residents. It is a single choice, labelled after the
         # first type of record; on saving, the type is picked from the columns, and the first is the fallback.
-        if available_sources := row_sources.list_row_sources(opened.viewer):
-            modes.append((RowMode.RECORDS.value, available_sources[0].title))
+        if record_types := row_sources.list_row_sources(opened.viewer):
+            modes.append((RowMode.RECORDS.value, record_types[0].title))
         self.fields["mode"].choices = modes  # type: ignore[attr-defined]
 
     def clean_examples(self) -> list[int]:

@@ -18,22 +18,18 @@ from typing import Any
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.sheets.queries import count_tables
-from mulin.apps.sheets.queries.count_tables import CountCell, ResidentCounter
-from mulin.apps.sheets.queries.form_loading import list_writable_columns
+from mulin.apps.sheets.queries import count_titles
+from mulin.apps.sheets.queries.cell_formatting import CellFormatter
+from mulin.apps.sheets.queries.count_areas import AreaRow, Areas
+from mulin.apps.sheets.queries.count_labels import LabelReader
+from mulin.apps.sheets.queries.count_tables import CountCell, ResidentCounter, describe_measure
+from mulin.apps.sheets.queries.form_loading import OpenForm, list_writable_columns
 from mulin.apps.sheets.queries.initial_setup import propose_resident_query
-from mulin.apps.sheets.queries.plan import CellDifference, CellFormatter, PlannedRow
+from mulin.apps.sheets.queries.plan import CellDifference, PlannedRow
 from mulin.apps.sheets.queries.row_subjects import RowSubject
 from mulin.apps.sheets.rules import labels
 from mulin.apps.sheets.rules.labels import Measure
-from mulin.apps.sheets.rules.setup import (
-    AS_LABELLED,
-    COUNT,
-    FACT,
-    TYPED,
-    Slot,
-    list_count_table_rows,
-)
+from mulin.apps.sheets.rules.setup import AS_LABELLED, COUNT, FACT, TYPED, Slot, list_count_table_rows
 from mulin.core.places.queries import find_subdistrict
 from mulin.core.refusals import require
 from mulin.engines.workbook import Row
@@ -78,9 +74,9 @@ class _RowCounter:
 
     def _count_cell(self, row_measure: Measure | None, column_measure: Measure | None, *, cell_label: str) -> CountCell:
         # If the row's or the column's label says "total population", the title's conditions do not narrow the cell.
-        counts_everybody = count_tables.EVERYBODY.search(cell_label)
+        counts_everybody = count_titles.EVERYBODY.search(cell_label)
         base_measure = Measure() if counts_everybody else self.title_measure
-        criteria = count_tables.build_cell_counting_criteria(base_measure, row_measure, column_measure)
+        criteria = count_titles.build_cell_counting_criteria(base_measure, row_measure, column_measure)
         return self.counter.count_cell(criteria)
 
     def _note_difference(self, planned_row: PlannedRow, slot: Slot, figure: CountCell, printed_value: Any) -> None:
@@ -103,7 +99,7 @@ def plan_count_table(formatter: CellFormatter) -> None:
     """Plan a figure for each row and column of a count table, in `formatter.plan`."""
     opened = formatter.opened
     layout = opened.layout  # the table as it stands in the file, or None if the form has only blanks
-    counter = count_tables.ResidentCounter(opened)
+    reader = LabelReader(opened)
     # A column's `source` says what fills it. A counted column has the source `AS_LABELLED` if its label says whom it
     # counts, or `COUNT` followed by a query string if a worker has chosen that.
     columns = [
@@ -111,16 +107,18 @@ def plan_count_table(formatter: CellFormatter) -> None:
     ]
     label_slots = [slot for slot in opened.slots if slot.row_number]  # one for each labelled row
 
-    column_measures = counter.parse_axis_measures(columns)
-    row_measures = counter.parse_axis_measures(label_slots)
-    _ask_about_title(formatter, depends_on_title=counter.depends_on_title(column_measures, row_measures))
-    _note_how_labels_were_read(formatter, counter, columns + label_slots, column_measures + row_measures)
+    column_measures = reader.parse_axis_measures(columns)
+    row_measures = reader.parse_axis_measures(label_slots)
+    depends_on_title = count_titles.depends_on_title(opened, column_measures, row_measures)
+    _ask_about_title(formatter, depends_on_title=depends_on_title)
+    _note_how_labels_were_read(formatter, reader, columns + label_slots, column_measures + row_measures)
 
     # A title about people over 60 normally narrows every cell to them. The labels can overrule that, as when one
     # column is "over 60" and another is "total".
-    title_measure = counter.get_title_measure([*column_measures, *row_measures])
-    formatter.plan.scope_description = counter.describe_measure(title_measure)
+    title_measure = count_titles.get_title_measure(opened, [*column_measures, *row_measures])
+    formatter.plan.scope_description = describe_measure(opened, title_measure)
 
+    counter = ResidentCounter(opened, reader.areas)
     row_counter = _RowCounter(formatter, counter, title_measure, columns, column_measures)
     came_filled_in = layout is not None and layout.kind == "rows"
     if layout and label_slots:
@@ -133,15 +131,17 @@ def plan_count_table(formatter: CellFormatter) -> None:
 
 
 def _note_how_labels_were_read(
-    formatter: CellFormatter, counter: ResidentCounter, slots: Sequence[Slot], measures: Sequence[Measure | None]
+    formatter: CellFormatter, reader: LabelReader, slots: Sequence[Slot], measures: Sequence[Measure | None]
 ) -> None:
     """Add to the plan whom each label counts, in words, and a question about the labels that are unclear."""
     plan = formatter.plan
     measures_by_key = {slot.key: measure for slot, measure in zip(slots, measures, strict=True)}
-    plan.questions += _list_label_questions(counter, slots, measures_by_key)
+    plan.questions += _list_label_questions(reader, slots, measures_by_key)
     # A label is "elsewhere" if it is about another community or grid.
-    plan.elsewhere_keys = {key for key, measure in measures_by_key.items() if counter.is_elsewhere(measure)}
-    plan.measure_descriptions = {key: counter.describe_measure(measure) for key, measure in measures_by_key.items()}
+    plan.elsewhere_keys = {key for key, measure in measures_by_key.items() if reader.areas.is_elsewhere(measure)}
+    plan.measure_descriptions = {
+        key: describe_measure(reader.opened, measure) for key, measure in measures_by_key.items()
+    }
 
 
 def _plan_labelled_row(row_counter: _RowCounter, slot: Slot, measure: Measure | None, sheet_row: Row) -> None:
@@ -164,7 +164,7 @@ def _plan_area_rows(formatter: CellFormatter, row_counter: _RowCounter) -> None:
     """Plan the figures of a form that names no rows."""
     opened = formatter.opened
     plan = formatter.plan
-    for measure, subject in _list_areas(row_counter.counter):
+    for measure, subject in _list_areas(opened, row_counter.counter.areas):
         planned_row = formatter.build_planned_row(subject, list_writable_columns(opened))
         row_counter.fill_counts(planned_row, measure)
         plan.rows.append(planned_row)
@@ -173,19 +173,18 @@ def _plan_area_rows(formatter: CellFormatter, row_counter: _RowCounter) -> None:
         plan.blanks = plan.rows[0].cells
 
 
-def _list_areas(counter: ResidentCounter) -> list[tuple[Measure, RowSubject]]:
+def _list_areas(opened: OpenForm, areas: Areas) -> list[tuple[Measure, RowSubject]]:
     """Return the rows of a table that names none: one for each community or grid, or one for the whole place."""
-    opened = counter.opened
     # A column that is filled with the name of a grid, or of a community, shows that the form wants a row for each.
     by_grid = opened.find_column_by_source(FACT + "grid")
     by_community = opened.find_column_by_source(FACT + "community")
-    areas = [count_tables.AreaRow(Measure(), opened.place.name)]
+    area_rows = [AreaRow(Measure(), opened.place.name)]
     if opened.layout and (by_grid or by_community):
-        areas = counter.list_area_rows(by_grid=bool(by_grid))
+        area_rows = areas.list_area_rows(by_grid=bool(by_grid))
 
     subdistrict = find_subdistrict()
     rows = []
-    for measure, community, grid in areas:
+    for measure, community, grid in area_rows:
         # The values are keyed by data source, and fill the form's columns for the community, grid and subdistrict.
         subject = RowSubject(label=f"{community} {grid}".strip(), url="")
         subject.values[FACT + "community"] = community
@@ -222,7 +221,7 @@ def _ask_about_title(formatter: CellFormatter, *, depends_on_title: bool) -> Non
 
 
 def _list_label_questions(
-    counter: ResidentCounter, slots: Sequence[Slot], measures: Mapping[str, Measure | None]
+    reader: LabelReader, slots: Sequence[Slot], measures: Mapping[str, Measure | None]
 ) -> list[str]:
     """Return a question about the labels that were not understood although they seem to count residents.
 
@@ -230,9 +229,9 @@ def _list_label_questions(
     in 老年人 followed by 其中：独居 ("of which living alone"), the second is a part and the first is its whole.
     Other labels are left empty without a question, as are those that a worker has seen (no longer `guessed`).
     """
-    unclear_slots = [slot for slot in slots if measures[slot.key] is None and counter.opened.setup.get(slot).guessed]
+    unclear_slots = [slot for slot in slots if measures[slot.key] is None and reader.opened.setup.get(slot).guessed]
     unclear_keys = {slot.key for slot in unclear_slots}
-    wholes_by_part_key = counter.wholes
+    wholes_by_part_key = reader.wholes
     whole_keys = {whole.slot.key for whole in wholes_by_part_key.values()}
 
     unclear_labels = []
@@ -241,7 +240,7 @@ def _list_label_questions(
         if whole and whole.slot.key in unclear_keys:  # the answer about its whole may settle it
             continue
         is_part_or_whole = whole or slot.key in whole_keys
-        if is_part_or_whole or labels.mentions_known_group(slot.printed, counter.vocabulary):
+        if is_part_or_whole or labels.mentions_known_group(slot.printed, reader.vocabulary):
             unclear_labels.append(slot.printed.strip())
 
     if not unclear_labels:

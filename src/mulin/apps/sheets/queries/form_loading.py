@@ -197,6 +197,11 @@ class OpenForm:
         """Return the form's fillable slots: columns, labelled rows and blanks."""
         return list_fillable_form_fields(self.parsed)
 
+    @cached_property
+    def slots_by_key(self) -> dict[str, Slot]:
+        """Return the form's slots by key, in their order."""
+        return {slot.key: slot for slot in self.slots}
+
     @property
     def layout(self) -> Layout | None:
         """Return the form's table layout, or None for a one-person form."""

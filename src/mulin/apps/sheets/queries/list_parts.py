@@ -6,14 +6,13 @@ from collections.abc import Sequence
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.sheets.queries import count_tables
+from mulin.apps.sheets.queries.count_labels import LabelReader
+from mulin.apps.sheets.queries.count_tables import ResidentCounter
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.plan import FillPlan
 from mulin.apps.sheets.queries.row_subjects import RowSubject
 from mulin.apps.sheets.rules.labels import trim_overlapping_age_bands
-from mulin.apps.sheets.rules.setup import (
-    RowMode,
-)
+from mulin.apps.sheets.rules.setup import RowMode
 from mulin.core.refusals import require
 
 
@@ -28,8 +27,9 @@ def assign_rows_to_sections(
     if not parts:
         return [(0, subject) for subject in subjects]
 
-    counter = count_tables.ResidentCounter(opened)
-    measures = trim_overlapping_age_bands([counter.parse_section_label(part.label) for part in parts])
+    reader = LabelReader(opened)
+    counter = ResidentCounter(opened, reader.areas)
+    measures = trim_overlapping_age_bands([reader.parse_section_label(part.label) for part in parts])
     # A part has None instead of ids if its label names no condition, or one that the viewer may not use.
     ids_by_part = [counter.find_matching_resident_ids(measure) for measure in measures]
     are_parts_understood = opened.setup.mode == RowMode.PEOPLE and None not in ids_by_part

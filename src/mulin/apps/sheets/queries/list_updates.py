@@ -16,10 +16,11 @@ from uuid import UUID
 from django.utils.translation import gettext as _
 
 from mulin.apps.sheets.queries import row_subjects
+from mulin.apps.sheets.queries.cell_formatting import CellFormatter
 from mulin.apps.sheets.queries.form_loading import OpenForm, list_writable_columns
 from mulin.apps.sheets.queries.list_parts import assign_rows_to_sections
 from mulin.apps.sheets.queries.matching import RowMatch
-from mulin.apps.sheets.queries.plan import CellDifference, CellFormatter, PlannedRow, PlannedUpdate
+from mulin.apps.sheets.queries.plan import CellDifference, PlannedRow, PlannedUpdate
 from mulin.apps.sheets.queries.row_subjects import RowSubject
 from mulin.apps.sheets.rules.setup import HOUSEHOLD_SERIAL, SERIAL, RowMode
 from mulin.apps.sheets.rules.value_formats import WrittenValue, matches_resident_roll_value
@@ -134,9 +135,7 @@ def _update_ages(formatter: CellFormatter, update: PlannedUpdate, layout: Layout
             if old_age is None or not is_age_known:
                 continue
 
-            new_age = _add_printed_age_unit(
-                formatter.format_slot_value(planned_row.subject, slot, report=False), old_age
-            )
+            new_age = _add_printed_age_unit(formatter.format_for_comparison(planned_row.subject, slot), old_age)
             if _is_cell_outdated(slot.column, old_age, new_age):
                 planned_row.changed_cells[slot.key] = new_age
                 update.age_changes.append(CellDifference(planned_row, slot, old_age, new_age))

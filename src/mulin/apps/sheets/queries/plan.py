@@ -1,48 +1,32 @@
 """The plan of a fill: the value for each cell, and the warnings that the worker must see.
 
-A slot is a column or a single blank of the form, and `slot.heads` are its headings, outermost first. The roll is the
-register of residents, and a fact is one of its fields.
-
-`assignment.source` is a string that says what fills a slot. For example, "fact:phone" is a fact, "is:sex:female" (`IS`)
-is whether the resident meets a condition, and `MARKS` is all the resident's tags.
-
-A `Word` is a text that forms spell in different ways. It is matched with a slot's choices before it is written.
+A slot is a column or a single blank of the form. The roll is the register of residents.
 """
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
-from collections.abc import Iterable
+from collections import defaultdict
 from dataclasses import dataclass, field
-from datetime import date
-from functools import cached_property
 from uuid import UUID
 
-from mulin.apps.sheets.queries import gaps
 from mulin.apps.sheets.queries.count_tables import CountCell
-from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.matching import RowMatch
-from mulin.apps.sheets.queries.row_subjects import RowSubject, get_fact_word, list_withheld_form_fields
-from mulin.apps.sheets.rules import value_formats
-from mulin.apps.sheets.rules.headings import DAY_PARTS
-from mulin.apps.sheets.rules.labels import find_age_band
-from mulin.apps.sheets.rules.setup import FACT, IS, MARKS, PLACE, TODAY, TYPED, Slot, SlotAssignment
-from mulin.apps.sheets.rules.value_formats import FormattedValue, NotRecorded, Value, Word, WrittenValue
-from mulin.core.dates import to_local_date
-from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
-from mulin.core.people.facts import FactType, SelectionCount, masks
+from mulin.apps.sheets.queries.row_subjects import RowSubject
+from mulin.apps.sheets.rules.setup import Slot
+from mulin.apps.sheets.rules.value_formats import FormattedValue, WrittenValue
+from mulin.core.people.facts import SelectionCount
 from mulin.core.people.models import Person
 
 
 @dataclass
 class PlannedRow:
-    """A row to write into a form, with cells keyed by field."""
+    """A row to write into a form, with cells keyed by slot."""
 
     subject: RowSubject
     cells: dict[str, WrittenValue] = field(default_factory=dict)
     row_number: int = 0  # in the uploaded sheet, or 0 for a new row
-    figures: dict[str, CountCell] = field(default_factory=dict)
-    part: int = 0  # of `Layout.parts`
+    figures: dict[str, CountCell] = field(default_factory=dict)  # in a count table, how each cell was counted
+    part: int = 0  # the index of its section, in a list that has several
     changed_cells: dict[str, WrittenValue] = field(default_factory=dict)  # written over what the row held
 
     def is_filled(self, slot: Slot) -> bool:
@@ -73,26 +57,26 @@ class PlannedUpdate:
 
 @dataclass
 class FillPlan:
-    """The values to write into a form, with the gaps and questions found while computing them.
-
-    `refusal` says why nothing can be filled yet. `missing`, `unrecorded` and `codes` are keyed by slot.
-    """
+    """The values to write into a form, with the gaps and questions found while computing them."""
 
     rows: list[PlannedRow] = field(default_factory=list)
-    blanks: dict[str, WrittenValue] = field(default_factory=dict)
-    refusal: str = ""
+    blanks: dict[str, WrittenValue] = field(default_factory=dict)  # by slot key
+    refusal: str = ""  # why nothing can be filled yet
     scope_description: str = ""
-    count: SelectionCount | None = None
+    count: SelectionCount | None = None  # of the selected residents
+
+    # By slot key: who lacks a value, how many rows lack a yes or no, and the form's code for each word of the roll.
     missing: defaultdict[str, list[RowSubject]] = field(default_factory=lambda: defaultdict(list))
     unrecorded: defaultdict[str, int] = field(default_factory=lambda: defaultdict(int))
     codes: dict[tuple[str, str], FormattedValue] = field(default_factory=dict)
-    matches: list[RowMatch] = field(default_factory=list)
+
+    matches: list[RowMatch] = field(default_factory=list)  # the resident whom each uploaded row means
     differences: list[CellDifference] = field(default_factory=list)
-    not_found: list[tuple[int, str]] = field(default_factory=list)  # rows of a source that Mulin does not have
+    not_found: list[tuple[int, str]] = field(default_factory=list)  # row number and key of each unknown record
     unplaced_subjects: list[RowSubject] = field(default_factory=list)  # selected, but of no part of the list
     measure_descriptions: dict[str, str] = field(default_factory=dict)  # whom each label of a count table was read as
     questions: list[str] = field(default_factory=list)  # what a worker has to confirm before the file goes out
-    update: PlannedUpdate | None = None
+    update: PlannedUpdate | None = None  # set while an uploaded list is brought up to date
     elsewhere_keys: set[str] = field(default_factory=set)  # a count table's rows and columns about other communities
     is_empty: bool = False  # nothing would be written but serial numbers and the names of places
 
@@ -116,227 +100,3 @@ class FillPlan:
             for key, formatted in self.codes.items()
             if formatted.needs_confirmation and formatted.value is not None
         }
-
-
-def _find_alternative_slot_keys(opened: OpenForm) -> set[str]:
-    """Return the keys of the slots that test the same fact as another slot, as the columns 男 and 女 both test sex.
-
-    Of such alternatives, the one that applies gets a tick and the others stay empty. This holds even without
-    `column.tick`, which says that the form itself wants ticks in a column.
-    """
-    assignments = [(slot, opened.setup.get(slot)) for slot in opened.slots]
-    condition_slots = [(slot, assignment.fact) for slot, assignment in assignments if assignment.source.startswith(IS)]
-    slot_counts = Counter(fact for _slot, fact in condition_slots)
-    return {slot.key for slot, fact in condition_slots if slot_counts[fact] > 1 and not slot.choices}
-
-
-class CellFormatter:
-    """A formatter of the values for one form's fields, which notes missing values and codes in the fill plan."""
-
-    def __init__(self, opened: OpenForm, plan: FillPlan) -> None:
-        self.opened = opened
-        self.plan = plan
-        self.notes = " ".join(opened.parsed.notes)  # the instructions printed on the form
-        self.withheld_slot_keys = list_withheld_form_fields(opened)
-        nothing_symbol = opened.layout.nothing if opened.layout else ""
-        self.nothing_symbol = nothing_symbol or None  # what the form wants for "there is none", such as /
-        columns = opened.record_type.columns if opened.record_type else ()
-        self.optional_sources = {FACT + column.key for column in columns if column.optional}
-        self.private_keys = {column.key for column in columns if column.private}
-        self.has_entrance_field = opened.setup.uses_source(FACT + "entrance")
-        self.tick_slot_keys = _find_alternative_slot_keys(opened)
-
-    def get_constant_value(self, slot: Slot) -> WrittenValue:
-        """Return a form field's value that is the same in every row: typed text, today's date or the place name."""
-        assignment = self.opened.setup.get(slot)
-        if assignment.source == TYPED:
-            has_boxes = slot.blank is not None and slot.blank.kind == "boxes"
-            return [assignment.text] if has_boxes else value_formats.parse_typed_cell_value(assignment.text)
-        constants: dict[str, WrittenValue] = {TODAY: to_local_date(self.opened.now), PLACE: self.opened.place.name}
-        return constants.get(assignment.source)
-
-    def get_blank_values(self) -> dict[str, WrittenValue]:
-        """Return the values for the blanks around a table, such as the filing date (填报日期)."""
-        return {slot.key: self.get_constant_value(slot) for slot in self.opened.slots if slot.blank}
-
-    def format_slot_value(self, subject: RowSubject, slot: Slot, *, report: bool = True) -> WrittenValue:
-        """Return a person's or record's value formatted for a form field; None leaves the cell empty.
-
-        With `report=False` the value is only for comparing a filled cell with the roll. It therefore comes from the
-        roll alone, without the answers given on door-to-door rounds, and causes no warning in the plan.
-        """
-        assignment = self.opened.setup.get(slot)
-        answer = self._find_door_answer(subject, slot) if report else None
-        if answer is not None:
-            return self._format_door_answer(slot, answer)
-
-        if slot.key in self.withheld_slot_keys:  # the viewer may not read its fact, or a public list may not show it
-            return None
-
-        # `subject.values` is keyed by what fills a slot: a fact such as "fact:phone", or the household's serial number.
-        has_loaded_value = assignment.source in subject.values
-        varies_by_row = bool(assignment.fact) or assignment.source == MARKS or has_loaded_value
-        if not varies_by_row:
-            return self.get_constant_value(slot)
-        return self._format_roll_value(subject, slot, assignment, report=report)
-
-    def _format_roll_value(
-        self, subject: RowSubject, slot: Slot, assignment: SlotAssignment, *, report: bool
-    ) -> WrittenValue:
-        """Format a value from the residents' roll, or from another kind of record."""
-        value = self._read_value(subject, slot)
-
-        # None means that a value is unknown. `NotRecorded` means that there is none, such as the grade of disability
-        # of somebody who has no disability.
-        if isinstance(value, NotRecorded):
-            return self.nothing_symbol
-        if isinstance(value, bool) and slot.key in self.tick_slot_keys:
-            return "√" if value else None
-        is_date_part = slot.heads and slot.heads[-1] in DAY_PARTS  # separate columns for year, month and day
-        if assignment.fact == "birth_date" and value and is_date_part:
-            return _extract_date_part(value, slot.heads[-1])
-
-        value = self._convert_record_text_to_word(value, slot)
-        formatted = self._spell_for_slot(value, slot, assignment)
-        if report:
-            is_yes_no = self._is_yes_no_fact(assignment.fact)
-            self._record_new_code_or_missing_value(subject, slot, value, formatted, is_yes_no=is_yes_no)
-        return formatted.value
-
-    def _convert_record_text_to_word(self, value: Value, slot: Slot) -> Value:
-        """Make a text of another app's record a `Word`, so that it is matched with the slot's choices.
-
-        A private text stays plain, because the page on which a worker confirms such matches shows them unmasked.
-        """
-        if self.opened.record_type and isinstance(value, str) and slot.choices and not self._is_private_column(slot):
-            return Word(value)
-        return value
-
-    def _is_yes_no_fact(self, key: str) -> bool:
-        """Return whether the rows are residents and this fact of theirs is a yes or no, such as Party membership."""
-        fact = self.opened.catalogue.get(key)
-        return not self.opened.record_type and fact is not None and fact.type == FactType.YES_NO
-
-    def _spell_for_slot(self, value: Value, slot: Slot, assignment: SlotAssignment) -> FormattedValue:
-        """Spell a value as the form does: as one of the slot's choices or codes, or as the form's notes quote it."""
-        # Some drop-downs offer the fact's name, such as 党员 (Party member), in place of "yes". That name is
-        # passed as `title`.
-        fact_name = ""
-        if self._is_yes_no_fact(assignment.fact):
-            fact_name = get_fact_word(self.opened.catalogue[assignment.fact]).label
-
-        return value_formats.format_value_for_form_field(
-            _strip_preprinted_place_suffix(value, slot), slot, assignment, title=fact_name, notes=self.notes
-        )
-
-    def _read_value(self, subject: RowSubject, slot: Slot) -> Value:
-        """Return as much of a value as the field is to show: masked, as an age band, or without its entrance."""
-        assignment = self.opened.setup.get(slot)
-        value = subject.values.get(assignment.source)
-        # The fact "door" is the door number, such as 2单元301. If the form asks for the entrance (单元)
-        # separately, only 301 is left.
-        if assignment.fact == "door" and isinstance(value, str) and self.has_entrance_field:
-            _entrance, _separator, value = value.rpartition("单元")
-        if self.opened.setup.wall:  # the list will be posted publicly
-            value = self._get_mask(assignment.fact)(value)
-        if assignment.source == FACT + "age" and isinstance(value, int) and slot.choices:
-            value = find_age_band(value, slot.choices) or value
-
-        return value
-
-    @cached_property
-    def _door_answers(self) -> dict[int, dict[str, str | bool]]:
-        return gaps.load_door_answers(self.opened)
-
-    def _find_door_answer(self, subject: RowSubject, slot: Slot) -> str | bool | None:
-        """Return what a resident answered on a door-to-door round for a cell that the roll leaves empty."""
-        answer = self._door_answers.get(subject.person.pk, {}).get(slot.key) if subject.person else None
-        if answer is None or slot.key in self.withheld_slot_keys or not gaps.is_open_to_answers(self.opened, slot):
-            return None
-        roll_value = subject.values.get(self.opened.setup.get(slot).source)
-        return answer if roll_value is None else None
-
-    def _format_door_answer(self, slot: Slot, answer: str | bool) -> WrittenValue:  # noqa: FBT001 - a value
-        """Format an answer from a door-to-door round: a bool, a text, or "" if the resident declined to answer."""
-        if not isinstance(answer, str):
-            return self._format_yes_or_no(slot, is_yes=answer is True)
-
-        is_tick_column = slot.column and slot.column.tick
-        if answer and is_tick_column:
-            return self._format_yes_or_no(slot, is_yes=answer in value_formats.YES)
-        if answer in slot.choices:
-            return answer
-        return value_formats.parse_typed_cell_value(answer)  # "3" becomes a number, and "" an empty cell
-
-    def _format_yes_or_no(self, slot: Slot, *, is_yes: bool) -> WrittenValue:
-        return value_formats.format_value_for_form_field(is_yes, slot, self.opened.setup.get(slot)).value
-
-    def _is_private_column(self, slot: Slot) -> bool:
-        return self.opened.setup.get(slot).fact in self.private_keys
-
-    def _record_new_code_or_missing_value(
-        self, subject: RowSubject, slot: Slot, value: Value, formatted: FormattedValue, *, is_yes_no: bool
-    ) -> None:
-        """Note in the plan what the worker should check about a cell: the code used for it, or that it is empty."""
-        # `formatted.word` is the roll's own word, and is set only if the form needs a code in its place, such as 1 for
-        # 男. The plan lists each such word once for the slot, so that the worker can confirm or change the code.
-        if formatted.word:
-            self.plan.codes[slot.key, formatted.word] = formatted
-        elif value is None and is_yes_no:
-            # The roll does not record that somebody lacks a tag, so the cell stays empty instead of saying 否. The
-            # preview warns with the number of such cells, but only for a column that expects 是 or 否 in each row.
-            expects_yes_or_no = not (slot.column and slot.column.tick) and not slot.blank
-            if expects_yes_or_no:
-                self.plan.unrecorded[slot.key] += 1
-        elif value in {None, ""} and self.opened.setup.get(slot).source not in self.optional_sources:
-            self.plan.missing[slot.key].append(subject)
-
-    def build_planned_row(self, subject: RowSubject, slots: Iterable[Slot], part: int = 0) -> PlannedRow:
-        """Return the row to write for a person or record, with a formatted value for each form field."""
-        return PlannedRow(subject, {slot.key: self.format_slot_value(subject, slot) for slot in slots}, part=part)
-
-    def _get_mask(self, key: str) -> masks.Mask:
-        """Return the function that masks a fact, or a column of another app's records, in a public list."""
-        fact = self.opened.catalogue.get(key)
-        if not self.opened.record_type:
-            return fact.on_walls if fact else masks.show_value
-        if key not in self.private_keys:
-            return masks.show_value
-
-        # A record's private column is hidden entirely, unless a fact of the same key has a mask that it can borrow.
-        if fact and fact.on_walls is not masks.show_value:
-            return fact.on_walls
-        return masks.hide_text
-
-    def mask_for_preview(self, slot: Slot, value: object) -> object:
-        """Mask a value for the web page; identity, phone and account numbers are whole only in the file.
-
-        The page uses the same masks as a list that is posted in public.
-        """
-        # `setup.get(slot)` would return an empty assignment for a read-only slot, whose value must be masked too.
-        key = self.opened.setup.slots[slot.key].fact if slot.key in self.opened.setup.slots else ""
-        fact = self.opened.catalogue.get(key)
-        is_masked_fact = fact is not None and fact.is_masked_on_pages
-        is_private_column = key in self.private_keys
-        rows_are_residents = not self.opened.record_type
-        is_hidden = is_masked_fact if rows_are_residents else is_private_column
-
-        if is_hidden and isinstance(value, str | date) and not value_formats.is_masked(str(value)):
-            return self._get_mask(key)(value)
-        if not isinstance(value, str):
-            return value
-        return value_formats.mask_account_numbers(mask_identity_numbers_in_text(value))
-
-
-def _extract_date_part(value: Value, heading: str) -> WrittenValue:
-    """Return the year, month or day of a birth date; a date masked for public posting has only its year."""
-    if isinstance(value, date):
-        return int(getattr(value, DAY_PARTS[heading]))
-    return str(value).removesuffix("年") if heading == "年" else None
-
-
-def _strip_preprinted_place_suffix(value: Value, slot: Slot) -> Value:
-    """Strip a place suffix that the form already prints: beside 社区, write 桂花新村社区 as 桂花新村."""
-    if isinstance(value, Word) and slot.blank and slot.blank.heading in {"街道", "镇", "社区", "村"}:
-        return Word(value.label.removesuffix(slot.blank.heading) or value.label)
-    return value

@@ -12,22 +12,17 @@ from collections.abc import Sequence
 from django.utils.translation import gettext as _
 
 from mulin.apps.sheets.queries import matching, row_subjects
+from mulin.apps.sheets.queries.cell_formatting import CellFormatter
 from mulin.apps.sheets.queries.count_plans import plan_count_table
 from mulin.apps.sheets.queries.form_loading import OpenForm, list_writable_columns
 from mulin.apps.sheets.queries.list_parts import assign_rows_to_sections, describe_ambiguous_form_sections
 from mulin.apps.sheets.queries.list_updates import plan_list_update
-from mulin.apps.sheets.queries.plan import CellDifference, CellFormatter, FillPlan, PlannedRow
+from mulin.apps.sheets.queries.plan import CellDifference, FillPlan, PlannedRow
 from mulin.apps.sheets.queries.row_subjects import RowSubject
 from mulin.apps.sheets.queries.sense_checks import check_plan_for_sense
 from mulin.apps.sheets.queries.single_forms import plan_form_for_one_record, plan_forms_for_residents
 from mulin.apps.sheets.rules import value_formats
-from mulin.apps.sheets.rules.setup import (
-    BY_ROW,
-    FACT,
-    MARKS,
-    RowMode,
-    Slot,
-)
+from mulin.apps.sheets.rules.setup import BY_ROW, FACT, MARKS, RowMode, Slot
 from mulin.apps.sheets.rules.value_formats import WrittenValue
 from mulin.core.people.facts import Selection, SelectionCount
 from mulin.core.people.models import Person
@@ -104,9 +99,7 @@ def _compute_resident_list_values(formatter: CellFormatter, reported: Sequence[P
 def _note_difference(formatter: CellFormatter, planned_row: PlannedRow, slot: Slot, sheet_value: object) -> None:
     """Note in the plan a filled cell that says something other than the roll, whether in words or as a code."""
     fact_key = formatter.opened.setup.get(slot).fact
-    roll_value = formatter.format_slot_value(
-        planned_row.subject, slot, report=False
-    )  # only compared, so it raises no warnings
+    roll_value = formatter.format_for_comparison(planned_row.subject, slot)
     # A heading may print codes, as in 性别（1.男 2.女）. A cell that says 1 then agrees with the roll's 男.
     coded_value = slot.column.codes.get(str(roll_value), roll_value) if slot.column else roll_value
     is_same = any(

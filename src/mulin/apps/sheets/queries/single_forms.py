@@ -14,9 +14,10 @@ from dataclasses import replace
 from django.utils.translation import gettext as _
 
 from mulin.apps.sheets.queries import row_subjects
+from mulin.apps.sheets.queries.cell_formatting import CellFormatter
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.initial_setup import find_printed_record_key
-from mulin.apps.sheets.queries.plan import CellFormatter, PlannedRow
+from mulin.apps.sheets.queries.plan import PlannedRow
 from mulin.apps.sheets.queries.row_subjects import RowSubject
 from mulin.apps.sheets.rules.setup import FACT, MEMBER, Slot
 from mulin.core import gate

@@ -4,11 +4,30 @@ from __future__ import annotations
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.sheets.queries.count_tables import HOUSEHOLDS, ResidentCounter
+from mulin.apps.sheets.queries.count_areas import Areas
+from mulin.apps.sheets.queries.count_labels import HOUSEHOLDS
+from mulin.apps.sheets.queries.count_tables import describe_measure
 from mulin.apps.sheets.queries.form_loading import OpenForm
-from mulin.apps.sheets.rules import setup as sources
 from mulin.apps.sheets.rules.labels import Measure
-from mulin.apps.sheets.rules.setup import RowMode, Slot
+from mulin.apps.sheets.rules.setup import (
+    AS_LABELLED,
+    BY_ROW,
+    COUNT,
+    EMPTY,
+    FACT,
+    HEAD,
+    HOUSEHOLD_SERIAL,
+    IS,
+    MARKS,
+    MEMBER,
+    OR_NO,
+    PLACE,
+    SERIAL,
+    TODAY,
+    TYPED,
+    RowMode,
+    Slot,
+)
 from mulin.core.access.saved_lists import list_saved_resident_lists
 from mulin.core.people.facts import Condition, FactType, Selection
 
@@ -42,35 +61,35 @@ def _list_offered_measures(opened: OpenForm) -> list[Measure]:
 
 
 def _list_resident_count_choices(opened: OpenForm) -> Choices:
-    counter = ResidentCounter(opened)
+    areas = Areas(opened.place)
     choices = []
     for measure in _list_offered_measures(opened):
         query = Selection(measure.conditions).to_query()
         if measure.households:
             query[HOUSEHOLDS] = "1"
-        choices.append((sources.COUNT + query.urlencode(), counter.describe_measure(measure)))
+        choices.append((COUNT + query.urlencode(), describe_measure(opened, measure)))
 
-    for area, community, grid in (*counter.list_area_rows(by_grid=False), *counter.list_area_rows(by_grid=True)):
+    for area, community, grid in (*areas.list_area_rows(by_grid=False), *areas.list_area_rows(by_grid=True)):
         area_query = Selection(area.conditions).to_query().urlencode()
-        choices.append((sources.COUNT + area_query, f"{community} {grid}".strip()))
+        choices.append((COUNT + area_query, f"{community} {grid}".strip()))
 
     # A saved list with the same query as another choice replaces that choice's label.
     labels = dict(choices)
     for saved_query, name in list_saved_resident_lists(opened.viewer):
-        labels[sources.COUNT + saved_query] = _("我的名单：%(name)s") % {"name": name}
+        labels[COUNT + saved_query] = _("我的名单：%(name)s") % {"name": name}
     return list(labels.items())
 
 
 def _list_count_table_choices(opened: OpenForm) -> Choices:
     catalogue = opened.catalogue
-    choices = [(sources.AS_LABELLED, _("按栏目名称统计"))]
+    choices = [(AS_LABELLED, _("按栏目名称统计"))]
 
     # If the form prints no row labels, the rows are generated: one for each community or grid if a column takes that
     # name, and otherwise one for the whole place. Only such rows have an area's name to put into a column.
     has_named_rows = any(slot.row_number for slot in opened.slots)
     if not has_named_rows:
         area_keys = [key for key in ("street", "community", "grid") if key in catalogue]
-        choices += [(sources.FACT + key, str(catalogue[key].label)) for key in area_keys]
+        choices += [(FACT + key, str(catalogue[key].label)) for key in area_keys]
     return choices + _list_resident_count_choices(opened)
 
 
@@ -78,7 +97,7 @@ def list_data_source_choices(opened: OpenForm) -> Choices:
     """Return the data fields on offer for a form, from the resident roll or from the form's type of record."""
     if opened.setup.mode == RowMode.RECORDS:
         columns = opened.record_type.columns if opened.record_type else ()
-        return [(sources.FACT + column.key, str(column.title)) for column in columns]
+        return [(FACT + column.key, str(column.title)) for column in columns]
 
     if opened.setup.mode == RowMode.COUNTS:
         return _list_count_table_choices(opened)
@@ -86,16 +105,16 @@ def list_data_source_choices(opened: OpenForm) -> Choices:
     catalogue = opened.catalogue
     choices = []
     for key, fact in catalogue.items():
-        source = sources.MARKS if key == "mark" else sources.FACT + key
+        source = MARKS if key == "mark" else FACT + key
         choices.append((source, str(fact.label)))
 
     choices += [
-        (sources.OR_NO + key, _("%(fact)s（未登记的填“否”）") % {"fact": fact.label})
+        (OR_NO + key, _("%(fact)s（未登记的填“否”）") % {"fact": fact.label})
         for key, fact in catalogue.items()
         if fact.type == FactType.YES_NO
     ]
     choices += [
-        (sources.HEAD + key, _("户主的%(fact)s") % {"fact": catalogue[key].label})
+        (HEAD + key, _("户主的%(fact)s") % {"fact": catalogue[key].label})
         for key in _HOUSEHOLD_HEAD_FACTS
         if key in catalogue
     ]
@@ -106,25 +125,24 @@ def _list_choices_for_kind_of_slot(opened: OpenForm, slot: Slot) -> Choices:
     """Return the choices that only some slots have: the date, serial numbers, row-by-row values and members' data."""
     choices = []
     if not slot.row_number:
-        choices.append((sources.TODAY, _("填表日期")))
+        choices.append((TODAY, _("填表日期")))
     if slot.column:
-        choices.append((sources.SERIAL, _("序号")))
+        choices.append((SERIAL, _("序号")))
 
     # `has_rows` means that the file came with rows, which are completed rather than replaced. Households are numbered
     # only in a list that is written from scratch, and a worker can pick a value row by row only for existing rows.
     lists_residents = opened.setup.mode in {RowMode.PEOPLE, RowMode.MEMBERS, RowMode.HOUSEHOLDS}
     if slot.column and lists_residents and not opened.has_rows:
-        choices.append((sources.HOUSEHOLD_SERIAL, _("户序号")))
+        choices.append((HOUSEHOLD_SERIAL, _("户序号")))
 
     if opened.has_rows and slot.choices:
-        choices.append((sources.BY_ROW, _("逐行选择")))
+        choices.append((BY_ROW, _("逐行选择")))
 
     # A form for one person may have a small table of the family. Only its blanks have a `planned_row`, counted from 1.
     is_in_table_of_members = slot.blank and slot.blank.line
     if is_in_table_of_members and opened.setup.mode == RowMode.ONE:
         choices += [
-            (sources.MEMBER + key, _("家庭成员的%(fact)s") % {"fact": fact.label})
-            for key, fact in opened.catalogue.items()
+            (MEMBER + key, _("家庭成员的%(fact)s") % {"fact": fact.label}) for key, fact in opened.catalogue.items()
         ]
     return choices
 
@@ -134,11 +152,11 @@ def list_field_data_source_choices(opened: OpenForm, slot: Slot, of_facts: Choic
 
     A slot is a table's `column`, a count table's row, or a `blank` outside any table.
     """
-    choices = [(sources.EMPTY, _("留空")), (sources.TYPED, _("统一填写"))]
+    choices = [(EMPTY, _("留空")), (TYPED, _("统一填写"))]
     # A blank beside a table, such as the reporting unit above it, is about no resident and can take no data field.
     is_blank_beside_table = slot.blank and opened.layout
     if is_blank_beside_table:
-        return [*choices, (sources.PLACE, _("填报单位名称")), (sources.TODAY, _("填表日期"))]
+        return [*choices, (PLACE, _("填报单位名称")), (TODAY, _("填表日期"))]
 
     choices += _list_choices_for_kind_of_slot(opened, slot)
     choices += of_facts
@@ -146,7 +164,7 @@ def list_field_data_source_choices(opened: OpenForm, slot: Slot, of_facts: Choic
     # A source such as "is:sex:female" says whether the resident meets a condition on sex or age. It is derived from the
     # slot's heading when the form is first set up. There is no list of such conditions, so it can only be kept.
     current_source = opened.setup.get(slot).source
-    if current_source.startswith(sources.IS):
+    if current_source.startswith(IS):
         choices.append((current_source, _("是否为“%(label)s”") % {"label": slot.label}))
 
     if current_source not in dict(choices):

@@ -45,6 +45,7 @@ OR_NO = "or-no:"  # 否 where no mark is recorded
 IS = "is:"  # followed by a condition on sex or age: whether the resident meets it
 AS_LABELLED = "as-labelled"  # in a count table: count the residents whom the row's or column's own label describes
 COUNT = "count:"
+DAY_PARTS = {"年": "year", "月": "month", "日": "day"}  # the headings of a date that is split over three slots
 # A condition on a place within a source or a query, such as community= or grid%3A.
 _PLACE_CONDITION = re.compile(r"(?:^|[:&=])(?:community|grid|building|compound)(?:=|%3A)")
 _DATE_OR_BATCH_NUMBER = re.compile(
@@ -66,6 +67,11 @@ class Slot:
     row_number: int = 0  # in the sheet; 0 unless the slot is a row of a count table
     unit: str = ""
     printed: str = ""  # the heads of a column or row with their brackets
+
+    @property
+    def heading(self) -> str:
+        """Return the slot's own heading, without those of the groups above it."""
+        return self.heads[-1] if self.heads else ""
 
     @property
     def choices(self) -> tuple[str, ...]:

@@ -1,0 +1,221 @@
+"""Reading whom each label of a count table counts.
+
+A label is parsed into a `Measure`, the conditions that those residents meet. The empty `Measure()` counts
+everybody, and None stands for a label that is not understood.
+
+A `Slot` is a row, a column or a single blank of the form. Its `heads` are its headings, outermost first, such as
+("老年人", "女"). A label with 其中 ("of which") counts a part of an earlier row or column, which is its "whole".
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from functools import cached_property
+
+from django.http import QueryDict
+
+from mulin.apps.sheets.queries.count_areas import Areas, list_community_and_grid_conditions
+from mulin.apps.sheets.queries.form_loading import OpenForm, list_columns_or_blanks
+from mulin.apps.sheets.rules import labels
+from mulin.apps.sheets.rules.labels import Measure
+from mulin.apps.sheets.rules.parts import Whole, find_wholes
+from mulin.apps.sheets.rules.setup import AS_LABELLED, COUNT, FACT, SERIAL, Slot
+from mulin.core.people.facts import Condition, Selection
+
+HOUSEHOLDS = "households"  # in the query of a count
+_AREA_NAME = re.compile(".+(?:社区|村|居委会|村委会|网格)|网格.+")
+_NARROWING_HINT = re.compile("[仅只指限岁级]|不含|不包括|除外")
+_UNIT_HINT = re.compile(r"[(（]?(?:单位[:：])?(?P<unit>.{1,2}?)[)）]?")  # such as （户） or 单位：人
+_COUNTS_HOUSEHOLDS_BY_UNIT = {"": None, "人": False, "名": False, "户": True}  # None leaves it to the label's words
+
+
+class LabelReader:
+    """A reader of the labels of one form's rows, columns and sections."""
+
+    def __init__(self, opened: OpenForm) -> None:
+        self.opened = opened
+        self.vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
+        self.areas = Areas(opened.place)
+
+    @cached_property
+    def wholes(self) -> dict[str, Whole]:
+        """Return, by key, the row or column of which each 其中 counts a part."""
+        row_slots = [slot for slot in self.opened.slots if slot.row_number]
+        return find_wholes(list_columns_or_blanks(self.opened)) | find_wholes(row_slots)
+
+    def parse_axis_measures(self, slots: Sequence[Slot]) -> list[Measure | None]:
+        """Return whom each label of one axis (all rows, or all columns) counts.
+
+        What a "total" (合计) means depends on the labels beside it, so totals are settled last.
+        """
+        measures = labels.trim_overlapping_age_bands([self.parse_slot_measure(slot) for slot in slots])
+        areas_by_label = map(list_community_and_grid_conditions, measures)
+        areas = [label_areas[-1] for label_areas in areas_by_label if label_areas]  # each label's innermost area
+        if areas:
+            return self._interpret_area_totals(measures, areas)
+
+        # If labels look like communities or grids but none is known here, a total is left to count everybody.
+        has_unknown_areas = any(_AREA_NAME.fullmatch(slot.heading) for slot in slots)
+        if has_unknown_areas:
+            return measures
+        return _interpret_total_labels(slots, measures)
+
+    def _interpret_area_totals(
+        self, measures: list[Measure | None], areas: Sequence[Condition]
+    ) -> list[Measure | None]:
+        """Return the measures of an axis that lists communities or grids, with its totals settled.
+
+        In the rows 一网格, 二网格, 合计, the total counts those two grids. With several totals, it is unclear
+        which areas each one adds up, so none is understood.
+        """
+        sum_of_areas = self.areas.build_total_measure(areas)
+        bare_total = Measure()  # what a label without conditions, such as 合计, parses to
+        total = sum_of_areas if measures.count(bare_total) == 1 else None
+        return [total if measure == bare_total else measure for measure in measures]
+
+    def parse_slot_measure(self, slot: Slot) -> Measure | None:
+        """Return the residents that a row or column counts; None if it stays empty or is not understood."""
+        source = self.opened.setup.get(slot).source
+        if source.startswith(COUNT):  # a worker has chosen whom it counts, as in "count:age=60.."
+            query = QueryDict(source.removeprefix(COUNT))
+            counts_households = True if HOUSEHOLDS in query else None
+            return Measure(Selection.from_query(query).conditions, households=counts_households)
+
+        is_section = slot.row_number and slot.heading.endswith("情况")  # a heading between the rows
+        if source != AS_LABELLED or is_section:
+            return None
+        return self._parse_label(slot)
+
+    def parse_section_label(self, label: str) -> Measure | None:
+        """Parse the label of a list's section into the residents that it denotes; None if not understood."""
+        area = self.areas.parse_label(label, self.opened.place.path)
+        return Measure((area,)) if area else labels.parse_count_table_label(label, self.vocabulary, title=True)
+
+    def _parse_label(self, slot: Slot) -> Measure | None:
+        """Return whom a label's words describe, or None if any of them is not understood.
+
+        A label narrows its whole, or everybody if it has none. For example, after a column 老年人 (the elderly),
+        其中：女性 (of which women) counts the elderly women.
+        """
+        whole = self.wholes.get(slot.key)
+        unit = _find_unit(slot)
+        if not slot.heads or unit not in _COUNTS_HOUSEHOLDS_BY_UNIT:
+            return None
+
+        base_measure = self._find_base_measure(whole)
+        if base_measure is None:
+            return None
+
+        texts = _list_label_texts(self.opened, slot, shared_head_count=whole.shared_head_count if whole else 0)
+        measure = self._narrow_by_texts(base_measure, texts)
+        if measure is None:
+            return None
+        return measure.combine_with(Measure(households=_COUNTS_HOUSEHOLDS_BY_UNIT[unit]))
+
+    def _find_base_measure(self, whole: Whole | None) -> Measure | None:
+        """Return the residents among whom a label counts, or None if that is unclear."""
+        if whole is None:
+            return Measure()
+
+        # A whole can also be guessed without 其中. If a table's only 女 (women) column follows 党员 (party members),
+        # it may mean the women among them or all women. Nothing is counted on such a guess.
+        if not whole.is_certain:
+            return None
+        return self._parse_whole(whole.slot)
+
+    def _parse_whole(self, slot: Slot) -> Measure | None:
+        """Return whom a whole counts, so that its parts can narrow it, even if its own cells are not counted."""
+        source = self.opened.setup.get(slot).source
+        if source.startswith(COUNT):  # a worker has chosen whom it counts
+            return self.parse_slot_measure(slot)
+
+        # In a count table, a FACT column holds the name of the row's community or grid, and a SERIAL column the
+        # row's number. Neither names a group of residents, so a part that follows one is a part of everybody.
+        holds_name_or_number = source.startswith((FACT, SERIAL))
+        return Measure() if holds_name_or_number else self._parse_label(slot)
+
+    def _narrow_by_texts(self, measure: Measure, texts: Sequence[str]) -> Measure | None:
+        """Add the conditions of each text to a measure; return None if a text is not understood."""
+        # Grids of different communities may share a name. Once a text has named a community, the grids in the
+        # following texts are looked up in that community only.
+        grid_search_path = self.opened.place.path
+        for text in texts:
+            if area := self.areas.parse_label(text, grid_search_path):
+                text_measure: Measure | None = Measure((area,))
+                if area.key == "community":
+                    grid_search_path = area.values[0]
+            elif labels.TOTAL.fullmatch(text):
+                text_measure = Measure()
+            else:
+                text_measure = labels.parse_count_table_label(text, self.vocabulary)
+
+            if text_measure is None:
+                return None
+            measure = measure.combine_with(text_measure)
+        return measure
+
+
+def _interpret_total_labels(slots: Sequence[Slot], measures: list[Measure | None]) -> list[Measure | None]:
+    """Return the measures of an axis, with that of each bare "total" (合计) replaced by whom it counts there."""
+    total_flags = [
+        measure == Measure() and bool(re.fullmatch("[合总小]计", slot.label))
+        for slot, measure in zip(slots, measures, strict=True)
+    ]
+    other_measures = [measure for measure, is_total in zip(measures, total_flags, strict=True) if not is_total]
+    total = _find_total_measure(other_measures)
+    return [total if is_total else measure for measure, is_total in zip(measures, total_flags, strict=True)]
+
+
+def _find_total_measure(other_measures: Sequence[Measure | None]) -> Measure | None:
+    """Return whom a bare "total" (合计) counts, judging by the other labels of its axis."""
+    understood_measures = [measure for measure in other_measures if measure is not None]
+    conditions = [condition for measure in understood_measures for condition in measure.conditions]
+    attributes = {condition.key for condition in conditions}
+
+    # Beside nothing but age bands, it is their sum: with 60-69岁 and 70-79岁 it counts those aged 60 to 79.
+    are_age_bands = attributes == {"age"} and all(len(measure.conditions) == 1 for measure in understood_measures)
+    if are_age_bands:
+        age_bands = tuple(dict.fromkeys(condition.values[0] for condition in conditions))
+        return Measure((Condition("age", age_bands),))
+
+    # Alone, or beside labels that divide people by sex or age in some other way, it counts everybody.
+    if not other_measures or attributes & {"sex", "age"}:
+        return Measure()
+
+    # Beside groups such as 党员 (party members) and 残疾人 (the disabled), it could mean their sum or everybody.
+    return None
+
+
+def _find_unit(slot: Slot) -> str:
+    """Return the unit of a label: its own, or else a hint of one or two characters that can be one."""
+    if slot.unit:
+        return slot.unit
+
+    match = _UNIT_HINT.fullmatch(slot.hint)
+    if not match or re.search(r"\d|必填", match["unit"]):
+        return ""
+    return match["unit"]
+
+
+def _list_label_texts(opened: OpenForm, slot: Slot, shared_head_count: int) -> list[str]:
+    """Return all that narrows a label: its headings, brackets and hints, and its definition in the notes.
+
+    The first `shared_head_count` headings only repeat those of the slot's whole, and are skipped.
+    """
+    heads = _list_narrowing_heads(slot, shared_head_count)
+    is_about_age = re.search("年龄|老年人|老人|高龄", "".join((opened.parsed.title, *slot.heads)))
+    if is_about_age:
+        heads[-1] = labels.add_age_unit(heads[-1])
+
+    # A hint such as 不含低保 (excluding welfare recipients) is read like a bracket in the label: 老年人(不含低保).
+    bracketed_hint = f"({slot.hint})" if _NARROWING_HINT.search(slot.hint) else ""
+    qualifiers = labels.list_bracketed_qualifiers(slot.printed + bracketed_hint, slot.heads)
+    definitions = [text for head in heads for text in labels.find_definitions(head, opened.parsed.notes)]
+    return [*heads, *qualifiers, *definitions]
+
+
+def _list_narrowing_heads(slot: Slot, shared_head_count: int) -> list[str]:
+    """Return a slot's headings without the shared ones, and without captions such as 特殊群体 (special groups)."""
+    *upper_heads, last_head = slot.heads
+    return [head for head in upper_heads[shared_head_count:] if not labels.GROUP.fullmatch(head)] + [last_head]

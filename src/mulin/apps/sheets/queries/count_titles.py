@@ -1,0 +1,95 @@
+"""How the title of a count table narrows its cells.
+
+A `Measure` holds the conditions on the residents whom a title or a label counts. The empty `Measure()` counts
+everybody, and None stands for a label that is not understood.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+
+from mulin.apps.sheets.queries.count_areas import AREAS
+from mulin.apps.sheets.queries.form_loading import OpenForm
+from mulin.apps.sheets.rules.labels import Measure
+from mulin.core.people.facts import Selection
+
+# "Total population" and the like: such a label means all residents, whatever the title says.
+EVERYBODY = re.compile("总人口|实有人口|常住人口")
+# "Total number of people" and the like: such a label may mean all residents, or all whom the title names.
+_GRAND_TOTAL_LABEL = re.compile("总[人户]数|(?:人口|居民)总数")
+
+
+def get_title_measure(opened: OpenForm, measures: Sequence[Measure | None]) -> Measure:
+    """Return the title's conditions that apply to the table's cells; `measures` are those of all its labels.
+
+    Normally the title narrows every cell: under a title about people over 60, 女性 counts the women over 60.
+    Some labels show that the table covers more people than that, and conditions are then dropped.
+    """
+    # `setup.query` is a query string such as "age=60..". It is proposed from the title, and a worker may change it.
+    title_conditions = Selection.from_query(opened.setup.query or "").conditions
+    label_measures = [measure for measure in measures if measure]
+
+    # In the columns 总人数 | 60岁以上人数 (total | over 60), a title "over 60" describes only the second.
+    has_grand_total = any(map(_GRAND_TOTAL_LABEL.fullmatch, _list_counted_labels(opened)))
+    label_repeats_title = any(measure.conditions == title_conditions for measure in label_measures)
+    if has_grand_total and label_repeats_title:
+        return Measure()
+
+    if not _has_label_for_everybody(opened):
+        return Measure(tuple(title_conditions))
+
+    # In the columns 总人口 | 80岁以上 (population | over 80), the title's age must not narrow 总人口. An attribute
+    # that any label tests is therefore dropped from the title for all cells, not only for that label's.
+    label_keys = {condition.key for measure in label_measures for condition in measure.conditions}
+    return Measure(tuple(condition for condition in title_conditions if condition.key not in label_keys))
+
+
+def depends_on_title(
+    opened: OpenForm, column_measures: Sequence[Measure | None], row_measures: Sequence[Measure | None]
+) -> bool:
+    """Return whether only the title can say who is counted in some cell.
+
+    A label is generic if it names nothing but a place, sex or age. The cell in the generic column 女 (women) and
+    the generic row 一网格 (grid 1) could count all women there, or only those of the group that the title names.
+    """
+    if _has_label_for_everybody(opened):
+        return False
+
+    has_row_labels = bool(row_measures)
+    return _has_generic_label(column_measures) and (not has_row_labels or _has_generic_label(row_measures))
+
+
+def _has_generic_label(measures: Sequence[Measure | None]) -> bool:
+    generic_keys = {*AREAS, "sex", "age"}
+    return any(
+        measure and all(condition.key in generic_keys for condition in measure.conditions) for measure in measures
+    )
+
+
+def _has_label_for_everybody(opened: OpenForm) -> bool:
+    return any(map(EVERYBODY.search, _list_counted_labels(opened)))
+
+
+def _list_counted_labels(opened: OpenForm) -> list[str]:
+    """Return the labels of what is counted.
+
+    In a form with a table (a `layout`), the blanks only hold things such as the sender and the date, so they
+    are left out. In a form without a table, the blanks take the counts.
+    """
+    has_table = opened.layout is not None
+    return [slot.label for slot in opened.slots if not (has_table and slot.blank)]
+
+
+def build_cell_counting_criteria(
+    title_measure: Measure, row_measure: Measure | None, column_measure: Measure | None
+) -> Measure | None:
+    """Combine title, row and column into the criteria for whom a cell counts; labels override the title."""
+    if row_measure is None or column_measure is None:
+        return None
+
+    label_conditions = (*row_measure.conditions, *column_measure.conditions)
+    label_keys = {condition.key for condition in label_conditions}
+    title_conditions = (condition for condition in title_measure.conditions if condition.key not in label_keys)
+    conditions = tuple(dict.fromkeys((*title_conditions, *label_conditions)))
+    return Measure(conditions, households=bool(row_measure.households or column_measure.households))

@@ -1,0 +1,57 @@
+"""Masking the values of a list that is posted in public, and of a form's preview on the web page.
+
+A key names a fact, which is a field of a resident's data, or a column of another app's records.
+"""
+
+from __future__ import annotations
+
+from datetime import date
+
+from mulin.apps.sheets.queries.form_loading import OpenForm
+from mulin.apps.sheets.rules import value_formats
+from mulin.apps.sheets.rules.setup import Slot
+from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
+from mulin.core.people.facts import masks
+
+
+def is_private_record_column(opened: OpenForm, key: str) -> bool:
+    """Return whether the form is about another app's records, and this column of theirs is private."""
+    columns = opened.record_type.columns if opened.record_type else ()
+    return any(column.private and column.key == key for column in columns)
+
+
+def get_mask(opened: OpenForm, key: str) -> masks.Mask:
+    """Return the function that masks a fact, or a column of another app's records, in a public list."""
+    fact = opened.catalogue.get(key)
+    if not opened.record_type:
+        return fact.on_walls if fact else masks.show_value
+    if not is_private_record_column(opened, key):
+        return masks.show_value
+
+    # A record's private column is hidden entirely, unless a fact of the same key has a mask that it can borrow.
+    if fact and fact.on_walls is not masks.show_value:
+        return fact.on_walls
+    return masks.hide_text
+
+
+def mask_for_preview(opened: OpenForm, slot: Slot, value: object) -> object:
+    """Mask a value for the web page; identity, phone and account numbers are whole only in the file.
+
+    The page uses the same masks as a list that is posted in public.
+    """
+    # `setup.get(slot)` would return an empty assignment for a read-only slot, whose value must be masked too.
+    key = opened.setup.slots[slot.key].fact if slot.key in opened.setup.slots else ""
+    is_hidden = _is_hidden_on_pages(opened, key)
+    if is_hidden and isinstance(value, str | date) and not value_formats.is_masked(str(value)):
+        return get_mask(opened, key)(value)
+    if not isinstance(value, str):
+        return value
+    return value_formats.mask_account_numbers(mask_identity_numbers_in_text(value))
+
+
+def _is_hidden_on_pages(opened: OpenForm, key: str) -> bool:
+    if opened.record_type:
+        return is_private_record_column(opened, key)
+
+    fact = opened.catalogue.get(key)
+    return fact is not None and fact.is_masked_on_pages
