@@ -8,7 +8,8 @@ from functools import partial
 import pytest
 
 from mulin.apps.sheets.queries.initial_setup import propose_reference_date
-from mulin.apps.sheets.rules import headings, labels, titles, value_formats
+from mulin.apps.sheets.rules import labels, titles, value_formats
+from mulin.apps.sheets.rules.headings.proposals import propose_data_sources_for_fields
 from mulin.apps.sheets.rules.setup import Slot, SlotAssignment
 from mulin.apps.sheets.rules.value_formats import Word
 from mulin.core.people import facts
@@ -65,7 +66,7 @@ def test_headings_about_other_people_get_none_of_the_residents_facts(catalogue, 
     """
     slots = [build_slot(heading, number) for number, heading in enumerate(heads.split(), 1)]
 
-    sources = headings.propose_data_sources_for_fields(slots, partial(find_fact_key, catalogue=catalogue))
+    sources = propose_data_sources_for_fields(slots, partial(find_fact_key, catalogue=catalogue))
 
     fact_keys = [source.removeprefix("fact:") or "-" for source in sources.values()]
     assert " ".join(fact_keys) == expected
@@ -88,7 +89,7 @@ def test_a_drop_down_decides_which_question_about_hukou_is_asked(catalogue, head
     """
     slot = build_slot(heading, choices=choices)
 
-    sources = headings.propose_data_sources_for_fields([slot], partial(find_fact_key, catalogue=catalogue))
+    sources = propose_data_sources_for_fields([slot], partial(find_fact_key, catalogue=catalogue))
 
     assert sources == {"1": expected}
 

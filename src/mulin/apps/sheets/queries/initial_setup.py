@@ -22,9 +22,25 @@ from django.db.models import QuerySet
 
 from mulin.apps.sheets.models import Fill, RememberedForm
 from mulin.apps.sheets.queries.form_loading import OpenForm
-from mulin.apps.sheets.rules import headings, labels, titles
-from mulin.apps.sheets.rules import setup as sources
+from mulin.apps.sheets.rules import labels, titles
+from mulin.apps.sheets.rules.headings.contacts import drop_contacts_of_notice, propose_contacts_of_emergency_list
+from mulin.apps.sheets.rules.headings.guesses import is_guess
+from mulin.apps.sheets.rules.headings.households import (
+    drop_ambiguous_household_columns,
+    infer_person_or_household_rows,
+    propose_member_sources,
+)
+from mulin.apps.sheets.rules.headings.people_words import is_about_third_party
+from mulin.apps.sheets.rules.headings.proposals import propose_data_sources_for_fields
+from mulin.apps.sheets.rules.headings.records import map_form_fields_to_record_fields
+from mulin.apps.sheets.rules.headings.single_slots import FindFact
 from mulin.apps.sheets.rules.setup import (
+    AS_LABELLED,
+    BY_ROW,
+    EMPTY,
+    FACT,
+    IS,
+    SERIAL,
     FormSetup,
     RowMode,
     Slot,
@@ -48,8 +64,8 @@ _HOUSEHOLD_SIZE = re.compile("家庭.{0,3}(?:人口|人数|成员数)|人口数"
 _SUMMARY_WORD = re.compile("汇总|统计")  # summary, statistics
 _COUNTING_WORD = re.compile("数|计|人口|户|岁|其中")  # number, total, population, households, age, of which
 MONTH_DAYS = 30.44
-NAMES = (sources.FACT + "name", sources.FACT + "head_name")
-_IDENTIFYING_SOURCES = {*NAMES, sources.FACT + "id_number"}
+NAMES = (FACT + "name", FACT + "head_name")
+_IDENTIFYING_SOURCES = {*NAMES, FACT + "id_number"}
 
 
 def is_for_public_posting(opened: OpenForm, title: str) -> bool:
@@ -202,8 +218,8 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
     find_fact_key = partial(_find_fact_key, opened)
 
     # The first proposal reads each heading as a fact about a resident. Its result helps to infer the mode.
-    sources_by_heading = headings.propose_data_sources_for_fields(slots, find_fact_key)
-    sources_by_heading |= headings.propose_contacts_of_emergency_list(slots, title)
+    sources_by_heading = propose_data_sources_for_fields(slots, find_fact_key)
+    sources_by_heading |= propose_contacts_of_emergency_list(slots, title)
     record_type = _find_record_type_for_columns(opened, slots, default_to_first=mode == RowMode.RECORDS)
     if not mode:
         texts = " ".join((title, *opened.parsed.notes))
@@ -214,7 +230,7 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
         blanks = [slot for slot in all_slots if slot.blank]
         proposed_sources = _propose_sources_for_one_person(blanks, title, find_fact_key)
     elif mode == RowMode.RECORDS:  # the rows are records other than residents
-        proposed_sources = headings.map_form_fields_to_record_fields(slots, record_type) if record_type else {}
+        proposed_sources = map_form_fields_to_record_fields(slots, record_type) if record_type else {}
     elif mode == RowMode.COUNTS:
         proposed_sources = _propose_sources_for_counts(slots, sources_by_heading)
     else:
@@ -252,24 +268,19 @@ def _build_assignments(slots: Sequence[Slot], proposed_sources: dict[str, str], 
         elif mode == RowMode.RECORDS:
             is_unsure = False
         else:
-            is_unsure = headings.is_guess(slot, previous, proposed_sources)
+            is_unsure = is_guess(slot, previous, proposed_sources)
         assignments[slot.key] = SlotAssignment(proposed_sources[slot.key], guessed=is_unsure)
     return assignments
 
 
-def _propose_sources_for_one_person(blanks: Sequence[Slot], title: str, find: headings.FindFact) -> dict[str, str]:
-    proposed_sources = headings.drop_contacts_of_notice(
-        blanks, headings.propose_data_sources_for_fields(blanks, find), title
-    )
-    of_household = (
-        sources.FACT + "head_name" in proposed_sources.values()
-        and sources.FACT + "name" not in proposed_sources.values()
-    )
+def _propose_sources_for_one_person(blanks: Sequence[Slot], title: str, find: FindFact) -> dict[str, str]:
+    proposed_sources = drop_contacts_of_notice(blanks, propose_data_sources_for_fields(blanks, find), title)
+    of_household = FACT + "head_name" in proposed_sources.values() and FACT + "name" not in proposed_sources.values()
     if of_household:
-        proposed_sources = headings.drop_ambiguous_household_columns(blanks, proposed_sources)
+        proposed_sources = drop_ambiguous_household_columns(blanks, proposed_sources)
 
     is_about_family = of_household or bool(_FAMILY_WORD.search(title))
-    return proposed_sources | headings.propose_member_sources(blanks, find, of_household=is_about_family)
+    return proposed_sources | propose_member_sources(blanks, find, of_household=is_about_family)
 
 
 def _propose_sources_for_counts(slots: Sequence[Slot], by_heading: dict[str, str]) -> dict[str, str]:
@@ -282,18 +293,18 @@ def _propose_sources_for_counts(slots: Sequence[Slot], by_heading: dict[str, str
     reporting_unit_keys = {slot.key for slot in slots if _REPORTING_UNIT_LABEL.fullmatch(slot.label)}
     # If the form does not name its rows, Mulin must number each row and say which area it is about.
     must_name_rows = not any(slot.row_number for slot in slots)
-    row_naming_sources = {sources.SERIAL, sources.FACT + "community", sources.FACT + "grid", sources.FACT + "street"}
+    row_naming_sources = {SERIAL, FACT + "community", FACT + "grid", FACT + "street"}
 
     proposed = {}
     for key, heading_source in by_heading.items():
         if key in date_or_signature_keys:
-            proposed[key] = sources.EMPTY
+            proposed[key] = EMPTY
         elif must_name_rows and key in reporting_unit_keys:
-            proposed[key] = sources.FACT + "community"
+            proposed[key] = FACT + "community"
         elif must_name_rows and heading_source in row_naming_sources:
             proposed[key] = heading_source
         else:
-            proposed[key] = sources.AS_LABELLED
+            proposed[key] = AS_LABELLED
     return proposed
 
 
@@ -302,7 +313,7 @@ def _is_date_or_signature_blank(slot: Slot) -> bool:
     if not slot.blank:
         return False
     is_date = slot.blank.kind == "date" or slot.label.endswith("日期")
-    return is_date or headings.is_about_third_party(slot)
+    return is_date or is_about_third_party(slot)
 
 
 def _complete_sources_for_list(
@@ -314,12 +325,12 @@ def _complete_sources_for_list(
     proposed |= _propose_fields_from_saved_forms(opened, [slot for slot in columns if not proposed[slot.key]])
 
     if mode == RowMode.HOUSEHOLDS:
-        proposed = headings.drop_ambiguous_household_columns(columns, proposed)
+        proposed = drop_ambiguous_household_columns(columns, proposed)
     # If the sheet came with people already listed, a drop-down column that no fact fills is left to the worker, who
     # chooses its value for each row (`BY_ROW`).
     if opened.has_rows:
         choice_slots = (slot for slot in columns if slot.choices and slot.writable and not proposed.get(slot.key))
-        proposed |= {slot.key: sources.BY_ROW for slot in choice_slots}
+        proposed |= {slot.key: BY_ROW for slot in choice_slots}
     return proposed
 
 
@@ -338,7 +349,7 @@ def _infer_form_row_meaning(
     has_count_label = any(labels.parse_count_table_label(slot.heads[-1], vocabulary) for slot in count_like_slots)
 
     names_people = any(source in _IDENTIFYING_SOURCES for source in proposed.values())
-    names_people |= any(slot.heads[-1:] == ("姓名",) and not headings.is_about_third_party(slot) for slot in slots)
+    names_people |= any(slot.heads[-1:] == ("姓名",) and not is_about_third_party(slot) for slot in slots)
     if opened.layout.kind == "counts" or (has_count_label and not names_people):
         return RowMode.COUNTS
 
@@ -346,7 +357,7 @@ def _infer_form_row_meaning(
     # the members of a household only if the title speaks of families.
     if _FAMILY_WORD.search(opened.parsed.title):
         texts += "".join(slot.label for slot in slots)
-    return headings.infer_person_or_household_rows(proposed.values(), texts)
+    return infer_person_or_household_rows(proposed.values(), texts)
 
 
 def _asks_for_counts(opened: OpenForm, blanks: Sequence[Slot], proposed: dict[str, str]) -> bool:
@@ -377,9 +388,9 @@ def _find_record_type_for_columns(
     """
     record_types = row_sources.list_row_sources(opened.viewer)
     for record_type in record_types:
-        matched_fields = set(headings.map_form_fields_to_record_fields(slots, record_type).values())
-        matched_fields -= {sources.EMPTY, sources.SERIAL}
-        key_field = sources.FACT + record_type.key  # a record's fields take the same prefix as a resident's facts
+        matched_fields = set(map_form_fields_to_record_fields(slots, record_type).values())
+        matched_fields -= {EMPTY, SERIAL}
+        key_field = FACT + record_type.key  # a record's fields take the same prefix as a resident's facts
         if find_printed_record_key(opened, record_type):
             matched_fields.add(key_field)
         if key_field in matched_fields and len(matched_fields - {key_field}) >= 2:
@@ -399,7 +410,7 @@ def _list_tickable_slots(opened: OpenForm, slots: Sequence[Slot]) -> list[Slot]:
     }
     tickable_slots = []
     for slot in slots:
-        is_about_resident = slot.writable and slot.heads and not headings.is_about_third_party(slot)
+        is_about_resident = slot.writable and slot.heads and not is_about_third_party(slot)
         takes_tick_or_choice = (slot.column and slot.column.tick) or slot.choices
         if is_about_resident and (slot.key in keys_before_size or takes_tick_or_choice):
             tickable_slots.append(slot)
@@ -422,9 +433,9 @@ def _propose_data_for_tick_columns(opened: OpenForm, unassigned_slots: Sequence[
         asks_for_figure = measure is not None and measure.households is not None
         conditions = measure.conditions if measure and not asks_for_figure else ()
         if len(conditions) == 1 and conditions[0].key in {"sex", "age"}:
-            proposed_sources[slot.key] = f"{sources.IS}{conditions[0]}"
+            proposed_sources[slot.key] = f"{IS}{conditions[0]}"
         elif slot.heads[-1] == "年龄段" and slot.choices:
-            proposed_sources[slot.key] = sources.FACT + "age"
+            proposed_sources[slot.key] = FACT + "age"
 
     return proposed_sources
 
@@ -432,9 +443,7 @@ def _propose_data_for_tick_columns(opened: OpenForm, unassigned_slots: Sequence[
 def _propose_fields_from_saved_forms(opened: OpenForm, unassigned_slots: Sequence[Slot]) -> dict[str, str]:
     """Return the resident fields that workers chose for these headings in other forms, where all agreed."""
     wanted_keys = {
-        slot.key
-        for slot in unassigned_slots
-        if slot.writable and slot.heads and not headings.is_about_third_party(slot)
+        slot.key for slot in unassigned_slots if slot.writable and slot.heads and not is_about_third_party(slot)
     }
     # A slot whose heading names a fact was left unassigned on purpose. For example, a bare 电话 after another person's
     # name is that person's telephone. What the same heading meant in other forms must not override this.
