@@ -32,6 +32,7 @@ from mulin.apps.voice.actions.tickets import HotlineTicket
 from mulin.apps.voice.desk import matter_forms
 from mulin.apps.voice.models import Commitment, Matter, Round, Voice
 from mulin.apps.voice.personal_data import erase_voice
+from mulin.apps.voice.queries.similar import find_similar_items
 from mulin.core.dates import ZONE
 from mulin.core.exports.row_sources import RowQuery
 from mulin.core.gate import SYSTEM, Viewer
@@ -352,6 +353,55 @@ def record_voice_made_confidential_later(world: World) -> Voice:
     receipt = intake.record_voice(speaker=intake.Speaker(person=world.wang), by=world.worker, now=NOON, **fields)
     ticket = HotlineTicket("DH02", confidential=True)
     return tickets.correct_hotline_ticket(number=receipt.voice.thread.number, ticket=ticket, by=world.worker, now=NOON)
+
+
+def test_search_results_mask_a_caller_made_confidential_later(world: World) -> None:
+    number = record_voice_made_confidential_later(world).thread.number
+    intake.add_voice_supplement(number=number, words="王桂芳又来电", by=world.worker, now=NOON)
+    worker = signed_in("gh-worker", "worker", world.gh)
+
+    page = worker.get(reverse("search", query={"q": "楼上搭建"})).text
+
+    assert "***说" in page
+    assert "***又来电" in page
+    assert "王桂芳" not in page
+
+
+@pytest.mark.parametrize(
+    ("added_words", "task_type", "expected"),
+    [
+        ("", "voice.waiting", "***说楼上搭建"),
+        ("请回电王桂芳 000 0000 1001", "voice.later_words", "请回电*** ***"),
+        ("王桂芳家楼道里煤气味很重", "voice.danger", "***家楼道里煤气味很重"),
+    ],
+)
+def test_tasks_mask_a_caller_made_confidential_later(
+    world: World, added_words: str, task_type: str, expected: str
+) -> None:
+    number = record_voice_made_confidential_later(world).thread.number
+    if added_words:
+        accept_ticket(world, number)
+        intake.add_voice_supplement(number=number, words=added_words, by=Viewer(slips=frozenset({number})), now=NOON)
+
+    [task] = tasks.list_open_tasks(world.worker, now=NOON, only=task_type)
+
+    assert task.text == expected
+
+
+def test_a_task_quotes_an_ordinary_caller_unchanged(world: World) -> None:
+    record_ticket(world, name="王桂芳", words='王桂芳说"楼上搭建"')
+
+    [task] = tasks.list_open_tasks(world.worker, now=NOON, only="voice.waiting")
+
+    assert task.text == '王桂芳说"楼上搭建"'
+
+
+def test_similar_requests_mask_a_caller_made_confidential_later(world: World) -> None:
+    record_voice_made_confidential_later(world)
+
+    [item] = find_similar_items("王桂芳说楼上搭建", viewer=world.worker, path=world.gh.path, now=NOON)
+
+    assert "".join(piece.text for piece in item.pieces) == "***说楼上搭建"
 
 
 def test_the_split_form_masks_a_caller_made_confidential_later(world: World) -> None:

@@ -18,6 +18,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.voice.models import Correction, Voice
 from mulin.apps.voice.queries.urgency import list_voices_to_attend
 from mulin.apps.voice.queries.voices import PROBLEM_PLACE_PATH
+from mulin.apps.voice.task_quotes import mask_task_quote, select_quote
 from mulin.core.access.models import TakenTask
 from mulin.core.access.task_assignment import compute_task_hash
 from mulin.core.gate import Viewer
@@ -64,7 +65,8 @@ def _build_task_type(name: str, since: str, **options: Any) -> tasks.TaskType:
     return tasks.TaskType(
         name=f"voice.{name}",
         day=since,
-        text=_select_words_since(since),
+        text=select_quote(_select_words_since(since)),
+        refine=mask_task_quote,
         key="thread__number",
         url=lambda number: reverse("voice:voice_desk", args=[number]),
         place=PROBLEM_PLACE_PATH,

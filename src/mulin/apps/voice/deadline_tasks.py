@@ -23,6 +23,7 @@ from mulin.apps.voice.models import Assistance, Commitment, Matter, Voice
 from mulin.apps.voice.queries import task_bars, tickets, voices
 from mulin.apps.voice.queries.assistance import list_open_assistance
 from mulin.apps.voice.rules.matter import LIVE, Phase
+from mulin.apps.voice.task_quotes import mask_task_quote, select_quote
 from mulin.core.dates import ZONE, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records import tasks
@@ -132,7 +133,8 @@ def register_deadline_tasks() -> None:
             rows=_list_voices_awaiting_triage,
             day=tasks.build_last_second_expression("due_at"),
             hourly=True,
-            text="words__text",
+            text=select_quote("words__text"),
+            refine=mask_task_quote,
             key="thread__number",
             url=partial(_build_task_url, "voice_desk", "open"),
             pile_url=lambda: reverse("voice:pile"),

@@ -30,7 +30,7 @@ from mulin.apps.surveys.models import Survey
 from mulin.apps.voice import search as voice_search
 from mulin.apps.voice.models import Correction, Matter, Voice
 from mulin.apps.voice.queries.emergency_phones import DangerAdvice, build_danger_advice
-from mulin.apps.voice.queries.voices import match_speaker_phone, match_unregistered_speaker
+from mulin.apps.voice.queries.voices import MASKING_COLUMNS, match_speaker_phone, match_unregistered_speaker
 from mulin.apps.voice.rules.danger import detect_danger
 from mulin.apps.voice.rules.matter import Phase
 from mulin.core import gate
@@ -109,7 +109,7 @@ def _build_matter_search_hit(matter: Matter, spellings: Sequence[str]) -> Search
 
 
 def _search_voices(viewer: Viewer, words: str) -> QuerySet[Voice]:
-    voices = Voice.objects.select_related("thread", "words", "place").only(*VOICE_FIELDS)
+    voices = Voice.objects.select_related("thread", "words", "place").only(*VOICE_FIELDS, *MASKING_COLUMNS)
     voices = voices.prefetch_related(Prefetch("corrections", Correction.objects.select_related("words").order_by("pk")))
 
     phone = phones.parse_phone_search(words)
@@ -145,7 +145,8 @@ def _build_voice_search_hit(voice: Voice, spellings: Sequence[str]) -> SearchHit
     details = (voice.get_state_display(), voice.get_channel_display(), str(voice.place.title), day(voice.heard_at))
     url = reverse("voice:voice_desk", args=[voice.thread.number])
     heading = [ExcerptPart(voice.thread.number, found=False)]
-    return SearchHit(url, head=heading, text=build_search_excerpt(text, spellings), details=details)
+    excerpt = build_search_excerpt(voice.hide_caller_details(text), spellings)
+    return SearchHit(url, head=heading, text=excerpt, details=details)
 
 
 def _search_people(viewer: Viewer, words: str) -> QuerySet[Person]:

@@ -147,7 +147,10 @@ class Voice(models.Model):
     @property
     def shown_words(self) -> str:
         """Return the words for a staff page, without the name of a caller who was marked confidential later."""
-        text = self.words.text
+        return self.hide_caller_details(self.words.text)
+
+    def hide_caller_details(self, text: str) -> str:
+        """Return a text for a staff page, without a confidential caller's own name and telephone."""
         return redact_caller_details(text, self.speaker_name, self.speaker_phone) if self.confidential else text
 
     @property

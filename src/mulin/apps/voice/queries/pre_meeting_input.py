@@ -24,4 +24,4 @@ def list_pre_meeting_voices(meeting: Meeting, viewer: Viewer) -> Iterator[PreMee
     voices = Voice.objects.filter(source_key__in=kind_by_key, words__shredded_at=None).exclude(state__in=Voice.GONE)
     for voice in gate.filter_visible(voices, viewer, "read").select_related("thread", "words").order_by("pk"):
         url = reverse("voice:voice_desk", args=[voice.thread.number])
-        yield PreMeetingInput(kind_by_key[voice.source_key], voice.words.text, url)
+        yield PreMeetingInput(kind_by_key[voice.source_key], voice.shown_words, url)

@@ -131,7 +131,7 @@ def find_similar_items(
         # A scored voice was loaded above. A scored matter is missing if it is closed or hidden from the viewer.
         record = matters.get(thread) if kind == "matter" else voices[thread]
         if record is not None and record.thread.number != without:
-            shown_text = record.title if isinstance(record, Matter) else record.words.text
+            shown_text = record.title if isinstance(record, Matter) else record.shown_words
             pieces = split_excerpt_for_highlighting(shown_text, find_shared_spans(text, shown_text))
             items.append(SimilarItem(kind, record, pieces, score))
     return _pick_best_items(items, most)

@@ -43,7 +43,7 @@ _MAX_REPLIES_SHOWN = 3
 _MAX_RECENT_VOICES = 5
 TITLE_COLUMNS = ("thread__number", "thread__title")
 SPLIT_FORM_COLUMNS = ("thread__number", "words__text", "place__kind", "place__name", "place__name_en")
-_MASKING_COLUMNS = ("confidential", "speaker_name", "speaker_phone")  # read by `Voice.shown_words`
+MASKING_COLUMNS = ("confidential", "speaker_name", "speaker_phone")  # read by `Voice.shown_words`
 PROBLEM_PLACE_PATH = Coalesce("spot__path", "place_path")  # where it is, else where the speaker lives
 
 
@@ -130,7 +130,7 @@ def list_splittable_voices(matter: Matter) -> list[Voice]:
     off, so only voices whose thread has no matter are returned.
     """
     voices = Voice.objects.filter(links__matter=matter, links__undone_at=None, thread__matter=None)
-    voices = voices.select_related("thread", "words", "place").only(*SPLIT_FORM_COLUMNS, *_MASKING_COLUMNS)
+    voices = voices.select_related("thread", "words", "place").only(*SPLIT_FORM_COLUMNS, *MASKING_COLUMNS)
     return list(voices.order_by("pk")[:_MAX_SPLITTABLE_VOICES])
 
 

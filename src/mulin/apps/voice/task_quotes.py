@@ -1,0 +1,30 @@
+"""A resident's words as the text of a task, without a confidential caller's name and telephone.
+
+A task's text is read from a single column, but masking needs Python: a telephone may be written with spaces. So a type
+of task gives `select_quote(...)` as its `text`, and `mask_task_quote` as its `refine`, which turns that into the words.
+"""
+
+from __future__ import annotations
+
+import json
+from dataclasses import replace
+from datetime import date
+
+from django.db.models.functions import JSONObject
+
+from mulin.apps.voice.rules.tickets import redact_caller_details
+from mulin.core.records.tasks import Column, Task
+
+
+def select_quote(words: Column) -> JSONObject:
+    """Select some words of a voice together with the caller's details that may have to be masked in them."""
+    return JSONObject(words=words, confidential="confidential", name="speaker_name", phone="speaker_phone")
+
+
+def mask_task_quote(task: Task, _today: date) -> Task:
+    """Return a task whose text came from `select_quote`, with only the words that staff may read as its text."""
+    quote = json.loads(task.text)
+    words = quote["words"]
+    if quote["confidential"]:
+        words = redact_caller_details(words, quote["name"], quote["phone"])
+    return replace(task, text=words)
