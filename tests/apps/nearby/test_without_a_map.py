@@ -19,6 +19,7 @@ from mulin.core.places.models import Facility, Place
 from mulin.core.records import checks
 from tests import street_map
 from tests.browsers import signed_in
+from tests.engines.typeset.pdf_text import extract_pdf_text
 from tests.world import NOON, World, build_world, later
 
 pytestmark = pytest.mark.django_db
@@ -98,6 +99,36 @@ def test_poster_is_printed_with_a_long_description_of_a_home_service(world: Worl
 
     assert response.status_code == 200
     assert response["Content-Type"] == "application/pdf"
+    assert "送餐上门" * 9 + "送餐上…" in extract_pdf_text(response.content)
+
+
+def test_english_poster_cuts_no_word_and_keeps_to_one_page(world: World) -> None:
+    street_map.build_street_map(world.gh)
+    for description in (
+        "Dressings, blood pressure and injections at home",
+        "Haircuts for older people who cannot leave home",
+        "Plumbing, power, windows, cleaning",
+        "Collects prescriptions and brings them to the door",
+        "Brings lunch and supper to the door on weekdays, including vegetarian meals",
+    ):
+        HomeService.objects.create(
+            place_path=world.gh.path,
+            name="桂花服务社",
+            does="上门服务",
+            does_en=description,
+            phone="000-0000-0801",
+            source="电话核实",
+            starts_on=date(2020, 1, 1),
+        )
+    visitor = Client()
+    visitor.cookies["language"] = "en"
+
+    response = visitor.get(get_building_url("sheet_pdf"))
+
+    text = extract_pdf_text(response.content).replace(" ", "")  # the spaces at line ends are not drawn
+    assert "cannotleavehome" in text
+    assert "onweekdays,including…" in text
+    assert "page1of1" in text
 
 
 def test_hours_and_papers_are_kept_without_a_map(worker: Client) -> None:

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import math
+import textwrap
 from collections.abc import Sequence
 from datetime import date
 
 from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
-from django.utils.text import Truncator
 from django.utils.translation import gettext as _
 
 from mulin.apps.nearby.models import HomeService
@@ -22,7 +22,18 @@ from mulin.core.places.queries import choose_duty_phone, find_community_of_path,
 from mulin.engines import typeset
 
 MAX_HOME_SERVICES = 5
-_MAX_SERVICE_LENGTH = 40  # the longest name that `typeset.Facts` takes
+_MAX_CHINESE_SERVICE_LENGTH = 40
+_MAX_ENGLISH_SERVICE_LENGTH = 60
+
+
+def _shorten_service_description(description: str) -> str:
+    """Cut a long description after a whole word; Chinese has no spaces and is cut at the limit."""
+    max_length = _MAX_ENGLISH_SERVICE_LENGTH if is_english_active() else _MAX_CHINESE_SERVICE_LENGTH
+    if len(description) <= max_length:
+        return description
+
+    first_line = textwrap.wrap(description, width=max_length - len("…"))[0]
+    return f"{first_line}…"
 
 
 def _build_walking_time_poster_row(nearest: NearestFacility) -> list[str]:
@@ -89,7 +100,7 @@ def _render_poster_pdf(
     parts: list[typeset.Block] = [table]
     if home_services:
         service_lines = [
-            (Truncator(service.work).chars(_MAX_SERVICE_LENGTH), f"{service.title} {service.phone}")
+            (_shorten_service_description(service.work), f"{service.title} {service.phone}")
             for service in home_services[:MAX_HOME_SERVICES]
         ]
         parts += [typeset.Heading(_("上门服务")), typeset.Facts(service_lines)]
@@ -118,6 +129,7 @@ def _render_poster_pdf(
         phone=choose_duty_phone(community, subdistrict),
         link=request.build_absolute_uri(reverse("nearby:building", args=[place.uuid])),
         scan=scan_hint,
+        dense=True,
         english=is_english_active(),
     )
     return render_pdf_response("poster", poster, file=f"walk-{place.code}", place_path=place.path, discloses=NOBODY)

@@ -31,7 +31,7 @@ class Facts:
         if not self.rows:
             raise BadSheet("名目", "不能为空")
         for name, value in self.rows:
-            document.validate_text("名目", name, most=40)
+            document.validate_text("名目", name, most=120)
             document.validate_text(name, value, most=2_000, needed=False)
 
 
