@@ -8,9 +8,12 @@ from datetime import timedelta
 import lxml.html
 import pytest
 from django.test import Client
+from django.urls import reverse
 from django.utils import timezone
 
 from mulin.apps.culture.actions import sign_ups
+from mulin.apps.voice.actions import intake, matters
+from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.models import Voice
 from mulin.core.dates import ZONE
 from mulin.core.gate import SYSTEM
@@ -370,3 +373,32 @@ def test_only_ticked_messages_are_stored_with_speaker_time_and_screenshot(world:
     assert f"已登记：{voices[0].thread.number}" in second_preview.form.text_content()
     second_preview.send(take1="on", person1=second_preview.find_option("person1", "何秀英"))
     assert Voice.objects.latest("pk").speaker.name == "何秀英"
+
+
+def test_a_chats_screenshot_is_shown_to_workers_and_not_to_the_unit(world: World, worker: Client) -> None:
+    now = timezone.now()
+    screenshot = io.BytesIO(build_jpeg())
+    screenshot.name = "截图.jpg"
+    text = f"何秀英\n{now - timedelta(days=2):%Y年%m月%d日} 20:00\n楼道灯坏了"
+    Preview(worker, "/desk/say/chat/", text, community=world.gh.path).send(take0="on", photos=screenshot)
+    screenshot_uuid = Attachment.objects.get().uuid
+
+    number = Voice.objects.get().thread.number
+    wording = {"title": "灯不亮", "description": "灯不亮", "category": "shared", "klass": "ordinary"}
+    matters.open_matter(number=number, ask=world.property, by=world.worker, now=now, **wording)
+    intake.add_voice_supplement(
+        number=number, words="还没修", photos=[Photo(build_jpeg())], by=world.worker, now=now + timedelta(minutes=1)
+    )
+    added_photo_url = reverse("voice:her_photo", args=[Attachment.objects.get(role="added").uuid])
+    screenshot_url = reverse("voice:her_photo", args=[screenshot_uuid])
+    unit = signed_in("unit-gh-property", None, world.gh)
+
+    unit_page = unit.get(reverse("voice:unit_matter", args=[number])).text
+    assert added_photo_url in unit_page
+    assert screenshot_url not in unit_page
+    assert unit.get(added_photo_url).status_code == 200
+    assert unit.get(screenshot_url).status_code == 404
+    assert unit.get(reverse("photo", args=[screenshot_uuid])).status_code == 404
+
+    assert screenshot_url in worker.get(reverse("voice:matter_desk", args=[number], query={"show": "photos"})).text
+    assert worker.get(screenshot_url).status_code == 200

@@ -22,10 +22,14 @@ _LONGEST_CAPTION = 200  # characters
 
 @dataclass(frozen=True)
 class Photo:
-    """An uploaded photo or document with its caption."""
+    """An uploaded photo or document with its caption.
+
+    A screenshot of a group chat (`is_chat_screenshot`) shows other residents' names and words, so no unit sees it.
+    """
 
     data: bytes
     caption: str = ""
+    is_chat_screenshot: bool = False
 
 
 def read_uploaded_photos(data: Mapping[str, Any]) -> list[Photo]:
@@ -45,10 +49,10 @@ def store_resident_photos(thread: Thread, photos: Sequence[Photo], *, role: str,
         message = ngettext("每次最多上传 %(n)s 张照片。", "每次最多上传 %(n)s 张照片。", MAX_PHOTOS)
         raise Refusal(message % {"n": MAX_PHOTOS})
 
-    stored = [
-        attachments.create_attachment(thread, photo.data, role=role, audience=Attachment.STAFF, now=now)
-        for photo in photos
-    ]
+    stored = []
+    for photo in photos:
+        audience = Attachment.WORDS if photo.is_chat_screenshot else Attachment.STAFF
+        stored.append(attachments.create_attachment(thread, photo.data, role=role, audience=audience, now=now))
     return {"photos": [attachment.sha256 for attachment in stored]} if stored else {}
 
 

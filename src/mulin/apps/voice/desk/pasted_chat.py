@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Any
 
@@ -71,7 +71,7 @@ class ChatForm(PasteForm):
     )
     photos = PhotosField(
         label=gettext_lazy("截图"),
-        help_text=gettext_lazy("将附在本次登记的每条诉求上，承办单位可见。请先裁掉昵称、头像和他人的发言。"),
+        help_text=gettext_lazy("将附在本次登记的每条诉求上，承办单位不可见。请先裁掉昵称、头像和他人的发言。"),
         required=False,
         most=photos.MAX_PHOTOS,
     )
@@ -151,7 +151,7 @@ def _record_ticked_messages(form: ChatForm, by: Viewer, now: datetime) -> list[s
     reports = form.list_reports()
     require(reports, _("请勾选要登记的消息。"))
 
-    screenshots = photos.read_uploaded_photos(data)
+    screenshots = [replace(photo, is_chat_screenshot=True) for photo in photos.read_uploaded_photos(data)]
     with write_to_register(by=by, now=now):
         for index, rows in enumerate(reports):
             first = rows[0]

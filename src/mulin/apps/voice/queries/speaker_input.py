@@ -176,10 +176,13 @@ def _build_supplement_querysets() -> tuple[QuerySet[Any, Any], ...]:
     return evaluations, additions, photos, recordings
 
 
-def _load_supplement_rows(voices: Iterable[int], matter: int | None) -> list[_SupplementRow]:
+def _load_supplement_rows(voices: Iterable[int], matter: int | None, *, staff: bool) -> list[_SupplementRow]:
     """Return the latest additions to these voices, and their evaluations of the matter, in one query."""
     voice_ids = list(voices)
     evaluations, additions, photos, recordings = _build_supplement_querysets()
+    if not staff:
+        photos = photos.exclude(audience=Attachment.WORDS)  # screenshots of a group chat
+
     rows = evaluations.filter(voice__in=voice_ids, matter=matter).union(
         additions.filter(voice__in=voice_ids),
         photos.filter(thread__voice__in=voice_ids),
@@ -308,7 +311,7 @@ def _build_voice_supplements(
     if not shown_ids:
         return
 
-    rows = _load_supplement_rows(shown_ids, matter.pk if matter else None)
+    rows = _load_supplement_rows(shown_ids, matter.pk if matter else None, staff=staff)
     # A recording identifies its speaker, so a unit never gets it.
     recordings = [row for row in rows if row.kind == "aloud" and staff]
     unclaimed = _UnclaimedFiles(rows, recordings)

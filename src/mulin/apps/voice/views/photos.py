@@ -15,9 +15,12 @@ from mulin.core.records.models import Attachment
 from mulin.core.web.pages import Request, declare_page_access
 
 
-def _may_see_voice_photo(viewer: Viewer, voice: Voice) -> bool:
+def _may_see_voice_photo(viewer: Viewer, voice: Voice, photo: Attachment) -> bool:
     if gate.has_permission(viewer, "read", voice):
         return True
+    if photo.audience == Attachment.WORDS:  # such as a screenshot of a group chat, which is not for the unit
+        return False
+
     matter = Matter.objects.filter(links__voice=voice, links__undone_at=None).select_related("holder").first()
     if matter is None or voice.state in Voice.GONE:
         return False
@@ -34,7 +37,7 @@ def serve_resident_photo(request: Request, uuid: str) -> HttpResponse:
 
     voices = Voice.objects.select_related("thread", "speaker", "speaker_group")
     voice = voices.filter(thread=attachment.thread_id).first()
-    if voice is None or not _may_see_voice_photo(viewer, voice):
+    if voice is None or not _may_see_voice_photo(viewer, voice, attachment):
         raise Http404
     # Only local staff still see a photo that was removed.
     if attachment.role == REPLACED_PHOTO and not viewer.can("voice.read", voice.place_path):
