@@ -328,6 +328,15 @@ def test_an_article_and_a_group_post_name_nobody(street: NewStreet) -> None:
     assert "贺敏" not in article.words
 
 
+def test_the_writer_of_an_article_is_told_to_check_it_for_names(street: NewStreet) -> None:
+    page = street.write_up(category="activity", title="看望王奶奶", names="贺敏", **{"note-0": "老周送来了饺子。"})
+
+    form = page.follow("写成报道")
+
+    assert "不含姓名" not in form.text
+    assert "标题和其余内容仍可能有姓名，请在草稿中核对。" in form.text
+
+
 def test_erasing_a_person_takes_her_name_out_of_the_notes(street: NewStreet) -> None:
     street.write_up(names="贺敏", agreed="由贺敏汇总。", **{"note-0": "贺敏讲了一课。"})
     (store,) = (store for store in list_personal_data_stores() if store.name == "worklog")
