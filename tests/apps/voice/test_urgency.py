@@ -27,6 +27,7 @@ from mulin.core.groups.models import Group, GroupKind
 from mulin.core.jobs.models import Job
 from mulin.core.jobs.running import run_next_job
 from mulin.core.records import tasks
+from mulin.core.records.sealed_texts import erase_sealed_text
 from tests import sounds
 from tests.apps.voice.intake_channels import DOORS, Door, OfficialAccount, Program
 from tests.browsers import signed_in
@@ -356,6 +357,31 @@ def test_a_resident_who_disagrees_after_acceptance_reads_no_staff_words(world: W
 
     assert "可以重新受理" not in page
     assert "这件事已进入下一步办理，不能重新选择。如有其他情况，请补充说明。" in page
+
+
+@pytest.mark.parametrize(
+    ("change", "expected"),
+    [
+        ("withdrawn", "该反映已撤回。"),
+        ("mistake", "该反映因录入有误已撤销。"),
+        ("words erased", "这条反映已不能重新办理。如有疑问，请联系社区。"),
+    ],
+)
+def test_a_resident_who_disagrees_on_a_stale_receipt_reads_no_staff_words(
+    world: World, change: str, expected: str
+) -> None:
+    resident = Client()
+    number, _page = say_online(world, resident, LAMP)
+    intake.answer_voice_directly(number=number, text="请找物业", by=world.worker, now=timezone.now())
+    if change == "words erased":
+        erase_sealed_text(Voice.objects.get().words, now=timezone.now())
+    else:
+        Voice.objects.update(state=change)
+
+    page = resident.post(f"/slip/{number}/disagree/", follow=True).text
+
+    assert "可以重新受理" not in page
+    assert expected in page
 
 
 @pytest.mark.parametrize("is_referred", [False, True])

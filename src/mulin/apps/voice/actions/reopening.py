@@ -8,12 +8,17 @@ from datetime import datetime
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions.intake import FIRST_RESPONSE_TIME
-from mulin.apps.voice.actions.locking import get_represented_speaker, lock_voice, require_speaker_or_worker
+from mulin.apps.voice.actions.locking import (
+    get_represented_speaker,
+    lock_voice,
+    require_active_voice,
+    require_speaker_or_worker,
+)
 from mulin.apps.voice.models import Voice
 from mulin.core.gate import Viewer
 from mulin.core.notifications.actions import cancel_notifications_about
 from mulin.core.records.writing import EntryData, RegisterWriter, write_to_register
-from mulin.core.refusals import Refusal
+from mulin.core.refusals import Refusal, require
 
 
 def return_voice_to_waiting(
@@ -35,15 +40,21 @@ def return_voice_to_waiting(
     return entry
 
 
+def _require_answer_open_to_disagreement(voice: Voice) -> None:
+    """Refuse, in words for a resident, if the report has moved on since its receipt page was shown."""
+    require_active_voice(voice)
+    if voice.state == Voice.State.LINKED:
+        raise Refusal(_("这件事已进入下一步办理，不能重新选择。如有其他情况，请补充说明。"))
+    require(voice.can_return_to_waiting, _("这条反映已不能重新办理。如有疑问，请联系社区。"))
+
+
 def disagree_with_answer(*, number: str, by: Viewer, now: datetime) -> Voice:
     """Record that a speaker does not accept the answer or referral; pressing twice changes nothing."""
     with write_to_register(by=by, now=now) as writer:
         voice = lock_voice(number)
         require_speaker_or_worker(by, voice)
-        if voice.state == Voice.State.LINKED:  # accepted since the speaker's page was shown
-            raise Refusal(_("这件事已进入下一步办理，不能重新选择。如有其他情况，请补充说明。"))
-
         if voice.state != Voice.State.WAITING:
+            _require_answer_open_to_disagreement(voice)
             speaker = get_represented_speaker(by, voice)
             return_voice_to_waiting(writer, voice, {"disagreed": True}, on_behalf_of=speaker)
             cancel_notifications_about(number=number, about=number, now=now)  # they would repeat that answer
