@@ -7,18 +7,15 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from mulin.engines.workbook.book import Workbook
 from mulin.engines.workbook.copies import NOT_XML
-from mulin.engines.workbook.detection import (
-    detect_sheet_layout,
-    list_fillable_fields_outside_table,
-    list_single_person_form_cells,
-    read_form,
-)
+from mulin.engines.workbook.detection import detect_sheet_layout, read_form
 from mulin.engines.workbook.labels import find_fillable_form_fields, plan_edits_to_fill_form
 from mulin.engines.workbook.layout import Document, Filled, Layout, ListUpdate, Problem, ReadBackError
 from mulin.engines.workbook.package import BadWorkbookError, OfficePackage
 from mulin.engines.workbook.removal import erase_links_and_comments
 from mulin.engines.workbook.sheet import Value
+from mulin.engines.workbook.single_person_forms import list_single_person_form_cells
 from mulin.engines.workbook.slots import Answer, apply_text_edits
+from mulin.engines.workbook.table_layout import list_fillable_fields_outside_table
 from mulin.engines.workbook.table_writer import TableWriter, Values
 from mulin.engines.workbook.word import WordFile
 from mulin.engines.workbook.word_sheets import build_workbook_of_tables, copy_sheet_into_document, list_word_sheets
