@@ -25,7 +25,8 @@ HALF_WIDTH = re.compile(r"[\u3400-\u9fff][,;:!?()]|[,;:!?()][\u3400-\u9fff]")  #
 FULL_WIDTH = re.compile(r"[\u3000-\u3002\u3008-\u301f\uff00-\uffef]")  # Chinese punctuation
 REGEX_SYNTAX = re.compile(r"\(\?|\\")
 MARKUP = re.compile(r"\{#.*?#\}|\{[{%].*?[%}]\}|<[^>]*>")  # {# #}, {{ }}, {% %} and HTML tags
-PATTERN_MODULE = "src/mulin/apps/voice/rules/danger_words.py"  # nothing but parts of regular expressions
+# These hold nothing but parts of regular expressions.
+PATTERN_PATHS = ("src/mulin/apps/voice/rules/danger_words.py", "src/mulin/apps/voice/rules/danger_signs/")
 HALF_WIDTH_EXCEPTIONS = {"社区(村)"}  # a column heading in other people's tables
 # In a template: {% translate "text" context "word" %}, or _("text") as an argument.
 TAG = re.compile(
@@ -137,7 +138,7 @@ def test_punctuation_is_full_width_in_chinese_and_half_width_in_english(nodes: N
     for location, text in [*list_python_strings(nodes), *list_file_lines(), *message_ids]:
         if not HALF_WIDTH.search(text) or text in HALF_WIDTH_EXCEPTIONS:
             continue
-        is_regex = REGEX_SYNTAX.search(text) or location.startswith(PATTERN_MODULE)
+        is_regex = REGEX_SYNTAX.search(text) or location.startswith(PATTERN_PATHS)
         if not is_regex:
             half_width_texts.append(f"{location} {text}")
 
