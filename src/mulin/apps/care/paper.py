@@ -7,8 +7,10 @@ from datetime import date
 from io import BytesIO
 from posixpath import commonpath
 
+from django.db.models import prefetch_related_objects
 from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
+from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 from PIL import Image, ImageOps
@@ -21,6 +23,7 @@ from mulin.core.exports.disclosure import Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.i18n.language import format_short_date, is_english_active
 from mulin.core.people.models import Person
+from mulin.core.people.queries import get_phone_for_calls
 from mulin.core.places.models import Place
 from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict, format_full_address
 from mulin.core.records.models import Attachment
@@ -70,6 +73,7 @@ def _build_pair_disclosure(pairs: Sequence[Pair], purpose: str) -> Disclosure:
 
 def render_pair_letters(pairs: Sequence[Pair], assessments: Mapping[int, Assessment], *, today: date) -> HttpResponse:
     """Render a letter to each side of every pair; the helper's shows the address only once both have agreed."""
+    prefetch_related_objects(pairs, "person__consents", "helper__person__consents")
     letters = [
         letter for pair in pairs for letter in _build_letters_for_pair(pair, assessments.get(pair.person_id), today)
     ]
@@ -123,8 +127,12 @@ def _build_letters_for_pair(pair: Pair, assessment: Assessment | None, today: da
     ]
 
 
+def _format_phone(person: Person) -> str:
+    return get_phone_for_calls(person, now=timezone.now()) or "—"
+
+
 def _get_letter_placeholders(person: Person, needs_text: str) -> dict[str, str]:
-    return {"name": person.name, "what": needs_text, "phone": person.phone or "—"}
+    return {"name": person.name, "what": needs_text, "phone": _format_phone(person)}
 
 
 def render_visit_report_forms(request: HttpRequest, pairs: Sequence[Pair]) -> HttpResponse:
@@ -171,7 +179,7 @@ def render_door_card(
         for contact in contacts
     ]
     for helper in helpers:
-        lines = [helper.person.phone or "—", _("、").join(map(str, helper.when))]
+        lines = [_format_phone(helper.person), _("、").join(map(str, helper.when))]
         faces.append(typeset.Face(helper.person.name, _("您的帮扶人"), lines, _crop_portrait(helper)))
 
     face_blocks = [typeset.Faces(faces)] if faces else []

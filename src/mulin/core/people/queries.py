@@ -17,7 +17,7 @@ from mulin.core.parsing import normalize_input
 from mulin.core.people import consent, phone
 from mulin.core.people import search as people_search
 from mulin.core.people.consent import ConsentFacts, DelegationTerms, GivenConsent
-from mulin.core.people.models import DataRequest, Merge, Person
+from mulin.core.people.models import DataRequest, Merge, Person, Purpose
 from mulin.core.people.phone import mask_phone
 from mulin.core.places import address
 from mulin.core.places.models import Kind, Place
@@ -366,6 +366,17 @@ def has_consented(person: Person, purpose: str, *, now: datetime, subject: str =
 def has_withdrawn_consent(person: Person, purpose: str, *, now: datetime, subject: str = "") -> bool:
     """Return whether a person withdrew consent to a purpose and has no valid consent to it left."""
     return consent.is_consent_withdrawn(load_person_consent_data(person), purpose, subject, now)
+
+
+def get_phone_for_calls(person: Person, *, now: datetime) -> str:
+    """Return a person's telephone number, or "" if the person has withdrawn consent to calls.
+
+    Prefetch `consents` for a list of people. Then only those who have ever withdrawn it cost further queries.
+    """
+    has_ever_withdrawn = any(given.purpose == Purpose.CONTACT and given.withdrawn_at for given in person.consents.all())
+    if has_ever_withdrawn and has_withdrawn_consent(person, Purpose.CONTACT, now=now):
+        return ""
+    return person.phone
 
 
 def needs_guardian_consent(person: Person, *, now: datetime) -> bool:

@@ -14,6 +14,7 @@ from mulin.apps.care.models import Pair, Visit
 from mulin.core.access.actions.access_log import write_access_log_rows
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
+from mulin.core.people.queries import get_phone_for_calls
 from mulin.core.workbench import ActionSubject, Cell, Link
 
 PURPOSE = gettext_noop("安排结对和走访")
@@ -51,7 +52,14 @@ def build_row_access_logger(
 
 def build_phone_cell(person: Person) -> Cell:
     """Build a table cell that links a person's phone number; the list must log the access itself."""
-    return Cell(person.phone, href=f"tel:{person.phone}") if person.phone else Cell(_("未留电话"))
+    if not person.phone:
+        return Cell(_("未留电话"))
+
+    phone = get_phone_for_calls(person, now=timezone.now())
+    if not phone:
+        message = _("%(name)s已撤回电话联系授权，号码不再显示。如本人重新同意，请先登记授权。")
+        return Cell(message % {"name": person.name})
+    return Cell(phone, href=f"tel:{phone}")
 
 
 def build_pair_action_page_header(pair: Pair, viewer: Viewer, visit: Visit | None = None) -> ActionSubject:

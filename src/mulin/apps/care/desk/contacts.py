@@ -161,7 +161,7 @@ def list_contact_requests(request: Request) -> HttpResponse:
         title=gettext_lazy("待回电"),
         subtitle=_("超过一天未回电的将计入公开统计"),
         parent=build_care_overview_link(),
-        rows=queries.select_open_contact_requests(viewer),
+        rows=queries.select_open_contact_requests(viewer).prefetch_related("person__consents"),
         prepare=build_row_access_logger(lambda ask: ask.person, viewer, field="phone", purpose=gettext_noop("回电话")),
         filters=[SearchFilter(_("姓名"), ["person__name", "contact__name"])],
         columns=[

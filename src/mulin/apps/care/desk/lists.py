@@ -214,7 +214,7 @@ def list_visits_to_confirm(request: Request) -> HttpResponse:
     listing = Listing(
         title=_("走访核实"),
         subtitle=_("请电话询问是否有人上门。走访人和记录人不能自行核实"),
-        rows=pairs.select_visits_to_confirm(viewer),
+        rows=pairs.select_visits_to_confirm(viewer).prefetch_related("pair__person__consents"),
         prepare=build_row_access_logger(
             lambda visit: visit.pair.person, viewer, field="phone", purpose=gettext_noop("核实走访")
         ),

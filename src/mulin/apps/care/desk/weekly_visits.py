@@ -10,6 +10,7 @@ from typing import Any
 
 from django.contrib import messages
 from django.core.paginator import Paginator
+from django.db.models import prefetch_related_objects
 from django.http import HttpResponse, QueryDict
 from django.shortcuts import redirect, render
 from django.utils import timezone
@@ -98,7 +99,9 @@ def plan_coming_week_visits(request: Request) -> HttpResponse:
             messages.success(request, ngettext("已安排 %(n)s 次走访。", "已安排 %(n)s 次走访。", count) % {"n": count})
             return redirect("care:week")
 
-    person_uuids = [person.uuid for pair in page_pairs for person in (pair.person, pair.helper.person)]
+    shown_people = [person for pair in page_pairs for person in (pair.person, pair.helper.person)]
+    prefetch_related_objects(shown_people, "consents")
+    person_uuids = [person.uuid for person in shown_people]
     with log_access(subjects=person_uuids, field="phone", purpose=PURPOSE, by=viewer, now=now):
         suggestions = weekly_visits_queries.suggest_visit_times(page_pairs, today)
 

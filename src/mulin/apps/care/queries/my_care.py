@@ -99,7 +99,8 @@ def group_own_pairs_by_state(viewer: Viewer, now: datetime) -> dict[str, list[Pa
     ended_recently = is_either_side & Q(ended_at__gt=now - RECENT_PERIOD, began_at__isnull=False)
     # A pair that ended as `ONCE` was only a single visit.
     own_pairs = Pair.objects.filter((is_recipient & Q(state__in=OPEN)) | ended_recently).exclude(end=Pair.End.ONCE)
-    pairs = list(own_pairs.select_related("helper__person", "person").order_by("pk"))
+    own_pairs = own_pairs.select_related("helper__person", "person").prefetch_related("helper__person__consents")
+    pairs = list(own_pairs.order_by("pk"))
     return {
         "helpers": [pair for pair in pairs if pair.state in OPEN],
         "ended": [pair for pair in pairs if pair.ended_at],
@@ -152,4 +153,4 @@ def find_visit_for_day(pair: Pair, day: date) -> Visit | None:
 def list_current_helpers(person: Person) -> list[Helper]:
     """Return the helpers in an active pair with a resident."""
     helpers = Helper.objects.filter(pairs__person=person, pairs__state=Pair.State.ACTIVE)
-    return list(helpers.select_related("person", "photo").order_by("pairs__pk"))
+    return list(helpers.select_related("person", "photo").prefetch_related("person__consents").order_by("pairs__pk"))

@@ -5,6 +5,7 @@ from __future__ import annotations
 from uuid import UUID
 
 from django.contrib import messages
+from django.db.models import prefetch_related_objects
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
 from django.urls import reverse
@@ -38,6 +39,7 @@ def show_own_care(request: Request) -> HttpResponse:
         raise Http404
 
     helping_pairs = queries.list_own_helping_pairs(viewer)
+    prefetch_related_objects(helping_pairs, "person__consents")
     with log_access(
         subjects=[pair.person.uuid for pair in helping_pairs], field="care", purpose=ACCESS_PURPOSE, by=viewer, now=now
     ):
