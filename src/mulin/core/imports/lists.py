@@ -21,6 +21,7 @@ from mulin.core.imports.steps.column_units import ask_about_measurement_units
 from mulin.core.imports.steps.columns import ask_about_ambiguous_columns
 from mulin.core.imports.steps.commas import ask_about_extra_commas
 from mulin.core.imports.steps.merged_cells import resolve_quantities_in_merged_cells
+from mulin.core.imports.steps.status_questions import ask_about_status_words
 from mulin.core.imports.steps.totals import ask_about_wrong_totals, separate_total_rows
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
@@ -71,7 +72,7 @@ def prepare_import_draft(
             *total_steps,
             ask_about_ambiguous_columns,
             *kind.steps,
-            kind.statuses.ask_about_status_words,
+            partial(ask_about_status_words, vocabulary=kind.statuses),
             *kind.last_steps,
             *COMMON_STEPS,
         )

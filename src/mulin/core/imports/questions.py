@@ -30,11 +30,13 @@ from __future__ import annotations
 
 import hashlib
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum
 from itertools import chain
 from typing import TYPE_CHECKING, NamedTuple
+
+from django.utils.translation import gettext as _
 
 if TYPE_CHECKING:
     from mulin.core.gate import Viewer
@@ -42,6 +44,8 @@ if TYPE_CHECKING:
     from mulin.core.spreadsheet import Sheet, SheetRow
     from mulin.core.spreadsheet.fields import Mapped
     from mulin.core.spreadsheet.import_field import ImportField
+
+MAX_EXAMPLES = 3  # the lines or cells that one message names
 
 
 def _hash_parts(*parts: str) -> str:
@@ -265,3 +269,18 @@ class ImportDraft:
 
 
 ImportStep = Callable[[ImportDraft], None]
+
+
+def format_line_numbers(lines: Sequence[int]) -> str:
+    """Format line numbers for a message: the first few, and the total if there are more."""
+    first_lines = _("第 %(line)s 行") % {"line": _("、").join(map(str, lines[:MAX_EXAMPLES]))}
+    if len(lines) <= MAX_EXAMPLES:
+        return first_lines
+    return _("%(lines)s 等 %(count)s 行") % {"lines": first_lines, "count": len(lines)}
+
+
+def skip_declined_rows(draft: ImportDraft, lines: set[int]) -> None:
+    """Drop the rows that the user chose not to import, and add a note saying so."""
+    if lines:
+        draft.skip_rows(lines)
+        draft.add_note(_("已按您的选择跳过：%(lines)s。") % {"lines": format_line_numbers(sorted(lines))})

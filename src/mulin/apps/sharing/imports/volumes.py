@@ -6,8 +6,8 @@ import re
 
 from django.utils.translation import gettext as _
 
-from mulin.core.imports.questions import ImportDraft, ImportQuestion
-from mulin.core.imports.steps.states import KEEP, SKIP, format_line_numbers, skip_declined_rows
+from mulin.core.imports.questions import ImportDraft, ImportQuestion, format_line_numbers, skip_declined_rows
+from mulin.core.imports.steps.states import KEEP, SKIP
 from mulin.core.spreadsheet.import_field import EMPTY_WORDS
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 

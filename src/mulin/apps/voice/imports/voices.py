@@ -45,9 +45,9 @@ from mulin.core.dates import ZONE
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.imports.journal import ImportJournal
 from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
-from mulin.core.imports.questions import ImportDraft, ImportQuestion
+from mulin.core.imports.questions import ImportDraft, ImportQuestion, format_line_numbers, skip_declined_rows
 from mulin.core.imports.steps.dropped_values import ask_about_dropped_values
-from mulin.core.imports.steps.states import ENDED, ENDED_WORDS, KEEP, NO, SKIP, format_line_numbers, skip_declined_rows
+from mulin.core.imports.steps.states import ENDED, ENDED_WORDS, KEEP, NO, SKIP
 from mulin.core.parsing.phones import refuse_identity_number
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key

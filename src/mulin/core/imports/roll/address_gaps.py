@@ -10,12 +10,11 @@ from contextlib import suppress
 from django.utils.translation import gettext as _
 
 from mulin.core.imports.plan import ImportRow, Wrong
-from mulin.core.imports.questions import ImportDraft, ImportQuestion
+from mulin.core.imports.questions import ImportDraft, ImportQuestion, format_line_numbers
 from mulin.core.imports.roll.columns import ADDRESS_FIELDS
 from mulin.core.imports.roll.fact_columns import get_viewer_for_resident_lookups
 from mulin.core.imports.roll.person_columns import join_address_cells
 from mulin.core.imports.steps.columns import NONE, ask_to_choose_column
-from mulin.core.imports.steps.states import format_line_numbers
 from mulin.core.people.models import Person
 from mulin.core.places import address
 from mulin.core.places.normalization import build_name_key

@@ -6,8 +6,8 @@ from dataclasses import replace
 
 from django.utils.translation import gettext as _
 
-from mulin.core.imports.questions import ImportDraft, ImportQuestion
-from mulin.core.imports.steps.states import BACK, format_line_numbers
+from mulin.core.imports.questions import ImportDraft, ImportQuestion, format_line_numbers
+from mulin.core.imports.steps.states import BACK
 from mulin.core.spreadsheet import Sheet, SheetCell, SheetRow
 
 KEY = "commas"

@@ -1,0 +1,185 @@
+"""The import step that asks about status words such as ended, lost, deceased or moved away.
+
+There is one question for each distinct word: import its rows as ended, skip them, or ignore the word.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Sequence
+
+from django.utils.translation import gettext as _
+
+from mulin.core.imports.questions import (
+    MAX_EXAMPLES,
+    ImportDraft,
+    ImportQuestion,
+    format_line_numbers,
+    skip_declined_rows,
+)
+from mulin.core.imports.steps.states import (
+    BACK,
+    ENDED,
+    ENDED_ON,
+    ENDED_WORDS,
+    KEEP,
+    SKIP,
+    EndedStatus,
+    StatusVocabulary,
+)
+from mulin.core.imports.steps.status_columns import (
+    StatusColumn,
+    StatusColumnType,
+    find_status_columns,
+    is_remark_heading,
+)
+from mulin.core.imports.steps.status_groups import StatusGroup, group_rows_by_status
+from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
+from mulin.core.places.normalization import collapse_whitespace
+from mulin.core.spreadsheet.column_owners import BRACKETED_TEXT
+
+MAX_QUOTE_LENGTH = 20
+_MAX_CELL_LENGTH = 2 * MAX_QUOTE_LENGTH  # of a cell in a question's text, and of a word in its key
+_UNANSWERED = ""
+
+
+def ask_about_status_words(draft: ImportDraft, vocabulary: StatusVocabulary) -> None:
+    """Ask about each status word in a list and apply the answers, which may drop rows."""
+    columns = find_status_columns(draft, vocabulary)
+    groups = list(group_rows_by_status(draft, vocabulary, columns))
+    answers = [(group, draft.ask_question(_build_status_question(draft, vocabulary, group))) for group in groups]
+    _mark_status_columns_read(draft, columns, groups)
+
+    # A row can be in the groups of several columns, and each answer overwrites what an earlier one set. The answers
+    # are therefore applied in reverse, so that the one for the most explicit column stays.
+    for group, answer in reversed(answers):
+        for line_number in group.cells:
+            _apply_status_answer(draft, vocabulary, group, answer, line_number)
+
+    _copy_ending_dates(draft, columns)
+    skipped_line_numbers = {number for group, answer in answers if answer == SKIP for number in group.cells}
+    skip_declined_rows(draft, skipped_line_numbers)
+
+
+def _mark_status_columns_read(
+    draft: ImportDraft, columns: Sequence[StatusColumn], groups: Sequence[StatusGroup]
+) -> None:
+    """Count as read the columns that exist only to state a status, and the remark columns that raised a question."""
+    for column in columns:
+        if column.type not in {StatusColumnType.NAME, StatusColumnType.REMARK}:
+            draft.mark_columns_read(column.position)
+
+    for group in groups:
+        if is_remark_heading(draft.sheet.head[group.column.position]):
+            draft.mark_columns_read(group.column.position)
+
+
+def _build_status_question(draft: ImportDraft, vocabulary: StatusVocabulary, group: StatusGroup) -> ImportQuestion:
+    heading = draft.sheet.head[group.column.position]
+    ending = group.ending
+    quotes = _quote_first_cells(group.cells.values())
+    placeholders = {"column": heading, "words": quotes, "lines": format_line_numbers(list(group.cells))}
+
+    # `default` is the answer that the command-line import assumes if it is given none.
+    if ending is None:
+        text = _("“%(column)s”的内容为%(words)s（%(lines)s），无法识别其含义。这些行如何处理？")
+        default = BACK if _is_state_field(draft, vocabulary, group.column) else ""
+    else:
+        text = _("“%(column)s”的内容为%(words)s（%(lines)s）。这些行如何处理？")
+        default = ending.default if group.column.type is StatusColumnType.STATE else ending.default_elsewhere
+
+    choices = _list_ending_choices(vocabulary, ending)
+    choices |= {SKIP: _("不导入"), KEEP: _("忽略该内容，继续导入")}
+    if default == BACK:
+        choices[BACK] = _("先退回，核对后再导入")
+
+    return ImportQuestion(
+        f"state:{heading}:{group.word[:_MAX_CELL_LENGTH]}",
+        text % placeholders,
+        tuple(choices.items()),
+        default=default,
+    )
+
+
+def _is_state_field(draft: ImportDraft, vocabulary: StatusVocabulary, column: StatusColumn) -> bool:
+    """Return whether the importer itself reads this column, to store it as the record's state."""
+    return draft.mapped.get(vocabulary.state_field) == column.position
+
+
+def _quote_first_cells(cells: Iterable[str]) -> str:
+    safe_texts = (mask_identity_numbers_in_text(collapse_whitespace(cell))[:_MAX_CELL_LENGTH] for cell in cells)
+    distinct_texts = list(dict.fromkeys(safe_texts))
+    quotes = "".join(_("“%(text)s”") % {"text": text} for text in distinct_texts[:MAX_EXAMPLES])
+    return quotes + "…" if len(distinct_texts) > MAX_EXAMPLES else quotes
+
+
+def _list_ending_choices(vocabulary: StatusVocabulary, ending: EndedStatus | None) -> dict[str, str]:
+    """Return the endings that rows can be imported with: any for an unknown word, else only the word's own."""
+    labels = {status.code: str(status.label) for status in vocabulary.endings if status.label}
+    if ending is None:
+        return labels
+    if not ending.label:
+        return {}
+    return {code: label for code, label in labels.items() if code == ending.code}
+
+
+def _apply_status_answer(
+    draft: ImportDraft, vocabulary: StatusVocabulary, group: StatusGroup, answer: str, line_number: int
+) -> None:
+    """Reject a row or mark it as ended, as answered; the caller drops the rows that are skipped."""
+    if answer == SKIP:
+        return
+    if answer not in {KEEP, BACK, _UNANSWERED}:
+        _mark_row_ended(draft, vocabulary, group, line_number, ending_code=answer)
+        return
+
+    # The row's own validation parses the state field, and would report the word as a fault.
+    if _is_state_field(draft, vocabulary, group.column):
+        draft.set_text(line_number, vocabulary.state_field, "")
+    if answer == BACK:
+        _reject_row_for_status(draft, vocabulary, group, line_number)
+
+
+def _mark_row_ended(
+    draft: ImportDraft, vocabulary: StatusVocabulary, group: StatusGroup, line_number: int, *, ending_code: str
+) -> None:
+    cell = group.cells[line_number]
+    draft.set_text(line_number, ENDED, ending_code)
+    draft.set_text(line_number, ENDED_WORDS, cell)
+    if vocabulary.state_field:
+        draft.set_text(line_number, vocabulary.state_field, ending_code)
+    if group.column.type is StatusColumnType.NAME:
+        draft.set_text(line_number, vocabulary.name_field, _remove_status_asides(vocabulary, cell))
+
+
+def _reject_row_for_status(
+    draft: ImportDraft, vocabulary: StatusVocabulary, group: StatusGroup, line_number: int
+) -> None:
+    quote = group.cells[line_number]
+    if group.column.type is StatusColumnType.NAME:  # quote only the brackets, not the name
+        asides = BRACKETED_TEXT.findall(quote)
+        quote = next((aside for aside in asides if vocabulary.search_remark(aside)), "")
+
+    message = _("本行填有“%(text)s”。请核对“%(column)s”，并在重新上传时选择处理方式。")
+    placeholders = {"text": quote[:MAX_QUOTE_LENGTH], "column": draft.sheet.head[group.column.position]}
+    draft.reject_row(line_number, vocabulary.state_field or vocabulary.name_field, message % placeholders)
+
+
+def _remove_status_asides(vocabulary: StatusVocabulary, name: str) -> str:
+    """Return a name without the brackets that hold a status word; other brackets stay."""
+
+    def keep_unless_status(aside: re.Match[str]) -> str:
+        whole_aside, bracketed_words = aside.group(0, 1)
+        return "" if vocabulary.search_remark(bracketed_words) else whole_aside
+
+    return BRACKETED_TEXT.sub(keep_unless_status, name).strip()
+
+
+def _copy_ending_dates(draft: ImportDraft, columns: Sequence[StatusColumn]) -> None:
+    """Hand each cell of a date column such as 注销日期 to its row as `ENDED_ON`."""
+    day_columns = [column for column in columns if column.type is StatusColumnType.DAY]
+    for column in day_columns:
+        for line in draft.sheet.lines:
+            text = line.cells[column.position].text
+            if text:
+                draft.set_text(line.number, ENDED_ON, text)
