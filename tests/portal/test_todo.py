@@ -277,11 +277,11 @@ def test_a_matter_raised_twice_is_a_topic_for_two_weeks(world: World, worker: Cl
     open_sample_matter(world, other)
     linking.link_voice_to_matter(voice=second, matter=first, by=world.worker, now=later(hours=2))
 
-    (topic,) = worker.get("/desk/").context["topics"]
-    assert (topic.number, topic.voices) == (first, 2)
+    (matter,) = worker.get("/desk/").context["repeated_matters"]
+    assert (matter.number, matter.report_count) == (first, 2)
 
     time_machine.move_to(later(days=15))
-    assert signed_in("gh-worker", "worker", world.gh).get("/desk/").context["topics"] == []
+    assert signed_in("gh-worker", "worker", world.gh).get("/desk/").context["repeated_matters"] == []
 
 
 def test_the_page_sends_as_many_queries_for_many_tasks_as_for_few(world: World, worker: Client) -> None:

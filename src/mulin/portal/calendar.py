@@ -55,7 +55,7 @@ _FEED_CACHE_SECONDS = 900
 
 @dataclass(frozen=True)
 class CalendarEvent:
-    """One calendar event; `at` is set if it has a time of day, `off` if it is called off."""
+    """One calendar event; `at` is set if it has a time of day."""
 
     day: date
     title: str
@@ -63,7 +63,7 @@ class CalendarEvent:
     at: datetime | None = None
     where: str = ""
     url: str = ""
-    off: bool = False
+    is_called_off: bool = False
     leisure: bool = False  # an activity: nothing is decided there
 
 
@@ -80,7 +80,7 @@ def _meeting_to_event(meeting: Meeting, within: str) -> CalendarEvent:
         at=meeting.starts_at,
         where=where,
         url=reverse("deliberation:meeting", args=[meeting.thread.number]),
-        off=meeting.state in CALLED_OFF_STATES,
+        is_called_off=meeting.state in CALLED_OFF_STATES,
     )
 
 
@@ -99,7 +99,7 @@ def _election_to_event(election: Election) -> CalendarEvent:
         at=election.starts_at,
         where=election.room,
         url=url,
-        off=is_cancelled,
+        is_called_off=is_cancelled,
     )
 
 
@@ -115,7 +115,7 @@ def _activity_to_event(occasion: culture_calendar.CalendarOccasion) -> CalendarE
         at=occasion.starts,
         where=occasion.where,
         url=url,
-        off=occasion.cancelled,
+        is_called_off=occasion.cancelled,
         leisure=True,
     )
 
@@ -289,7 +289,7 @@ def _build_election_ical_event(election: Election) -> FeedEvent:
         summary=event.title,
         location=event.where,
         path=event.url,
-        cancelled=event.off,
+        cancelled=event.is_called_off,
     )
 
 

@@ -1,29 +1,25 @@
-"""The sidebar of the to-do page (待办): today's appointments and repeatedly reported matters."""
+"""Today's appointments in the sidebar of the to-do page (待办)."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from datetime import datetime, timedelta
+from datetime import date, datetime
 from typing import NamedTuple
 
-from django.db.models import Count
 from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from mulin.apps.care.models import Visit
 from mulin.apps.care.queries.pairs import select_managed_pairs
-from mulin.apps.voice.models import VoiceLink
-from mulin.apps.voice.queries.cached_counts import get_cached_count
 from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.places.queries import list_path_prefixes
 from mulin.portal.calendar import list_events_on_day
 from mulin.portal.todo.rows import TaskItem
 
-TOPIC_DAYS = 14
-TOPICS = 5
 MAX_VISITS_LISTED = 3  # more of them fold into one line
+_ALL_PLACES = ""  # the path that every place's path begins with
 
 
 class Appointment(NamedTuple):
@@ -35,67 +31,70 @@ class Appointment(NamedTuple):
     note: str = ""
 
 
-class RecurringMatter(NamedTuple):
-    """A matter, with the number of reports linked to it in the last two weeks."""
-
-    number: str
-    title: str
-    voices: int
-
-
 def list_todays_appointments(viewer: Viewer, items: Sequence[TaskItem], now: datetime) -> list[Appointment]:
     """List today's meetings, sittings, lessons, activities and visits in the viewer's places, by time."""
-    # A meeting can be both a task and a calendar event. Keying by time and full title makes the two one appointment.
-    # `item.task.text` is that full title; `item.text` is the same title, translated and shortened for display.
-    appointments = {
-        (item.task.at, item.task.text): Appointment(item.task.at, item.text, item.task.url)
-        for item in items
-        if item.task.at and item.task.due == item.today
-    }
-    for path in {grant.path for grant in viewer.grants if grant.verb == "voice.read"}:
-        # With `within=""` the calendar covers all places, and names each meeting's community beside its room.
-        # With a path it leaves that name out, which suits only a viewer who works in that one place.
+    appointments = _index_task_appointments(items)
+
+    for event in _list_calendar_appointments(viewer, now):
+        # A meeting can be both a task and a calendar event. It is listed once, with the task's link to the staff page.
+        already_listed = appointments.get((event.at, event.title))
+        appointments[event.at, event.title] = event._replace(href=already_listed.href) if already_listed else event
+
+    visits = _list_visit_appointments(viewer, to_local_date(now))
+    return sorted([*appointments.values(), *visits])
+
+
+def _index_task_appointments(items: Sequence[TaskItem]) -> dict[tuple[datetime, str], Appointment]:
+    """Return today's tasks that have a time of day, by that time and their full title."""
+    appointments = {}
+    for item in items:
+        task = item.task
+        if task.at and task.due == item.today:
+            full_title = task.text
+            shortened_title = item.text
+            appointments[task.at, full_title] = Appointment(task.at, shortened_title, task.url)
+    return appointments
+
+
+def _list_calendar_appointments(viewer: Viewer, now: datetime) -> Iterator[Appointment]:
+    """Yield today's calendar events that have a time of day, in the places whose reports the viewer may read."""
+    place_paths = {grant.path for grant in viewer.grants if grant.verb == "voice.read"}
+    for path in place_paths:
+        # Only the calendar of all places names each meeting's community, which a sub-district's worker needs.
         is_whole_subdistrict = len(list_path_prefixes(path)) == 1
-        within = "" if is_whole_subdistrict else path
-        for event in list_events_on_day(viewer, to_local_date(now), within=within, now=now):
-            is_called_off = event.off
-            if event.at and not is_called_off:
-                # The viewer's own task leads to the staff page of the meeting.
-                own_appointment = appointments.get((event.at, event.title))
-                href = own_appointment.href if own_appointment else event.url
+        calendar_path = _ALL_PLACES if is_whole_subdistrict else path
+
+        for event in list_events_on_day(viewer, to_local_date(now), within=calendar_path, now=now):
+            if event.at and not event.is_called_off:
                 note = " · ".join(filter(None, (event.kind, event.where)))
-                appointments[event.at, event.title] = Appointment(event.at, event.title, href, note)
-
-    return sorted([*appointments.values(), *_list_todays_visits(viewer, now)])
+                yield Appointment(event.at, event.title, event.url, note)
 
 
-def _list_todays_visits(viewer: Viewer, now: datetime) -> Iterator[Appointment]:
-    """Yield today's care visits under the helper's name, so that onlookers cannot see who is visited."""
+def _list_visit_appointments(viewer: Viewer, today: date) -> list[Appointment]:
+    """List today's care visits under the helper's name, so that onlookers cannot see who is visited."""
     if not viewer.can_somewhere("care.work"):
-        return
+        return []
 
-    today = to_local_date(now)
-    todays_visits = Visit.objects.filter(
-        pair__in=select_managed_pairs(viewer), starts_at__gte=start_of_day(today), starts_at__lt=end_of_day(today)
-    )
-    todays_visits = todays_visits.filter(state__in=[Visit.State.PLANNED, Visit.State.BEGUN]).order_by("starts_at", "pk")
-    visits = list(todays_visits.values_list("starts_at", "pair__helper__person__name", "pair__uuid"))
+    # A pair is a helper and the resident whom that helper visits.
+    unfinished_visits = Visit.objects.filter(
+        pair__in=select_managed_pairs(viewer),
+        starts_at__gte=start_of_day(today),
+        starts_at__lt=end_of_day(today),
+        state__in=[Visit.State.PLANNED, Visit.State.BEGUN],
+    ).order_by("starts_at", "pk")
+    visit_values = unfinished_visits.values_list("starts_at", "pair__helper__person__name", "pair__uuid")
+    visits = [
+        Appointment(starts_at, _("帮扶走访"), reverse("care:pair", args=[pair_uuid]), note=helper_name)
+        for starts_at, helper_name, pair_uuid in visit_values
+    ]
+
     if len(visits) > MAX_VISITS_LISTED:
-        href = reverse("care:visits", query={"from": today, "to": today, "state": ["planned", "begun"]})
-        first_starts_at, _helper_name, _pair_uuid = visits[0]
-        title = ngettext("帮扶走访 %(n)s 户", "帮扶走访 %(n)s 户", len(visits)) % {"n": len(visits)}
-        yield Appointment(first_starts_at, title, href)
-        return
-
-    for at, helper_name, pair_uuid in visits:
-        yield Appointment(at, _("帮扶走访"), reverse("care:pair", args=[pair_uuid]), helper_name)
+        return [_fold_visits(visits, today)]
+    return visits
 
 
-def list_repeatedly_reported_matters(viewer: Viewer, now: datetime) -> list[RecurringMatter]:
-    """List the matters reported more than once in the last two weeks, most reported first."""
-    scope = viewer.build_scope_filter("voice.read", "matter__place_path")
-    links = VoiceLink.objects.filter(scope, undone_at=None, voice__heard_at__gte=now - timedelta(days=TOPIC_DAYS))
-    report_counts = links.values_list("matter__thread__number", "matter__title").annotate(n=Count("pk")).filter(n__gt=1)
-    rows = report_counts.order_by("-n", "-matter__thread__number")[:TOPICS]
-    # The query runs only if the cache has no answer; "topics" and the scope are part of the cache key.
-    return get_cached_count(lambda: [RecurringMatter(*row) for row in rows], "topics", scope, now=now)
+def _fold_visits(visits: Sequence[Appointment], today: date) -> Appointment:
+    """Return one appointment for all the visits, at the time of the first, which leads to their list."""
+    title = ngettext("帮扶走访 %(n)s 户", "帮扶走访 %(n)s 户", len(visits)) % {"n": len(visits)}
+    href = reverse("care:visits", query={"from": today, "to": today, "state": ["planned", "begun"]})
+    return Appointment(visits[0].at, title, href)

@@ -18,7 +18,7 @@ from mulin.core.places.grids import build_grid_choices
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.portal.navigation import list_menu_shortcuts
 from mulin.portal.tasks import get_all_tasks_tab_label, works_in_several_communities
-from mulin.portal.todo import agenda, assigning
+from mulin.portal.todo import agenda, assigning, repeated_matters
 from mulin.portal.todo.figures import list_dashboard_figures
 from mulin.portal.todo.rows import (
     TaskItem,
@@ -128,8 +128,8 @@ def show_todo_page(request: Request) -> HttpResponse:
         "appointments": appointments,
         "next_appointment": next_appointment,
         "reads": may_read_voices,
-        "topics": agenda.list_repeatedly_reported_matters(viewer, now) if may_read_voices else [],
-        "topic_days": agenda.TOPIC_DAYS,
+        "repeated_matters": repeated_matters.list_repeatedly_reported_matters(viewer, now) if may_read_voices else [],
+        "recent_days": repeated_matters.RECENT_DAYS,
         "steers": viewer.can_somewhere("matter.steer"),
         "records": viewer.can_somewhere("voice.record"),
         "manages": viewer.can_somewhere("access.manage"),
