@@ -12,7 +12,8 @@ import numpy as np
 from django.utils.translation import gettext as _
 
 from mulin.apps.nearby.queries.map_features import MapBuilding, MapFacility
-from mulin.core.imports.address_parser import GROUP, build_estate_key, parse_home_address
+from mulin.core.imports.address_parser import GROUP, parse_home_address
+from mulin.core.imports.estate_names import build_estate_key
 from mulin.core.people import phone as phones
 from mulin.core.places import geometry
 from mulin.core.places.models import Facility, Kind, Need, Place
@@ -156,13 +157,13 @@ def match_map_buildings(map_buildings: Iterable[MapBuilding]) -> list[tuple[Plac
     map_buildings_by_key = defaultdict(list)
     for map_building in map_buildings:
         name = f"{map_building.name}幢" if map_building.name.isdecimal() else map_building.name
-        home = parse_home_address(name, above=[_PLACEHOLDER_PLACE_NAME])
-        if not home or not home.number or home.is_group:
+        home = parse_home_address(name, enclosing_names=[_PLACEHOLDER_PLACE_NAME])
+        if not home or not home.building_number or home.is_group:
             continue
 
         estate = home.estate or map_building.estate
         if estate:
-            map_buildings_by_key[build_estate_key(estate), home.number.upper()].append(map_building)
+            map_buildings_by_key[build_estate_key(estate), home.building_number.upper()].append(map_building)
 
     buildings = Place.objects.filter(kind=Kind.BUILDING).select_related("parent").order_by("path")
     key_by_building = {

@@ -3,9 +3,9 @@
 A community without buildings gets them from its first list. If it already has some, an unknown building
 may be a typo, so its rows are rejected unless the user decides otherwise.
 
-A `ParsedHome` holds the parts of an address. 桂花园3幢2单元201 has the `estate` 桂花园, the building's `number` 3 and
-`word` 幢, the `unit` 2 and the `door` 201. In a village, a group of houses (`GROUP`, 组) takes the building's place.
-A road or a named house has `house` in place of `number`: 人民路12号 has the `house` 人民路 and the `door` 12.
+A `ParsedHome` holds the parts of an address. 桂花园3幢2单元201 has the `estate` 桂花园, the `building_number` 3, the
+`building_word` 幢, the `unit` 2 and the `door` 201. In a village, a group of houses (`GROUP`, 组) takes the building's
+place. So does a road or a named house: 人民路12号 has the `road_or_house` 人民路 and the `door` 12.
 The import's columns and `address.parse_address` call an estate a `compound`.
 
 The steps run again from the start after each answer. `ask_question` never waits: it records the question for the page
@@ -26,13 +26,8 @@ from typing import Any, NamedTuple
 from django.utils.translation import gettext as _
 
 from mulin.core.gate import SYSTEM
-from mulin.core.imports.address_parser import (
-    GROUP,
-    ParsedHome,
-    build_estate_key,
-    is_similar_estate_name,
-    parse_home_address,
-)
+from mulin.core.imports.address_parser import GROUP, ParsedHome, parse_home_address
+from mulin.core.imports.estate_names import build_estate_key, is_similar_estate_name
 from mulin.core.imports.place_index import PlaceIndex
 from mulin.core.imports.plan import ImportRow, Wrong
 from mulin.core.imports.questions import ImportDraft, ImportQuestion
@@ -194,14 +189,13 @@ def _parse_unregistered_address(
         return None, None
 
     street = place_index.by_path[place_index.get_parent_path(community.path)]
-    # The address may begin with the names of the sub-district and the community, which the parser then strips.
-    home = parse_home_address(text, above=[street.name, community.name])
+    home = parse_home_address(text, enclosing_names=[street.name, community.name])
     if home is None or _is_too_long(home) or _lacks_building(draft, community, home):
         return None, None
 
     # If 3幢201 matches a 3幢 in several estates, nothing is planned, and validation asks for the estate. An address
     # that names its estate or road is planned under that name.
-    is_ambiguous = len(registered_matches) > 1 and not (home.estate or home.house)
+    is_ambiguous = len(registered_matches) > 1 and not (home.estate or home.road_or_house)
     if is_ambiguous:
         return None, None
     return community, home
@@ -209,13 +203,13 @@ def _parse_unregistered_address(
 
 def _is_too_long(home: ParsedHome) -> bool:
     # A door's code joins unit and door with a hyphen, as in 2-201, so one character is kept free for that.
-    return len(home.estate + home.house) > LONGEST_ESTATE or len(home.unit + home.door) + 1 > LONGEST_CODE
+    return len(home.estate + home.road_or_house) > LONGEST_ESTATE or len(home.unit + home.door) + 1 > LONGEST_CODE
 
 
 def _lacks_building(draft: ImportDraft, community: Place, home: ParsedHome) -> bool:
     """Return whether an address is only a door number, such as 12号, where a building or group is needed too."""
-    # `parse_home_address` reads a bare number as a door in a `house` named after the community.
-    is_bare_number = home.house == community.name
+    # `parse_home_address` reads a bare number as a door in a house named after the community.
+    is_bare_number = home.road_or_house == community.name
     # That is a whole address only in a village without groups. A building column, or section titles such as 第三组
     # between the rows, show that there are groups or buildings.
     allows_bare_numbers = (
@@ -248,9 +242,10 @@ def _leaves_out_phase(place_index: PlaceIndex, building: Place, text: str) -> bo
 
 def _confuses_group_and_building(home: ParsedHome, building_name: str) -> bool:
     """Return whether an address says 3组 (group 3) where the place is named 3幢 (building 3), or the reverse."""
-    if not home.word:
+    if not home.building_word:
         return False
-    numbered_word = f"1{home.word}"  # `matches_building_type` recognises the word only after a digit, whichever it is
+    # `matches_building_type` recognises the word only after a digit, whichever it is.
+    numbered_word = f"1{home.building_word}"
     return not address.matches_building_type(numbered_word, building_name)
 
 
@@ -258,7 +253,7 @@ def _describe_home_conflict(home: ParsedHome, building_name: str, *, lacks_unit:
     """Return the message that rejects a row's home, or "" if the home can be planned."""
     if _confuses_group_and_building(home, building_name):
         message = _("此处的 %(n)s 已登记为“%(name)s”。如为另一地点，请在前面加上小区或自然村名称。")
-        return message % {"n": home.number, "name": building_name}
+        return message % {"n": home.building_number, "name": building_name}
     if lacks_unit:
         message = _("%(house)s的 %(n)s 在其他行填写了单元，本行未填写，请注明单元。")
         return message % {"house": building_name, "n": home.door}
@@ -270,7 +265,7 @@ def _index_estates_by_number(homes: Iterable[ParsedHome]) -> dict[str, set[str]]
     estates_by_number: dict[str, set[str]] = defaultdict(set)
     for home in homes:
         if home.estate:
-            estates_by_number[home.number].add(home.estate)
+            estates_by_number[home.building_number].add(home.estate)
     return estates_by_number
 
 
@@ -342,7 +337,7 @@ class _CommunityPlanner:
                 continue
 
             # A row holds only texts, so the home travels as JSON to `person_columns.py`.
-            planned_home = [home.estate, home.number, building_name, home.unit, home.door]
+            planned_home = [home.estate, home.building_number, building_name, home.unit, home.door]
             self._draft.set_text(line, PLANNED, json.dumps(planned_home))
             homes_by_building[key].append(home)
         return homes_by_building
@@ -407,8 +402,8 @@ class _CommunityPlanner:
         lines_by_candidates: dict[_EstateCandidates, list[int]] = defaultdict(list)
         for line, home in self._homes.items():
             estates_by_number = estates_of_groups if home.is_group else estates_of_buildings
-            if home.number and not home.estate and estates_by_number:
-                candidates = _find_estate_candidates(home.number, estates_by_number)
+            if home.building_number and not home.estate and estates_by_number:
+                candidates = _find_estate_candidates(home.building_number, estates_by_number)
                 lines_by_candidates[candidates].append(line)
         return lines_by_candidates
 
@@ -450,8 +445,8 @@ class _CommunityPlanner:
         for home in self._homes.values():
             key = _get_building_key(home)
             word_counts = words_by_building[key]  # every building gets an entry, even without a word
-            if home.word:
-                word_counts[home.word] += 1
+            if home.building_word:
+                word_counts[home.building_word] += 1
             if len(home.door) > 2:  # such as 301
                 buildings_with_flats.add(key)
 
@@ -520,4 +515,4 @@ def _build_building_sort_key(key: _BuildingKey) -> tuple[str, Any]:
 
 
 def _get_building_key(home: ParsedHome) -> _BuildingKey:
-    return home.estate, home.number or home.house
+    return home.estate, home.building_number or home.road_or_house
