@@ -237,7 +237,7 @@ def child(word: str) -> None:
 
     from django.conf import settings
 
-    from mulin.core.imports.roll import people
+    from mulin.core.imports.roll import resident_changes
     from mulin.core.people import actions
 
     hours, _, media_root = word.partition(" ")
@@ -251,7 +251,7 @@ def child(word: str) -> None:
         time.sleep(0.02)
         return registered
 
-    people.bulk_register_people = register_and_report
+    resident_changes.bulk_register_people = register_and_report
     run_next_job(lambda: timezone.now() + timedelta(hours=int(hours)))
 
 

@@ -380,7 +380,7 @@ def test_a_fault_in_the_middle_leaves_nothing(town, monkeypatch):
     def raise_refusal(**_):
         raise Refusal("断电")
 
-    monkeypatch.setattr("mulin.core.imports.roll.people.bulk_register_people", raise_refusal)
+    monkeypatch.setattr("mulin.core.imports.roll.resident_changes.bulk_register_people", raise_refusal)
     with pytest.raises(Refusal):
         import_text("people", PEOPLE)
     assert Place.objects.filter(kind=Kind.DOOR).count() == 1  # the town's own

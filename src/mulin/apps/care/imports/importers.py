@@ -170,8 +170,7 @@ class _CareImport(ABC):
             return None
 
         is_marked_ended = bool(row.text(ENDED))
-        normalized_details = parsed_person.said  # name, home, birth year, phone and so on
-        match = self._residents.match_row(normalized_details, has_left=is_marked_ended)
+        match = self._residents.match_row(parsed_person.normalized, has_left=is_marked_ended)
         doubtful_candidates = match.ask
         if doubtful_candidates:
             question = self._residents.format_match_question(match, parsed_person.name, self._reader)

@@ -20,8 +20,9 @@ from mulin.core.imports.roll.dwelling_columns import read_rows_of_empty_flats
 from mulin.core.imports.roll.grids import read_management_grid_column
 from mulin.core.imports.roll.home_tree import plan_places_for_new_addresses
 from mulin.core.imports.roll.party_members import offer_branch_membership, register_membership_undo
-from mulin.core.imports.roll.people import PeopleImport, list_resident_warnings
+from mulin.core.imports.roll.people import PeopleImport
 from mulin.core.imports.roll.personal_details import read_personal_details
+from mulin.core.imports.roll.resident_warnings import list_resident_warnings
 from mulin.core.imports.roll.undo import register_undo_handlers
 from mulin.core.people import facts
 from mulin.core.people.actions.mark_kinds import LONGEST_NAME

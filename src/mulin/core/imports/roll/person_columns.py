@@ -73,7 +73,7 @@ class ImportedPerson:
     birth_date: date | None = None
 
     @property
-    def said(self) -> PersonInRow:
+    def normalized(self) -> PersonInRow:
         """Return the person's details in the normalised form used for matching."""
         path = self.home.path
         number = f"{get_community_path(path)}#{self.number}" if self.number else ""
@@ -91,7 +91,7 @@ class PersonRowParser:
         self._now = now
         self._community = community
         self._verb = verb
-        self.atlas = PlaceIndex()
+        self.place_index = PlaceIndex()
         self._homes: dict[tuple[str, ...], ResolvedHome] = {}  # by the cells that name them: a household shares one
         self._has_separate_buildings = False
         self._has_separate_floors = False
@@ -109,7 +109,7 @@ class PersonRowParser:
         names = self._collect_names_and_numbers(sheet, mapped)
         # A door registered as 3-201 may be taken for the list's 3-1-201, but not if the list also has a 3-2-201.
         # Where all doors are registered with their entrance, the question does not arise.
-        if self.atlas.has_doors_without_entrance:
+        if self.place_index.has_doors_without_entrance:
             self._collect_building_entrances(sheet, mapped)
 
         identifying_columns = [mapped[code] for code in ("door", "building", "birth_year", "id_card") if code in mapped]
@@ -121,7 +121,7 @@ class PersonRowParser:
             if name_counts[name] > 1:
                 person = self.parse_person(_build_row_for_scan(sheet, mapped, line))
                 if person is not None:
-                    list_index.add(person.said)
+                    list_index.add(person.normalized)
 
         return list_index
 
@@ -146,7 +146,7 @@ class PersonRowParser:
             community_text = line.cells[mapped["community"]].text if "community" in mapped else ""
             community_text = step_texts.get("community", community_text)
             if community_text not in paths_by_community_text:
-                place = self.atlas.find_place_by_name(community_text, tuple(COMMUNITIES))
+                place = self.place_index.find_place_by_name(community_text, tuple(COMMUNITIES))
                 paths_by_community_text[community_text] = place.path if place else community_text
             community_path = paths_by_community_text[community_text]
 
@@ -170,7 +170,7 @@ class PersonRowParser:
                 door = join_address_cells(row)
                 parsed_address = address.parse_address(door)
                 if parsed_address and parsed_address.unit:
-                    self.atlas.note_entrance(self._get_row_community(row), door)
+                    self.place_index.note_entrance(self._get_row_community(row), door)
 
     def parse_person(self, row: ImportRow) -> ImportedPerson | None:
         """Parse the person that a row names; on errors, record them in the row and return None."""
@@ -210,7 +210,7 @@ class PersonRowParser:
 
     def _get_row_community(self, row: ImportRow) -> Place:
         community_name = row.text("community")
-        community = self.atlas.get_community(community_name, "community") if community_name else self._community
+        community = self.place_index.get_community(community_name, "community") if community_name else self._community
         if community is None:
             raise Wrong("community", _("请填写所属社区（村）。"))
         return community
@@ -230,9 +230,9 @@ class PersonRowParser:
         if row.text(PLANNED):  # the building may not exist yet, so the address cannot be looked up
             estate, building_number, building_name, unit, door_code = json.loads(row.text(PLANNED))
             planned_address = address.Address(building_number, door=door_code, unit=unit)
-            home = self.atlas.plan_home(community, estate, building_name, planned_address)
+            home = self.place_index.plan_home(community, estate, building_name, planned_address)
         elif door:
-            home = self.atlas.resolve_address(community, door, "door")
+            home = self.place_index.resolve_address(community, door, "door")
         else:
             home = ResolvedHome(community)
 

@@ -205,7 +205,7 @@ class ResidentIndex:
         if not reader.may_edit_at(person.path):
             return name
 
-        place = reader.atlas.by_path.get(person.path)
+        place = reader.place_index.by_path.get(person.path)
         birth_text = _("%(year)s 年生") % {"year": person.year} if person.year else ""
         details = [place.title if place else "", birth_text, phones.mask_phone(person.phone)]
         details_text = _("，").join(detail for detail in details if detail)

@@ -1,0 +1,154 @@
+"""The changes that a list of residents makes, queued while it is checked and then saved together."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import datetime
+
+from django.db import transaction
+
+from mulin.core.gate import Viewer
+from mulin.core.groups.models import Group
+from mulin.core.imports.journal import ImportJournal
+from mulin.core.imports.place_index import PlaceIndex, ResolvedHome
+from mulin.core.imports.roll.departures import Departure
+from mulin.core.imports.roll.dwellings import DwellingChanges
+from mulin.core.imports.roll.grids import GridAssignments
+from mulin.core.imports.roll.households import HouseholdAssignments
+from mulin.core.imports.roll.party_members import BranchMemberships
+from mulin.core.imports.roll.person_columns import ImportedPerson
+from mulin.core.imports.roll.resident_details import DetailChanges, attach_identity_numbers_and_marks
+from mulin.core.people.actions import ImportedPerson as PersonToRegister
+from mulin.core.people.actions import bulk_register_people, record_departure
+from mulin.core.people.actions.imported_facts import save_imported_id_numbers_and_marks
+from mulin.core.people.match_rows import RegisteredPerson
+from mulin.core.people.models import Mark, Person
+from mulin.core.places.bulk import bulk_create_doors, bulk_create_places
+from mulin.core.places.models import Place
+from mulin.core.places.queries import get_community_path
+
+WRITE_BATCH_SIZE = 2000  # rows written at a time: each needs much memory until it is stored
+NO_CHANGES = DetailChanges()
+
+
+@dataclass(frozen=True, slots=True)
+class PendingResident:
+    """A resident to be created or updated; values that the list omits stay unchanged."""
+
+    listed: ImportedPerson  # the person as the row describes them
+    home: ResolvedHome  # where they live after the import
+    record: RegisteredPerson | None = None  # None for a new resident
+    departure: Departure | None = None  # of a new resident who has left already
+    detail_changes: DetailChanges = NO_CHANGES
+    branch: Group | None = None  # the Party branch to join
+    line: int = 0
+
+
+class ResidentChanges:
+    """Everything that the import of a list of residents will write."""
+
+    def __init__(
+        self,
+        place_index: PlaceIndex,
+        dwellings: DwellingChanges,
+        households: HouseholdAssignments,
+        branches: BranchMemberships,
+        *,
+        by: Viewer,
+        now: datetime,
+    ) -> None:
+        self.residents: list[PendingResident] = []
+        self.departures: dict[int, Departure] = {}  # of registered residents, by primary key
+        self.dwellings = dwellings
+        self.households = households
+        self.branches = branches
+        self.grids = GridAssignments()
+        self._place_index = place_index
+        self._by = by
+        self._now = now
+
+    def write(self, journal: ImportJournal) -> None:
+        """Save the validated residents, all or none."""
+        with transaction.atomic(savepoint=False):
+            updated_ids = [resident.record.pk for resident in self.residents if resident.record]
+            journal.track_changes(Person, [*self.departures, *updated_ids])
+            self._record_departures()
+
+            homes = [*(resident.home for resident in self.residents), *self.dwellings.homes]
+            planned_places = self._place_index.list_planned_places(homes)
+            if planned_places:
+                bulk_create_places(rows=planned_places, by=self._by, now=self._now)
+                journal.track_created(planned_places)
+
+            new_ids_by_line: dict[int, int] = {}
+            for start in range(0, len(self.residents), WRITE_BATCH_SIZE):
+                new_ids_by_line |= self._write_batch(self.residents[start : start + WRITE_BATCH_SIZE], journal)
+
+            self.households.write(journal, new_ids_by_line, self._now)
+            resident_paths = {resident.home.path for resident in self.residents}
+            self._create_doors([home for home in self.dwellings.homes if home.path not in resident_paths], journal)
+            self.dwellings.write(journal, by=self._by, now=self._now)
+            self.grids.write(journal, by=self._by)
+
+    def _record_departures(self) -> None:
+        for pk, person in Person.objects.in_bulk(self.departures).items():
+            departure = self.departures[pk]
+            record_departure(
+                person=person,
+                on=departure.day,
+                day_unknown=departure.day_unknown,
+                died=departure.died,
+                by=self._by,
+                now=self._now,
+            )
+
+    def _write_batch(self, residents: Sequence[PendingResident], journal: ImportJournal) -> dict[int, int]:
+        """Save some residents with their branches, numbers and marks; return the new ones' keys by line."""
+        doors = self._create_doors([resident.home for resident in residents], journal)
+        people_to_register = [_build_person_to_register(resident, doors) for resident in residents]
+        new_people = bulk_register_people(listed=people_to_register, by=self._by, now=self._now)
+        journal.track_created(new_people)
+
+        # The new people come back in the order of their rows.
+        unassigned_ids = (person.pk for person in new_people)
+        residents_with_ids = [
+            (resident, resident.record.pk if resident.record else next(unassigned_ids)) for resident in residents
+        ]
+
+        joining = [(person_id, resident.branch) for resident, person_id in residents_with_ids if resident.branch]
+        self.branches.write(journal, joining, self._now)
+
+        detail_changes = [(person_id, resident.detail_changes) for resident, person_id in residents_with_ids]
+        numbers, marks = attach_identity_numbers_and_marks(detail_changes)
+        if numbers or marks:
+            journal.track_changes(Mark, [mark.pk for mark in marks if mark.pk])
+            journal.track_created(
+                save_imported_id_numbers_and_marks(numbers=numbers, marks=marks, by=self._by, now=self._now)
+            )
+
+        return {resident.line: person_id for resident, person_id in residents_with_ids if not resident.record}
+
+    def _create_doors(self, homes: Sequence[ResolvedHome], journal: ImportJournal) -> dict[str, Place]:
+        new_doors = [(home.place, home.door) for home in homes if home.door is not None]
+        doors = bulk_create_doors(wanted=new_doors, by=self._by, now=self._now)
+        journal.track_created(doors.values())
+        return doors
+
+
+def _build_person_to_register(resident: PendingResident, doors: dict[str, Place]) -> PersonToRegister:
+    listed = resident.listed
+    has_new_name = resident.record is None or resident.record.name != listed.normalized.name
+    return PersonToRegister(
+        name=listed.name if has_new_name else "",
+        place=doors[resident.home.path] if resident.home.door is not None else resident.home.place,
+        phone=listed.phone,
+        birth_year=listed.birth_year,
+        source_key=listed.number,
+        source_list=get_community_path(listed.home.path),
+        registered_pk=resident.record.pk if resident.record else None,
+        left_on=resident.departure.day if resident.departure else None,
+        left_day_unknown=bool(resident.departure and resident.departure.day_unknown),
+        particulars=resident.detail_changes.particulars,
+        died=bool(resident.departure and resident.departure.died),
+    )
