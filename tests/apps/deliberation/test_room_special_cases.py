@@ -65,6 +65,29 @@ def test_ballots_are_offered_only_for_a_meeting_with_an_item_to_decide(purpose, 
     assert ("paper/tally.pdf" in page) is offers_ballots
 
 
+@pytest.mark.parametrize(("purpose", "offers_ballots"), [("hear", False), ("evaluate", False), ("decide", True)])
+def test_before_any_motion_the_room_offers_ballots_only_for_an_item_to_decide(purpose, offers_ballots):
+    page = create_evening(items=1, purpose=purpose).get_page("?item=1")
+
+    assert "书面票、无记名票" in page
+    assert ("paper/ballots.pdf" in page) is offers_ballots
+    assert ("paper/tally.pdf" in page) is offers_ballots
+
+
+def test_the_room_offers_ballots_for_a_motion_on_an_item_to_evaluate():
+    evening = create_evening(items=1, purpose="evaluate")
+    for name in NAMES:
+        evening.submit_form("come", who=name)
+    evening.submit_form("open")
+    evening.submit_form("move", item=1, who="陆春梅", text="认可整改结果")
+
+    page = evening.get_page("?item=1")
+
+    assert "paper/ballots.pdf" in page
+    assert "paper/tally.pdf" in page
+    assert "认可整改结果" in evening.keeper.get(f"/meetings/{evening.number}/paper/ballots/").text
+
+
 def test_member_signed_in_by_card_photo_counts_as_a_member():
     evening = create_evening()
     card = issue_neighbour_card(evening.people[0], by=SYSTEM, now=timezone.now())
@@ -158,6 +181,7 @@ def test_a_meeting_without_a_procedure_is_kept_in_the_same_room():
 
     refusal_page = evening.submit_form("end")
     assert "请填写会议纪要" in refusal_page
+    assert "下一步由您办" in evening.keeper.get(f"/desk/meetings/{evening.number}/").text
 
     evening.submit_form("end", summary="周日上午一起清楼道")
     # The postponed item waits for a second meeting.
