@@ -58,12 +58,12 @@ def _normalize_reference(reference: object) -> str:
     return str(reference).removeprefix("login:").replace("-", "")
 
 
-def without_owner(tasks: Iterable[str], now: datetime) -> Iterator[str]:
+def find_ownerless_steps(task_keys: Iterable[str], now: datetime) -> Iterator[str]:
     """Yield each unfinished thing that is on nobody's list, or that has no next step.
 
-    `tasks` has the keys of everything that stands, with a day, on anybody's list.
+    `task_keys` has the keys of everything that stands, with a day, on anybody's list.
     """
-    listed_keys = set(map(_normalize_reference, tasks))
+    listed_keys = set(map(_normalize_reference, task_keys))
     today = now.date()
     paired_people = rows("care.Pair", ~Q(state="ended")).values("person")
     # These rows have the form of `OPEN`. They need an owner only from a certain day, or while nobody is paired.
@@ -153,11 +153,11 @@ def _list_meeting_news(meeting: Any, reporters: list[int]) -> Iterator[News]:
             yield News("due day", duty.reminded_at, everybody)
 
 
-def kinds_of_news() -> set[str]:
+def list_kinds_of_news() -> set[str]:
     return {kind for kind, at, people in _list_news() if at and people}
 
 
-def untold(absent: set[tuple[int, Any]]) -> Iterator[str]:
+def find_unnotified_people(absent: set[tuple[int, Any]]) -> Iterator[str]:
     """Yield each event of which somebody concerned got no notification.
 
     An action stamps its notifications with its own time, and each action of the simulation has a time of its own. So a
@@ -177,7 +177,7 @@ def untold(absent: set[tuple[int, Any]]) -> Iterator[str]:
                 yield f"person {person} was not told of the {kind} at {at}"
 
 
-def on_both_sides() -> Iterator[str]:
+def find_self_approvals() -> Iterator[str]:
     """Yield each check that was made by a party to it. A login and the resident it belongs to are one person."""
     logins = rows("access.Login", ~Q(person=None)).values_list("uuid", "person__uuid")
     person_by_login = {_normalize_reference(login): _normalize_reference(person) for login, person in logins}
