@@ -21,6 +21,7 @@ from mulin.apps.deliberation.models import Motion, Opinion, Remark, Speech
 from mulin.apps.deliberation.rules.sign_in_sheet import parse_sign_in_sheet, resolve_clock_time_near_meeting
 from mulin.core.access.actions import issue_neighbour_card
 from mulin.core.gate import SYSTEM
+from mulin.core.meetings.actions import NewRollLine, add_to_meeting_roll
 from mulin.core.meetings.models import Attendance, Meeting
 from mulin.core.records import checks
 from tests.apps.deliberation.meeting_setup import NAMES, create_evening
@@ -172,6 +173,38 @@ def test_the_paper_sheet_is_typed_back_in_one_go():
     assert "已签到 1 人" in page
     assert f">3幢20 {came_at:%H:%M}</textarea>" in page, "only what is left has to be put right"
     assert list(checks.run_integrity_checks()) == []
+
+
+def list_attendee_names():
+    return list(Attendance.objects.order_by("pk").values_list("name", flat=True))
+
+
+def test_unregistered_namesakes_on_a_sheet_are_told_apart_by_their_doors():
+    evening = create_evening()
+    # 3幢201 is another way to write 3-201, and a line without a door is no sign of another person.
+    lines = ["马兰 3-201", "马兰 5-702", "马兰 3幢201", "马兰 5幢702", "马兰", "赵刚 5-702"]
+
+    evening.submit_form("sheet", sheet="\n".join(lines))
+    assert list_attendee_names() == ["马兰", "马兰 5-702", "赵刚"]
+
+    assert "error" not in evening.post_act("sheet", sheet="\n".join(reversed(lines)))
+    assert list_attendee_names() == ["马兰", "马兰 5-702", "赵刚"]
+
+    left_at = timezone.localtime(evening.began + timedelta(minutes=20))
+    evening.submit_form("sheet", sheet=f"马兰 5-702 {left_at:%H:%M}走")
+    assert [attendance.name for attendance in Attendance.objects.exclude(left_at=None)] == ["马兰 5-702"]
+    assert list(checks.run_integrity_checks()) == []
+
+
+def test_the_namesake_of_an_unregistered_member_on_a_sheet_is_a_guest():
+    evening = create_evening()
+    member = NewRollLine("member", name="马兰")
+    add_to_meeting_roll(number=evening.number, lines=[member], by=SYSTEM, now=timezone.now())
+
+    evening.submit_form("sheet", sheet="马兰 3-201\n马兰 5-702")
+
+    seats = Attendance.objects.order_by("pk").values_list("name", "capacity")
+    assert list(seats) == [("马兰", "member"), ("马兰 5-702", "guest")]
 
 
 def test_a_sheet_is_read_as_people_write():

@@ -23,10 +23,11 @@ from mulin.core.meetings import actions
 from mulin.core.meetings.actions import AlreadyThere, SignInLine
 from mulin.core.meetings.actions.eligibility import AgeUnclear, NoVote
 from mulin.core.meetings.actions.seating import Namesake
-from mulin.core.meetings.models import Attendance, Capacity
+from mulin.core.meetings.models import Attendance, Capacity, Meeting
 from mulin.core.meetings.rules.procedure import ELIGIBLE
 from mulin.core.people.disambiguation import MOST
 from mulin.core.people.models import Person
+from mulin.core.places.address import Address, parse_address
 from mulin.core.places.normalization import build_name_key
 from mulin.core.records.qr_reading import read_qr_codes
 from mulin.core.refusals import Refusal
@@ -237,11 +238,49 @@ def handle_proxy_sign_in(submission: RoomSubmission) -> RoomActionResult:
     )
 
 
+class _SheetNamesakes:
+    """The people on one sign-in sheet who have no resident record, told apart by the doors written after their names.
+
+    An attendance row stores no door. So "马兰 3-201" is signed in as "马兰", and a later "马兰 5-702" as "马兰 5-702".
+    """
+
+    def __init__(self, meeting: Meeting) -> None:
+        self.first_address_by_name: dict[str, Address] = {}
+        # The names already signed in count too, so that a line which is sent again finds its own seat.
+        self.taken_names = list(meeting.attendance.filter(person=None).values_list("name", flat=True))
+
+    def distinguish_attendee(self, match: SignInMatch, door: str) -> SignInMatch:
+        """Return the match, or a separate attendee if the sheet had this name at another door before."""
+        address = parse_address(door)
+        if match.person or address is None or not address.door:
+            return match
+
+        if taken_name := self._find_name_with_door(match.name, address):
+            return SignInMatch(taken_name, note="")
+
+        first_address = self.first_address_by_name.setdefault(match.name, address)
+        if address == first_address:
+            return match
+
+        name_with_door = f"{match.name} {door}"
+        self.taken_names.append(name_with_door)
+        return SignInMatch(name_with_door, note="")
+
+    def _find_name_with_door(self, name: str, address: Address) -> str | None:
+        """Find the taken name that consists of this name and this door, however the door was written."""
+        prefix = f"{name} "
+        for taken_name in self.taken_names:
+            if taken_name.startswith(prefix) and parse_address(taken_name.removeprefix(prefix)) == address:
+                return taken_name
+        return None
+
+
 def _record_sign_in_sheet_lines(submission: RoomSubmission) -> list[tuple[str, Attendance | Refusal]]:
     """Sign in the lines that can be resolved; return every line as typed, with its attendance or its refusal."""
     start = timezone.localtime(submission.state.starts_at or submission.now)
+    namesakes = _SheetNamesakes(submission.meeting)
     resolved_lines = [
-        (line.typed, _resolve_sign_in_sheet_line(submission, line, start))
+        (line.typed, _resolve_sign_in_sheet_line(submission, line, start, namesakes))
         for line in sign_in_sheet.parse_sign_in_sheet(submission.data["sheet"])
     ]
     valid_lines = [resolved_line for _typed, resolved_line in resolved_lines if isinstance(resolved_line, SignInLine)]
@@ -305,7 +344,7 @@ def _identify_sheet_attendee(submission: RoomSubmission, line: ParsedSignInLine)
 
 
 def _resolve_sign_in_sheet_line(
-    submission: RoomSubmission, line: ParsedSignInLine, start: datetime
+    submission: RoomSubmission, line: ParsedSignInLine, start: datetime, namesakes: _SheetNamesakes
 ) -> SignInLine | Refusal:
     """Return a sign-in sheet line's attendee with arrival and departure times, or a refusal naming the fault."""
     try:
@@ -315,5 +354,6 @@ def _resolve_sign_in_sheet_line(
     except Refusal as refusal:
         return refusal
 
+    match = namesakes.distinguish_attendee(match, line.door)
     act = uuid5(submission.meeting.uuid, f"{line.who} {line.door} {came_at:%H:%M}")
     return SignInLine(**_build_sign_in_arguments(submission, match), at=came_at, went=went_at, act=act)
