@@ -115,9 +115,9 @@ def test_two_phones_return_in_either_order_after_a_death_and_a_merge(
         assert word not in stored_text
     assert not Attempt.objects.exists()
 
-    # Meanwhile the resident of 701 is recorded as gone, and those of 703 and 704 turn out to be one person.
+    # Meanwhile the resident of 701 is recorded as dead, and those of 703 and 704 turn out to be one person.
     system: dict[str, Any] = {"by": SYSTEM, "now": timezone.now()}
-    people.record_departure(person=Person.objects.get(name="周德明"), **system)
+    people.record_departure(person=Person.objects.get(name="周德明"), died=True, **system)
     people.merge_people(keep=Person.objects.get(name="蒋宝林"), other=Person.objects.get(name="蒋保林"), **system)
 
     for index in order:
@@ -139,7 +139,7 @@ def test_two_phones_return_in_either_order_after_a_death_and_a_merge(
     ]
     assert Answer.objects.count() == 10  # two for each of the five doors that opened
     assert ContactRecord.objects.count() == 6
-    # A stop is one resident on the round. The merge joins those of 703 and 704, and 701 stays despite the departure.
+    # A stop is one resident on the round. The merge joins those of 703 and 704, and 701 stays despite the death.
     assert Stop.objects.filter(outcome="reached").count() == 3
     # The answer 不舒服 (unwell) at 702 counts as a need for help.
     assert list(ContactRecord.objects.filter(finding="help").values_list("person__name", flat=True)) == ["沈桂英"]

@@ -14,6 +14,7 @@ from django.urls import reverse
 from mulin.apps.care.models import Pair
 from mulin.apps.care.queries.my_care import derive_door_code
 from mulin.core.access.models import Look
+from mulin.core.people.models import Departure
 from tests.apps.care.town import enlist_as_helper, pair_everybody, record_need, sign_in_by_card
 from tests.browsers import signed_in
 from tests.queries import no_query_per_row
@@ -136,7 +137,8 @@ def test_pages_send_no_query_per_row(world: World) -> None:
             assert client.get(path).status_code == 200
 
 
-def test_helper_no_longer_sees_a_resident_who_has_moved_away(world: World) -> None:
+@pytest.mark.parametrize("died", [False, True], ids=["moved_away", "died"])
+def test_helper_no_longer_sees_a_resident_who_has_moved_away_or_died(world: World, *, died: bool) -> None:
     record_need(world.wang, world.worker)
     enlist_as_helper(world.li, world.worker)
     (pair,) = pair_everybody(world)
@@ -145,7 +147,9 @@ def test_helper_no_longer_sees_a_resident_who_has_moved_away(world: World) -> No
     assert world.wang.name in helper_client.get("/help/").content.decode()
 
     desk = signed_in("gh-worker", "worker", world.gh)
-    desk.post(f"/desk/people/{world.wang.uuid}/left/", {"on": "2026-03-02"})  # the day on which she moved away
+    desk.post(f"/desk/people/{world.wang.uuid}/left/", {"on": "2026-03-02", "died": died})
+    assert Departure.objects.get(person=world.wang).died is died
+
     pair.refresh_from_db()
     assert pair.state == "ended"
     assert world.wang.name not in helper_client.get("/help/").content.decode()

@@ -374,13 +374,13 @@ def test_keeper_cannot_sign_end_or_void_their_own_lease(village):
 
 def test_a_lease_dropped_long_after_it_was_listed_stays_on_the_board_for_a_hundred_days(village):
     """A voided lease is shown if it had been listed for more than seven days and was voided at most 100 days ago."""
-    # All three were listed 150 days ago.
-    for code, voided_days_ago, why in (
-        ("Z02", 143, "刚录错的"),  # meets neither condition: it was voided on the seventh day
-        ("Z03", 101, "很久以前的"),  # voided one day too long ago
-        ("Z04", 100, "说是录错了"),
+    for code, listed_days_ago, voided_days_ago, why in (
+        ("Z02", 107, 100, "刚录错的"),  # voided on the seventh day, so it was listed one day too few
+        ("Z03", 150, 101, "很久以前的"),  # voided one day too long ago
+        ("Z04", 108, 100, "说是录错了"),
     ):
-        contracts.void_contract(contract=village.record_earlier_lease(code), why=why, **as_system(ago=voided_days_ago))
+        lease = village.record_earlier_lease(code, ago=listed_days_ago)
+        contracts.void_contract(contract=lease, why=why, **as_system(ago=voided_days_ago))
     board_page = read_public_page(village.books, at="collective")
 
     assert "刚录错的" not in board_page

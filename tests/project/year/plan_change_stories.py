@@ -201,18 +201,17 @@ def _run_festival(street: Street) -> Story:
     festival, stall = _announce_festival(street, title, plans)
 
     original_plans: dict[int, OccasionPlan] = {}
-    rainy_day = to_local_date(plans[1].starts)
-    rain_off = partial(street.do, dates.move_or_cancel_activity_day, number=festival.number, why="下雨", day=rainy_day)
+    _first_day, second_day, third_day = (to_local_date(plan.starts) for plan in plans)
+    rain_off = partial(street.do, dates.move_or_cancel_activity_day, number=festival.number, why="下雨")
     days_until_last_date = 8 + 2  # the first date is eight days ahead, the third two days after it
     for day in range(days_until_last_date):
         _change_dates_by_chance(street, stall, original_plans)
         # Rain is expected on the festival's second day, so all that is planned for it is put off.
         if day == 4:
-            _attempt_steps(partial(rain_off, to=street.day(14)))
-        # Whatever is planned for that same day by now is cancelled, such as a date of the stall that was put back.
-        # If there is nothing, the step is refused and skipped.
+            _attempt_steps(partial(rain_off, day=second_day, to=street.day(14)))
+        # Then rain is expected on its third day too, and all that is planned for that one is cancelled.
         if day == 7:
-            _attempt_steps(partial(rain_off, to=None))
+            _attempt_steps(partial(rain_off, day=third_day, to=None))
 
         _give_back_and_accept(street, stall)
         yield 1

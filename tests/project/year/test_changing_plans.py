@@ -69,6 +69,9 @@ def test_residents_know_the_current_plans_and_lose_no_turn_unnotified() -> None:
     assert street.done["moves.undo_departure"] >= 3
     assert street.done["merging.merge_people"] >= 3
 
+    # A festival's own dates are cancelled only by the rain in its story.
+    assert rows("culture.Occasion", activity__kind="festival", cancelled=True).exists()
+
     # The check is not blind: it finds a change that nobody was told of.
     faults_before = list(street.find_faults())
     rows("culture.Occasion").update(ends_at=F("ends_at") + timedelta(minutes=5))
