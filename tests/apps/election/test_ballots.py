@@ -19,6 +19,7 @@ from __future__ import annotations
 import pytest
 
 from mulin.apps.election.rules import ballots
+from mulin.core.refusals import Refusal
 from mulin.engines.tally import Reading
 from tests.apps.election.states import (
     apply_entry,
@@ -119,6 +120,25 @@ def test_somebody_nominated_after_a_vote_joins_the_next_once_checked():
     state = nominate_candidates(hold_ranked_vote(), "G")
     state = nominate_candidates(state, "H", checked=False)
     assert summarize_next_ballot(state)["member"] == (1, "CDG")
+
+
+def build_state_with_late_nominee():
+    """C stands again for a member's seat, D has withdrawn, B lost the head's post, and G is nominated since."""
+    return nominate_candidates(withdraw_candidates(build_state_with_open_seat(), "D"), "G")
+
+
+def test_somebody_nominated_after_a_vote_takes_nobodys_place():
+    assert summarize_next_ballot(build_state_with_late_nominee())["member"] == (1, "CBG")
+
+
+def test_a_stored_ballot_on_which_a_late_nominee_filled_up_is_still_replayed():
+    def replay_printing(names):
+        printing = {"names": {"head": [], "member": list(names)}, "printed": 25, "listed": 20}
+        return apply_entry(build_state_with_late_nominee(), "ballots_printed", **printing)
+
+    assert replay_printing("CG").votes[-1].ballot.posts[-1].names == ("C", "G")
+    with pytest.raises(Refusal, match="候选人信息不一致"):
+        replay_printing("CB")
 
 
 def test_only_women_stand_again_for_the_seat_that_is_kept_for_one():

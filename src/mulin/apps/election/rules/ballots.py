@@ -72,10 +72,9 @@ def _group_reserves_by_rank(
 
 
 def _fill_up_from_reserves(
-    state: ElectionState, result: tally.Result, post: str, seats: int, chosen_keys: list[str], *, women_only: bool
+    state: ElectionState, result: tally.Result, post: str, seats: int, chosen_keys: list[str], *, reserves: list[str]
 ) -> list[str]:
     """Return `chosen_keys` followed by the best reserves, until there are more candidates than seats."""
-    reserves = _list_runoff_reserves(state, chosen_keys, women_only=women_only)
     keys = list(chosen_keys)
     for equal_reserves in _group_reserves_by_rank(state, result, post, reserves):
         if len(keys) > seats:
@@ -84,11 +83,13 @@ def _fill_up_from_reserves(
     return keys
 
 
-def _select_runoff_candidates(state: ElectionState, last_vote: Vote, post: str, seats: int) -> list[str]:
+def _select_runoff_candidates(
+    state: ElectionState, last_vote: Vote, post: str, seats: int, *, late_nominees_fill_up: bool
+) -> list[str]:
     """Return the keys of a post's candidates in a runoff, which is a further vote for the seats left open.
 
     The tally proposes candidates from the last vote's result. If these are too few, reserves fill up. Anybody who was
-    nominated for the post since the last vote stands as well.
+    nominated for the post since the last vote stands as well, and takes no reserve's place.
     """
     assert last_vote.result is not None  # noqa: S101  only counted votes are passed
     second_ballot = tally.second_vote(last_vote.ballot, state.rules.counting, last_vote.result, women=state.women)
@@ -99,14 +100,22 @@ def _select_runoff_candidates(state: ElectionState, last_vote: Vote, post: str, 
     # on the ballot. If they are all of that post's open seats, only women can fill up.
     are_all_seats_kept = last_vote.result.kept_for_women >= seats
     women_only = are_all_seats_kept and post == last_vote.posts[-1].key
-    chosen_keys = _fill_up_from_reserves(state, last_vote.result, post, seats, remaining_keys, women_only=women_only)
+    reserves = _list_runoff_reserves(state, remaining_keys, women_only=women_only)
 
-    nominated_since_last_vote = _list_active_candidates_for_post(state, post, since=len(state.decided_votes))
-    return [*chosen_keys, *(key for key in nominated_since_last_vote if key not in chosen_keys)]
+    late_nominees = _list_active_candidates_for_post(state, post, since=len(state.decided_votes))
+    if not late_nominees_fill_up:
+        reserves = [key for key in reserves if key not in late_nominees]
+
+    chosen_keys = _fill_up_from_reserves(state, last_vote.result, post, seats, remaining_keys, reserves=reserves)
+    return [*chosen_keys, *(key for key in late_nominees if key not in chosen_keys)]
 
 
-def build_next_ballot(state: ElectionState) -> tally.Ballot:
-    """Build the ballot that would be printed now, with its names in no particular order."""
+def build_next_ballot(state: ElectionState, *, late_nominees_fill_up: bool = False) -> tally.Ballot:
+    """Build the ballot that would be printed now, with its names in no particular order.
+
+    With `late_nominees_fill_up`, somebody nominated since the last vote can take a reserve's place in a runoff. That
+    serves only to check the stored ballots of earlier releases.
+    """
     decided_votes = state.decided_votes
     posts = []
     for post, seated_keys in state.seated.items():
@@ -114,7 +123,9 @@ def build_next_ballot(state: ElectionState) -> tally.Ballot:
         if not decided_votes:
             names = _list_active_candidates_for_post(state, post)
         elif seats:
-            names = _select_runoff_candidates(state, decided_votes[-1], post, seats)
+            names = _select_runoff_candidates(
+                state, decided_votes[-1], post, seats, late_nominees_fill_up=late_nominees_fill_up
+            )
         else:
             names = []
         posts.append(tally.Post(post, seats, names=tuple(names), held=seated_keys))

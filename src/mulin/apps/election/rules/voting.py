@@ -64,6 +64,11 @@ def _reset_nominations_after_set_aside_votes(state: ElectionState) -> dict[str, 
     }
 
 
+def _has_printed_names(ballot: tally.Ballot, fact: Fact) -> bool:
+    """Return whether each post on the ballot has the names that the entry lists, in any order."""
+    return all(sorted(post.names) == sorted(fact["names"][post.key]) for post in ballot.posts)
+
+
 def apply_ballots_printed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Begin a vote with the number of ballots printed and the names in the entry's order."""
     require(not state.running_vote, _("上一次投票尚无结果。"))
@@ -79,10 +84,10 @@ def apply_ballots_printed(state: ElectionState, fact: Fact, _at: datetime) -> El
     require(not obstacles, "".join(obstacles))
 
     ballot = ballots.build_next_ballot(state)
-    require(
-        all(sorted(post.names) == sorted(fact["names"][post.key]) for post in ballot.posts),
-        _("候选人信息不一致，请刷新页面。"),
-    )
+    if not _has_printed_names(ballot, fact):
+        # The entry may be of an earlier release, and must still be replayed.
+        ballot = ballots.build_next_ballot(state, late_nominees_fill_up=True)
+    require(_has_printed_names(ballot, fact), _("候选人信息不一致，请刷新页面。"))
 
     posts = tuple(replace(post, names=tuple(fact["names"][post.key])) for post in ballot.posts)
     vote = Vote(
