@@ -48,19 +48,19 @@ class Token(NamedTuple):
 # The first pattern that matches wins, so 24小时 (24 hours) is tried before a time, and 天天 (daily) before 天 (Sunday).
 _PATTERNS_BY_KIND = {
     TokenKind.BREAK: r"午休",
-    TokenKind.NO_BREAK: r"中午不休息?|不午休|午餐|中餐",
+    TokenKind.NO_BREAK: r"中午不(?:休息|休)|不午休|午餐|中餐",
     TokenKind.CLOSED: (
         r"(?:休息|休馆|闭馆|关门|关闭|停业|除外|外|不开放|不营业|不办公|不上班|不开门|不开|off|closed)(?! on)"
         r"|closed on public holidays"
     ),
     TokenKind.OPEN_AS_USUAL: r"照常(?:开放|营业)?|不休息?|正常(?:开放|营业)",
     TokenKind.HOLIDAYS: r"ph|(?:法定|国家)?(?:节?假日|节日)",
-    TokenKind.ALL_DAY: r"24/7|24小时|全天候?|day and night|24 hours",
+    TokenKind.ALL_DAY: r"24/7|24小时|全天(?:候)?|day and night|24 hours",
     TokenKind.REMAINING_DAYS: r"(?:其余|其他)(?:时间|日子|每天)?",
     TokenKind.DAY_SET: r"每天|每日|天天|全年无休|全年|(?:法定)?工作日|周末|双休日|every day|daily",
     TokenKind.DAY_PART: rf"早餐|晚餐|(?!am|pm|[早晚](?![\d上晨间]))(?:{DAY_PART_PATTERN})",
     TokenKind.NEXT_DAY: r"次日|第二天|next day",
-    TokenKind.EXCEPT: r"除了?",
+    TokenKind.EXCEPT: r"除(?:了)?",
     TokenKind.TIME: (
         r"\d{1,2}(?:[:点时.](?:[0-5]\d分?|半|[13]刻)|点|时)?(?: ?[ap]m)"  # 8pm, 8:30 pm
         r"|\d{1,2}(?:[:点时.](?:[0-5]\d分?|半|[13]刻)|点钟?|时)(?!\d)"  # 8:30, 8点半
