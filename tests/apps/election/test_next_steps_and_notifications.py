@@ -214,7 +214,7 @@ def test_a_check_is_made_again_when_its_maker_or_her_household_is_nominated(hall
 
     assert "由他人重新审查" in list_notices(rival)[-1]
     candidate_rows = schedule.list_candidate_rows(hall.file)
-    assert [candidate.row.name for candidate in candidate_rows if candidate.needs_recheck] == ["钱八"]
+    assert [candidate.record.name for candidate in candidate_rows if candidate.needs_recheck] == ["钱八"]
 
     with pytest.raises(Refusal, match="1 名候选人须更换审查人重新审查"):
         hall.print_ballots()
@@ -276,6 +276,18 @@ def test_candidates_hear_of_another_day_and_of_a_cancellation(town, world):
     _nominated, moved, cancelled = list_notices(world.wang)
     assert moved.endswith(":00 在食堂投票。")
     assert cancelled == "已取消。台风。"
+
+
+def test_whoever_moves_an_election_is_not_notified_of_it(town, world):
+    giver, holder = town.people[:2]
+    voters.record_proxy(voter=town.lines[0], holder=town.lines[1], on=town.today - timedelta(days=2), **town.how)
+    as_holder = town.how | {"by": replace(world.clerk, person=str(holder.uuid))}
+    earlier_notices = list_notices(holder)
+
+    scheduling.reschedule_election(starts_at=town.now + timedelta(days=1), room="食堂", **as_holder)
+
+    assert list_notices(giver)[-1].endswith("在食堂投票。")
+    assert list_notices(holder) == earlier_notices
 
 
 def test_who_stands_again_and_whose_office_ends_hears_of_it(hall, world):

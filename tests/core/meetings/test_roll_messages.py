@@ -6,6 +6,8 @@ called or visited. Whoever has neither a telephone nor a door is also an "unreac
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
 
 from mulin.apps.nearby.actions.facilities import close_facility
@@ -95,6 +97,22 @@ def test_person_taken_off_the_roll_is_uninvited_only_if_already_told(world, meet
     for person in (world.wang, world.li):
         [text] = list_pending_texts(person, at_day_hour(1, 9))
         assert text.endswith("请您参加。")
+
+
+def test_whoever_moves_or_cancels_a_meeting_is_not_notified_of_it(world, meeting_args):
+    enlist(meeting_args, world.wang, world.li)
+    deliver_pending_notifications(world.li, at_day_hour(0, 9))  # the call to 王桂芳 is still pending
+    as_wang = meeting_args | {"by": replace(world.clerk, person=str(world.wang.uuid))}
+
+    actions.call_meeting(starts_at=at_day_hour(9, 14), room="食堂", **as_wang)
+    [text] = deliver_pending_notifications(world.li, at_day_hour(0, 10))
+    assert "在食堂召开" in text
+    assert list_pending_texts(world.wang, at_day_hour(0, 10)) == []
+
+    actions.cancel_meeting(reason="台风", **as_wang)
+    [text] = list_pending_texts(world.li, at_day_hour(0, 11))
+    assert "台风" in text
+    assert list_pending_texts(world.wang, at_day_hour(0, 11)) == []
 
 
 def test_somebody_who_said_that_she_comes_keeps_her_call(world, meeting_args):

@@ -85,4 +85,6 @@ def notify_election_date_change(
     ]
     # Somebody who is no longer affected, such as a withdrawn candidate, may still have an undelivered message with
     # the old date. Listing the change in `bystanders` corrects those messages too.
-    appointments.announce_date_changes(notices, now=locked.writer.now, bystanders=[(subject, change)])
+    appointments.announce_date_changes(
+        notices, now=locked.writer.now, by=locked.writer.by, bystanders=[(subject, change)]
+    )

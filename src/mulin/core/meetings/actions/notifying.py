@@ -14,6 +14,7 @@ from django.urls import reverse
 from django.utils.timezone import localtime
 
 from mulin.core.dates import ZONE
+from mulin.core.gate import Viewer
 from mulin.core.meetings import audience, rules
 from mulin.core.meetings.audience import format_for_quoting, shorten_title
 from mulin.core.meetings.models import Listed, Meeting
@@ -41,7 +42,7 @@ RETRACTION_PREFIX = "开会通知有误："
 
 
 def notify_meeting_changes(
-    meeting: Meeting, before: rules.MeetingState, after: rules.MeetingState, now: datetime
+    meeting: Meeting, before: rules.MeetingState, after: rules.MeetingState, by: Viewer, now: datetime
 ) -> None:
     """Notify the people concerned of the changes that one action made to a meeting.
 
@@ -52,7 +53,7 @@ def notify_meeting_changes(
 
     is_announced = after.phase is MeetingPhase.NOTICED
     if is_announced and _has_announcement_changed(before, after):
-        _notify_meeting_time_and_room(meeting, before, after, now)
+        _notify_meeting_time_and_room(meeting, before, after, by, now)
 
     dropped_thread_numbers = _list_thread_numbers_on_agenda(before) - _list_thread_numbers_on_agenda(after)
     if dropped_thread_numbers:
@@ -60,7 +61,7 @@ def notify_meeting_changes(
 
     has_phase_changed = after.phase is not before.phase
     if has_phase_changed and not is_announced:
-        _withdraw_meeting_notices(meeting, before, after, now)
+        _withdraw_meeting_notices(meeting, before, after, by, now)
 
     for order, item in after.items.items():
         if order in before.items and item.disposition != before.items[order].disposition:
@@ -225,7 +226,7 @@ def _get_meeting_time_slot(state: rules.MeetingState) -> Slot | None:
 
 
 def _announce_schedule_change(
-    meeting: Meeting, title: str, recipients: list[audience.Recipient], change: DateChange, now: datetime
+    meeting: Meeting, title: str, recipients: list[audience.Recipient], change: DateChange, *, by: Viewer, now: datetime
 ) -> None:
     number = meeting.thread.number
     subject = AppointmentSubject(
@@ -236,11 +237,11 @@ def _announce_schedule_change(
     # `recipients`, whom it calls bystanders. It corrects the old date in their messages with the changes given here.
     has_old_date = bool(change.before)
     changes_for_bystanders = [(subject, change)] if has_old_date else []
-    appointments.announce_date_changes(notices, now=now, bystanders=changes_for_bystanders)
+    appointments.announce_date_changes(notices, now=now, by=by, bystanders=changes_for_bystanders)
 
 
 def _notify_meeting_time_and_room(
-    meeting: Meeting, before: rules.MeetingState, after: rules.MeetingState, now: datetime
+    meeting: Meeting, before: rules.MeetingState, after: rules.MeetingState, by: Viewer, now: datetime
 ) -> None:
     """Notify everybody of a meeting's new time or room; if unchanged, only the people added since."""
     old_slot = _get_meeting_time_slot(before)
@@ -265,7 +266,7 @@ def _notify_meeting_time_and_room(
     # People still expect an upcoming meeting whose time was changed to the past, so they are told that it was held.
     reason = "该会议已召开" if is_past else ""
     change = DateChange(key="sitting", before=slot_told_before, after=new_slot, why=reason)
-    _announce_schedule_change(meeting, after.title, recipients, change, now)
+    _announce_schedule_change(meeting, after.title, recipients, change, by=by, now=now)
 
 
 def _drop_already_notified(
@@ -294,7 +295,7 @@ def _drop_already_notified(
 
 
 def _withdraw_meeting_notices(
-    meeting: Meeting, before: rules.MeetingState, after: rules.MeetingState, now: datetime
+    meeting: Meeting, before: rules.MeetingState, after: rules.MeetingState, by: Viewer, now: datetime
 ) -> None:
     """Withdraw the notices announcing a meeting that has begun, was cancelled or lacked a quorum."""
     old_slot = _get_meeting_time_slot(before)
@@ -304,7 +305,7 @@ def _withdraw_meeting_notices(
     if after.phase is MeetingPhase.CANCELLED and was_announced and old_slot and old_slot.starts > now:
         change = DateChange(key="sitting", before=old_slot, after=None, why=format_for_quoting(after.summary))
         recipients = audience.list_meeting_date_recipients(meeting, after)
-        _announce_schedule_change(meeting, after.title, recipients, change, now)
+        _announce_schedule_change(meeting, after.title, recipients, change, by=by, now=now)
         return
 
     if was_announced:

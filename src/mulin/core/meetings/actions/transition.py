@@ -175,7 +175,7 @@ def meeting_transaction(
         yield locked
         if not (locked.is_replay or locked.is_unchanged):
             save_meeting_state(locked.writer, locked.meeting, locked.state)
-            notify_meeting_changes(locked.meeting, before, locked.state, now)
+            notify_meeting_changes(locked.meeting, before, locked.state, by, now)
 
     if batch is not None:
         batch.offered = locked
