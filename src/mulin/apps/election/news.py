@@ -45,7 +45,7 @@ def _list_election_stories(span: news.NewsPeriod) -> Iterator[news.Story]:
         for candidate in schedule.list_candidate_rows(file):
             if candidate.office_won and candidate.pledges:
                 pledges = "；".join(pledge.text.rstrip("。") for pledge in candidate.pledges)
-                paragraphs.append(f"{candidate.row}承诺：{pledges}。")
+                paragraphs.append(f"{candidate.record}承诺：{pledges}。")
 
         yield news.Story(
             key=f"election:{file.number}",

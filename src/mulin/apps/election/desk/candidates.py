@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Any
 
 from django.http import Http404, HttpResponse
@@ -15,12 +16,14 @@ from mulin.apps.election.desk.step_actions import ElectionDesk
 from mulin.apps.election.forms import people as forms
 from mulin.apps.election.policies import RUN_PERMISSION
 from mulin.apps.election.queries import schedule
-from mulin.apps.election.queries.election_file import get_election_file_or_404
+from mulin.apps.election.queries.election_file import ElectionFile, get_election_file_or_404
 from mulin.apps.election.queries.eligibility import list_obstacles_to_taking_office
+from mulin.apps.election.queries.schedule import CandidateRow
 from mulin.apps.election.rules import ballots, rules_text
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
+    Action,
     Cell,
     ChoiceFilter,
     Column,
@@ -34,7 +37,8 @@ from mulin.core.workbench import (
     serve_record,
 )
 
-STATES = {
+# A candidate is "checked" once found eligible, which makes the nomination official.
+_LABEL_AND_STYLE_BY_STATUS = {
     "unchecked": (gettext_lazy("待审查"), "state state--waiting"),
     "lapsed": (gettext_lazy("须重新审查"), "state state--waiting"),
     "checked": (gettext_lazy("审查通过"), "state state--doing"),
@@ -43,8 +47,8 @@ STATES = {
 }
 
 
-def _get_candidate_state(candidate: schedule.CandidateRow) -> str:
-    if candidate.withdrawn:
+def _get_status(candidate: CandidateRow) -> str:
+    if candidate.withdrawal_reason:
         return "withdrawn"
     if candidate.office_won:
         return "elected"
@@ -53,171 +57,223 @@ def _get_candidate_state(candidate: schedule.CandidateRow) -> str:
     return "lapsed" if candidate.needs_recheck else "unchecked"
 
 
-def _build_candidate_state_cell(candidate: schedule.CandidateRow) -> Cell:
-    label, style = STATES[_get_candidate_state(candidate)]
-    # `withdrawn` is the reason for a withdrawal.
-    return Cell(label, note=candidate.withdrawn or candidate.office_won, style=style)
+def _build_status_cell(candidate: CandidateRow) -> Cell:
+    label, style = _LABEL_AND_STYLE_BY_STATUS[_get_status(candidate)]
+    return Cell(label, note=candidate.withdrawal_reason or candidate.office_won, style=style)
 
 
 @declare_page_access(verb=RUN_PERMISSION, post=True)
 def list_election_candidates(request: Request, number: str) -> HttpResponse:
     """List an election's candidates, with the actions to nominate and confirm them."""
-    file = get_election_file_or_404(number, request.viewer, "run")
-    desk = ElectionDesk(request, file)
-    state = file.state
-    needs_candidates = not state.is_over and not state.running_vote and state.open_seats > 0
-    criteria = rules_text.describe_eligibility_criteria(state.rules)
-    note = _("姓名和参选职务会公开。候选人及其同住人员须回避本次选举的工作。") + criteria
-    candidates = schedule.list_candidate_rows(file)
-
-    nominate_several = desk.build_action(
-        _("批量登记提名"),
-        forms.NominationsForm,
-        candidate_actions.nominate_several_candidates,
-        then=desk.build_page_url("keep"),
-        offered=needs_candidates,
-        note=note + _("如有同名或互为近亲属的，请在登记后点击姓名补充。"),
-        fields="election/nominations_fields.html",
-        icon="users-round",
-    )
-    has_unchecked = any(not (candidate.checked or candidate.withdrawn) for candidate in candidates)
-    confirm_several = desk.build_action(
-        _("确定正式候选人"),
-        forms.ConfirmCandidatesForm,
-        candidate_actions.confirm_several_candidates,
-        then=desk.build_page_url("keep"),
-        offered=needs_candidates and not state.recommending and has_unchecked,
-        note=_("审查通过即为正式候选人，本人会收到通知。审查人公开。") + criteria,
-        icon="shield-check",
-    )
-    nominate_one = desk.build_action(
-        _("登记提名"),
-        forms.NominationForm,
-        candidate_actions.nominate_candidate,
-        offered=needs_candidates,
-        note=note,
-        icon="plus",
-    )
+    election = get_election_file_or_404(number, request.viewer, "run")
+    desk = ElectionDesk(request, election)
+    candidates = schedule.list_candidate_rows(election)
 
     listing = Listing(
         title=gettext_lazy("候选人"),
-        subtitle=schedule.describe_election_seats(state),
+        subtitle=schedule.describe_election_seats(election.state),
         parent=desk.parent,
         rows=candidates,
-        columns=[
-            Column(
-                gettext_lazy("姓名"),
-                lambda candidate: Cell(str(candidate.row), desk.build_page_url("candidate", candidate.row.order)),
-            ),
-            Column(gettext_lazy("状态"), _build_candidate_state_cell),
-            Column(gettext_lazy("参选职务"), "posts"),
-            Column(gettext_lazy("性别"), lambda candidate: _("女") if candidate.woman else _("男"), sort="woman"),
-            Column(gettext_lazy("提名方式"), "proposed", sort="proposed"),
-            Column(gettext_lazy("审查人"), lambda candidate: candidate.row.checker if candidate.checked else ""),
-        ],
+        columns=_build_columns(desk),
         views=[ListTab(_("全部")), ListTab(_("待审查"), "?state=unchecked&state=lapsed")],
-        filters=[
-            SearchFilter(_("姓名"), ["row__name"]),
-            ChoiceFilter(
-                "state",
-                _("状态"),
-                [(name, label) for name, (label, _style) in STATES.items()],
-                apply=lambda rows, ticked: [
-                    candidate for candidate in rows if _get_candidate_state(candidate) in ticked
-                ],
-            ),
-        ],
+        filters=[SearchFilter(_("姓名"), ["record__name"]), _build_status_filter()],
         export=Export(NOBODY),
         actions={
             "notice": desk.build_notice_action(),
-            "approve": confirm_several,
-            "several": nominate_several,
-            "nominate": nominate_one,
+            "approve": _build_confirm_several_action(desk, candidates),
+            "several": _build_nominate_several_action(desk),
+            "nominate": _build_nominate_one_action(desk),
         },
         primary="nominate" if candidates else "several",
         empty=_("暂无候选人。"),
     )
 
-    if needs_candidates:
-        obstacles = [
-            *ballots.list_candidate_problems_blocking_vote(state),
-            *schedule.list_ballot_candidate_name_problems(file),
-        ]
-    elif state.is_over:
-        obstacles = []
-    else:
-        obstacles = list(list_obstacles_to_taking_office(file, timezone.localdate()))
-
-    context = desk.build_context("candidates") | {
-        "against": obstacles,
-        "papers": [desk.build_printout_link(_("候选人公告"), "candidates")],
-    }
+    obstacles = _list_obstacles(election)
+    printouts = [desk.build_printout_link(_("候选人公告"), "candidates")]
+    context = desk.build_context("candidates") | {"against": obstacles, "papers": printouts}
     return serve_list(request, listing, "election/section_list.html", context)
+
+
+def _build_columns(desk: ElectionDesk) -> list[Column]:
+    def build_name_cell(candidate: CandidateRow) -> Cell:
+        return Cell(str(candidate.record), desk.build_page_url("candidate", candidate.record.order))
+
+    return [
+        Column(gettext_lazy("姓名"), build_name_cell),
+        Column(gettext_lazy("状态"), _build_status_cell),
+        Column(gettext_lazy("参选职务"), "posts"),
+        Column(gettext_lazy("性别"), lambda candidate: _("女") if candidate.woman else _("男"), sort="woman"),
+        Column(gettext_lazy("提名方式"), "proposed", sort="proposed"),
+        Column(gettext_lazy("审查人"), lambda candidate: candidate.record.checker if candidate.checked else ""),
+    ]
+
+
+def _build_status_filter() -> ChoiceFilter:
+    choices = [(status, label) for status, (label, _style) in _LABEL_AND_STYLE_BY_STATUS.items()]
+    return ChoiceFilter(
+        "state",
+        _("状态"),
+        choices,
+        apply=lambda candidates, ticked_statuses: [
+            candidate for candidate in candidates if _get_status(candidate) in ticked_statuses
+        ],
+    )
+
+
+def _is_taking_nominations(election: ElectionFile) -> bool:
+    state = election.state
+    return not state.is_over and not state.running_vote and state.open_seats > 0
+
+
+def _list_obstacles(election: ElectionFile) -> list[str]:
+    """List what is wrong with the candidates: for the next vote if one is needed, or else for taking office."""
+    if _is_taking_nominations(election):
+        return [
+            *ballots.list_candidate_problems_blocking_vote(election.state),
+            *schedule.list_ballot_candidate_name_problems(election),
+        ]
+    if election.state.is_over:
+        return []
+    return list(list_obstacles_to_taking_office(election, timezone.localdate()))
+
+
+def _format_nomination_note(election: ElectionFile) -> str:
+    criteria = rules_text.describe_eligibility_criteria(election.state.rules)
+    return _("姓名和参选职务会公开。候选人及其同住人员须回避本次选举的工作。") + criteria
+
+
+def _format_check_note(election: ElectionFile) -> str:
+    criteria = rules_text.describe_eligibility_criteria(election.state.rules)
+    return _("审查通过即为正式候选人，本人会收到通知。审查人公开。") + criteria
+
+
+def _build_nominate_one_action(desk: ElectionDesk) -> Action:
+    election = desk.file
+    return desk.build_action(
+        _("登记提名"),
+        forms.NominationForm,
+        candidate_actions.nominate_candidate,
+        offered=_is_taking_nominations(election),
+        note=_format_nomination_note(election),
+        icon="plus",
+    )
+
+
+def _build_nominate_several_action(desk: ElectionDesk) -> Action:
+    election = desk.file
+    election_page_url = desk.build_page_url("keep")
+    return desk.build_action(
+        _("批量登记提名"),
+        forms.NominationsForm,
+        candidate_actions.nominate_several_candidates,
+        then=election_page_url,
+        offered=_is_taking_nominations(election),
+        note=_format_nomination_note(election) + _("如有同名或互为近亲属的，请在登记后点击姓名补充。"),
+        fields="election/nominations_fields.html",
+        icon="users-round",
+    )
+
+
+def _build_confirm_several_action(desk: ElectionDesk, candidates: Sequence[CandidateRow]) -> Action:
+    election = desk.file
+    election_page_url = desk.build_page_url("keep")
+    has_unchecked = any(not (candidate.checked or candidate.withdrawal_reason) for candidate in candidates)
+    awaits_shortlisting_vote = election.state.recommending
+    return desk.build_action(
+        _("确定正式候选人"),
+        forms.ConfirmCandidatesForm,
+        candidate_actions.confirm_several_candidates,
+        then=election_page_url,
+        offered=_is_taking_nominations(election) and not awaits_shortlisting_vote and has_unchecked,
+        note=_format_check_note(election),
+        icon="shield-check",
+    )
 
 
 @declare_page_access(verb=RUN_PERMISSION, post=True)
 def manage_candidate(request: Request, number: str, order: int) -> HttpResponse:
-    """Show one candidate's staff page, with the eligibility check, pledges and withdrawal."""
-    file = get_election_file_or_404(number, request.viewer, "run")
-    candidates = schedule.list_candidate_rows(file)
-    candidate = next((other for other in candidates if other.row.order == order), None)
-    if candidate is None:
-        raise Http404
-
-    desk = ElectionDesk(request, file)
-    state = file.state
-    is_standing = not state.is_over and not candidate.withdrawn
-    can_be_checked = is_standing and not (state.running_vote or candidate.checked or state.recommending)
+    """Show the staff page of an election's `order`-th candidate, with the eligibility check, pledges and withdrawal."""
+    election = get_election_file_or_404(number, request.viewer, "run")
+    candidate = _get_candidate_or_404(election, order)
+    desk = ElectionDesk(request, election)
     actions = {
-        "check": desk.build_action(
-            _("登记资格审查"),
-            forms.EligibilityCheckForm,
-            candidate_actions.confirm_candidate_eligible,
-            about=candidate.row,
-            then=desk.build_page_url("candidates"),
-            offered=can_be_checked,
-            note=_("审查通过即为正式候选人，本人会收到通知。审查人公开。")
-            + rules_text.describe_eligibility_criteria(state.rules),
-            button=_("资格审查通过"),
-            icon="shield-check",
-        ),
-        "describe": desk.build_action(
-            _("编辑竞选承诺"),
-            forms.CandidateProfileForm,
-            candidate_actions.update_candidate_profile,
-            about=candidate.row,
-            offered=is_standing and not state.running_vote,
-            note=_("任职设想和承诺会公开，并印在候选人公告上。"),
-            button=_("保存"),
-            icon="pencil-line",
-            edits=True,
-        ),
-        "withdraw": desk.build_action(
-            _("退出或取消资格"),
-            forms.WithdrawalForm,
-            candidate_actions.withdraw_candidate,
-            about=candidate.row,
-            offered=is_standing,
-            note=_("原因会公开，不能撤回。选票已印制的，该候选人的得票不再计入。"),
-            icon="log-out",
-        ),
+        "check": _build_check_action(desk, candidate),
+        "describe": _build_edit_pledges_action(desk, candidate),
+        "withdraw": _build_withdraw_action(desk, candidate),
     }
+    can_be_checked = actions["check"].offered
 
     def build_context() -> dict[str, Any]:
         return desk.build_context("candidates") | {
-            "one": candidate,
-            "status": _build_candidate_state_cell(candidate),
-            "to_check": actions["check"].offered,
-            "history": list_election_history(file, order),
+            "candidate": candidate,
+            "status": _build_status_cell(candidate),
+            "can_be_checked": can_be_checked,
+            "history": list_election_history(election, order),
         }
 
-    record = Record(
-        title=str(candidate.row),
+    page = Record(
+        title=str(candidate.record),
         url=request.path,
         parent=Link(_("候选人"), desk.build_page_url("candidates")),
         template="election/candidate.html",
         facts="election/candidate_facts.html",
         context=build_context,
     )
-    next_step = "check" if actions["check"].offered else "describe"
-    return serve_record(request, record, actions, next_step=next_step)
+    return serve_record(request, page, actions, next_step="check" if can_be_checked else "describe")
+
+
+def _get_candidate_or_404(election: ElectionFile, order: int) -> CandidateRow:
+    for candidate in schedule.list_candidate_rows(election):
+        if candidate.record.order == order:
+            return candidate
+    raise Http404
+
+
+def _is_standing(election: ElectionFile, candidate: CandidateRow) -> bool:
+    return not election.state.is_over and not candidate.withdrawal_reason
+
+
+def _is_editable(election: ElectionFile, candidate: CandidateRow) -> bool:
+    return _is_standing(election, candidate) and not election.state.running_vote
+
+
+def _build_check_action(desk: ElectionDesk, candidate: CandidateRow) -> Action:
+    election = desk.file
+    awaits_shortlisting_vote = election.state.recommending
+    return desk.build_action(
+        _("登记资格审查"),
+        forms.EligibilityCheckForm,
+        candidate_actions.confirm_candidate_eligible,
+        about=candidate.record,
+        then=desk.build_page_url("candidates"),
+        offered=_is_editable(election, candidate) and not candidate.checked and not awaits_shortlisting_vote,
+        note=_format_check_note(election),
+        button=_("资格审查通过"),
+        icon="shield-check",
+    )
+
+
+def _build_edit_pledges_action(desk: ElectionDesk, candidate: CandidateRow) -> Action:
+    return desk.build_action(
+        _("编辑竞选承诺"),
+        forms.CandidateProfileForm,
+        candidate_actions.update_candidate_profile,
+        about=candidate.record,
+        offered=_is_editable(desk.file, candidate),
+        note=_("任职设想和承诺会公开，并印在候选人公告上。"),
+        button=_("保存"),
+        icon="pencil-line",
+        edits=True,
+    )
+
+
+def _build_withdraw_action(desk: ElectionDesk, candidate: CandidateRow) -> Action:
+    return desk.build_action(
+        _("退出或取消资格"),
+        forms.WithdrawalForm,
+        candidate_actions.withdraw_candidate,
+        about=candidate.record,
+        offered=_is_standing(desk.file, candidate),
+        note=_("原因会公开，不能撤回。选票已印制的，该候选人的得票不再计入。"),
+        icon="log-out",
+    )

@@ -314,19 +314,19 @@ class ConfirmCandidatesForm(StepForm):
         state = self.file.state
         unchecked_rows = [
             listed
-            for listed in schedule.list_candidate_rows(self.file)  # each has its `Candidate` in `row`
-            if not (listed.checked or listed.withdrawn)
+            for listed in schedule.list_candidate_rows(self.file)
+            if not (listed.checked or listed.withdrawal_reason)
         ]
         votes_by_order = {}  # `order` is a candidate's number
         for listed in unchecked_rows:
-            votes, _post = preparation.count_best_recommendation_votes(state, str(listed.row.order))
-            votes_by_order[listed.row.order] = votes
+            votes, _post = preparation.count_best_recommendation_votes(state, str(listed.record.order))
+            votes_by_order[listed.record.order] = votes
 
         # Without a recommendation vote everybody has 0 votes, so the number is not shown.
         label = gettext("%(name)s · %(posts)s · %(n)s 票") if state.rules.recommends else "%(name)s · %(posts)s"
         choices = []
-        for listed in sorted(unchecked_rows, key=lambda listed: -votes_by_order[listed.row.order]):
-            candidate = listed.row
+        for listed in sorted(unchecked_rows, key=lambda listed: -votes_by_order[listed.record.order]):
+            candidate = listed.record
             text = label % {"name": candidate, "posts": listed.posts, "n": votes_by_order[candidate.order]}
             choices.append((candidate.order, text))
         self.set_choices("orders", choices)
@@ -414,9 +414,9 @@ class EligibilityCheckForm(CandidateStepForm):
         this check. A nominee `stands` from the start and has relatives entered in the nomination or the profile.
         """
         other_candidates = [
-            listed_candidate.row
+            listed_candidate.record
             for listed_candidate in schedule.list_candidate_rows(self.file)
-            if listed_candidate.row != self.about and not listed_candidate.withdrawn
+            if listed_candidate.record != self.about and not listed_candidate.withdrawal_reason
         ]
         if self.about.stands:
             other_candidates = []  # `set_choices` removes an optional field that has no choices

@@ -81,7 +81,7 @@ def build_election_day_notice(frame: ElectionLetterhead) -> list[Poster]:
 
 def _summarize_candidate_platform(candidate: schedule.CandidateRow) -> str:
     """Return the beginning of a candidate's statement followed by all the pledges."""
-    parts = [Truncator(candidate.row.speech).chars(200)]
+    parts = [Truncator(candidate.record.speech).chars(200)]
     for pledge in candidate.pledges:
         deadline = _("%(day)s前") % {"day": format_long_date(pledge.due_on)} if pledge.due_on else ""
         words = _("%(name)s（%(note)s）") % {"name": pledge.text, "note": deadline} if deadline else pledge.text
@@ -91,15 +91,17 @@ def _summarize_candidate_platform(candidate: schedule.CandidateRow) -> str:
 
 def build_candidates_notice(frame: ElectionLetterhead) -> list[Poster]:
     """Build the notice of the candidates with proposers and pledges; all names head the first page."""
-    candidates = [candidate for candidate in schedule.list_candidate_rows(frame.file) if not candidate.withdrawn]
+    candidates = [
+        candidate for candidate in schedule.list_candidate_rows(frame.file) if not candidate.withdrawal_reason
+    ]
     names_by_post = defaultdict(list)
     rows = []
     for candidate in candidates:
-        names_by_post[candidate.posts].append(str(candidate.row))
-        check_status = _("%(who)s审查") % {"who": candidate.row.checker} if candidate.checked else _("待审查")
+        names_by_post[candidate.posts].append(str(candidate.record))
+        check_status = _("%(who)s审查") % {"who": candidate.record.checker} if candidate.checked else _("待审查")
         rows.append(
             [
-                str(candidate.row),
+                str(candidate.record),
                 _("，").join([candidate.proposed, check_status]),
                 _summarize_candidate_platform(candidate),
             ]
@@ -242,9 +244,9 @@ def build_election_result_notice(frame: ElectionLetterhead) -> list[Poster]:
         blocks.append(Paragraph(_("暂无选举结果。")))
 
     withdrawals = [
-        f"{candidate.row} {candidate.withdrawn}"
+        f"{candidate.record} {candidate.withdrawal_reason}"
         for candidate in schedule.list_candidate_rows(file)
-        if candidate.withdrawn
+        if candidate.withdrawal_reason
     ]
     if withdrawals:
         blocks.append(Paragraph(_("退出人员：%(who)s") % {"who": _("；").join(withdrawals)}))

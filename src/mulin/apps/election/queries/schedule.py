@@ -224,11 +224,11 @@ def list_overdue_notices(state: ElectionState, today: date) -> list[str]:
 class CandidateRow:
     """A candidate as pages show one."""
 
-    row: Candidate
+    record: Candidate
     posts: str
     woman: bool
     checked: bool
-    withdrawn: str
+    withdrawal_reason: str  # empty unless the candidate has withdrawn
     office_won: str
     pledges: list[Pledge]
     needs_recheck: bool = False
@@ -236,9 +236,9 @@ class CandidateRow:
     @property
     def proposed(self) -> str:
         """Describe who nominated the candidate."""
-        if self.row.proposer == Candidate.Proposer.VOTERS:
-            return _("%(n)s 名选民联名提名") % {"n": self.row.proposers}
-        return str(Candidate.Proposer(self.row.proposer).label)
+        if self.record.proposer == Candidate.Proposer.VOTERS:
+            return _("%(n)s 名选民联名提名") % {"n": self.record.proposers}
+        return str(Candidate.Proposer(self.record.proposer).label)
 
 
 def list_candidate_rows(file: ElectionFile) -> list[CandidateRow]:
@@ -266,13 +266,13 @@ def list_candidate_rows(file: ElectionFile) -> list[CandidateRow]:
         if not is_write_in or key in offices_won or key in keys_on_ballots or state.rules.recommends:
             rows.append(
                 CandidateRow(
-                    row=candidate,
+                    record=candidate,
                     posts=_("、").join(
                         rules_text.get_elected_office_title(state.rules, post) for post in candidate_state.posts
                     ),
                     woman=candidate_state.woman,
                     checked=candidate_state.checked,
-                    withdrawn=candidate_state.withdrawn,
+                    withdrawal_reason=candidate_state.withdrawn,
                     office_won=offices_won.get(key, ""),
                     pledges=file.pledges.get(candidate.pk, []),
                     needs_recheck=candidate_state.needs_recheck,
