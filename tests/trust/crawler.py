@@ -235,20 +235,24 @@ class Ground:
         return [form for form in self.forms if form.method == "post"]
 
     @cached_property
-    def accepted(self) -> list[Form]:
-        """The forms that accept plausible input with a valid CSRF token. Each is sent once and rolled back."""
+    def submissions(self) -> list[tuple[Form, HttpResponse]]:
+        """Each form with its answer to plausible input and a valid CSRF token. Each is sent once and rolled back."""
         token = build_client({}).get("/say/").cookies["csrf"].value
-        accepted_forms = []
+        submissions = []
         for form in self.posts():
             with self.undone():
                 client = build_client({**form.cookies, "csrf": token}, enforce_csrf_checks=True)
                 values = {**build_form_values(form), "csrfmiddlewaretoken": token}
-                status = client.post(form.action, values).status_code
-            assert status != 403, form
-            if status in {200, 302}:
-                accepted_forms.append(form)
+                answer = client.post(form.action, values)
+            assert answer.status_code != 403, form
+            submissions.append((form, answer))
 
-        return accepted_forms
+        return submissions
+
+    @property
+    def accepted(self) -> list[Form]:
+        """The forms that accept plausible input with a valid CSRF token."""
+        return [form for form, answer in self.submissions if answer.status_code in {200, 302}]
 
     def visitors(self) -> list[Cookies]:
         """Return the cookies of each visitor that the samples use, the anonymous one first."""

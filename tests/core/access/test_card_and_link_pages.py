@@ -242,6 +242,17 @@ def test_people_and_units_of_another_community_are_not_found(client, town, issue
     assert Card.objects.get().revoked_at is None
 
 
+@pytest.mark.parametrize("language", ["zh-hans", "en"])
+@pytest.mark.parametrize("file_name", ["card.pdf", "letter.pdf"])
+def test_new_card_and_its_letter_are_printed(client, town, issued, file_name, language):
+    sign_in(client, town.worker)
+    client.cookies["language"] = language
+
+    response = client.post(f"/desk/card/{issued.card.uuid}/{file_name}", {"token": issued.token, "pin": issued.pin})
+
+    assert response.content.startswith(b"%PDF")
+
+
 def test_resident_reads_who_looked_at_the_data(client, town, issued):
     now = timezone.now()
     for _ in range(25):
