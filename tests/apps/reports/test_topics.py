@@ -12,7 +12,7 @@ from django.urls import reverse
 from mulin.apps.reports.actions import topics
 from mulin.apps.reports.models import Topic
 from mulin.apps.reports.queries.topics import annotate_public_title
-from mulin.apps.voice.actions import intake, matters
+from mulin.apps.voice.actions import intake, matters, tickets
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Voice
 from mulin.core import jobs
@@ -93,6 +93,20 @@ def test_words_taken_back_leave_every_topic(world: World) -> None:
 
     run_topics_job(later(hours=2))
     assert not Topic.objects.exists()
+
+
+def test_a_topic_masks_a_caller_made_confidential_later(world: World) -> None:
+    record_topic_voices(world)
+    voice = record_voice(world, "赵建国说垃圾站臭味大，天热开不了窗", Speaker(name="赵建国"), channel="phone")
+    ticket = tickets.HotlineTicket("DH02", confidential=True)
+    tickets.correct_hotline_ticket(number=voice.thread.number, ticket=ticket, by=world.worker, now=NOON)
+    run_topics_job()
+
+    topic = Topic.objects.get(rank=1)
+    page = signed_in("office-1", "office", world.street).get(f"/desk/topics/{topic.uuid}/").text
+
+    assert "***说垃圾站臭味大" in page
+    assert "赵建国" not in page
 
 
 def test_only_the_office_sees_them_and_asks_for_new_ones(world: World) -> None:

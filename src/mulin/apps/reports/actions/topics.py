@@ -66,7 +66,7 @@ def cluster_recent_voices(now: datetime) -> tuple[list[TopicCluster], list[Voice
     place_names = dict(Place.objects.filter(kind__in=_NAMED_PLACE_KINDS).values_list("path", "name"))
     gazetteer = Gazetteer({path: [name] for path, name in place_names.items()}) if place_names else None
 
-    messages = [Message(voice.words.text, get_distinct_reporter_key(voice), voice.heard_at) for voice in voices]
+    messages = [Message(voice.shown_words, get_distinct_reporter_key(voice), voice.heard_at) for voice in voices]
     clusters = topics(messages, now=now, gazetteer=gazetteer, fewest=MIN_PEOPLE, most=MAX_TOPICS)
     return clusters, voices, place_names
 

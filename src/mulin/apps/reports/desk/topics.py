@@ -68,7 +68,7 @@ def list_hot_topics(request: Request) -> HttpResponse:
 
 def _build_voice_cell(voice: Voice) -> Cell:
     number = voice.thread.number
-    return Cell(Truncator(voice.words.text).chars(EXCERPT_LENGTH), reverse("voice:voice_desk", args=[number]), number)
+    return Cell(Truncator(voice.shown_words).chars(EXCERPT_LENGTH), reverse("voice:voice_desk", args=[number]), number)
 
 
 @declare_page_access(verb="matter.steer")
