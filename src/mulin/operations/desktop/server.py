@@ -5,10 +5,12 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
+from pathlib import Path
 
 from mulin import operating_system
 from mulin.operations import settings_file
-from mulin.operations.backup.console import REFUSED, print_line
+from mulin.operations.backup.console import print_line
+from mulin.operations.backup.refusals import Unusable
 from mulin.operations.desktop import sharing
 from mulin.operations.django_setup import NotReady, prepare
 from mulin.operations.installing import empty_home
@@ -25,6 +27,29 @@ def _run_command(name: str) -> int:
     return subprocess.run([sys.executable, "-m", "mulin", name], stdout=subprocess.DEVNULL, check=False).returncode  # noqa: S603
 
 
+def _find_last_backup_set() -> Path | None:
+    from mulin.operations.backup.backup_folder import BackupFolder
+    from mulin.operations.backup.status import read_backup_settings
+
+    try:
+        backup_settings = read_backup_settings()
+    except Unusable:  # `mulin backup` says what is wrong with them
+        return None
+    return BackupFolder(backup_settings.root).find_last_made_set()
+
+
+def _require_new_backup() -> None:
+    """Run `mulin backup`, and raise `NotReady` unless it leaves a new backup set.
+
+    The exit status cannot decide this. It is 1 after an unexpected error, but also if the set was made and only its
+    copy failed, for example to a USB disk that is not plugged in.
+    """
+    previous_set = _find_last_backup_set()
+    _run_command("backup")
+    if _find_last_backup_set() == previous_set:
+        raise NotReady(NO_BACKUP)
+
+
 def _upgrade_database() -> None:
     from django.db import connections
 
@@ -36,10 +61,7 @@ def _upgrade_database() -> None:
     connections.close_all()
 
     print_line("检测到新版本，正在备份…… A new version: backing up first.")
-    # `REFUSED` means that no backup was made. The command exits with another status if the backup was made but could
-    # not be copied, for example to a USB disk that is not plugged in; the upgrade then goes ahead.
-    if _run_command("backup") == REFUSED:
-        raise NotReady(NO_BACKUP)
+    _require_new_backup()
 
     print_line("正在升级数据，可能要几分钟，请勿关闭窗口…… Upgrading; this may take minutes.")
     if _run_command("migrate"):
