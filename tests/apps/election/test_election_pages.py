@@ -107,6 +107,16 @@ def test_a_code_opens_one_seat_on_one_device_until_the_count_ends(hall):
     assert "已结束" in response.text
 
 
+def test_a_code_printed_after_the_secret_key_was_changed_opens_its_seat(hall, settings):
+    hall.nominate_seven().print_ballots().open(issued=41).create_table()
+    settings.SECRET_KEY_FALLBACKS = ["one in between", settings.SECRET_KEY]
+    settings.SECRET_KEY = "a new key"
+
+    typist, seat_url = open_seat(hall, "first")
+
+    assert typist.get(seat_url).status_code == 200
+
+
 def test_whoever_uses_anothers_code_is_noticed_and_only_the_scrutineer_undoes_it(hall, world):
     hall.nominate_seven().print_ballots().open(issued=41).create_table()
     code = counting.compute_counting_seat_access_code(hall.seats["first"])

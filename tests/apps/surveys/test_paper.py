@@ -11,14 +11,16 @@ import typst
 from django.core.files.uploadedfile import SimpleUploadedFile
 from PIL import Image
 
+from mulin.apps.surveys.actions import answers
 from mulin.apps.surveys.models import Invitation
 from mulin.apps.surveys.queries import results, sampling_frame
 from mulin.apps.surveys.queries.surveys import get_invitation_code
+from mulin.core.gate import ANONYMOUS
 from mulin.core.records import qr_reading
 from mulin.engines import typeset
 from tests.apps.surveys import surveys
 from tests.browsers import signed_in
-from tests.world import World
+from tests.world import World, later
 
 
 @pytest.mark.once
@@ -61,6 +63,27 @@ def test_each_form_says_on_its_strip_to_which_door_it_is_brought(
 
     invited_count = sampling_frame.list_sample_invitations(world.worker, survey).count()
     assert len(printed_forms) == invited_count - 1, "who has answered gets no second form"
+
+
+def test_forms_printed_after_the_secret_key_was_changed_can_be_answered(world: World, settings: Any) -> None:
+    surveys.create_households(3)
+    survey = surveys.open_street_survey(world, total=6)
+    former_codes = surveys.list_invitation_codes(survey)
+    settings.SECRET_KEY_FALLBACKS = ["one in between", settings.SECRET_KEY]
+    settings.SECRET_KEY = "a new key"
+
+    printed_codes = surveys.list_invitation_codes(survey)
+    answers.record_survey_answer(
+        number=survey.thread.number,
+        code=printed_codes[0],
+        filled=answers.FilledForm("60-74", {"q1": [1]}),
+        door="web",
+        by=ANONYMOUS,
+        now=later(days=2),
+    )
+
+    assert survey.answers.count() == 1
+    assert printed_codes == former_codes
 
 
 def test_a_form_for_whoever_comes_to_the_counter_belongs_to_that_counters_community(world: World) -> None:

@@ -11,6 +11,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from datetime import datetime
 
+from django.conf import settings
 from django.http import Http404
 from django.utils.translation import gettext as _
 
@@ -39,9 +40,19 @@ SCRUTINEER = Viewer(ref="scrutineer")
 CODE_LENGTH = 8
 
 
+def _derive_seat_code(seat: Seat, secret_key: str) -> str:
+    digest = tokens.derive_secret_bytes("seat", str(seat.uuid), secret_key).hex()
+    return canon.compute_check_code(digest, CODE_LENGTH)
+
+
 def compute_counting_seat_access_code(seat: Seat) -> str:
     """Return the access code printed for a seat at a counting table."""
-    return canon.compute_check_code(tokens.compute_mac("seat", str(seat.uuid)), CODE_LENGTH)
+    # Only the code whose MAC is stored is accepted, and the secret key may have been changed since it was stored.
+    for former_key in map(str, settings.SECRET_KEY_FALLBACKS):
+        code = _derive_seat_code(seat, former_key)
+        if seat.code_mac in tokens.compute_macs_for_all_keys("seat-code", canon.normalize_typed_code(code)):
+            return code
+    return _derive_seat_code(seat, settings.SECRET_KEY)
 
 
 def _refuse_second_counting_role(table: Table, role: str, person: Person | None, name: str) -> None:

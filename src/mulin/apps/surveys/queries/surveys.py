@@ -237,7 +237,15 @@ def compute_survey_results(survey: Survey) -> dict[str, Any]:
 
 def get_invitation_code(invitation: Invitation) -> str:
     """Return an invitation's printable code; empty once the code has been destroyed."""
-    return codes.derive_invitation_code(invitation.salt, settings.SECRET_KEY) if invitation.salt else ""
+    if not invitation.salt:
+        return ""
+
+    # Only the code whose MAC is stored is accepted, and the secret key may have been changed since it was stored.
+    for former_key in map(str, settings.SECRET_KEY_FALLBACKS):
+        code = codes.derive_invitation_code(invitation.salt, former_key)
+        if codes.compute_code_mac(code, former_key) == invitation.code_mac:
+            return code
+    return codes.derive_invitation_code(invitation.salt, settings.SECRET_KEY)
 
 
 def list_paper_batch_answers(viewer: Viewer, survey: Survey, stack: uuid.UUID) -> QuerySet[SurveyAnswer]:
