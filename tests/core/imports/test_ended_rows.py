@@ -69,6 +69,15 @@ def test_the_day_of_an_import_is_not_shown_as_the_day_of_leaving(world, is_regis
     assert "2025年3月1日起不在此居住" in page
 
 
+def test_an_ignored_date_is_not_the_day_of_leaving(world):
+    text = "姓名,门牌,死亡日期,备注\n孙一,3-201,2025-03-01,已迁出\n"
+    import_rows("people", text, {"state:死亡日期:是": "keep", "state:备注:迁出": "ended"}, community=world.gh)
+
+    left_on = Person.objects.get(name="孙一").left_on
+    assert left_on is not None
+    assert left_on != date(2025, 3, 1)
+
+
 def test_residents_who_died_or_left_get_a_departure_date(world):
     import_rows("people", "姓名,门牌\n孙一,3-201\n", community=world.gh)
     text = "姓名,门牌,死亡日期\n孙一,3-201,2025-03-01\n孙二（迁出）,3-202,\n孙三,3-202,\n"

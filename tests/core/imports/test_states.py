@@ -216,6 +216,22 @@ def test_a_row_is_asked_about_once():
     assert list_status_questions(draft) == ["state:状态:死亡", "state:备注:去世"]
 
 
+@pytest.mark.parametrize(
+    ("answer", "later_questions"),
+    [("", []), ("ended", []), ("skip", []), ("keep", ["state:说明:迁出"])],
+)
+def test_the_next_word_of_a_row_is_asked_about_once_the_first_is_ignored(answer, later_questions):
+    draft = prepare_draft("people", "姓名,备注,说明\n孙一,老伴去世,已迁出\n", {"state:备注:老伴去世": answer})
+    assert list_status_questions(draft) == ["state:备注:老伴去世", *later_questions]
+
+
+def test_an_ignored_state_leaves_the_answer_about_a_remark_in_force():
+    answers = {"state:状态:报废": "keep", "state:备注:出售": "gone"}
+    draft = prepare_draft("assets", "名称,类别,状态,备注\n旧货车,设备,报废,已出售\n", answers)
+    assert draft.answers == answers
+    assert draft.get_row_text(draft.sheet.lines[0], "state") == "gone"
+
+
 def test_rows_that_are_left_out_are_named():
     answers = {"state:馆藏状态:丢失": "skip", "state:馆藏状态:剔旧": "keep"}
     sheet = prepare_draft_with_column("books", "馆藏状态", "在馆", "丢失", "剔旧", "丢失", answers=answers).sheet

@@ -13,7 +13,6 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cache, partial
 
-from mulin.core.imports.questions import ImportDraft
 from mulin.core.imports.steps.states import BACK, NO, YES, EndedStatus, StatusVocabulary, StatusWord
 from mulin.core.imports.steps.status_columns import StatusColumn, StatusColumnType
 from mulin.core.places.normalization import build_name_key
@@ -38,20 +37,15 @@ class StatusGroup:
 
 
 def group_rows_by_status(
-    draft: ImportDraft, vocabulary: StatusVocabulary, columns: Sequence[StatusColumn]
+    lines: Sequence[SheetRow], column: StatusColumn, vocabulary: StatusVocabulary
 ) -> Iterator[StatusGroup]:
-    """Yield the rows to ask about, by word; a row that one column marks as ended is skipped in later ones."""
-    ended_line_numbers: set[int] = set()
-    for column in columns:
-        remaining_lines = [line for line in draft.sheet.lines if line.number not in ended_line_numbers]
-        groups = _group_cells_of_column(remaining_lines, column, vocabulary)
-        known_groups = [group for group in groups if group.ending]
-        unknown_groups = [group for group in groups if not group.ending]
-        for group in known_groups:
-            ended_line_numbers.update(group.cells)
+    """Yield the rows to ask about, grouped by their word in one column."""
+    groups = _group_cells_of_column(lines, column, vocabulary)
+    known_groups = [group for group in groups if group.ending]
+    unknown_groups = [group for group in groups if not group.ending]
 
-        yield from _limit_questions_about_endings(known_groups, column, vocabulary)
-        yield from _merge_rare_status_words(unknown_groups, limit=MOST_UNKNOWN)
+    yield from _limit_questions_about_endings(known_groups, column, vocabulary)
+    yield from _merge_rare_status_words(unknown_groups, limit=MOST_UNKNOWN)
 
 
 def _group_cells_of_column(

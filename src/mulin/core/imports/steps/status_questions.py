@@ -46,19 +46,40 @@ _UNANSWERED = ""
 def ask_about_status_words(draft: ImportDraft, vocabulary: StatusVocabulary) -> None:
     """Ask about each status word in a list and apply the answers, which may drop rows."""
     columns = find_status_columns(draft, vocabulary)
-    groups = list(group_rows_by_status(draft, vocabulary, columns))
-    answers = [(group, draft.ask_question(_build_status_question(draft, vocabulary, group))) for group in groups]
-    _mark_status_columns_read(draft, columns, groups)
+    answers = _ask_column_by_column(draft, vocabulary, columns)
+    _mark_status_columns_read(draft, columns, [group for group, _answer in answers])
 
-    # A row can be in the groups of several columns, and each answer overwrites what an earlier one set. The answers
-    # are therefore applied in reverse, so that the one for the most explicit column stays.
-    for group, answer in reversed(answers):
+    # A row can be in the groups of several columns, and each answer overwrites what an earlier one set. Ignored words
+    # therefore go first, and the other answers in reverse, so that the one for the most explicit column stays.
+    ignoring_answers = [(group, answer) for group, answer in answers if answer == KEEP]
+    other_answers = [(group, answer) for group, answer in answers if answer != KEEP]
+    for group, answer in (*ignoring_answers, *reversed(other_answers)):
         for line_number in group.cells:
             _apply_status_answer(draft, vocabulary, group, answer, line_number)
 
-    _copy_ending_dates(draft, columns)
+    _copy_ending_dates(draft, columns, ignored_groups=[group for group, _answer in ignoring_answers])
     skipped_line_numbers = {number for group, answer in answers if answer == SKIP for number in group.cells}
     skip_declined_rows(draft, skipped_line_numbers)
+
+
+def _ask_column_by_column(
+    draft: ImportDraft, vocabulary: StatusVocabulary, columns: Sequence[StatusColumn]
+) -> list[tuple[StatusGroup, str]]:
+    """Ask about the words of each column, and return each group of rows with its answer.
+
+    A row with a known word of an ending is passed over in later columns, unless the answer is to ignore that word.
+    """
+    answers = []
+    passed_over_line_numbers: set[int] = set()
+    for column in columns:
+        remaining_lines = [line for line in draft.sheet.lines if line.number not in passed_over_line_numbers]
+        for group in group_rows_by_status(remaining_lines, column, vocabulary):
+            answer = draft.ask_question(_build_status_question(draft, vocabulary, group))
+            answers.append((group, answer))
+            if group.ending and answer != KEEP:
+                passed_over_line_numbers.update(group.cells)
+
+    return answers
 
 
 def _mark_status_columns_read(
@@ -175,11 +196,14 @@ def _remove_status_asides(vocabulary: StatusVocabulary, name: str) -> str:
     return BRACKETED_TEXT.sub(keep_unless_status, name).strip()
 
 
-def _copy_ending_dates(draft: ImportDraft, columns: Sequence[StatusColumn]) -> None:
-    """Hand each cell of a date column such as 注销日期 to its row as `ENDED_ON`."""
+def _copy_ending_dates(
+    draft: ImportDraft, columns: Sequence[StatusColumn], *, ignored_groups: Sequence[StatusGroup]
+) -> None:
+    """Hand each cell of a date column such as 注销日期 to its row as `ENDED_ON`, unless it is to be ignored."""
     day_columns = [column for column in columns if column.type is StatusColumnType.DAY]
     for column in day_columns:
+        ignored_line_numbers = {number for group in ignored_groups if group.column == column for number in group.cells}
         for line in draft.sheet.lines:
             text = line.cells[column.position].text
-            if text:
+            if text and line.number not in ignored_line_numbers:
                 draft.set_text(line.number, ENDED_ON, text)
