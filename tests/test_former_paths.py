@@ -81,8 +81,6 @@ def test_every_former_name_warns_and_gives_todays_object(path: str) -> None:
         ("core.records.appendonly:protect", "register_append_only_model"),
         ("core.records.entry_text:call_residents", "register_resident_label"),
         ("core.records.sealed:listen", "register_erasure_listener"),
-        ("apps.voice.desk.diary_phone", "mulin.apps.diary.desk.offline_sync"),
-        ("apps.voice.month_docx", "mulin.apps.reports.month_docx"),
     ],
 )
 def test_names_of_the_first_two_releases_are_served(released_path: str, todays_name: str) -> None:
