@@ -11,13 +11,23 @@ from datetime import timedelta
 
 import pytest
 from django.db import DatabaseError, connection, transaction
-from django.http import Http404
+from django.http import Http404, HttpResponse
 from django.test import Client
 from django.urls import reverse
 from django.utils import timezone
 
-from mulin.apps.timebank import checks, ledger_store, news
-from mulin.apps.timebank.actions import account_closure, accounts, anchoring, certificates, claims, rule_sets, transfers
+from mulin.apps.timebank import checks, ledger_store, news, paper
+from mulin.apps.timebank.actions import (
+    account_closure,
+    accounts,
+    anchoring,
+    certificates,
+    claims,
+    helping,
+    rule_sets,
+    transfers,
+)
+from mulin.apps.timebank.actions.past_help import PastHelp, record_past_help
 from mulin.apps.timebank.models import Account, Help, Holder, Posting, Proof
 from mulin.apps.timebank.queries import totals
 from mulin.apps.timebank.queries.anchored_head import AnchoredHead, find_last_sealed_ledger_hash
@@ -116,6 +126,25 @@ def test_no_card_is_opened_for_a_deceased_resident(world: World) -> None:  # noq
     response = desk.post(address, {"do": "open"})
     assert response.status_code == 422
     assert not Holder.objects.filter(person=world.wang).exists()
+
+
+def test_a_certificate_says_only_what_is_true_of_help_entered_afterwards(
+    world: World,  # noqa: F811
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    past = PastHelp(
+        service="activity", helpers=[world.li], began=later(hours=1), ended=later(hours=2), place_path=world.gh.path
+    )
+    now = later(days=1)
+    [help_session] = record_past_help(past=past, by=world.worker, now=now)
+    helping.confirm_help(row=help_session, by=world.colleague, now=now)
+    claims.approve_help(row=help_session, by=create_third_worker(world), now=now)
+    proof = certificates.issue_hours_certificate(person=world.li, year=2026, by=world.worker, now=now)
+    monkeypatch.setattr(paper, "render_pdf_response", lambda _name, record, **_options: HttpResponse(record.standing))
+
+    response = signed_in("gh-worker", "worker", world.gh).get(reverse("timebank:proof_pdf", args=[proof.uuid]))
+
+    assert response.text == "依据爱心储蓄卡账本计算，每次服务均经确认，并由第三人审核。"
 
 
 def test_a_certificate_is_taken_from_the_ledger_and_tells_of_later_corrections(world: World, card: Holder) -> None:  # noqa: F811
