@@ -6,7 +6,7 @@ begins, so as a deadline it means "by the end of 3 March".
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import replace
 from datetime import date, datetime
 
@@ -19,6 +19,7 @@ from mulin.apps.voice import ticket_rows
 from mulin.apps.voice.actions import (
     deadlines,
     evaluations,
+    finishing,
     intake,
     linking,
     matter_merging,
@@ -333,6 +334,44 @@ def test_a_confidential_caller_is_named_in_nothing_public_and_on_no_sheet(world:
     # addressed by the voice's number alone and linked to no resident.
     notified_people = Notification.objects.values_list("person", flat=True).distinct()
     assert list(notified_people) == [None]
+
+
+@pytest.mark.parametrize("text", ["已答复王桂芳", "已致电 139 0000 1234"])
+@pytest.mark.parametrize(
+    ("action", "field", "other_arguments"),
+    [
+        (finishing.finish_matter, "text", {"photos": [], "without_photo": True}),
+        (unit_actions.make_commitment, "what", {"due": date(2026, 3, 5)}),
+        (unit_actions.report_matter_progress, "text", {}),
+        (unit_actions.set_next_milestone, "text", {"due": date(2026, 3, 5)}),
+        (unit_actions.explain_why_matter_unsolvable, "ground", {"text": "不属于小区范围"}),
+    ],
+)
+def test_a_text_naming_a_confidential_caller_is_refused_to_a_worker_but_not_to_a_unit(
+    world: World, action: Callable[..., Matter], field: str, other_arguments: dict, text: str
+) -> None:
+    number = accept_ticket(world, record_ticket(world, confidential=True, name="王桂芳", phone="13900001234"))
+    unit_actions.accept_matter(number=number, by=world.unit, now=NOON)
+    if action is unit_actions.report_matter_progress:
+        promise_repair(world, number, day=5)
+    arguments = {"number": number, "now": NOON, field: text, **other_arguments}
+
+    with pytest.raises(Refusal, match="来电人要求保密"):
+        action(by=world.worker, **arguments)
+
+    # A refusal would tell the unit who called.
+    action(by=world.unit, **arguments)
+
+
+def test_a_worker_can_extend_a_commitment_in_which_the_unit_named_a_confidential_caller(world: World) -> None:
+    number = accept_ticket(world, record_ticket(world, confidential=True, name="王桂芳"))
+    by_unit = {"number": number, "by": world.unit, "now": NOON}
+    unit_actions.make_commitment(what="请王桂芳师傅换井盖", due=date(2026, 3, 5), **by_unit)
+    unit_actions.propose_commitment_date(text="等配件", due=date(2026, 3, 9), **by_unit)
+
+    matters.decide_extension_request(number=number, agreed=True, by=world.worker, now=NOON)
+
+    assert Commitment.objects.get().due_on == date(2026, 3, 9)
 
 
 def test_marking_confidential_later_detaches_the_voice_from_person_and_door(world: World) -> None:

@@ -10,7 +10,6 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import correcting
-from mulin.apps.voice.actions.confidential import forbid_exposing_matter_hotline_callers
 from mulin.apps.voice.actions.photos import Photo, store_public_photos
 from mulin.apps.voice.actions.transition import MatterTransaction, matter_transaction
 from mulin.apps.voice.models import Assistance, Matter
@@ -30,10 +29,6 @@ MAX_PART_LENGTH = 300
 
 def _apply_assistance_entry(locked: MatterTransaction, verb: str, unit: Group, text: str, **facts: object) -> None:
     """Add an entry about an assisting unit, and bring its row in line with the new state."""
-    # The text is public, so it must not name a confidential hotline caller. Only staff who may read the voices are
-    # checked: a unit does not know who called, and refusing its text would tell it that a name in it is the caller's.
-    if locked.writer.by.can("voice.read", locked.matter.place_path):
-        forbid_exposing_matter_hotline_callers(locked.matter.pk, text)
     locked.apply_entry(verb, {"to": str(unit.uuid), "to_name": unit.name, "text": text, **facts})
 
     part = locked.state.assistants.get(str(unit.uuid))

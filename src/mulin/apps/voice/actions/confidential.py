@@ -41,10 +41,3 @@ def forbid_naming_confidential_callers(texts: Iterable[str], voices: Iterable[Vo
         names_caller = redact_caller_details(text, voice.speaker_name, voice.speaker_phone) != text
         if names_caller:
             raise Refusal(_("来电人要求保密。此处内容将公开，请删除来电人的姓名和电话。"))
-
-
-def forbid_exposing_matter_hotline_callers(matter: int, *texts: str) -> None:
-    """Refuse public texts that contain the name or phone number of one of a matter's confidential callers."""
-    forbid_naming_confidential_callers(
-        texts, Voice.objects.filter(links__matter=matter, links__undone_at=None, confidential=True)
-    )

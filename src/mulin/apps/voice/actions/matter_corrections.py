@@ -20,7 +20,6 @@ from django.utils import translation
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import correcting, deadlines
-from mulin.apps.voice.actions.confidential import forbid_exposing_matter_hotline_callers
 from mulin.apps.voice.actions.photos import Photo, store_public_photos
 from mulin.apps.voice.actions.projection import save_commitment_dates
 from mulin.apps.voice.actions.transition import MatterTransaction, matter_transaction
@@ -227,17 +226,13 @@ def _tell_reporting_unit(locked: MatterTransaction, step: Step, text: str) -> No
     correcting.notify_units(locked.matter, [unit], text, by=locked.writer.by, now=locked.writer.now)
 
 
-def _collect_changed_texts(
-    locked: MatterTransaction, step: Step, entries: Sequence[EntryData], *, text: str, ground: str, by: Viewer
-) -> dict[str, str]:
+def _collect_changed_texts(step: Step, entries: Sequence[EntryData], *, text: str, ground: str) -> dict[str, str]:
     """Check a report's corrected texts, and return those that differ from the old ones, by payload key."""
     old_payload = step.entry.payload
     typed = {"text": text.strip()}
     if "ground" in old_payload:  # the grounds (依据) of an explanation
         typed["ground"] = ground.strip()
     require(all(typed.values()), _("请填写更正后的内容。"))
-    if by.can("voice.read", locked.matter.place_path):  # staff only: a refusal would reveal the name to a unit
-        forbid_exposing_matter_hotline_callers(locked.matter.pk, *typed.values())
 
     # Words that were taken down from any version of the report stand in it as placeholders. If the writer types such
     # words again, `keep_words_hidden` puts their placeholder back, so that a correction cannot publish them anew.
@@ -279,7 +274,7 @@ def correct_unit_report(
         correcting.require_unchanged(entries, based_on)
         require(not step.undone, _("该操作已撤回。"))
 
-        changed_texts = _collect_changed_texts(locked, step, entries, text=text, ground=ground, by=by)
+        changed_texts = _collect_changed_texts(step, entries, text=text, ground=ground)
         old_hashes = step.entry.payload.get("photos", ())
         removed_hashes = [digest for digest in old_hashes if digest in remove]
         require(changed_texts or removed_hashes or photos, _("内容没有变化。"))

@@ -11,7 +11,6 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice import search
 from mulin.apps.voice.actions import commitments
 from mulin.apps.voice.actions.categories import record_category_decision
-from mulin.apps.voice.actions.confidential import forbid_exposing_matter_hotline_callers
 from mulin.apps.voice.actions.intake import lock_voice
 from mulin.apps.voice.actions.linking import attach_voices_to_matter, lock_voices_to_link_together
 from mulin.apps.voice.actions.location import MAX_LOCATION_LENGTH
@@ -98,8 +97,6 @@ def _apply_unit_assignment(
         "text": message.strip(),
         "why": reason or "",
     }
-    if message.strip():
-        forbid_exposing_matter_hotline_callers(locked.matter.pk, message)
     locked.apply_entry("asked", payload)
 
 
@@ -125,7 +122,6 @@ def edit_matter_text(
             payload["where"] = clean_limited_text(where, MAX_LOCATION_LENGTH)
             locked.matter.where = payload["where"]
             locked.matter.save(update_fields=["where"])
-        forbid_exposing_matter_hotline_callers(locked.matter.pk, *payload.values())
         if payload["title"] != locked.matter.title:
             retracting.retitle_notifications(number, old_title=locked.matter.title, title=payload["title"])
 

@@ -12,10 +12,16 @@ from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import notifying, speaker_marks
+from mulin.apps.voice.actions.confidential import forbid_naming_confidential_callers
 from mulin.apps.voice.actions.projection import save_matter_state
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.rules import matter as rules
-from mulin.apps.voice.rules.door_numbers import find_door_numbers, find_doors_in_payload, find_mentioned_speaker_door
+from mulin.apps.voice.rules.door_numbers import (
+    collect_public_texts,
+    find_door_numbers,
+    find_doors_in_payload,
+    find_mentioned_speaker_door,
+)
 from mulin.apps.voice.rules.speakers import SpeakerMark, compute_evaluator_flags
 from mulin.apps.voice.rules.state import RoundState
 from mulin.core import gate
@@ -78,14 +84,30 @@ class MatterTransaction(FoldedTransaction[rules.MatterState]):
         return super().apply_entry(event_type, {**payload, **self.relayed}, on_behalf_of=on_behalf_of)
 
     def check_entry(self, entry: EntryData) -> rules.MatterState:
-        """Apply the matter's rules, and refuse a public text that names a speaker's door."""
+        """Apply the matter's rules, and refuse a public text that names a speaker's door or a confidential caller."""
         after = rules.apply_matter_entry(self.state, entry)
         assert after is not None  # noqa: S101  an opened matter always has a state
         if find_doors_in_payload(entry.payload):
             forbid_publishing_speaker_addresses(
                 entry.payload, Voice.objects.filter(links__matter=self.matter, links__undone_at=None)
             )
+        self._forbid_naming_confidential_callers(entry.payload)
         return after
+
+    def _forbid_naming_confidential_callers(self, payload: Mapping[str, Any]) -> None:
+        # Only staff who may read the voices are checked. A unit does not know who called, and refusing its text would
+        # tell it that a name in the text is the caller's.
+        if not self.writer.by.can("voice.read", self.matter.place_path):
+            return
+
+        texts = collect_public_texts(payload)
+        # An entry that moves a commitment's date repeats its wording, which is public already and cannot be changed.
+        if any(commitment.what == texts.get("what") for commitment in self.state.open_commitments):
+            del texts["what"]
+
+        if any(texts.values()):
+            voices = Voice.objects.filter(links__matter=self.matter, links__undone_at=None, confidential=True)
+            forbid_naming_confidential_callers(texts.values(), voices)
 
     def project_entry(self, entry: EntryData, _before: rules.MatterState, /) -> None:
         """Queue the entry, so that `save_and_notify` later updates the rows and notifies the speakers."""

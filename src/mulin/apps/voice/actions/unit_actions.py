@@ -16,7 +16,6 @@ from django.utils import translation
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import commitments
-from mulin.apps.voice.actions.confidential import forbid_exposing_matter_hotline_callers
 from mulin.apps.voice.actions.deadlines import clean_due_date
 from mulin.apps.voice.actions.finishing import finish_matter
 from mulin.apps.voice.actions.photos import Photo, store_public_photos
@@ -270,10 +269,6 @@ def reply_to_evaluation(*, number: str, text: str, by: Viewer, now: datetime, ke
         if locked.is_replay:
             return locked.matter
 
-        # A public reply must not contain a confidential hotline caller's name or phone number. Only staff who may read
-        # the reports are checked: anyone else could guess at the caller's name and learn from the refusal.
-        if by.can("voice.read", locked.matter.place_path):
-            forbid_exposing_matter_hotline_callers(locked.matter.pk, clean_text)
         locked.apply_entry("replied", {"text": clean_text, "unit": unit.name})
         return locked.save_and_notify()
 

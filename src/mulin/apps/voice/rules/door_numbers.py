@@ -66,13 +66,16 @@ def find_door_numbers(text: str) -> Iterator[DoorNumber]:
         yield DoorNumber(match["house"], unit, match["door"] or match["number"])
 
 
+def collect_public_texts(payload: Mapping[str, Any]) -> dict[str, str]:
+    """Return the texts of an entry's payload that everybody can read, by key."""
+    return {key: payload[key] for key in PUBLIC_PAYLOAD_KEYS if isinstance(payload.get(key), str)}
+
+
 def find_doors_in_payload(payload: Mapping[str, Any]) -> list[DoorNumber]:
     """Return the door numbers mentioned in the public texts of an entry's payload."""
     doors: list[DoorNumber] = []
-    for name in PUBLIC_PAYLOAD_KEYS:
-        text = payload.get(name)
-        if isinstance(text, str):
-            doors.extend(find_door_numbers(text))
+    for text in collect_public_texts(payload).values():
+        doors.extend(find_door_numbers(text))
     return doors
 
 
