@@ -43,6 +43,7 @@ def test_a_promise_stands_in_the_table_with_how_it_was_kept(world: World) -> Non
 
     assert table is not None
     assert table.rows == (("楼道灯", world.property.name, "换灯", "3月5日", "逾期两天办好"),)
+    assert table.labelled_rows[0][2:4] == [("承诺内容", "换灯"), ("承诺期限", "3月5日")]
     assert table.tones == ("late",)
     # A period lists the promises that were made or fell due in it. One that begins on 8 March has neither.
     assert "promises" not in build_stories(world, since=6)

@@ -70,6 +70,12 @@ class StoryTable:
     rows: tuple[tuple[str, ...], ...]
     tones: tuple[Literal["good", "late", ""], ...]
 
+    @property
+    def labelled_rows(self) -> list[list[tuple[str, str]]]:
+        """Return each row as pairs of a column's heading and its cell, for a narrow screen that shows no headings."""
+        headings = [heading for heading, _width in self.heads]
+        return [list(zip(headings, row, strict=True)) for row in self.rows]
+
 
 @dataclass(frozen=True, kw_only=True)
 class Story:
