@@ -18,6 +18,7 @@ from datetime import timedelta
 import pytest
 from django.test import Client
 from django.urls import reverse
+from django.utils import translation
 
 from mulin.apps.nearby.queries import walking_times
 from mulin.apps.nearby.rules.directions import describe_route_steps
@@ -72,6 +73,8 @@ def test_route_is_described_step_by_step_with_its_obstacle(home: Place) -> None:
 
     assert way
     assert describe_route_steps(way.route.legs) == ["沿桂花路走 100 米", "左转，走台阶 40 米", "右转，沿台上弄走 20 米"]
+    with translation.override("en"):
+        assert describe_route_steps(way.route.legs)[0] == "Follow 桂花路 for 100 m"
 
     wheelchair_times = walking_times.compute_walking_times(get_walking_map(), "wheelchair")
     wheelchair_way = walking_times.find_route_to_nearest_facility(wheelchair_times, number, "pharmacy")

@@ -36,7 +36,7 @@ class BuildingRow:
 def list_place_tabs(viewer: Viewer) -> list[ListTab]:
     """Return the tabs above the lists of places; none for a viewer who may open only one list."""
     tabs_with_verbs = [
-        ("people.read", ListTab(_("楼栋"), reverse("places:buildings"))),
+        ("people.read", ListTab(pgettext("tab", "楼栋"), reverse("places:buildings"))),
         ("people.read", ListTab(_("房屋"), reverse("people:doors"))),
         ("places.edit", ListTab(_("社区、小区和村"), reverse("places:list"))),
     ]

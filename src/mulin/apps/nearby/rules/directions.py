@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from django.utils.text import capfirst
 from django.utils.translation import gettext as _
 
 from mulin.engines.reach import Leg
@@ -63,6 +64,6 @@ def describe_route_steps(legs: Sequence[Leg]) -> list[str]:
 
         if leg.turn:
             text = _("%(turn)s，%(walk)s") % {"turn": turns[leg.turn], "walk": text}
-        sentences.append(text)
+        sentences.append(capfirst(text))
 
     return sentences
