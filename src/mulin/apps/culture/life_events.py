@@ -166,9 +166,10 @@ def _restore_sign_ups(work: DepartureUndoContext) -> None:
             if work.mistake and not _has_signed_up_again(sign_up):
                 _restore_and_report_sign_up(work, locked, sign_up, former_state, open_offer_ids)
             else:
+                # Somebody who has signed up again does take part, so the news that they left is still retracted.
                 private_notices.cancel_pending_private_notices([format_sign_up_reference(sign_up)], now=work.now)
 
-            # This drops the person's unsent notices about the activity's dates only if they still take no part in it.
+            # A person who takes part again is no leaver, and keeps the unsent notices about the activity's dates.
             date_notices.drop_date_notices_for_leavers(locked, [sign_up.person])
 
 

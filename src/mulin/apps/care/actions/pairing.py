@@ -14,7 +14,6 @@ import json
 from collections import defaultdict
 from collections.abc import Collection, Mapping
 from datetime import datetime
-from typing import NamedTuple
 from uuid import UUID, uuid4
 
 from django.db import transaction
@@ -288,11 +287,8 @@ def begin_agreed_pairs(*, now: datetime) -> int:
         )
         capacity_by_helper = dict(helpers.values_list("pk", "capacity"))
         locked_pairs = agreed_pairs.filter(helper__in=capacity_by_helper).select_for_update(of=("self",))
-        ready_pairs = {
-            ready_pair.pk: ready_pair
-            for ready_pair in locked_pairs.select_related("person", "helper__person").order_by("pk")
-        }
-        person_ids = [ready_pair.person_id for ready_pair in ready_pairs.values()]
+        ready_pairs = list(locked_pairs.select_related("person", "helper__person").order_by("pk"))
+        person_ids = [ready_pair.person_id for ready_pair in ready_pairs]
         interval_by_person = dict(assessments.filter(person__in=person_ids).values_list("person", "every"))
 
         begun_pairs, end_reason_by_pair_id = _choose_pairs_to_begin(ready_pairs, capacity_by_helper)
@@ -304,49 +300,30 @@ def begin_agreed_pairs(*, now: datetime) -> int:
     return len(begun_pairs)
 
 
-class _NewPair(NamedTuple):
-    """A pair that both sides have agreed to, with the old pairs that end if it begins."""
-
-    pair: Pair
-    end_reason_by_old_pair_id: dict[int, str]
-
-
 def _choose_pairs_to_begin(
-    ready_pairs: dict[int, Pair], capacity_by_helper: dict[int, int]
+    ready_pairs: list[Pair], capacity_by_helper: dict[int, int]
 ) -> tuple[list[Pair], dict[int, str]]:
-    """Return the pairs that begin now, and `{old pair's pk: reason}` for the pairs that they end.
-
-    `ready_pairs` are the pairs that both sides have agreed to, by pk.
-    """
-    fitting_pairs = _find_fitting_pairs_with_endings(list(ready_pairs.values()), capacity_by_helper)
-
-    end_reason_by_pair_id: dict[int, str] = {}
-    for new_pair in fitting_pairs:
-        end_reason_by_pair_id |= new_pair.end_reason_by_old_pair_id
-
-    # A household may have two agreed pairs, of which the later replaces the earlier. The earlier then never begins.
-    begun_pairs = [new_pair.pair for new_pair in fitting_pairs if new_pair.pair.pk not in end_reason_by_pair_id]
-    return begun_pairs, end_reason_by_pair_id
-
-
-def _find_fitting_pairs_with_endings(ready_pairs: list[Pair], capacity_by_helper: dict[int, int]) -> list[_NewPair]:
-    """Return those ready pairs that fit their helpers' capacity.
-
-    A new pair may end old ones, which makes room with their helpers. The endings are therefore worked out first.
-    """
+    """Return the agreed pairs that begin now, and `{old pair's pk: reason}` for the pairs that they end."""
     person_ids = [pair.person_id for pair in ready_pairs]
     related_pairs = Pair.objects.filter(Q(helper__in=capacity_by_helper) | Q(person__in=person_ids), state__in=OPEN)
     open_pairs = list(related_pairs.only("state", "helper", "person", "last_on").order_by("pk"))
     active_ids_by_helper = _group_active_pair_ids_by_helper(open_pairs)
-    new_pairs = _compute_pairs_to_be_replaced(ready_pairs, open_pairs, active_ids_by_helper)
 
+    # A new pair may end old ones, which makes room with their helpers. Capacity is therefore checked afterwards.
+    endings_by_ready_id = _plan_endings(ready_pairs, open_pairs, active_ids_by_helper)
     candidates = [
-        ReadyPair(pair=pair.pk, helper=pair.helper_id, replaced_pair_ids=frozenset(end_reason_by_old_pair_id))
-        for pair, end_reason_by_old_pair_id in new_pairs
+        ReadyPair(pair=pair.pk, helper=pair.helper_id, replaced_pair_ids=frozenset(endings_by_ready_id[pair.pk]))
+        for pair in ready_pairs
     ]
     fitting_candidates = list_pairs_within_capacity(candidates, active_ids_by_helper, capacity_by_helper)
-    new_pair_by_id = {new_pair.pair.pk: new_pair for new_pair in new_pairs}
-    return [new_pair_by_id[candidate.pair] for candidate in fitting_candidates]
+
+    end_reason_by_pair_id: dict[int, str] = {}
+    for candidate in fitting_candidates:
+        end_reason_by_pair_id |= endings_by_ready_id[candidate.pair]
+
+    # A household may have two agreed pairs, of which the later replaces the earlier. The earlier then never begins.
+    begun_ids = {candidate.pair for candidate in fitting_candidates} - end_reason_by_pair_id.keys()
+    return [pair for pair in ready_pairs if pair.pk in begun_ids], end_reason_by_pair_id
 
 
 def _group_active_pair_ids_by_helper(pairs: list[Pair]) -> dict[int, set[int]]:
@@ -385,21 +362,21 @@ def _find_pairs_needing_room(ready_pairs: list[Pair], active_ids_by_helper: Mapp
     return pair_ids
 
 
-def _compute_pairs_to_be_replaced(
+def _plan_endings(
     ready_pairs: list[Pair], open_pairs: list[Pair], active_ids_by_helper: Mapping[int, set[int]]
-) -> list[_NewPair]:
-    """Return each ready pair with the old pairs that it would end. Whether it then fits is left to the caller."""
+) -> dict[int, dict[int, str]]:
+    """Return, by each ready pair's pk, `{old pair's pk: reason}` for the pairs that it would end if it began."""
     runs = Run.objects.filter(pk__in={pair.run_id for pair in ready_pairs})
     unpaired_by_run = {run.pk: _list_unpaired_people(run) for run in runs}
     regular_pairs = [pair for pair in open_pairs if pair.last_on is None]
     ids_needing_room = _find_pairs_needing_room(ready_pairs, active_ids_by_helper)
 
-    new_pairs = []
+    endings_by_ready_id = {}
     for pair in ready_pairs:
         unpaired_ids = unpaired_by_run.get(pair.run_id, ()) if pair.run_id else ()
         endings = _find_pairs_ended_by(pair, regular_pairs, unpaired_ids, is_over_capacity=pair.pk in ids_needing_room)
-        new_pairs.append(_NewPair(pair, endings))
-    return new_pairs
+        endings_by_ready_id[pair.pk] = endings
+    return endings_by_ready_id
 
 
 def _find_pairs_ended_by(

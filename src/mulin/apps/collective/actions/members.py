@@ -181,16 +181,14 @@ def _choose_household_payees(books: Books, stakes: Sequence[Stake]) -> None:
     best_candidates_first = sorted(stakes, key=lambda stake: (bool(stake.payee), bool(stake.account)), reverse=True)
     for stake in best_candidates_first:
         can_be_payee = bool(stake.household) and stake.kind == Stake.Kind.MEMBER
-        if can_be_payee and stake.household not in payee_by_household:
-            payee_by_household[stake.household] = stake
+        if can_be_payee:
+            payee_by_household.setdefault(stake.household, stake)
 
+    for stake in best_candidates_first:
         payee_stake = payee_by_household.get(stake.household)
-        if payee_stake is stake:
-            stake.payee = True
-        else:
-            stake.payee = False
-            if payee_stake:
-                _clear_non_payee_account(stake, payee_stake)
+        stake.payee = stake is payee_stake
+        if payee_stake and not stake.payee:
+            _clear_non_payee_account(stake, payee_stake)
 
 
 def _clear_non_payee_account(stake: Stake, payee_stake: Stake) -> None:

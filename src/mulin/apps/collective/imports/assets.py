@@ -153,13 +153,15 @@ class AssetMatcher:
     def _has_number_shifted(self, asset: Asset, row: AssetRow) -> bool:
         """Return whether an asset seems to have the row's number now because rows above it were inserted or deleted.
 
-        For example, "1 Hall, 2 Pond" is stored, and the list now says "1 Shop, 2 Hall, 3 Pond".
+        The comments follow "3 Pond", the last of three stored assets.
         """
         if not self._are_most_names_stored:  # probably another form, whose numbers say nothing about these assets
             return False
 
-        is_new_number_stored = bool(self.inventory.list_by_code(row.code))  # Hall's new 2 is stored for Pond
-        is_old_number_listed = build_name_key(asset.code) in self._listed_codes  # Pond's old 2 is listed for Hall
+        # If a row above was deleted, the list says "2 Pond", and 2 is stored for another asset.
+        is_new_number_stored = bool(self.inventory.list_by_code(row.code))
+        # If a row above was inserted, the list says "4 Pond", and gives 3 to another asset.
+        is_old_number_listed = build_name_key(asset.code) in self._listed_codes
         return is_new_number_stored or is_old_number_listed
 
     def _find_renumbered_assets(self, row: AssetRow) -> list[Asset]:
@@ -329,11 +331,11 @@ class AssetsImport(CollectiveImport):
             return fields[code].normalize_cell(line.cells[mapped[code]]).text if code in mapped else ""
 
         # `super().check` calls `validate_and_queue_row` for each row, which works with the following attributes.
-        self.other_list = answers.get(NUMBERS) == OTHER_LIST
         self.matchers = _build_asset_matchers(sheet, get_cell_text, self.owners)
-        # The user gives one answer for the whole sheet, which may cover several collectives. A collective's rows count
-        # as coming from another form only if the user has said so and its own numbers bear that out.
-        self.books_with_other_list = {
+        self.other_list = answers.get(NUMBERS) == OTHER_LIST
+        # That one answer decides how all rows are matched, though the sheet may cover several collectives. Changes to
+        # matched assets are refused only for a collective whose own numbers bear the answer out.
+        self.books_refusing_overwrites = {
             books for books, matcher in self.matchers.items() if self.other_list and matcher.looks_like_another_list()
         }
         self.rows: dict[Books, list[Asset]] = defaultdict(list)
@@ -396,7 +398,7 @@ class AssetsImport(CollectiveImport):
         with another value. The two match, but may be different pumps. So the user must decide, by importing the row
         alone or by renaming it.
         """
-        if books in self.books_with_other_list and stored_asset.code:
+        if books in self.books_refusing_overwrites and stored_asset.code:
             message = _("另一份清单中的 %(code)s 号资产与此同名。如为同一项，请单独导入该行；否则请修改名称。")
             raise Wrong("name", message % {"code": stored_asset.code})
 

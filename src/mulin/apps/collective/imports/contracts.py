@@ -195,10 +195,11 @@ class ContractsImport(CollectiveImport):
         is_ended_in_books = bool(stored_contract.why)
 
         if is_ended_in_row and not is_ended_in_books:
-            # An import cannot terminate a contract, so the stored one must have run out by itself.
-            has_run_out = stored_contract.ends_on <= min(self.today, contract.ends_on)
+            # An import cannot terminate a contract, so the stored one must have run its full term.
+            has_run_out = stored_contract.ends_on <= self.today
+            is_cut_short_by_row = contract.ends_on < stored_contract.ends_on
             message = _("该合同已登记为 %(number)s，仍在履行中。如需终止，请在合同页面办理。")
-            require(has_run_out, message % message_values)
+            require(has_run_out and not is_cut_short_by_row, message % message_values)
 
         term_names = list(self.TERMS)
         if is_ended_in_books:

@@ -339,7 +339,8 @@ class StakesImport(CollectiveImport):
 
         payee = self.payees[books].get(stake.household)
         change_refusal = _("份额或账号与已登记的不一致，不能通过导入修改。请在“成员和份额”中变更，变更后将通知本人。")
-        require(not payee or stake.account in {"", payee.account}, change_refusal)
+        if payee:  # the household has one account, which the row of a new member cannot change either
+            require(stake.account in {"", payee.account}, change_refusal)
 
         if same_member_stakes := self.validator.list_same_member_stakes(books, stake):
             existing_stake = same_member_stakes[-1]  # each change of a stake adds a row, so the last is the latest
@@ -349,9 +350,10 @@ class StakesImport(CollectiveImport):
 
             # The row must repeat what is stored, or leave it empty.
             require(existing_stake.shares == stake.shares, change_refusal)
-            if not payee:  # with a payee, the account was compared above
+            if not payee:  # the member is paid into their own account
                 require(stake.account in {"", existing_stake.account}, change_refusal)
-            require(stake.kind in {"", existing_stake.kind}, _("成员去世请在“成员和份额”中登记。"))
+            is_listed_as_living = stake.kind == Stake.Kind.MEMBER
+            require(is_listed_as_living or stake.kind == existing_stake.kind, _("成员去世请在“成员和份额”中登记。"))
             require(
                 stake.household in {"", existing_stake.household}, _("户号与已登记的不一致，请在“成员和份额”中变更。")
             )

@@ -126,9 +126,9 @@ def _update_excused_absences(expected: Sequence[SignUp], order: int, excused: Co
             sign_up.save(update_fields=["excused"])
 
 
-def _is_recorder(leader: Person, occasion: Occasion, by: Viewer) -> bool:
-    """Return whether the leader recorded the list; names count too, as staff logins are seldom tied to a resident."""
-    return str(leader.uuid) == occasion.recorder or build_name_key(leader.name) == build_name_key(by.name)
+def _is_actor(person: Person, by: Viewer) -> bool:
+    """Return whether a person is the one acting; names count too, as staff logins are seldom tied to a resident."""
+    return str(person.uuid) == _get_timebank_actor_id(by) or build_name_key(person.name) == build_name_key(by.name)
 
 
 def _replace_presences(
@@ -208,6 +208,7 @@ def record_attendance(
     - `came` lists the attendees known by name, whether or not they signed up.
     - `guests` is the number of further people who were only counted; it has nothing to do with `Person.guest`.
     - `signed` says that the leader signed the paper list, which vouches for the helpers.
+    - `based_on` is the version of the list that the form showed, and `key` is the form's one-time token.
     """
     with activity_transaction(number, by=by, now=now, key=key) as locked:
         occasion = locked.get_occasion(order)
@@ -231,7 +232,8 @@ def record_attendance(
         excused_ids = {sign_up.pk for sign_up in excused if _get_attendee_key(sign_up) not in new_presences}
         _update_excused_absences(expected_sign_ups, order, excused_ids)
 
-        occasion.came = named_count + guests  # the field holds the total number of attendees
+        attendee_count = named_count + guests
+        occasion.came = attendee_count
         occasion.guests = guests
         occasion.rolled_at = now
         occasion.recorder = _get_timebank_actor_id(by)
@@ -239,14 +241,14 @@ def record_attendance(
 
         helper_count = sum(presence.helped for presence in new_presences.values())
         locked.writer.add_entry(
-            activity.thread, "roll_taken", {"order": order, "came": occasion.came, "helpers": helper_count}
+            activity.thread, "roll_taken", {"order": order, "came": attendee_count, "helpers": helper_count}
         )
 
         leader = activity.leader
         # `traits.earns` says whether helping at this kind of activity earns hours in the time bank.
         has_shifts_to_confirm = helper_count and activity.traits.earns and occasion.ends_at <= now
         # A leader who records the list cannot also confirm it.
-        if signed and has_shifts_to_confirm and leader and not _is_recorder(leader, occasion, by):
+        if signed and has_shifts_to_confirm and leader and not _is_actor(leader, by):
             _confirm_shifts_signed_by_leader(
                 locked, occasion, leader, new_presences.values(), is_correction=bool(stored_presences)
             )

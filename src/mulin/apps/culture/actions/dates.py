@@ -359,10 +359,8 @@ def _move_occasions_and_notify(
     _update_activity_state(locked)
 
 
-def _is_festival_held_on(locked: ActivityTransaction, day: date) -> bool:
-    """Return whether the locked activity is a festival (not one of its parts) with an upcoming date on that day."""
-    is_festival = locked.activity.traits.has_parts
-    return is_festival and locked.list_upcoming_occasions().filter(_build_day_filter(day)).exists()
+def _is_held_on(locked: ActivityTransaction, day: date) -> bool:
+    return locked.list_upcoming_occasions().filter(_build_day_filter(day)).exists()
 
 
 def _move_activity_day(
@@ -375,14 +373,14 @@ def _move_activity_day(
     reason: str,
     includes_parts: bool,
 ) -> None:
-    """Move one activity's occasions to a new day or room.
+    """Move the occasions of one activity, which may be a festival or one of its parts, to a new day or room.
 
     There is one exception. When a festival's parts move to a day on which the festival is held anyway, they join that
     date, and the festival's own occasions on the old day are cancelled. For example, when the Saturday of a weekend
     festival moves to Sunday, the stalls move, but the festival does not get a second Sunday.
     """
-    is_held_on_new_day = new_day and new_day != old_day and _is_festival_held_on(locked, new_day)
-    if is_held_on_new_day and includes_parts:
+    is_festival_whose_parts_move = locked.activity.traits.has_parts and includes_parts
+    if is_festival_whose_parts_move and new_day and new_day != old_day and _is_held_on(locked, new_day):
         _cancel_occasions_and_notify(locked, occasions, reason)
         return
 

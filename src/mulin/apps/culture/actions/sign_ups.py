@@ -232,10 +232,8 @@ def _link_to_namesake(
 
     # Without the actor's confirmation, this gives "" if the name could be somebody else's, such as another resident's.
     code = link_sign_up_to_resident(locked, person, same=is_confirmed_same_person)
-    if not code:
-        return ""
-
-    roster.people.add(person.pk)
+    if code:
+        roster.people.add(person.pk)  # so that a later party of this request cannot include the same resident
     return code
 
 
@@ -470,7 +468,7 @@ def _list_party_sign_ups_or_404(locked: ActivityTransaction, code: str) -> list[
 def accept_offered_seat(*, number: str, code: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Accept a seat in an activity that was offered from the waiting list."""
     with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as locked:
-        lottery.advance_lottery(locked)
+        lottery.advance_lottery(locked)  # ends expired offers, so that they can no longer be accepted
         party = _list_party_sign_ups_or_404(locked, code)
         # One of a party may have waited alone, so the offer need not be for all of them.
         offered = [sign_up for sign_up in party if sign_up.state == State.OFFERED]
@@ -490,6 +488,7 @@ def accept_offered_seat(*, number: str, code: str, by: Viewer, now: datetime, ke
         private_notices.cancel_pending_private_notices(
             [format_sign_up_reference(sign_up) for sign_up in offered], now=now
         )
+        # The offer's deadline no longer applies, so the waiting list's next check is scheduled anew.
         lottery.advance_lottery(locked)
 
 

@@ -39,18 +39,11 @@ def build_textarea_field(label: Any, max_length: int, rows: int = 2, **options: 
     return forms.CharField(label=label, max_length=max_length, widget=forms.Textarea(attrs={"rows": rows}), **options)
 
 
-def _extract_single_name(typed: str) -> str:
-    """Return a typed name without a telephone number or a guest marker; refuse a text that names several people.
-
-    For example, "王芳，不在册 13800001234" and "王芳（不在册）" both give "王芳".
-    """
+def _strip_phone_and_marker(typed: str) -> str:
+    """Return a typed text without its telephone number and 不在册: "王芳，不在册 13800001234" gives "王芳"."""
     without_phone, _phone = guests.split_name_and_phone(typed)
     before_marker, _marker, _rest = without_phone.partition(UNREGISTERED)
-    name = before_marker.rstrip("，,")
-    require(not NAME_SEPARATORS.search(name), _("此处只能填写一人。"))
-
-    # The name may still end in the English marker, or in the bracket that opened the Chinese one.
-    return parse_unregistered_name(name) or name.rstrip(" （(")
+    return before_marker.rstrip("，,")
 
 
 class NameResolver:
@@ -203,10 +196,14 @@ class NameResolver:
             if person:
                 return person
 
-        person_name = _extract_single_name(typed)
+        name_part = _strip_phone_and_marker(typed)
+        require(not NAME_SEPARATORS.search(name_part), _("此处只能填写一人。"))
         if phone and not person_lookup.find_scanned_or_typed_card(typed):
-            return GuestDetails(person_name, phone)
+            # The name may still end in the English marker, or in the bracket that opened the Chinese one.
+            guest_name = parse_unregistered_name(name_part) or name_part.rstrip(" （(")
+            return GuestDetails(guest_name, phone)
 
+        # This gets the whole text, because a marker or a telephone number in it declares a guest too.
         return self.resolve_name(typed, strangers=False)
 
     def resolve_leader(self, form: forms.Form, name: str) -> Person | GuestDetails | None:

@@ -71,8 +71,8 @@ def _record_eligibility_check(
     as they are. Otherwise these are added to them, together with the candidates who live at the same door.
     """
     candidate.checker = clean_required_line(checker, max_length=80, missing_message=_("请填写审查人。"))
-    # `require_no_conflict` refuses a checker who is a candidate or lives with one. It ignores a write-in (a name that a
-    # voter added to a ballot) whose `checker` is empty. Saving first therefore stops a write-in checking themselves.
+    # A write-in (a name that a voter added to a ballot) counts as a candidate only once it has a stored `checker`.
+    # Saving comes first, so that the test below also refuses a write-in who checks their own eligibility.
     candidate.save(update_fields=["checker"])
     for name in ballot_marks.split_typed_names(candidate.checker):
         locked.require_no_conflict(name)
@@ -156,7 +156,10 @@ def nominate_candidate(
     of_age: bool = False,
     key: str = "",
 ) -> None:
-    """Nominate a person for one or more posts; with `checker`, also record a passed eligibility check."""
+    """Nominate a person for one or more posts; with `checker`, also record a passed eligibility check.
+
+    `of_age` is the worker's confirmation that the person is an adult, for when the recorded birth date leaves it open.
+    """
     with election_transaction(number, by=by, now=now, key=key) as locked:
         if locked.is_replay:
             return
@@ -324,6 +327,7 @@ def confirm_candidate_eligible(
 
         candidate = _get_candidate_or_404(locked, order)
         if candidate.person:
+            # An age that the records leave open is not asked about here. A known minor is still refused.
             ineligibility = describe_voter_ineligibility(candidate.person, locked.state.day, of_age=True)
             require(not ineligibility, ineligibility)
 

@@ -104,9 +104,10 @@ def rule_on_result_objection(
 
 def _delete_or_shorten_term(office: Office) -> None:
     """Delete a term of office. If another record protects it, end it on the day after its start instead."""
-    Office.objects.filter(pk=office.pk).update(ends_on=office.starts_on + ONE_DAY)
-    with suppress(ProtectedError):
+    try:
         office.delete()
+    except ProtectedError:
+        Office.objects.filter(pk=office.pk).update(ends_on=office.starts_on + ONE_DAY)
 
 
 def _end_newly_elected_terms(locked: ElectionTransaction, today: date) -> list[int]:

@@ -49,8 +49,10 @@ from mulin.core.refusals import require
 ONE_DAY = timedelta(days=1)
 
 
-def _create_write_in_candidate(locked: ElectionTransaction, name: str, *, woman: bool, barred: bool) -> dict[str, Any]:
-    """Create a candidate for a name written on ballots, and return its part of the entry's payload.
+def _create_write_in_candidate(
+    locked: ElectionTransaction, name: str, *, woman: bool, is_barred: bool
+) -> dict[str, Any]:
+    """Create a candidate for a name written on ballots, and return what the register records of it with the result.
 
     A name shared with a candidate elects nobody. If exactly one voter or resident has the name, the candidate is linked
     to that person, who is then notified, is checked for age and household like any candidate, and gets any office won.
@@ -59,7 +61,7 @@ def _create_write_in_candidate(locked: ElectionTransaction, name: str, *, woman:
     person = None if is_name_shared else find_write_in_person(locked, name)
     if is_name_shared:
         ineligibility = "无法确认是哪一位"
-    elif barred or describe_ineligibility_for_office(person, locked.state.day):
+    elif is_barred or describe_ineligibility_for_office(person, locked.state.day):
         ineligibility = "没有被选举权"
     else:
         ineligibility = ""
@@ -81,8 +83,9 @@ def _create_write_in_candidate(locked: ElectionTransaction, name: str, *, woman:
         "barred": ineligibility,
         "digest": compute_candidate_digest(candidate, pledges=[]),
     }
-    if kin := list_candidates_in_same_family(locked, candidate, kin_orders=()):
-        payload["kin"] = kin
+    # Nobody has declared a write-in's relatives, so only the candidates at the same door are known.
+    if housemate_keys := list_candidates_in_same_family(locked, candidate, kin_orders=()):
+        payload["kin"] = housemate_keys
     return payload
 
 
@@ -144,7 +147,7 @@ def _create_candidates_for_write_ins(
     payloads = {}
     for normalized_name in normalized_names:
         payloads[WRITE_IN_PREFIX + normalized_name] = _create_write_in_candidate(
-            locked, typed_names[normalized_name], woman=normalized_name in women, barred=normalized_name in barred
+            locked, typed_names[normalized_name], woman=normalized_name in women, is_barred=normalized_name in barred
         )
     return payloads
 
@@ -363,6 +366,7 @@ def install_elected_officers(
                 missing_message=_("党组织的选举结果须经上级党委批准，请填写批准单位和文号。"),
             )
 
+        # The entry's own refusals, such as a missing result, come first. A refusal after it rolls the entry back.
         locked.apply_entry("offices_begun", {"vacant": vacant, **payload})
         obstacles = list(list_obstacles_to_taking_office(locked, today))
         require(not obstacles, "".join(obstacles))

@@ -83,30 +83,38 @@ def _fill_up_from_reserves(
     return keys
 
 
+def _list_candidates_proposed_for_runoff(
+    state: ElectionState, ballot: tally.Ballot, result: tally.Result, post: str
+) -> list[str]:
+    """Return the keys of those whom the tally carries over from a counted ballot, unless they have withdrawn."""
+    second_ballot = tally.second_vote(ballot, state.rules.counting, result, women=state.women)
+    proposed_keys = _find_names_for_post(second_ballot, post) if second_ballot else ()
+    return [key for key in proposed_keys if not state.candidates[key].withdrawn]
+
+
 def _select_runoff_candidates(
     state: ElectionState, last_vote: Vote, post: str, seats: int, *, late_nominees_fill_up: bool
 ) -> list[str]:
     """Return the keys of a post's candidates in a runoff, which is a further vote for the seats left open.
 
     The tally proposes candidates from the last vote's result. If these are too few, reserves fill up. Anybody who was
-    nominated for the post since the last vote stands as well, and takes no reserve's place.
+    nominated for the post since the last vote always stands: in addition to the reserves or, with
+    `late_nominees_fill_up`, possibly in place of one.
     """
     assert last_vote.result is not None  # noqa: S101  only counted votes are passed
-    second_ballot = tally.second_vote(last_vote.ballot, state.rules.counting, last_vote.result, women=state.women)
-    proposed_keys = _find_names_for_post(second_ballot, post) if second_ballot else ()
-    remaining_keys = [key for key in proposed_keys if not state.candidates[key].withdrawn]
+    proposed_keys = _list_candidates_proposed_for_runoff(state, last_vote.ballot, last_vote.result, post)
 
     # `kept_for_women` is how many open seats only a woman can take. They belong to the lowest post, which is the last
     # on the ballot. If they are all of that post's open seats, only women can fill up.
     are_all_seats_kept = last_vote.result.kept_for_women >= seats
     women_only = are_all_seats_kept and post == last_vote.posts[-1].key
-    reserves = _list_runoff_reserves(state, remaining_keys, women_only=women_only)
+    reserves = _list_runoff_reserves(state, proposed_keys, women_only=women_only)
 
     late_nominees = _list_active_candidates_for_post(state, post, since=len(state.decided_votes))
     if not late_nominees_fill_up:
         reserves = [key for key in reserves if key not in late_nominees]
 
-    chosen_keys = _fill_up_from_reserves(state, last_vote.result, post, seats, remaining_keys, reserves=reserves)
+    chosen_keys = _fill_up_from_reserves(state, last_vote.result, post, seats, proposed_keys, reserves=reserves)
     return [*chosen_keys, *(key for key in late_nominees if key not in chosen_keys)]
 
 

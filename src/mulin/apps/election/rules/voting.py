@@ -85,7 +85,8 @@ def apply_ballots_printed(state: ElectionState, fact: Fact, _at: datetime) -> El
 
     ballot = ballots.build_next_ballot(state)
     if not _has_printed_names(ballot, fact):
-        # The entry may be of an earlier release, and must still be replayed.
+        # In earlier releases, somebody nominated since the last vote could displace another candidate from a runoff.
+        # The ballots printed by that rule must still be replayed.
         ballot = ballots.build_next_ballot(state, late_nominees_fill_up=True)
     require(_has_printed_names(ballot, fact), _("候选人信息不一致，请刷新页面。"))
 
