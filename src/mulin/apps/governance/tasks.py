@@ -17,7 +17,7 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import UTC, date, datetime
 from functools import partial
-from typing import Any
+from typing import Any, NamedTuple
 
 from django.db.models import Case, Exists, JSONField, OuterRef, Q, QuerySet, Subquery, TextField, Value, When
 from django.db.models.fields.json import KT
@@ -82,25 +82,31 @@ def _build_meeting_interval_subquery(versions: QuerySet[Any], column: str) -> Su
     return Subquery(newest.values(n=KT("json__every_months"))[:1])
 
 
-def _parse_meeting_interval_key(key: str) -> tuple[int, str]:
-    """Return the months between meetings (0 if there is no such rule) and the place code from a task's key.
+class _MeetingSchedule(NamedTuple):
+    """The inputs of a deadline, which a raw task carries in its `key` and `due`."""
 
-    For example, "6,3:<place code>" says that the sub-district requires a meeting every 6 months and the community
-    every 3. An interval that is not set is empty. Where both are set, the stricter one applies, here 3.
+    place_code: str
+    months: int  # between meetings, or 0 if there is no such rule
+    last_meeting_day: date | None
+
+
+def _unpack_raw_task(raw_task: tasks.Task) -> _MeetingSchedule:
+    """Return the schedule that the query packed into a raw task.
+
+    For example, the key "6,3:<place code>" says that the sub-district requires a meeting every 6 months and the
+    community every 3. An interval that is not set is empty. Where both are set, the stricter one applies, here 3.
     """
-    intervals, _colon, place_code = key.partition(":")
+    intervals, _colon, place_code = raw_task.key.partition(":")
     months = min((int(interval) for interval in intervals.split(",") if interval), default=0)
-    return months, place_code
+    has_never_met = raw_task.due == NEVER.date()
+    return _MeetingSchedule(place_code, months, last_meeting_day=None if has_never_met else raw_task.due)
 
 
 def _compute_regular_meeting_task_deadline(raw_task: tasks.Task, today: date) -> tasks.Task | None:
     """Return the task to show for a raw task, or None if no meeting is due in this period (the `refine` hook)."""
-    months, place_code = _parse_meeting_interval_key(raw_task.key)
+    place_code, months, last_meeting_day = _unpack_raw_task(raw_task)
     if not months:
         return None
-
-    has_never_met = raw_task.due == NEVER.date()
-    last_meeting_day = None if has_never_met else raw_task.due
 
     # No meeting is owed for a period that ended before the community switched this feature on.
     enabled_since = get_feature_switches().get_enabled_since("governance", raw_task.place)

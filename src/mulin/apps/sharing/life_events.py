@@ -169,31 +169,37 @@ def _restore_queueing_reader(work: DepartureUndoContext, loan: Loan, promised_id
     assign_free_copies(loan.item, work.now)
 
 
-def _secure_copy_for_loan(work: DepartureUndoContext, loan: Loan, promised_ids: list[int]) -> bool:
-    """Find a copy for a loan whose hold was cancelled, and return whether there is one.
+def _free_copy_for_loan(work: DepartureUndoContext, loan: Loan, promised_ids: list[int]) -> int | None:
+    """Return the id of a free copy for a loan whose hold was cancelled, or None if there is none.
 
     That is its former copy if it is still free. Otherwise, one is taken from a later reader, who queues again.
     """
     loan_behind = _find_last_hold_behind(loan, promised_ids)
     if _is_held_copy_free(loan):
-        return True
+        return loan.copy_id
     if loan_behind is None:
-        return False
+        return None
 
     was_told = _was_told_of_hold(loan_behind, work.since)
-    loan.copy_id = loan_behind.copy_id
+    copy_id = loan_behind.copy_id
     _requeue_loan(loan_behind, to_local_date(work.now) + QUEUE_PERIOD, work.now, tell=was_told)
-    return True
+    return copy_id
 
 
 def _restore_held_copy(work: DepartureUndoContext, loan: Loan, promised_ids: list[int]) -> None:
-    """Hold a copy again for a reader who had one waiting, or else put the reader back into the queue."""
+    """Hold a copy again for a reader who had one waiting, or else put the reader back into the queue.
+
+    A copy is freed even if the last day to collect it has passed, because the queue may then give it to this reader
+    as a new hold.
+    """
     today = to_local_date(work.now)
-    has_copy = _secure_copy_for_loan(work, loan, promised_ids)
-    if has_copy and loan.due_on >= today:  # `due_on` is the last day to collect it
+    free_copy_id = _free_copy_for_loan(work, loan, promised_ids)
+    can_still_collect = loan.due_on >= today
+    if free_copy_id and can_still_collect:
+        loan.copy_id = free_copy_id
         _reopen_loan(loan, State.READY)
     else:
-        _reopen_loan_in_queue(loan, until=today + QUEUE_PERIOD)  # this releases any copy that was just secured
+        _reopen_loan_in_queue(loan, until=today + QUEUE_PERIOD)
 
     # Free copies go to the front of the queue, where this reader may now be. So the state is read again afterwards.
     assign_free_copies(loan.item, work.now)
@@ -251,7 +257,10 @@ def assign_copies_after_merge(work: MergeContext) -> None:
 
 
 def requeue_after_unmerge(work: MergeContext) -> None:
-    """Requeue a loan request after a merge of residents is undone, if its copy or date has been given away."""
+    """Requeue a loan request after a merge of residents is undone, if its copy or date has been given away.
+
+    The duplicate requests that the merge dropped have their former state back by now.
+    """
     ready_loans = Loan.objects.filter(person__in=(work.kept, work.other), state=State.READY).select_related(
         *loans.JOINS
     )
@@ -263,8 +272,8 @@ def requeue_after_unmerge(work: MergeContext) -> None:
             if any(other.copy_id == loan.copy_id for other in other_loans):
                 _requeue_loan(loan, to_local_date(work.now) + QUEUE_PERIOD, work.now, tell=True)
                 assign_free_copies(item, work.now)
-        # For a room, the check ignores `other_loans` and reads all stored bookings, among which this approved loan
-        # would clash with itself. So rooms are left out.
+        # A room stays approved without a check. The check would read all stored bookings instead of `other_loans`,
+        # and find that this loan clashes with itself.
         elif item.kind != ItemKind.ROOM and list_unavailable_reservation_dates(item, [loan], other_loans, work.now):
             Loan.objects.filter(pk=loan.pk).update(state=State.ASKED)
             notices.notify_borrower(loan, notices.NO_LONGER_THERE, work.now)

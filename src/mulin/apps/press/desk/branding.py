@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from functools import partial
 from urllib.parse import urlencode
 
@@ -103,52 +102,55 @@ def edit_community_logo(request: Request, code: str) -> HttpResponse:
     """Show, preview or save a community's logo choices; a preview stores nothing."""
     place = _get_managed_community_or_404(request, code)
     logo = find_chosen_logo(place)
-    current_face = logo.face if logo else build_default_logo(place)  # a face is the set of choices that make a logo
-    current_values = {name: getattr(current_face, name) for name in LOGO_FIELDS}
-    based_on = logo.version if logo else 0  # the stored version that this form edits
-    build_form = partial(LogoForm, initial={**current_values, "based_on": based_on})
-
-    def render_form(form: LogoForm, template: str = "press/face.html", status: int | None = None) -> HttpResponse:
-        has_valid_input = form.is_bound and form.is_valid()
-        shown_values = {name: form.cleaned_data[name] for name in LOGO_FIELDS} if has_valid_input else current_values
-        context = {
-            "place": place,
-            "form": form,
-            "snapshot": _get_snapshot(request, form, build_form),
-            "row": logo,  # the stored choices, or None
-            "seen": shown_values,  # the choices that the picture shows
-            "query": urlencode(shown_values),
-            "trying": has_valid_input,  # whether the picture is labelled as an unsaved preview
-        }
-        return render(request, template, context, status=status)
+    build_form = partial(LogoForm, initial=_build_initial_values(place, logo))
 
     # The live preview sends the choices in the query string. The preview button, named "look", posts them.
     is_preview = "motif" in request.GET or "look" in request.POST
     if is_preview:
         is_fragment = request.method == "GET" and request.headers.get("HX-Request")
         template = "press/face_seen.html" if is_fragment else "press/face.html"
-        return render_form(build_form(request.POST or request.GET), template)
+        preview_form = build_form(request.POST or request.GET)
+        return render(request, template, _build_logo_context(request, place, logo, preview_form))
 
     if request.method != "POST":
-        return render_form(build_form())
+        return render(request, "press/face.html", _build_logo_context(request, place, logo, build_form()))
 
-    # A colleague may have saved since this page was opened. `bind_edit_form` merges their changes into the form, or
-    # reports a conflict as an error, and sets `based_on` to their version. `choose_logo` checks `based_on`, and so
-    # refuses only if somebody saves during this very request.
+    # `bind_edit_form` merges in what a colleague has saved since the page was opened, or reports a conflict.
     form = bind_edit_form(build_form, request)
     if form.is_valid():
         with refusal_as_form_error(form):
             choose_logo(place=place, by=request.viewer, now=timezone.now(), **form.cleaned_data)
             messages.success(request, _("标识已启用。网页立即更换，此后的印刷品使用新标识。"))
             return redirect("press:face", code)
-    return render_form(form, status=INVALID_FORM_STATUS)
+
+    context = _build_logo_context(request, place, logo, form)
+    return render(request, "press/face.html", context, status=INVALID_FORM_STATUS)
 
 
-def _get_snapshot(request: Request, form: LogoForm, build_form: Callable[[], LogoForm]) -> str:
-    """Return the hidden input from which `bind_edit_form` learns what was stored when the page was opened."""
-    if request.method == "POST":
-        return get_form_snapshot(form)  # the one that the posted form carries
-    return get_form_snapshot(build_form())  # a new one, of the stored values
+def _build_initial_values(place: Place, logo: Identity | None) -> dict[str, object]:
+    face = logo.face if logo else build_default_logo(place)  # a face is the set of choices that make a logo
+    choices = {name: getattr(face, name) for name in LOGO_FIELDS}
+    # With this version, `choose_logo` refuses if a colleague saves while the request is being handled.
+    return {**choices, "based_on": logo.version if logo else 0}
+
+
+def _build_logo_context(request: Request, place: Place, logo: Identity | None, form: LogoForm) -> dict[str, object]:
+    """Build the logo page's context; its picture shows the form's choices if they are valid, else the current ones."""
+    has_valid_input = form.is_valid()
+    values = form.cleaned_data if has_valid_input else form.initial
+    shown_choices = {name: values[name] for name in LOGO_FIELDS}
+
+    # The snapshot tells `bind_edit_form` what was stored when the page was opened. A posted form carries it along.
+    snapshot_form = form if request.method == "POST" else LogoForm(initial=form.initial)
+    return {
+        "place": place,
+        "form": form,
+        "snapshot": get_form_snapshot(snapshot_form),
+        "stored_logo": logo,
+        "shown_choices": shown_choices,
+        "picture_query": urlencode(shown_choices),
+        "is_unsaved": has_valid_input,
+    }
 
 
 @declare_page_access(verb=PUBLISH_PERMISSION)

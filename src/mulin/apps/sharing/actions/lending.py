@@ -87,7 +87,7 @@ def _put_copy_on_shelf(copy: Copy, station: Station, now: datetime) -> None:
     if has_left_its_box:
         copy.box = None
     if copy.state != Copy.State.BROKEN:
-        copy.state = Copy.State.KEPT  # in stock and in good order
+        copy.state = Copy.State.KEPT  # in good order, whether on the shelf or on loan
     copy.station = station
     copy.seen_at = now
     copy.save(update_fields=["state", "station", "box", "seen_at"])
@@ -366,8 +366,8 @@ def _check_out_copy(
 ) -> LendResult:
     """Check the lending rules, then turn the borrower's request, or a new one, into a current loan.
 
-    A request and the loan that it becomes are the same `Loan` row. A book is requested by joining its queue. Anything
-    else is requested for certain dates, and such a request is a `reservation` once it has been approved.
+    A request and the loan that it becomes are the same `Loan` row. For a book, the request is a place in its queue.
+    For anything else, it is the `reservation` itself, which is one approved date.
     """
     item = copy.item
     today = to_local_date(now)
@@ -385,24 +385,24 @@ def _check_out_copy(
         copy, person, terms, open_loans, has_reservation=reservation is not None
     )
 
-    existing_request = _find_request_to_fulfil(item, person, open_loans, reservation)
-    other_loans = [other for other in open_loans if other.item_id == item.pk and other is not existing_request]
+    fulfilled_request = _find_request_to_fulfil(item, person, open_loans, reservation)
+    other_loans = [other for other in open_loans if other.item_id == item.pk and other is not fulfilled_request]
     period = _plan_loan_period(item, station, terms, now, reservation=reservation, other_loans=other_loans)
     if period.is_taken_today:
         objections.append(_("今天已被他人预约。"))
     if objections and not override:
         return LendResult(objections=objections)
 
-    loan = existing_request or build_loan_request(item, person, station, now)
+    loan = fulfilled_request or build_loan_request(item, person, station, now)
     if item.kind in _KINDS_RESERVED_BY_DAY:
         loan.starts_at = now
         loan.ends_at = end_of_day(period.last_day)
     _save_as_checked_out(
         loan, copy, station, now, due_on=period.due_on, condition_note=condition_note, overruled=bool(objections)
     )
-    # A notice that the book awaits collection is out of date now. A reservation's notices are kept, because all the
-    # dates of its request share them.
-    if existing_request and item.is_book:
+    # A notice that the book awaits collection is out of date now. A reservation's notices are kept: several dates can
+    # be reserved at once, and the notices are about all of them.
+    if fulfilled_request and item.is_book:
         notices.withdraw_loan_notices(loan, now)
     if any(other.state in WAITING_STATES for other in other_loans):
         assign_free_copies(item, now)
@@ -527,7 +527,7 @@ def record_return_condition(
             attachment = attachments.create_attachment(entries.thread, photo, role="damage", now=now)
             changes["photo"] = attachment
             entries.add_entry("thing_photographed", name=loan.station.facility.name, file=attachment.sha256)
-        if broken:
+        if broken:  # a copy in good order is KEPT even while on loan; a lost or withdrawn one keeps its state
             Copy.objects.filter(pk=loan.copy.pk, state=Copy.State.KEPT).update(state=Copy.State.BROKEN)
         if loan.state == State.OUT:
             return_copy(copy=loan.copy, station=loan.station, by=by, now=now)

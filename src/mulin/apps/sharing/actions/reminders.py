@@ -217,13 +217,14 @@ def _select_loan_if_unchanged(loan: Loan) -> QuerySet[Loan]:
 def _should_move_day(facility: Facility, day: date, today: date, open_days: OpenDays) -> bool:
     """Return whether the loans that are due or collected on `day` need their days worked out again.
 
-    They do if the station is shut on that day and has not been open since.
+    They do if the station is shut on that day, unless it has been open since or nothing can be moved.
     """
     if open_days.is_open_on(facility, day):
         return False
 
     next_open_day = open_days.find_next_open_day(facility, day)
-    if next_open_day is None:  # a due day then stays as it is, but a coming collection can still be brought forward
+    if next_open_day is None:
+        # Nothing can be postponed. A collection can still move to an earlier open day, unless its day is past.
         return day >= today
 
     has_been_open_since = next_open_day < today

@@ -135,15 +135,15 @@ class BooksImport:
             title = codes.normalize_book_title(line.cells[mapped["title"]].text)
             titles_by_number.setdefault(line.cells[mapped["barcode"]].text, build_name_key(title))
 
-        # The candidates are numbers of up to four digits, and longer ones too if the column has both a 1 and a 2.
+        # Of the values that look like row numbers, those with a prefix, such as A01, are taken for barcodes.
         candidates = {text for text in find_row_numbers(titles_by_number.keys()) if text.isdecimal()}
 
         # Row numbers begin at 1, which may be written 001.
         if not any(int(text) == 1 for text in candidates):
             return set()
 
-        # Without leading zeros, they are taken for the spreadsheet's own numbering.
-        if "1" in candidates and "2" in candidates:
+        counts_without_leading_zeros = "1" in candidates and "2" in candidates
+        if counts_without_leading_zeros:  # the spreadsheet's own numbering
             return candidates
 
         # 001, 002 could be either. A real barcode names the same book in the sheet as in the catalogue, so if 001 is

@@ -229,6 +229,7 @@ class SheetCorrections:
 
     def cancel_update(self, _form: object) -> None:
         """Keep every row that the file came with, and only fill its empty cells."""
+        # An empty `title` brings back the file's own, whose month the update may have moved on.
         self._store(replace(self.setup, update_rows=False, title=""))
 
     def _build_layout_action(self) -> Action:

@@ -238,13 +238,17 @@ class ResidentSelectionForm(forms.Form):
         """Set initial field values from a condition; return False if the fields cannot express it."""
         key = condition.key
         value, *more_values = condition.values
-        if key == "age" and not more_values:
-            age_range = parse_number_range(value)
-            if age_range and "age_from" not in self.initial:
-                self.initial["age_from"], self.initial["age_to"] = age_range
-                return True
+        if key == "age":
+            age_range = None if more_values else parse_number_range(value)
+            are_age_fields_taken = "age_from" in self.initial  # by an earlier condition
+            if not age_range or are_age_fields_taken:
+                return False
+            self.initial["age_from"], self.initial["age_to"] = age_range
+            return True
 
-        if key in {"sex", "grid"} and not more_values and value in dict(choices[key]):
+        if key in {"sex", "grid"}:
+            if more_values or value not in dict(choices[key]):
+                return False
             self.initial[key] = value
             return True
 
@@ -329,17 +333,12 @@ class ResidentSelectionForm(forms.Form):
         return self.has_new_conditions and not was_just_unticked
 
     def _choose_selection(self) -> str | None:
-        """Return the query that selects the residents: "" for everybody, or None for no selection at all.
-
-        A sheet whose own people are being kept (`has_rows`) needs no selection. For such a sheet, empty conditions mean
-        everybody only if the worker has also picked a saved list, or asked to replace or update the rows.
-        """
+        """Return the query that selects the residents ("" for everybody), or None to keep the sheet's own people."""
         query = self._build_query()
-        if query or not self.opened.has_rows:
-            return query
-
-        asks_for_other_rows = any(self.cleaned_data.get(name) for name in ("saved", "replace_rows", "update_rows"))
-        return "" if asks_for_other_rows else None
+        picks_saved_list = self.cleaned_data.get("saved")  # which may be that of everybody, with an empty query
+        changes_rows = self.cleaned_data.get("replace_rows") or self.cleaned_data.get("update_rows")
+        asks_for_other_people = query or picks_saved_list or changes_rows
+        return None if self.opened.has_rows and not asks_for_other_people else query
 
     def build_setup(self) -> FormSetup:
         """Return the form-filling setup updated with the chosen options and selection of residents."""

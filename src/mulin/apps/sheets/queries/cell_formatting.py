@@ -77,10 +77,9 @@ class CellFormatter:
         if slot.key in self.withheld_slot_keys:  # the viewer may not read its fact, or a public list may not show it
             return None
 
-        # `subject.values` is keyed by what fills a slot: a fact such as "fact:phone", or the household's serial number.
-        has_loaded_value = assignment.source in subject.values
-        varies_by_row = bool(assignment.fact) or assignment.source == MARKS or has_loaded_value
-        if not varies_by_row:
+        reads_roll = bool(assignment.fact) or assignment.source == MARKS  # even if this row lacks the value
+        has_row_value = assignment.source in subject.values  # also true of the household's serial number
+        if not (reads_roll or has_row_value):
             return self.get_constant_value(slot)
         return self._format_roll_value(subject, slot, assignment, notes_gaps=notes_gaps)
 

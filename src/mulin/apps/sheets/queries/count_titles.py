@@ -14,7 +14,7 @@ from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.rules.labels import Measure
 from mulin.core.people.facts import Selection
 
-# "Total population" and the like: such a label means all residents, whatever the title says.
+# "Total population" and the like: such a label shows that the table covers more people than the title names.
 EVERYBODY = re.compile("总人口|实有人口|常住人口")
 # "Total number of people" and the like: such a label may mean all residents, or all whom the title names.
 _GRAND_TOTAL_LABEL = re.compile("总[人户]数|(?:人口|居民)总数")
@@ -28,7 +28,7 @@ def get_title_measure(opened: OpenForm, measures: Sequence[Measure | None]) -> M
     """
     # `setup.query` is a query string such as "age=60..". It is proposed from the title, and a worker may change it.
     title_conditions = Selection.from_query(opened.setup.query or "").conditions
-    label_measures = [measure for measure in measures if measure]
+    label_measures = [measure for measure in measures if measure is not None]
 
     # In the columns 总人数 | 60岁以上人数 (total | over 60), a title "over 60" describes only the second.
     has_grand_total = any(map(_GRAND_TOTAL_LABEL.fullmatch, _list_counted_labels(opened)))
@@ -40,7 +40,8 @@ def get_title_measure(opened: OpenForm, measures: Sequence[Measure | None]) -> M
         return Measure(tuple(title_conditions))
 
     # In the columns 总人口 | 80岁以上 (population | over 80), the title's age must not narrow 总人口. An attribute
-    # that any label tests is therefore dropped from the title for all cells, not only for that label's.
+    # that any label tests is therefore dropped from the title for all cells. The title's other conditions still
+    # narrow every cell, 总人口 included.
     label_keys = {condition.key for measure in label_measures for condition in measure.conditions}
     return Measure(tuple(condition for condition in title_conditions if condition.key not in label_keys))
 

@@ -157,8 +157,8 @@ def _get_earliest_month_of_update(printed_month: date, day: date) -> date:
     """Return the earliest month that an updated list may be titled with.
 
     The file already is the list of its printed month, so the update never names an earlier one. If that month is over
-    on the reference date `day`, the update names at least the next one. This matters when titles lag behind: a June
-    list updated on 31 July is titled July, even if the last fill's title named the month before its reference date.
+    on the reference date `day`, the update names at least the next one: a June list updated on 31 July is titled July
+    or later.
     """
     is_printed_month_over = printed_month < day.replace(day=1)
     return shift_month(printed_month, 1) if is_printed_month_over else printed_month
@@ -226,9 +226,8 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
         mode = _infer_form_row_meaning(opened, slots, sources_by_heading, texts, has_source=record_type is not None)
 
     # The final proposal depends on the mode. Only counts and lists of residents build on the first one.
-    if mode == RowMode.ONE:  # one person's details go into blanks, even if the form also has a table
-        blanks = [slot for slot in all_slots if slot.blank]
-        proposed_sources = _propose_sources_for_one_person(blanks, title, find_fact_key)
+    if mode == RowMode.ONE:  # only a form without a table has this mode, so `slots` are its blanks
+        proposed_sources = _propose_sources_for_one_person(slots, title, find_fact_key)
     elif mode == RowMode.RECORDS:  # the rows are records other than residents
         proposed_sources = map_form_fields_to_record_fields(slots, record_type) if record_type else {}
     elif mode == RowMode.COUNTS:

@@ -42,7 +42,8 @@ def build_fate_key(row_number: int) -> str:
 def plan_list_update(formatter: CellFormatter, *, log: bool) -> None:
     """Turn the plan of a list whose rows are matched into one that also removes, adds and ages its rows.
 
-    `formatter` also carries the open form and the plan that is changed here.
+    `formatter` also carries the open form and the plan that is changed here. With `log`, access to sensitive values is
+    logged.
     """
     opened = formatter.opened
     plan = formatter.plan
@@ -54,7 +55,7 @@ def plan_list_update(formatter: CellFormatter, *, log: bool) -> None:
 
     selected = selection.run(opened.viewer, opened.now)
     people = list(selected.people)
-    undecided_people = set(selected.uncounted)
+    undecided_people = set(selected.uncounted)  # the roll lacks the data to say whether they belong
     plan.scope_description = selected.describe()
     plan.count = SelectionCount(len(people), len(undecided_people), selection.url, selection.uncounted_url)
     subjects = row_subjects.load_person_or_household_rows(opened, people, log=log)
@@ -62,8 +63,7 @@ def plan_list_update(formatter: CellFormatter, *, log: bool) -> None:
 
     update = PlannedUpdate()
     plan.update = update
-    wanted_subjects = [*(subject for _part, subject in placements), *plan.unplaced_subjects]
-    _choose_rows_to_remove(opened, update, plan.matches, wanted_subjects, undecided_people)
+    _choose_rows_to_remove(opened, update, plan.matches, subjects, undecided_people)
     _drop_removed_rows(formatter, {match.row.number for match in update.removed})
     _update_ages(formatter, update, layout)
     _add_rows(formatter, update, layout, placements)
