@@ -103,7 +103,7 @@ def list_withheld_form_fields(opened: OpenForm) -> set[str]:
     return withheld_slot_keys
 
 
-def _list_form_data_sources(opened: OpenForm) -> set[str]:
+def _list_sources(opened: OpenForm) -> set[str]:
     withheld = list_withheld_form_fields(opened)
     return {opened.setup.get(slot).source for slot in opened.slots if slot.key not in withheld}
 
@@ -132,13 +132,15 @@ def _convert_resident_value_for_form(fact: Fact, roll_values: Mapping[str, facts
     is_empty_detail = value is None and fact.key.endswith(DETAIL)
     if is_empty_detail and not roll_values[fact.key.removesuffix(DETAIL)]:  # the resident does not have that mark
         return NotRecorded()
-    if not isinstance(value, str) or fact.verbatim:
+    if not isinstance(value, str) or fact.verbatim:  # a verbatim text is written as it is stored
         return value
+
+    # Any other text becomes a `Word`, whose spellings are later matched with the form's drop-down or codes.
     choice = next((candidate for candidate in fact.choices if candidate.code == value), None)
     return Word(choice.spellings[0], choice.spellings) if choice else Word(value)
 
 
-def _map_data_sources_to_values(
+def _map_sources_to_values(
     opened: OpenForm, sources: Collection[str], roll_values: Mapping[str, facts.Value]
 ) -> dict[str, Value]:
     """Return one resident's value for each source; most are a prefix and a fact's key, as in "fact:phone"."""
@@ -162,15 +164,15 @@ def _map_data_sources_to_values(
     return values
 
 
-def _map_form_sources_to_values(
-    opened: OpenForm, read_source_by_form_source: Mapping[str, str], roll_values: Mapping[str, facts.Value]
+def _read_values_as_own(
+    opened: OpenForm, own_sources: Mapping[str, str], roll_values: Mapping[str, facts.Value]
 ) -> dict[str, Value]:
-    """Return one resident's value for each of the form's sources, some of which are read under another name.
+    """Return a head's or member's own values, under the sources by which the form asks for them.
 
     For example, with {"head:phone": "fact:phone"}, the resident's own phone is returned under the key "head:phone".
     """
-    values = _map_data_sources_to_values(opened, read_source_by_form_source.values(), roll_values)
-    return {form_source: values.get(read_source) for form_source, read_source in read_source_by_form_source.items()}
+    own_values = _map_sources_to_values(opened, own_sources.values(), roll_values)
+    return {source: own_values.get(own_source) for source, own_source in own_sources.items()}
 
 
 def _load_facts(
@@ -183,11 +185,11 @@ def _load_facts(
 
 def load_person_rows(opened: OpenForm, people: Sequence[Person], *, log: bool) -> list[RowSubject]:
     """Return each person's values for a form's row. With `log`, access to sensitive values is logged."""
-    sources = _list_form_data_sources(opened)
+    sources = _list_sources(opened)
     own_values = _load_facts(opened, people, _list_own_fact_keys(opened, sources), log=log)
     subjects = [build_empty_row_for_person(person) for person in people]
     for person, subject in zip(people, subjects, strict=True):
-        subject.values = _map_data_sources_to_values(opened, sources, own_values[person.pk])
+        subject.values = _map_sources_to_values(opened, sources, own_values[person.pk])
 
     if head_sources := [source for source in sources if source.startswith(HEAD)]:
         _add_values_of_heads(opened, people, subjects, head_sources, log=log)
@@ -221,14 +223,14 @@ def _add_values_of_heads(
 
 def load_member_rows(opened: OpenForm, members: Sequence[Person], *, log: bool) -> list[RowSubject]:
     """Return each member's values for the lines of a form's small table."""
-    sources = [source for source in _list_form_data_sources(opened) if source.startswith(MEMBER)]
+    sources = [source for source in _list_sources(opened) if source.startswith(MEMBER)]
     own_sources = {source: source.replace(MEMBER, FACT) for source in sources}  # to each member, its facts are its own
     keys = _list_named_fact_keys(own_sources.values())
     roll_values = _load_facts(opened, members, keys, log=log)
 
     subjects = [build_empty_row_for_person(member) for member in members]
     for member, subject in zip(members, subjects, strict=True):
-        subject.values = _map_form_sources_to_values(opened, own_sources, roll_values[member.pk])
+        subject.values = _read_values_as_own(opened, own_sources, roll_values[member.pk])
     return subjects
 
 
@@ -247,14 +249,14 @@ def group_by_household(opened: OpenForm, people: Sequence[Person]) -> list[facts
 def load_household_rows(opened: OpenForm, people: Sequence[Person], *, log: bool) -> list[RowSubject]:
     """Return a row for each household of these people, with its head's details and the marks of any member."""
     households = group_by_household(opened, people)
-    sources = _list_form_data_sources(opened)
+    sources = _list_sources(opened)
     # The row is about the head, so a source such as "head:phone" is read as "fact:phone".
-    read_source_by_form_source = {
+    own_sources = {
         source: source.replace(HEAD, FACT)
         for source in sources
         if source == MARKS or source.startswith((FACT, HEAD, OR_NO, IS))
     }
-    keys = _list_own_fact_keys(opened, read_source_by_form_source.values())
+    keys = _list_own_fact_keys(opened, own_sources.values())
     roll_values = facts.load_household_values(
         households, keys, viewer=opened.viewer, now=opened.now, day=opened.day, purpose=PURPOSE, log=log
     )
@@ -266,7 +268,7 @@ def load_household_rows(opened: OpenForm, people: Sequence[Person], *, log: bool
             household_values = _clear_personal_values(household_values)
 
         subject = build_empty_row_for_person(household.head)
-        subject.values = _map_form_sources_to_values(opened, read_source_by_form_source, household_values)
+        subject.values = _read_values_as_own(opened, own_sources, household_values)
         subject.values[HOUSEHOLD_SERIAL] = number
         subject.people = tuple(member.uuid for member in household.members)
         subjects.append(subject)
@@ -300,7 +302,7 @@ def load_person_or_household_rows(
     if opened.setup.mode == RowMode.MEMBERS:
         return _load_rows_grouped_by_household(opened, people, only_given_people=only_given_people, log=log)
 
-    has_household_number_column = HOUSEHOLD_SERIAL in _list_form_data_sources(opened)
+    has_household_number_column = HOUSEHOLD_SERIAL in _list_sources(opened)
     if has_household_number_column:
         return _load_rows_grouped_by_household(opened, people, only_given_people=True, log=log)
     return load_person_rows(opened, sort_in_roll_order(people), log=log)

@@ -99,17 +99,17 @@ def _check_dropdowns(opened: OpenForm, plan: FillPlan, uploaded_rows: Mapping[in
         refused_rows = [
             planned_row for planned_row, value in values if value is not None and not _is_allowed(slot, value)
         ]
-        filled_rows = [planned_row for planned_row in refused_rows if planned_row.is_filled(slot)]
-        prefilled_rows = [planned_row for planned_row in refused_rows if not planned_row.is_filled(slot)]
-        for planned_row in filled_rows:
+        rows_filled_by_mulin = [planned_row for planned_row in refused_rows if planned_row.is_filled(slot)]
+        rows_filled_before_upload = [planned_row for planned_row in refused_rows if not planned_row.is_filled(slot)]
+        for planned_row in rows_filled_by_mulin:
             planned_row.cells[slot.key] = None
 
-        if filled_rows:
+        if rows_filled_by_mulin:
             question = _("%(column)s：内容不在下拉选项中，未填写（%(names)s）。")
-            yield question % {"column": slot.label, "names": _name_rows(filled_rows)}
-        if prefilled_rows:
+            yield question % {"column": slot.label, "names": _name_rows(rows_filled_by_mulin)}
+        if rows_filled_before_upload:
             question = _("%(column)s：表中原有内容不在下拉选项中，请核对（%(names)s）。")
-            yield question % {"column": slot.label, "names": _name_rows(prefilled_rows)}
+            yield question % {"column": slot.label, "names": _name_rows(rows_filled_before_upload)}
 
 
 def _index_uploaded_count_rows(opened: OpenForm) -> dict[int, Row]:

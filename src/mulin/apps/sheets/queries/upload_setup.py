@@ -68,8 +68,8 @@ def parse_uploaded_form(data: bytes, head_row: int | None, place: Place, viewer:
 def _is_own_list(remembered: RememberedForm | None, last_fill: Fill | None) -> bool:
     """Return whether the upload continues a list that the place keeps in Mulin from one period to the next.
 
-    That is so if the place has filled the form before, and either Mulin has kept an empty copy of its file
-    (`remembered.blank`, which is b"" otherwise) or that last fill was itself an update of the list.
+    That is so if the place has filled the form before, and that list was Mulin's own work. Either the last fill was
+    itself an update, or the file came empty or was emptied: only then is a copy kept in `remembered.blank`.
     """
     if not (remembered and last_fill):
         return False
@@ -89,16 +89,6 @@ def _apply_first_setup(
     return _apply_setup_from_headings(opened, title)
 
 
-def _move_to_next_period(
-    opened: OpenForm, last_fill: Fill | None, *, is_own_list: bool, is_stored_blank: bool
-) -> OpenForm:
-    """Propose the reference date and, for a file from an earlier period, the update of its list and title."""
-    dated = replace(opened, day=initial_setup.propose_next_reference_date(opened.parsed.day, last_fill, opened.now))
-    if is_own_list or is_stored_blank:
-        return _follow_last_fill_in_all_sheets(dated, last_fill, is_stored_blank=is_stored_blank)
-    return dated
-
-
 def propose_uploaded_form(opened: OpenForm, file_title: str, *, is_stored_blank: bool) -> Proposal:
     """Propose how to fill an upload; a list that this place has filled before is brought up to date.
 
@@ -115,10 +105,18 @@ def propose_uploaded_form(opened: OpenForm, file_title: str, *, is_stored_blank:
     proposed = _apply_first_setup(opened, form_with_same_headings, title, last_fill)
 
     if last_fill is None and proposed.came_filled:
-        proposed = _continue_list_found_by_title(proposed, title, is_stored_blank=is_stored_blank)
+        # A worker may have downloaded a list and added columns, so that only its title still identifies it.
+        last_fill = _find_last_fill_by_title(title, opened.place)
+        is_own_list = last_fill is not None
+        if last_fill is not None:
+            proposed = _take_over_selection(proposed, FormSetup.from_json(last_fill.setup))
     else:
         is_own_list = _is_own_list(same_form, last_fill)
-        proposed = _move_to_next_period(proposed, last_fill, is_own_list=is_own_list, is_stored_blank=is_stored_blank)
+
+    reference_date = initial_setup.propose_next_reference_date(proposed.parsed.day, last_fill, proposed.now)
+    proposed = replace(proposed, day=reference_date)
+    if is_own_list or is_stored_blank:
+        proposed = _follow_last_fill_in_all_sheets(proposed, last_fill, is_stored_blank=is_stored_blank)
     return Proposal(proposed, title, remembered=same_form)
 
 
@@ -129,20 +127,6 @@ def _keep_if_same_title(remembered: RememberedForm | None, title: str) -> Rememb
     return None
 
 
-def _continue_list_found_by_title(opened: OpenForm, title: str, *, is_stored_blank: bool) -> OpenForm:
-    """Move a filled file to the next period, when its headings lead to no earlier fill by this place.
-
-    A worker may have downloaded a list and added columns, so that only its title still identifies it. The search by
-    title covers only forms with an empty copy, so any fill that it finds meets the test of `_is_own_list`.
-    """
-    last_fill = _find_last_fill_by_title(title, opened.place)
-    if last_fill is None:
-        return _move_to_next_period(opened, last_fill=None, is_own_list=False, is_stored_blank=is_stored_blank)
-
-    opened = _take_over_selection(opened, FormSetup.from_json(last_fill.setup))
-    return _move_to_next_period(opened, last_fill, is_own_list=True, is_stored_blank=is_stored_blank)
-
-
 def _apply_setup_from_headings(opened: OpenForm, title: str) -> OpenForm:
     """Propose the setup of a form that is not remembered: first its main sheet's, then that of its other sheets."""
     opened = replace(opened, setup=initial_setup.propose_form_setup(opened, title))
@@ -151,7 +135,7 @@ def _apply_setup_from_headings(opened: OpenForm, title: str) -> OpenForm:
 
 
 def _find_last_fill_by_title(title: str, place: Place) -> Fill | None:
-    """Return the place's last fill of a blank form with this title; a worker may have added columns to the copy."""
+    """Return the place's last fill of a form with this title, among the forms of which an empty copy is kept."""
     forms = RememberedForm.objects.filter(title_key=strip_dates_from_title(title)).exclude(blank=b"")
     fills = Fill.objects.filter(form__in=forms, place=place, done_at__isnull=False)
     return fills.defer("file").order_by("-done_at", "-pk").first()

@@ -81,11 +81,11 @@ def _find_marked_whole(slot: Slot, earlier_slots: Sequence[Slot], wholes: dict[s
     if previous_whole is None or not previous_whole.is_certain:
         return Whole(previous, shared_head_count)
 
-    # The previous column is a part itself. If this column's 其中 stands lower in the header than that part's own
-    # heading, it divides that part further. For example, in 老年人 | 其中:60-69岁 | 70-79岁, a next column with
-    # the heads ("70-79岁", "其中:女") counts the women among those aged 70-79.
-    is_below_previous_part = shared_head_count > previous_whole.shared_head_count
-    if is_below_previous_part:
+    # The previous column is a part itself. A 其中 that stands lower in the header than that part's own heading divides
+    # it further, as ("70-79岁", "其中:女") at level 1 divides ("70-79岁",) at level 0.
+    level_of_this_part = shared_head_count
+    level_of_previous_part = previous_whole.shared_head_count
+    if level_of_this_part > level_of_previous_part:
         return Whole(previous, shared_head_count)
 
     # Otherwise the two are parts of the same whole, like 其中:男 and 其中:女.

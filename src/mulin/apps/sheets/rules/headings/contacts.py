@@ -6,7 +6,7 @@ import re
 from collections.abc import Mapping, Sequence
 
 from mulin.apps.sheets.rules.headings.people_words import is_heading_about_listed_resident
-from mulin.apps.sheets.rules.headings.single_slots import IN_A_SENTENCE, FindFact
+from mulin.apps.sheets.rules.headings.single_slots import FindFact, is_in_running_text
 from mulin.apps.sheets.rules.setup import EMPTY, FACT, Slot
 
 _NOTICE = re.compile("公示|公告|通知|通告")
@@ -59,8 +59,7 @@ def drop_contacts_of_notice(slots: Sequence[Slot], proposed: Mapping[str, str], 
         return dict(proposed)
 
     contact_sources = {FACT + "phone", FACT + "address"}
-    footer_keys = {
-        slot.key for slot in slots if slot.blank and not slot.blank.in_table and slot.heads[-1] not in IN_A_SENTENCE
-    }
+    blanks_outside_table = [slot for slot in slots if slot.blank and not slot.blank.in_table]
+    footer_keys = {slot.key for slot in blanks_outside_table if not is_in_running_text(slot)}
     emptied = {key: EMPTY for key, source in proposed.items() if key in footer_keys and source in contact_sources}
     return {**proposed, **emptied}

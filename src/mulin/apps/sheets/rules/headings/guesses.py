@@ -10,7 +10,7 @@ from collections.abc import Mapping
 
 from mulin.apps.sheets.rules.headings.owners import get_owner
 from mulin.apps.sheets.rules.headings.people_words import EMPLOYER, ONLY_NAMED, is_home_after_relative
-from mulin.apps.sheets.rules.headings.single_slots import IN_A_SENTENCE
+from mulin.apps.sheets.rules.headings.single_slots import is_in_running_text
 from mulin.apps.sheets.rules.setup import DAY_PARTS, EMPTY, FACT, MARKS, Slot
 from mulin.core.people.facts import is_fact_of_anybody
 from mulin.core.spreadsheet.column_owners import is_main_person_role
@@ -25,18 +25,22 @@ def is_guess(slot: Slot, previous: Slot | None, proposed: Mapping[str, str]) -> 
         # A heading that begins with 人员, 对象 or 身份, such as 人员类别 (kind of person), may mean another
         # classification than marks. A drop-down removes the doubt, since MARKS is proposed for one only if its choices
         # include marks.
-        return not slot.choices and bool(re.match("人员|对象|身份", slot.heads[-1]))
-    if not source.startswith(FACT) or not is_fact_of_anybody(source.removeprefix(FACT)):
+        return not slot.choices and bool(re.match("人员|对象|身份", slot.heading))
+
+    # The other doubts are about whose fact is meant. They arise only for a fact that a form may also ask about somebody
+    # else, such as a telephone.
+    may_be_somebody_elses = source.startswith(FACT) and is_fact_of_anybody(source.removeprefix(FACT))
+    if not may_be_somebody_elses:
         return False
 
-    # An owner, such as 烈士 in 烈士性别, leaves a doubt unless it is a known word for the listed person. The set
-    # phrases of a certificate (`IN_A_SENTENCE`) are matched whole, so no part of them counts as an owner.
+    # Words before the fact's name, such as 烈士 (martyr) in 烈士性别 (martyr's sex), leave a doubt unless they are a
+    # known word for the listed person, or only part of a sentence.
     owner = get_owner(slot)
     if owner:
-        return not is_main_person_role(owner) and slot.heads[-1] not in IN_A_SENTENCE
+        return not is_main_person_role(owner) and not is_in_running_text(slot)
 
     # Without a group above it, 年 or 月 does not say which date is meant.
-    if slot.heads[-1] in DAY_PARTS:
+    if slot.heading in DAY_PARTS:
         return len(slot.heads) == 1
 
     return _does_previous_slot_raise_doubt(slot, previous, proposed)

@@ -46,14 +46,14 @@ def propose_member_sources(slots: Sequence[Slot], find_fact: FindFact, *, of_hou
 
     `of_household` says that the form as a whole is about a family, judging by its title or by the names it asks for.
     """
-    line_slots = [slot for slot in slots if slot.blank and slot.blank.line and slot.writable]
+    # `blank.line` numbers the lines of a small table from 1, and is 0 for any other blank.
+    table_slots = [slot for slot in slots if slot.blank and slot.blank.line and slot.writable]
     proposed = {}
-    for slot in line_slots:
-        heading = slot.heads[-1]
-        key = "relation" if _RELATION.fullmatch(heading) else find_fact(heading)
-        table_headings = [other.heads[-1] for other in line_slots if other.heads[:-1] == slot.heads[:-1]]
-        table_title = "".join(slot.heads[:-1])
-        if key and _is_table_of_members(table_title, table_headings, find_fact, of_household=of_household):
+    for slot in table_slots:
+        key = "relation" if _RELATION.fullmatch(slot.heading) else find_fact(slot.heading)
+        title_parts = slot.heads[:-1]  # the headings above the column's own
+        column_headings = [other.heading for other in table_slots if other.heads[:-1] == title_parts]
+        if key and _is_table_of_members("".join(title_parts), column_headings, find_fact, of_household=of_household):
             proposed[slot.key] = MEMBER + key
     return proposed
 

@@ -15,6 +15,7 @@ from mulin.apps.sheets.rules.setup import EMPTY, FACT, Slot
 from mulin.core.spreadsheet.core_words import find_core_heading
 
 _PERSON_NOUN = re.compile(".{0,8}[人员者属生工民兵童户]")
+_HOUSEHOLD_HEAD = "户主"
 
 
 def assign_owned_headings_to_people(
@@ -58,15 +59,17 @@ def _get_core_word(slot: Slot) -> str:
 
 
 def _find_named_owners(slots: Sequence[Slot], sources: dict[str, str]) -> tuple[str, set[str]]:
-    """Return the owner in the resident's name slot, and the owners in the other name slots, except the head.
+    """Return the owner in the resident's name slot, and the third parties in the other name slots.
 
     For example, "姓名 | 烈士姓名" gives ("", {"烈士"}), and "烈士姓名" alone gives ("烈士", set()).
     """
-    name_slots = [slot for slot in slots if _get_core_word(slot) == "姓名" and len(slot.heads) == 1]
+    ungrouped_slots = [slot for slot in slots if len(slot.heads) == 1]
+    name_slots = [slot for slot in ungrouped_slots if _get_core_word(slot) == "姓名"]
     own_name_slot = _find_own_name_slot(slots, name_slots, sources)
     own_owner = get_owner(own_name_slot) if own_name_slot else ""
-    other_owners = {get_owner(slot) for slot in name_slots if slot is not own_name_slot} - {"", "户主", own_owner}
-    return own_owner, other_owners
+    other_owners = {get_owner(slot) for slot in name_slots if slot is not own_name_slot}
+    # A third party's slots stay empty, whereas those of the household's head are filled from the roll.
+    return own_owner, other_owners - {"", _HOUSEHOLD_HEAD, own_owner}
 
 
 def _find_own_name_slot(slots: Sequence[Slot], name_slots: Sequence[Slot], sources: dict[str, str]) -> Slot | None:

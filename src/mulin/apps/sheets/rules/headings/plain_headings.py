@@ -77,8 +77,12 @@ def _classify_slot(slot: Slot, previous: Slot | None, sources: dict[str, str], *
         return _SlotKind.OTHER_NAME if is_repeated else _SlotKind.OWN_NAME
     if key == "head_name":
         return _SlotKind.HEAD_NAME
-    if source == EMPTY and len(slot.heads) == 1 and _is_third_party_name(slot):
+
+    # A name below a merged heading, such as 配偶 (spouse) above 姓名, says nothing about the slots outside that group.
+    is_ungrouped = len(slot.heads) == 1
+    if source == EMPTY and is_ungrouped and _is_third_party_name(slot):
         return _SlotKind.OTHER_NAME
+
     if is_home_after_relative(slot, previous) and list(sources.values()).count(source) == 1:
         return _SlotKind.ONLY_ADDRESS
     if is_fact_of_anybody(key) and not is_heading_about_listed_resident(slot):
@@ -88,7 +92,7 @@ def _classify_slot(slot: Slot, previous: Slot | None, sources: dict[str, str], *
 
 def _is_third_party_name(slot: Slot) -> bool:
     """Return whether a heading names another person, whose details may follow under plain headings."""
-    heading = slot.heads[-1]
+    heading = slot.heading
     is_detail = re.search("电话|手机|方式|号|址|签[字名]|意见|单位|时间|日期|地点|原因|身份$", heading)
     return heading.endswith("姓名") or (is_about_third_party(slot) and not is_detail)
 

@@ -18,9 +18,12 @@ from mulin.apps.sheets.rules.setup import DAY_PARTS, FACT, Slot
 def propose_data_sources_for_fields(slots: Sequence[Slot], find_fact: FindFact) -> dict[str, str]:
     """Propose each slot's data source; a bare "phone" after another person's name is theirs, left empty."""
     sources = {slot.key: infer_source_from_headings(slot, find_fact) for slot in slots}
+
+    # An owned heading, such as 烈士性别 (martyr's sex), says whose fact it asks for. A plain 性别 (sex) does not.
     sources = assign_owned_headings_to_people(slots, sources, find_fact)
-    sources |= _propose_birth_date_parts(slots, sources)
+    sources |= _propose_birth_date_parts(slots, sources)  # 年 and 月 are plain, so the next step decides whose they are
     sources = assign_plain_headings_to_people(slots, sources)
+
     return sources | propose_emergency_contact(slots, find_fact)
 
 

@@ -20,8 +20,9 @@ FindFact = Callable[[str], str]  # the key of the fact that a heading names, or 
 _NEUTRAL_GROUP = re.compile("(?:家庭|身份|户籍|居住|联系)?(?:基[本础])?(?:信息|情况|资料|方式)?")
 _HOUSEHOLD_NUMBER = re.compile("(?:家庭|户)序号|户次")
 _KIND_OF_RESIDENT_HEADING = re.compile("(?:人员|家庭|对象|困难|身份)(?:类[别型]|属性)|有关情况|特殊身份")
-# The words before a line in the sentence of a certificate
-IN_A_SENTENCE = {
+_ALL_MARKS_KEY = "mark"  # the fact that stands for all marks together; a single one has a key such as "mark.disabled"
+# The words before a blank in the sentence of a certificate, and the heading that they stand for.
+_HEADING_BY_LEAD_IN = {
     "兹证明": "姓名",
     "兹有": "姓名",
     "现居住于": "住址",
@@ -46,8 +47,8 @@ def infer_source_from_headings(slot: Slot, find_fact: FindFact) -> str:
     if is_about_third_party(slot):
         return EMPTY
 
-    offers_marks = any(_is_resident_mark_key(find_fact(strip_choice_code(choice))) for choice in slot.choices)
-    is_marks_heading = _KIND_OF_RESIDENT_HEADING.fullmatch(heading) or find_fact(heading) == "mark"
+    offers_marks = any(_is_single_mark_key(find_fact(strip_choice_code(choice))) for choice in slot.choices)
+    is_marks_heading = _KIND_OF_RESIDENT_HEADING.fullmatch(heading) or find_fact(heading) == _ALL_MARKS_KEY
     # A heading such as 人员类别 (kind of person) asks for marks, unless it has a drop-down in which no choice is one.
     if is_marks_heading:
         return MARKS if offers_marks or not slot.choices else EMPTY
@@ -57,11 +58,15 @@ def infer_source_from_headings(slot: Slot, find_fact: FindFact) -> str:
         return MARKS
 
     source = _infer_fact_source(groups, heading, find_fact)
-    source_by_choices = _choose_hukou_source(slot) if source in _HUKOU_CHOICES else EMPTY
-    return source_by_choices or source
+    return _choose_hukou_source(slot, default=source) if source in _HUKOU_CHOICES else source
 
 
-def _is_resident_mark_key(key: str) -> bool:
+def is_in_running_text(slot: Slot) -> bool:
+    """Return whether a slot is a blank within a sentence, as in 现居住于____ (now living at ____)."""
+    return slot.heading in _HEADING_BY_LEAD_IN
+
+
+def _is_single_mark_key(key: str) -> bool:
     return key.startswith("mark.")
 
 
@@ -70,17 +75,17 @@ def _may_ask_for_marks(heading: str, find_fact: FindFact) -> bool:
     return not find_fact(heading) and not re.search("健康|身体|原因|能力|就业", heading)
 
 
-def _choose_hukou_source(slot: Slot) -> str:
+def _choose_hukou_source(slot: Slot, default: str) -> str:
     """Return the question about 户籍 that a slot's drop-down asks, as forms use the same headings for both."""
     choices = " ".join(slot.choices)
     sources = [source for source, words in _HUKOU_CHOICES.items() if words.search(choices)]
-    return sources[0] if len(sources) == 1 else EMPTY
+    return sources[0] if len(sources) == 1 else default
 
 
 def _infer_fact_source(printed_groups: Sequence[str], printed_heading: str, find_fact: FindFact) -> str:
     """Return the fact that a heading names, as the resident's own or as that of the household's head (户主)."""
     groups, heading = _find_naming_heading(printed_groups, printed_heading, find_fact)
-    heading = IN_A_SENTENCE.get(heading, heading)
+    heading = _HEADING_BY_LEAD_IN.get(heading, heading)
     key = _find_fact_key(groups, heading, find_fact)
     if not key:
         return _infer_head_source(heading, find_fact)
