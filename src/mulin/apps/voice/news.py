@@ -110,21 +110,21 @@ def _list_lines_to_retell(history: Sequence[EntryData]) -> list[EntryData]:
 
 
 def _build_matter_story(
-    matter: Matter, entries: Sequence[EntryData], photos: dict[str, Attachment], span: NewsPeriod
+    matter: Matter, history: Sequence[EntryData], photos: dict[str, Attachment], span: NewsPeriod
 ) -> Story:
-    """Build a matter's story; `entries` are those up to the end of the period, plus any later corrections."""
+    """Build a matter's story; `history` has its entries up to the end of the period, plus any later corrections."""
     number = matter.thread.number
-    corrected_entries = _list_lines_to_retell(entries)
-    entries_until_period_end = [entry for entry in entries if entry.at <= span.until]
+    corrected_entries = _list_lines_to_retell(history)
     story_text = news_text.write_matter_story(
         number,
         matter.title,
         matter.details,
-        corrected_entries,  # what the story tells
+        corrected_entries,
         voices=matter.speaker_count,
         today=to_local_date(span.until),
         overdue=_is_listed_as_overdue(matter, span),
-        history=entries_until_period_end,  # replayed to find the commitments that were open at the end of the period
+        # The open commitments are found by replaying the entries, and a correction needs the step that it corrects.
+        history=[entry for entry in history if entry.at <= span.until],
     )
 
     photo_digests = [digest for entry in corrected_entries for digest in entry.payload.get("photos", ())]
@@ -157,11 +157,9 @@ def _list_commitments_in_period(span: NewsPeriod) -> QuerySet[Commitment]:
     last = to_local_date(span.until)
     in_period = Q(promised_at__gt=span.since, promised_at__lte=span.until) | Q(due_on__gt=first, due_on__lte=last)
     commitments = Commitment.objects.filter(in_period, matter__place_path__below=span.path, dropped_at=None)
-    return (
-        commitments.exclude(matter__phase=Phase.MERGED, delivered_at=None)
-        .select_related("matter__thread", "owner")
-        .order_by("due_on", "pk")
-    )
+    # A merge ends what a unit still owed in the absorbed matter. What it had delivered by then still counts.
+    ended_by_merge = Q(matter__phase=Phase.MERGED, delivered_at=None)
+    return commitments.exclude(ended_by_merge).select_related("matter__thread", "owner").order_by("due_on", "pk")
 
 
 def _format_commitment_dates(commitment: Commitment, today: date) -> str:

@@ -135,13 +135,13 @@ def compute_max_date_without_approval(locked: MatterTransaction, now: datetime) 
 
     # The span counts from the day on which the unit first named a date, or one step after another could put the result
     # off for ever. With 30 days and a first commitment made on 1 March, the limit is 31 March.
-    limit = _get_first_commitment_day(locked, now) + max_span
+    end_of_span = _get_first_commitment_day(locked, now) + max_span
 
-    # Even after that limit, the unit may name today, or a day up to one that is already agreed.
-    limit = max(limit, today, *agreed_days)
+    # Even after that, the unit may name today, or a day up to one that is already agreed.
+    latest_day = max(end_of_span, today, *agreed_days)
 
-    # However distant an agreed day is, a new date may be at most one span from today.
-    return min(limit, today + max_span)
+    # A day agreed for next year must not free all the dates before it, so a new one is at most one span from today.
+    return min(latest_day, today + max_span)
 
 
 def add_or_reschedule_commitment(locked: MatterTransaction, *, what: str, due: date, now: datetime) -> None:

@@ -100,8 +100,8 @@ def _is_recorder_the_speaker(by: Viewer, voice: Voice, channel: str) -> bool:
     if voice.speaker:
         return by.person == str(voice.speaker.uuid)
 
-    # The voice is linked to no person record, so there is nothing to compare. The viewer counts as its speaker if they
-    # have no record either, and evaluate through a channel that speakers use themselves.
+    # The voice is linked to no person record, so a viewer who has one is not its speaker. One who has none is believed
+    # on a channel that speakers use themselves, where a receipt or their unit has shown the voice to be theirs.
     has_person_record = by.person != ""
     return not has_person_record and channel in Evaluation.SELF_GIVEN
 
@@ -471,16 +471,17 @@ def reopen_closed_matter(
 def close_evaluation_windows(*, now: datetime) -> int:
     """Conclude each matter whose evaluation window is over; return how many. Runs every minute; safe to repeat."""
     count = 0
-    expired = Matter.objects.filter(phase__in=[Phase.DONE, Phase.EXPLAINED], window_ends__lte=now)
+    expired = Matter.objects.filter(phase__in=[*JUDGING], window_ends__lte=now)
     for number in expired.order_by("pk").values_list("thread__number", flat=True):
         with write_to_register(by=SYSTEM, now=now) as writer:
             locked = lock_matter(writer, number)
             window_ends = locked.state.window_ends
             # Checked again under the lock: an evaluation may have decided the matter since the query.
-            if locked.state.phase in {Phase.DONE, Phase.EXPLAINED} and window_ends is not None and window_ends <= now:
+            if locked.state.phase in JUDGING and window_ends is not None and window_ends <= now:
                 _close_or_reopen_matter(locked, window_over=True)
                 matter = locked.save_and_notify()
                 if matter.phase == Phase.CLOSED:
+                    # A speaker who was told of the result late, or never, still has time to evaluate it.
                     notifying.send_late_evaluation_invitations(locked.matter, locked.state, now)
                 count += 1
     return count

@@ -131,6 +131,16 @@ def _build_urgency_payload(
     return payload
 
 
+def _list_urgency_corrections(entries: Sequence[EntryData]) -> list[EntryData]:
+    return [entry for entry in entries if entry.verb == MATTER_CORRECTED and entry.payload["what"] == Corrected.URGENCY]
+
+
+def _expire_unsent_news_of(outdated_entries: Sequence[EntryData], number: str, now: datetime) -> None:
+    """Expire the pending notifications of a matter's entries; each has the time of the entry that it tells."""
+    outdated = Notification.objects.filter(about=number, at__in=[entry.at for entry in outdated_entries])
+    delivery_records.expire_pending_notifications(outdated, now)
+
+
 def correct_matter_urgency(
     *, number: str, klass: str, reason: str, by: Viewer, now: datetime, based_on: str = "", key: str = ""
 ) -> Matter:
@@ -152,13 +162,11 @@ def correct_matter_urgency(
         due_in_old_class = deadlines.compute_response_deadline(old_class, now)
         is_raised = due_in_new_class < due_in_old_class
         if is_raised and locked.state.paused_until is not None:
-            deadlines.resume_locked_matter_clock(locked, now)
+            deadlines.resume_locked_matter_clock(locked, now)  # a more urgent class counts from now
 
-        state = locked.state
+        state = locked.state  # with the deadlines that resuming has changed
         was_due = state.own_due or now  # the matter's own deadline, apart from any hotline's
-        earlier_corrections = [
-            entry for entry in entries if entry.verb == MATTER_CORRECTED and "class" in entry.payload
-        ]
+        earlier_corrections = _list_urgency_corrections(entries)
         if is_raised:
             new_deadlines = _compute_raised_deadlines(state, was_due, new_class, now)
         else:
@@ -170,8 +178,7 @@ def correct_matter_urgency(
         locked.apply_entry(MATTER_CORRECTED, payload)
         save_commitment_dates(locked.matter, locked.state)
 
-        outdated = Notification.objects.filter(about=number, at__in=[entry.at for entry in earlier_corrections])
-        delivery_records.expire_pending_notifications(outdated, now)
+        _expire_unsent_news_of(earlier_corrections, number, now)
         with translation.override("zh-hans"):
             news, _detail = describe_voice_entry(locked.new_entries[-1])
         correcting.notify_units(locked.matter, _list_working_units(locked.state), f"{news}。", by=by, now=now)

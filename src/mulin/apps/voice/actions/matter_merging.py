@@ -66,7 +66,10 @@ def _list_voices_by_number(numbers: Sequence[str]) -> list[Voice]:
 
 
 def _forbid_merge_losing_commitment(source: MatterTransaction, target: MatterTransaction, now: datetime) -> None:
-    """If a day has been promised for the source, refuse a merge that would weaken that promise."""
+    """Refuse a merge that would drop a meeting's commitment, hide a missed day, or put off a promised one.
+
+    A promise that is not yet due does not prevent a merge into a matter for which no day has been promised.
+    """
     promised_due = source.state.own_due
     if source.state.phase not in PHASES_WITH_DUE_DATE or promised_due is None:
         return
@@ -139,15 +142,15 @@ def merge_matters(*, number: str, into: str, by: Viewer, now: datetime, reason: 
         gate.require_permission(by, "matter.open", target.matter)
         _forbid_merge_losing_commitment(source, target, now)
 
-        source_due = source.state.due if source.state.phase in UNANSWERED else None
+        source_answer_due = source.state.due if source.state.phase in UNANSWERED else None
         source.apply_entry("merged", {"into": into, "reason": reason})
         voices = _record_voices_joining(source, target, reason)
 
         # Checked only after linking, because an older voice may just have brought the surviving matter's deadline
         # forward.
-        target_due = target.state.due if target.state.phase in UNANSWERED else None
-        if source_due and target_due and source_due < target_due:
-            raise _build_merge_delays_deadline_refusal(source_due, into)
+        target_answer_due = target.state.due if target.state.phase in UNANSWERED else None
+        if source_answer_due and target_answer_due and source_answer_due < target_answer_due:
+            raise _build_merge_delays_deadline_refusal(source_answer_due, into)
 
         _move_voice_links(voices, from_matter=source.matter, to_matter=target.matter, by=by, now=now, reason=reason)
         assistance.carry_over_assistance(source, target)

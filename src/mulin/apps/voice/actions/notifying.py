@@ -166,13 +166,14 @@ def cancel_late_evaluation_invitation(matter: Matter, state: MatterState, voice:
 
 def _plan_late_invitation(deadline: OwnDeadline, now: datetime) -> tuple[str, datetime]:
     """Return the words that tell a speaker how long they can evaluate, and until when the message may be sent."""
-    # The speaker's time to evaluate is already running, so the message names its last day.
+    # A speaker's time to evaluate starts when they are notified of the result. If it has, the message names its end.
     if deadline.is_notified:
         return f"{format_brief_time(to_deadline_day(deadline.ends))}前", deadline.ends
 
-    # The speaker's `WINDOW_DAYS` start only when this message arrives, but cannot run past `deadline.ends`. The
-    # message promises all those days, so it must be sent at least that long before.
-    last_start_of_window = deadline.ends - timedelta(days=WINDOW_DAYS)
+    # Otherwise it starts when this message arrives. The message promises all the `WINDOW_DAYS`, so it must be sent
+    # while they still fit.
+    latest_possible_end = deadline.ends
+    last_start_of_window = latest_possible_end - timedelta(days=WINDOW_DAYS)
     too_old_at = now + MAX_PENDING_AGE  # that start may be far off, and a message this old is no longer news
     return f"{WINDOW_DAYS}天内", min(last_start_of_window, too_old_at)
 

@@ -271,7 +271,8 @@ def correct_voice_photos(
         wrong_photos = [photo for photo in list_voice_photos(voice) if str(photo.uuid) in remove]
         require(wrong_photos or photos, _("请勾选要移除的照片，或上传新照片。"))
         Attachment.objects.filter(pk__in=[photo.pk for photo in wrong_photos]).update(
-            role=REPLACED_PHOTO, audience=Attachment.WORDS
+            role=REPLACED_PHOTO,
+            audience=Attachment.WORDS,  # shown only to those who may read the speaker's own words, so not to the unit
         )
 
         payload = correcting.build_correction_payload(Corrected.PHOTOS, reason)

@@ -110,8 +110,8 @@ class MatterActions:
             hotline_note = _("热线时限为 %(day)s，延期和挂起均不影响该时限。") % {"day": format_deadline(hotline_due)}
             note = f"{hotline_note} {note}"
 
-        adds_own_message = not action.success
-        success = action.success if adds_own_message else _("已保存：%(what)s") % {"what": action.label}
+        # `success` is a general message by default, and "" for an action that adds its own.
+        success = _("已保存：%(what)s") % {"what": action.label} if action.success else ""
 
         wrapped = replace(
             action,

@@ -146,14 +146,15 @@ def _find_skipped_steps(verbs: Collection[str]) -> set[_Step]:
 
 def _is_viewers_own_unit(matter: Matter, viewer: Viewer, offered: set[str]) -> bool:
     """Return whether the responsible unit is the viewer's: they are a member, or staff of that office or committee."""
-    # Steering is for the sub-district's office, unless one community runs the installation without a sub-district.
-    works_in_office = viewer.can("matter.steer", matter.place_path) and not is_community_alone()
-    viewers_kind = GroupKind.OFFICE if works_in_office else GroupKind.COMMITTEE
     is_member = str(matter.holder.uuid) in viewer.groups
-    # The action "promise" is offered only to those who may answer for the matter, not to staff who may only read it.
-    may_answer_matter = "promise" in offered
-    acts_for_own_body = matter.holder.kind == viewers_kind and may_answer_matter
-    return is_member or acts_for_own_body
+
+    # Staff are recognised by what they may do. Steering is for the sub-district's office, unless one community runs the
+    # installation without a sub-district. "promise" is not offered to staff who may only read the matter.
+    works_in_office = viewer.can("matter.steer", matter.place_path) and not is_community_alone()
+    workplace_kind = GroupKind.OFFICE if works_in_office else GroupKind.COMMITTEE
+    is_staff_of_holder = matter.holder.kind == workplace_kind and "promise" in offered
+
+    return is_member or is_staff_of_holder
 
 
 def _build_unit_next_step(matter: Matter, viewer: Viewer, offered: set[str], now: datetime) -> NextStep:

@@ -183,14 +183,17 @@ def list_waiting_voices(request: Request) -> HttpResponse:
     if action_name in PAGES:
         return _serve_bulk_page(request, action_name, ticked)
 
-    # `serve_list` serves everything else: the list, its export, and the forms of the other bulk actions.
+    # A ticked row may stand for several identical voices, and a form that opens for it must name them all.
     has_ticked_rows = "n" in request.GET
     if has_ticked_rows and request.method != "POST":
-        _replace_selection(request, ticked)
+        _write_ticked_voices_into_query(request, ticked)
 
-    # It finds the selected voices among the listing's rows, so a bulk action needs a row for each of them.
+    # `serve_list` serves the list, its export, and the forms of the other bulk actions.
     listing = _build_waiting_listing(
-        request, now, ticked=ticked if has_ticked_rows else None, row_per_voice=bool(action_name)
+        request,
+        now,
+        export_only=ticked if has_ticked_rows else None,
+        row_per_voice=bool(action_name),  # an action looks for each selected voice among the rows
     )
     return serve_list(request, listing)
 
@@ -202,7 +205,7 @@ def _serve_bulk_page(request: Request, action_name: str, ticked: QuerySet[Voice]
     return PAGES[action_name](request, batch)
 
 
-def _replace_selection(request: Request, ticked: QuerySet[Voice]) -> None:
+def _write_ticked_voices_into_query(request: Request, ticked: QuerySet[Voice]) -> None:
     """Make the parameter `n`, which has one number for each ticked row, name all the voices that share those rows."""
     numbers = ticked.values_list("thread__number", flat=True)[: voices.MAX_BATCH_SIZE]
     # `translate_legacy_query` has replaced `request.GET` with a mutable copy.
@@ -222,9 +225,9 @@ def _list_ticked_voices(request: Request) -> QuerySet[Voice]:
 
 
 def _build_waiting_listing(
-    request: Request, now: datetime, ticked: QuerySet[Voice] | None, *, row_per_voice: bool
+    request: Request, now: datetime, *, export_only: QuerySet[Voice] | None, row_per_voice: bool
 ) -> Listing:
-    """Build the table of waiting voices; its export has the `ticked` ones, or all if nothing was ticked."""
+    """Build the table of waiting voices; its export has them all unless `export_only` is given."""
     viewer = request.viewer
     # `ground_path` is the path of the problem's place, or else of the speaker's. It decides a voice's grid.
     waiting = (
@@ -268,7 +271,7 @@ def _build_waiting_listing(
         export=Export(
             lambda exported: build_speaker_disclosure(exported, gettext_noop("导出等处理的民声"), field="words"),
             iter_waiting_voice_rows,
-            waiting if ticked is None else ticked,
+            waiting if export_only is None else export_only,
         ),
         empty=_("暂无待受理诉求"),
     )

@@ -15,6 +15,7 @@ from collections.abc import Collection, Mapping
 from dataclasses import replace
 from datetime import datetime
 from itertools import takewhile
+from typing import NamedTuple
 
 from django.utils.translation import gettext as _
 
@@ -216,6 +217,30 @@ def _needs_nth(message: ImportedMessage) -> bool:
     return not is_keyed_by_number
 
 
+class _Addresses(NamedTuple):
+    voice_place: Place  # a door here means that the speaker lives there
+    problem_location: ProblemLocation
+    home_text: str
+
+
+def _sort_addresses(message: ImportedMessage) -> _Addresses:
+    """Tell the problem's location from the caller's home; `message.place` may be either."""
+    is_below_community = message.place.path != get_community_path(message.place.path)
+    matched_place = message.place if is_below_community else None
+
+    if not message.is_problem_location:  # the row gives only the caller's address
+        return _Addresses(
+            voice_place=message.place, problem_location=NOWHERE, home_text="" if matched_place else message.home
+        )
+
+    return _Addresses(
+        voice_place=coarsen_place_to_building(message.place),  # the problem's door is not the speaker's
+        # A hotline asks for the location on behalf of whoever goes there, so the unit may read it.
+        problem_location=ProblemLocation(message.where, matched_place, for_unit=True),
+        home_text=message.home,
+    )
+
+
 class VoicesImport:
     """The importer of external reports, which skips those already in the register."""
 
@@ -333,20 +358,18 @@ class VoicesImport:
 
     def _parse_message(self, row: ImportRow, text: str) -> ImportedMessage | None:
         """Return a row's message, or None after leaving its errors in `row.faults`."""
-        # `parse_field` takes a field, a fallback, a parser and its arguments. Words and phone are only checked.
-        row.parse_field("words", "", _clean_report_text, text)
         day = row.text("day")
         time = row.text("time")
-        heard = row.parse_field(_choose_date_field(day, time), None, self._parse_report_time, day, time)
+        address_cells = (row.text("community"), row.text("where"), row.text("door"))
+
+        # `parse_field` notes a refusal of `clean` as the field's error. The words and the phone are only checked.
+        row.parse_field("words", otherwise="", clean=lambda: _clean_report_text(text))
+        date_field = _choose_date_field(day, time)
+        heard = row.parse_field(date_field, otherwise=None, clean=lambda: self._parse_report_time(day, time))
         location = row.parse_field(
-            "community",
-            None,
-            self._location_resolver.resolve_location,
-            row.text("community"),
-            row.text("where"),
-            row.text("door"),
+            "community", otherwise=None, clean=lambda: self._location_resolver.resolve_location(*address_cells)
         )
-        row.parse_field("phone", None, refuse_identity_number, row.text("phone"))
+        row.parse_field("phone", otherwise=None, clean=lambda: refuse_identity_number(row.text("phone")))
         nth = self._count_row(row)  # rows with errors count too
         if row.faults or location is None:
             return None
@@ -362,8 +385,8 @@ class VoicesImport:
             heard_at=heard,
             name=name,
             phone=phone,
-            # "id" is the sender's ticket or row number. "number" is a register number in a list that Mulin exported;
-            # it was not found here, so it serves like any other number.
+            # "id" is the sender's ticket or row number. "number" is a register number that this installation does not
+            # know, since a row with a known one is skipped before it is parsed.
             number=row.text("id") or row.text("number"),
             is_problem_location=bool(row.text("where")),
             home=row.text("door"),
@@ -418,24 +441,8 @@ class VoicesImport:
             journal.track_created([self._record_voice(message) for message in self._messages])
 
     def _record_voice(self, message: ImportedMessage) -> Voice:
-        """Record one message; `message.place` is where the problem is if the row says so, else the caller's home.
-
-        A door in a voice's `place` means that the speaker lives there. A problem's door is therefore stored in the
-        location's `spot`, and the voice gets only the building.
-        """
-        is_below_community = message.place.path != get_community_path(message.place.path)
-        spot = message.place if is_below_community else None
-        if message.is_problem_location:
-            place = coarsen_place_to_building(message.place)
-            # A hotline asks for the location on behalf of whoever goes there, so the unit may read it.
-            location = ProblemLocation(message.where, spot, for_unit=True)
-            home = message.home
-        else:  # it gives only the caller's address, which is kept as text unless it matched a known place
-            place = message.place
-            location = NOWHERE
-            home = "" if spot else message.home
-
-        speaker = Speaker(name=message.name, phone=message.phone, home=home)
+        addresses = _sort_addresses(message)
+        speaker = Speaker(name=message.name, phone=message.phone, home=addresses.home_text)
 
         voice = intake.record_voice(
             by=self._by,
@@ -443,10 +450,10 @@ class VoicesImport:
             # A confidential caller's name and phone number are removed from the text as well.
             words=message.nameless_words if message.confidential else message.words,
             channel=Channel.IMPORT,
-            place=place,
+            place=addresses.voice_place,
             speaker=intake.ANONYMOUS if message.omits_caller else speaker,
             heard_at=message.heard_at,
-            where=location,
+            where=addresses.problem_location,
             ticket=normalize_ticket_number(message.number),
             ticket_due_at=message.due,
             handed_at=message.handed_at,

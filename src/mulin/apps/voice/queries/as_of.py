@@ -89,10 +89,11 @@ def select_past_round_result(until: datetime) -> Combinable:
     # read from the matter's last closure up to March. If a next round had begun by then, that closure might be the next
     # round's, so it is not used.
     next_round = Round.objects.filter(matter=OuterRef("matter"), number=OuterRef("number") + 1, started_at__lt=until)
-    may_have_changed = _match_ended_rounds_changed_since(until) & ~Q(result=RoundResult.MERGED) & ~Exists(next_round)
+    was_merged = Q(result=RoundResult.MERGED)  # such a round ended without a closure to read
+    may_have_changed = _match_ended_rounds_changed_since(until) & ~was_merged & ~Exists(next_round)
 
     # 2. The round's matter was merged into another in April, so in March the round was still running.
-    was_merged_later = Q(result=RoundResult.MERGED, ended_at__gte=until)
+    was_merged_later = was_merged & Q(ended_at__gte=until)
 
     return Case(
         When(may_have_changed, then=_select_last_closing_outcome(until)),

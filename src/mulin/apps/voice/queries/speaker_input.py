@@ -358,5 +358,7 @@ def get_public_place_name(voice: Voice) -> str:
     """Return the name of the known place that a voice is about, at most a building; never the speaker's text."""
     if voice.spot is not None:
         return name_place(coarsen_place_to_building(voice.spot))
-    at_own_door = any(door.matches_path(voice.place_path) for door in find_door_numbers(voice.where))
-    return name_place(coarsen_place_to_building(voice.place)) if at_own_door else ""
+
+    # `voice.place` is where the speaker lives. It is the problem's place only if the typed location names that door.
+    is_problem_at_home = any(door.matches_path(voice.place_path) for door in find_door_numbers(voice.where))
+    return name_place(coarsen_place_to_building(voice.place)) if is_problem_at_home else ""

@@ -48,7 +48,7 @@ PROBLEM_PLACE_PATH = Coalesce("spot__path", "place_path")  # where it is, else w
 
 
 def list_unhandled_voices(viewer: Viewer, within: str = "") -> QuerySet[Voice]:
-    """Return the waiting voices that the viewer may read: urgent ones, unheard recordings, then by deadline."""
+    """Return the waiting voices that the viewer may read, by urgency and then by deadline."""
     voices = Voice.objects.filter(state=Voice.State.WAITING).filter(viewer.build_scope_filter("voice.read"))
     if within:
         voices = voices.filter(place_path__below=within)
@@ -147,7 +147,7 @@ def list_voice_numbers_without_receipt(rows: QuerySet[Voice]) -> list[str]:
 
 
 def list_intake_batch_voices(viewer: Viewer, stack: uuid.UUID) -> QuerySet[Voice]:
-    """Return the viewer's own voices in one intake batch, latest first, without retyped ones."""
+    """Return the active voices that the viewer typed in one intake batch, latest first."""
     voices = list_voices_typed_by(viewer).filter(stack=stack)
     voices = gate.filter_visible(voices, viewer, "list")
     return voices.select_related("thread", "words", "place", "speaker", "speaker_group", "spoken_by").order_by("-pk")

@@ -248,9 +248,9 @@ def _fit_phase_to_commitments(state: MatterState) -> MatterState:
 def _take_back_finishing_result(state: MatterState, result: ReportedResult) -> MatterState:
     """Take back the result that finished a matter, by returning to the phase and deadline saved just before it."""
     restored = _remove_result(_resume_handling(state, result.before), result)
-    if restored.open_commitments:
-        return restored  # these were open just before the result too, so the saved phase and deadline fit them
-    return _fit_phase_to_commitments(restored)
+    if restored.phase is Phase.PROMISED and not restored.open_commitments:
+        return replace(restored, phase=Phase.ACCEPTED)
+    return restored
 
 
 def _take_back_earlier_result(state: MatterState, result: ReportedResult) -> MatterState:
@@ -335,8 +335,9 @@ def _apply_to_own_deadline(
 ) -> MatterState:
     """Lift any hotline's cap from a matter's deadline, apply `correct`, and then cap the new deadline again."""
     uncapped = tickets.restore_matter_own_deadline(state) or state  # never None here; `or state` narrows the type
-    # Given the earlier state as `before`, the cap would recount `escalation_steps`, which `correct` has already set.
-    return tickets.cap_with_hotline_deadline(before=None, after=correct(uncapped, entry))
+    corrected = correct(uncapped, entry)
+    # `before=None` keeps the `escalation_steps` that `correct` has set.
+    return tickets.cap_with_hotline_deadline(before=None, after=corrected)
 
 
 def _apply_report_corrected(state: MatterState, entry: EntryData) -> MatterState:

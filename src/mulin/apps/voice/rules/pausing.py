@@ -86,6 +86,11 @@ def _reschedule_matter(state: MatterState, entry: EntryData, *, matter_due: date
 
 
 def _shift_commitment_dates(state: MatterState, entry: EntryData) -> MatterState:
+    """Give commitments the dates in a pause or resume entry.
+
+    A commitment that a pause moves keeps its former date in `unpaused_due`, from which an early resume counts again.
+    No other commitment has one, so that resuming moves only those that this pause moved.
+    """
     new_dates = {promise_id: parse_entry_date(day) for promise_id, day in entry.payload.get("days", {}).items()}
     is_pausing = entry.verb == "paused"
 
