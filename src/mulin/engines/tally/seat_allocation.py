@@ -245,16 +245,25 @@ class _ElectedBody:
         ]
         womens_outcomes, tied_womens_seats = self.fill_seats(eligible_women, reserved_seats)
         elected_women = [name for name, outcome in womens_outcomes.items() if outcome.elected]
+        tied_women = {name: outcome for name, outcome in womens_outcomes.items() if outcome.tied}
+        final_outcomes = self._decide_elected_women_and_relatives(running, elected_women, without_quota)
 
-        outcomes = self._decide_elected_women_and_relatives(running, elected_women, without_quota)
-        undecided = [outcome for outcome in running if outcome.name not in outcomes]
+        # Everybody else runs for the other seats, including the women who lost or tied for a reserved one.
+        undecided = [outcome for outcome in running if outcome.name not in final_outcomes]
         other_outcomes, tied_other_seats = self.fill_seats(undecided, other_seats)
         for name, outcome in other_outcomes.items():
-            outcomes[name] = _explain_loss_under_quota(outcome, womens_outcomes.get(name), without_quota[name])
+            if outcome.reason != Reason.OUTVOTED:
+                final_outcomes[name] = outcome
+            elif name in tied_women:  # she may still win a reserved seat in another vote
+                final_outcomes[name] = tied_women[name]
+            elif without_quota[name].elected or without_quota[name].tied:
+                final_outcomes[name] = replace(without_quota[name], reason=Reason.SEAT_KEPT)
+            else:
+                final_outcomes[name] = outcome
 
         unfilled_reserved_seats = reserved_seats - len(elected_women)  # this includes `tied_womens_seats`
         return _Allocation(
-            outcomes, tied_seats=tied_other_seats + tied_womens_seats, kept_for_women=unfilled_reserved_seats
+            final_outcomes, tied_seats=tied_other_seats + tied_womens_seats, kept_for_women=unfilled_reserved_seats
         )
 
     def _decide_elected_women_and_relatives(
@@ -269,20 +278,6 @@ class _ElectedBody:
             elif relative := self.find_relative_among(outcome.name, elected_women):
                 outcomes[outcome.name] = replace(outcome, reason=Reason.RELATIVE, because=relative)
         return outcomes
-
-
-def _explain_loss_under_quota(outcome: Outcome, among_women: Outcome | None, without_quota: Outcome) -> Outcome:
-    """Return an outcome of the contest for the unreserved seats, with a better reason than `OUTVOTED` if there is one.
-
-    `among_women` is the same candidate's outcome in the contest for the reserved seats, if she took part in it.
-    """
-    if outcome.reason != Reason.OUTVOTED:
-        return outcome
-    if among_women and among_women.tied:  # she may still win a reserved seat in another vote
-        return among_women
-    if without_quota.elected or without_quota.tied:
-        return replace(without_quota, reason=Reason.SEAT_KEPT)
-    return outcome
 
 
 def _rank_candidates(post: Post, sums: Sums, carried_votes: Counter[str]) -> list[Outcome]:

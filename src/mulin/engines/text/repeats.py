@@ -31,7 +31,7 @@ _SHORT_MESSAGE = 1.3  # a few sentences have few words to share, so what they do
 _OPENING_CHARACTERS = 60  # a letter names its place and subject first
 _AFTER_OPENING = 0.77
 _ASSUMED_OTHER_ITEMS = 100  # while few things are open, what two of them say is not yet an everyday word
-_RARITY_POWER = 6
+_RARITY_POWER = 6  # steep: among few items, a term that two of them have already counts for less than half
 _MESSAGE_LENGTH_POWER = 0.2
 _TEXT_LENGTH_POWER = 0.25
 _LEAST_EVIDENCE = 0.67  # asked for among few items; it grows with the power below of their number
@@ -129,10 +129,7 @@ def _compare_places(message: _Places, item: _Places) -> float:
 def _weigh_terms(text: str) -> dict[str, float]:
     """Return a text's terms with their weights before rarity; numbers of buildings are compared apart."""
     stripped_text = _STOCK_PHRASE.sub(" ", _BUILDING.sub(" ", normal(text[:_MAX_CHARACTERS])))
-    # A term of two or three characters has the mean of their weights: their sum, times 1/2 or 1/3.
-    factor_by_size = {2: 1 / 2, 3: 1 / 3}
-    if len(text) <= _MAX_SHORT_TEXT:
-        factor_by_size[1] = _SINGLE_CHARACTER_WEIGHT
+    term_sizes = (2, 3, 1) if len(text) <= _MAX_SHORT_TEXT else (2, 3)  # in characters
 
     terms = dict.fromkeys(_TRANSIT_LINE.findall(stripped_text), 1.0)
     for run in _LATIN_OR_CHINESE_RUN.findall(stripped_text):
@@ -145,7 +142,9 @@ def _weigh_terms(text: str) -> dict[str, float]:
         for weak_word in _WEAK_WORD.finditer(run):
             weights[weak_word.start() : weak_word.end()] = [_WEAK_WEIGHT] * len(weak_word[0])
 
-        for size, factor in factor_by_size.items():
+        for size in term_sizes:
+            # A term of several characters has the mean of their weights.
+            factor = _SINGLE_CHARACTER_WEIGHT if size == 1 else 1 / size
             for start in range(len(run) - size + 1):
                 terms[run[start : start + size]] = factor * sum(weights[start : start + size])
     return terms

@@ -6,6 +6,7 @@ import re
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass, field
+from typing import Literal
 
 from mulin.engines.workbook.grid import SheetView
 from mulin.engines.workbook.headers import TableHeader, count_known_headings, list_heading_candidates
@@ -273,28 +274,35 @@ class _RowClassifier:
             return False
         return not self.is_ruled_table or self.grid.is_ruled(next_row, self.columns)
 
+    def _judge_example_row(self, row: int, *, notes_mention_example: bool) -> Literal["example", "suspect", "entry"]:
+        """Return whether a row is an example, may be one, or shows no sign of being one."""
+        texts = [remove_spaces_nfkc(str(value)).upper() for value in self.grid.read_row(row).values()]
+        if any(_EXAMPLE_MARKER.fullmatch(text) for text in texts):
+            return "example"
+
+        is_red = all(self.grid.sheet.read_style(row, column).red for column in self.read_content(row))
+        has_dummy_value = any(_DUMMY_VALUE.search(text) for text in texts)
+        hint_count = sum([is_red, has_dummy_value, notes_mention_example])
+        if hint_count >= 2:
+            return "example"
+        return "suspect" if is_red or has_dummy_value else "entry"
+
     def mark_example_rows(self, notes: str) -> None:
         """Find the examples among the first few entries; `notes` are the texts above and below the table.
 
-        A row is an example if it says so, or if it is the only entry and the notes call the first row an example. It is
-        also one if it has two of three hints: red print, a made-up value such as 张三, and notes that mention an
-        example. A row with only red print or only a made-up value is a suspect. It is taken for an example only if the
-        table has no real entry, and either way `unsure_example` reports the doubt.
+        A suspect row is taken for an example only if the table has no real entry. `unsure_example` is set if there is a
+        suspect, or if an example may have been missed.
         """
         entries = self.body.entries
-        suspect_rows = []
         notes_mention_example = bool(re.search("[示样范]例", notes))
+        notes_call_only_entry_example = len(entries) == 1 and _FIRST_IS_EXAMPLE.search(notes)
+
+        suspect_rows = []
         for row in entries[:MOST_EXAMPLES]:
-            content = self.read_content(row)
-            texts = [remove_spaces_nfkc(str(value)).upper() for value in self.grid.read_row(row).values()]
-            is_red = all(self.grid.sheet.read_style(row, column).red for column in content)
-            has_dummy_value = any(_DUMMY_VALUE.search(text) for text in texts)
-            is_declared_example = len(entries) == 1 and _FIRST_IS_EXAMPLE.search(notes)
-            is_marked_example = any(_EXAMPLE_MARKER.fullmatch(text) for text in texts)
-            hint_count = sum([is_red, has_dummy_value, notes_mention_example])
-            if is_declared_example or is_marked_example or hint_count >= 2:
+            verdict = self._judge_example_row(row, notes_mention_example=notes_mention_example)
+            if verdict == "example" or notes_call_only_entry_example:
                 self.body.examples.append(row)
-            elif is_red or has_dummy_value:
+            elif verdict == "suspect":
                 suspect_rows.append(row)
             else:
                 break

@@ -334,19 +334,16 @@ def _apply_hinted_choices(
     """Return a column's choices and their codes, taking them from a hint or note such as "1.男 2.女" where it fits.
 
     It fits if the column has no choices yet, or if its choices are just the codes that the hint explains. For example,
-    the choices ("1", "2") become ("男", "女"). The first text that fits wins, unless a later one in turn explains the
-    new choices as its codes.
+    the choices ("1", "2") become ("男", "女"). The first text that fits wins.
     """
     hint_sentences = ";".join(hints.split_sentences([hint]))
     choice_notes = [note for note in column_notes if _CHOICE_INSTRUCTION.match(note)]
-    codes: dict[str, str] = {}
     for text in (hint_sentences, *choice_notes):
         words, codes_by_word = hints.parse_choices_from_column_hint(text)
         codes_match_choices = set(codes_by_word.values()) == set(choices)
         if words and (not choices or codes_match_choices):
-            choices = words
-            codes = codes_by_word
-    return choices, codes
+            return words, codes_by_word
+    return choices, {}
 
 
 def _find_length_limit(hint: str, column_notes: Sequence[str], rules: Sequence[Element]) -> int | None:

@@ -104,7 +104,7 @@ def fill_sheet(
         files.append(saved.data)
         problems += writer.problems
         uncomputed = uncomputed or saved.uncomputed
-        rows_added += writer.added
+        rows_added += writer.inserted_row_count
         rows_written += row_count
 
     problems += _list_unwritten_values(rows, rows_written)

@@ -276,9 +276,9 @@ class _BlankFinder:
         Only a row's first cell can name a group, and it then applies to every blank in the row:
 
             | 监护人 | 姓名   | (empty) | 电话 | (empty) |    监护人 is the group of both blanks
-            | 姓名   | 王桂芳 | 性别    | (empty)        |    no group: 王桂芳 is an answer that looks like a label
+            | 姓名   | 王桂芳 | 性别    | (empty)        |    no group: the second "label" has no answer cell
         """
-        if position < 2:
+        if position < 2:  # the group's label and the blank's own label must both come before the cell
             return ""
 
         first_cell, second_cell, third_cell, *_rest = row_cells

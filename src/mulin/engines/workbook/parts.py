@@ -100,14 +100,12 @@ def find_statistics_table_repeat_offsets(
         if column.heads == figure_columns[0].heads
     ]
 
-    first_figure_column = edge + 1
-
     offsets = [0]
     for distance in distances:
-        # A repetition has its own row labels, to the right of the first figures. In 社区 | 人数 | 人数 the heading
-        # comes again one column later, but the labels would then be in column 2, which holds those figures.
+        # A repetition has its own row labels, which stand after the first figures. 社区 | 人数 | 人数 has none.
         repeated_label_column = labels[0] + distance
-        if repeated_label_column > first_figure_column and _has_row_labels(grid, body, repeated_label_column):
+        leaves_room_for_figures = repeated_label_column - edge > 1  # at least one column lies between the two
+        if leaves_room_for_figures and _has_row_labels(grid, body, repeated_label_column):
             offsets.append(distance)
     return offsets
 

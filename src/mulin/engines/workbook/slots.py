@@ -74,18 +74,6 @@ def _find_tick_boxes(text: str, start: int, end: int) -> tuple[tuple[str, int], 
     return tuple(zip(labels, positions, strict=True))
 
 
-def _name_line_by_text_before(
-    text: str, line: re.Match[str], label: str, *, start: int, end: int, is_word_before_taken: bool
-) -> str:
-    """Name a line by the word directly before it ("联系人____"), or by the span's label if there is no such word."""
-    word_before = re.search(rf"{_WORD}{{1,12}}$", text[start : line.start()])
-    if not word_before:
-        return label
-    if is_word_before_taken:
-        return _name_line_after_named_line(label, text_after_line=text[line.end() : end])
-    return word_before[0]
-
-
 def _name_line_after_named_line(label: str, *, text_after_line: str) -> str:
     """Name the second line of a text such as "住址：____街道____", in which 街道 already names the first.
 
@@ -104,24 +92,26 @@ def _find_fillable_lines(
     The word after a line names it if it is a kind of place or in brackets, as in "____社区" and "____（姓名）".
     Otherwise the text before it does, as in "联系人____". A line without a name is still a slot, with an empty label.
     """
-    name_of_previous_line: re.Match[str] | None = None
+    end_of_previous_name = None  # where the word ends that follows the previous line and names it
     for line in _LINE_TO_WRITE_ON.finditer(text, start, end):
         if any(day.start() <= line.start() < day.end() for day in dates):
             continue
 
+        word_before = re.search(rf"{_WORD}{{1,12}}$", text[start : line.start()])
         word_after = _NAME_AFTER_LINE.match(text, line.end())
         if text.startswith(("年", "月", "日"), line.end()):
             name = ""  # the line in "出生____年" asks for only a part of a date
         elif word_after:
             name = word_after[0].strip("（()）")
+        elif not word_before:
+            name = label
+        elif line.start() == end_of_previous_name:  # the word before is taken, as 街道 is in "住址：____街道____"
+            name = _name_line_after_named_line(label, text_after_line=text[line.end() : end])
         else:
-            follows_previous_name = name_of_previous_line is not None and name_of_previous_line.end() == line.start()
-            name = _name_line_by_text_before(
-                text, line, label, start=start, end=end, is_word_before_taken=follows_previous_name
-            )
+            name = word_before[0]
 
         yield TextSlot(line.start(), line.end(), name, "text")
-        name_of_previous_line = word_after
+        end_of_previous_name = word_after.end() if word_after else None
 
 
 def _introduces_prose(label: str) -> bool:

@@ -22,6 +22,7 @@ _IDENTIFYING_HEADING = re.compile(
     r"姓名|名字|身份证|身份号|证件号|工单|受理[编单]?号|(?:户主|申请人|诉求人|来电人|对象|人员)$"
 )
 _STAFF_HEADING = re.compile(r"网格[员长]|负责人|联系人|联络员|填[报表]|书记|主任")
+_CODE_OR_STAFF_HEADING = re.compile(rf"[代编]码|编号|{_STAFF_HEADING.pattern}")
 # How to name rows that are labelled only by a number, by the heading of the label column.
 _NUMBERED_ROW_FORMATS = {"网格": "第{}网格", "网格号": "第{}网格", "楼栋": "{}幢", "年龄": "{}岁"}
 _SUBTOTAL_PREFIX = re.compile(r"^(?:其中\s*:?|#|[内含]:)")  # "of which"
@@ -70,18 +71,21 @@ def find_label_columns(
     unit_column = 0
     columns_by_number = {column.number: column for column in columns}
     for number in range(header.left, header.right + 1):
-        column = columns_by_number.get(number)
+        column = columns_by_number.get(number)  # None without a heading, or under one that is merged from the left
         texts = [hints.remove_spaces_nfkc(text) for row in body.entries if (text := grid.read_text(row, number))]
         has_words = any(not looks_like_data_not_heading(text) and re.search(r"\w", text) for text in texts)
         is_numbered_label = texts and column and column.heading in _NUMBERED_ROW_FORMATS and not label_columns
-        if texts and all(UNIT.fullmatch(text) for text in texts):
+        holds_units = texts and all(UNIT.fullmatch(text) for text in texts)
+        holds_codes_or_staff = column and (column.serial or _CODE_OR_STAFF_HEADING.search(column.heading))
+
+        if holds_units:
             unit_column = number
-        elif column and (column.serial or re.search(rf"[代编]码|编号|{_STAFF_HEADING.pattern}", column.heading)):
-            continue  # numbers, codes and staff names do not say what a row counts
+        elif holds_codes_or_staff:
+            continue  # these do not say what a row counts
         elif has_words or is_numbered_label:
             label_columns.append(number)
         elif column and label_columns:
-            break  # the figures have begun
+            break  # the first headed column without words after the labels begins the figures
 
     return LabelColumns(label_columns, unit_column)
 

@@ -12,7 +12,7 @@ from mulin.engines.workbook.body import TableBody, classify_table_body_rows
 from mulin.engines.workbook.book import Workbook
 from mulin.engines.workbook.columns import add_hints_and_choices_to_columns, build_columns_from_headers
 from mulin.engines.workbook.grid import SheetView
-from mulin.engines.workbook.headers import MAX_HEADER_ROW, TableHeader
+from mulin.engines.workbook.headers import TableHeader
 from mulin.engines.workbook.labels import BlankLocation, find_fillable_form_fields
 from mulin.engines.workbook.layout import Blank, Column, Layout, LayoutDoubt, Part, Row, TableKind
 from mulin.engines.workbook.package import BadWorkbookError
@@ -21,6 +21,7 @@ from mulin.engines.workbook.statistics_tables import find_label_columns, guess_t
 from mulin.engines.workbook.titles import find_form_title
 
 _MAX_INSTRUCTION_ROW = 100
+_MAX_ROWS_OUTSIDE_TABLE = 40  # so many are read for the title, notes and blanks
 
 
 class _TableContent(NamedTuple):
@@ -46,20 +47,20 @@ def read_table_layout(
     if not header_columns:
         raise BadWorkbookError("no-table")
 
-    # Lists may stand side by side, each under a heading of its own. `list_columns` lack those headings.
-    list_columns, side_by_side_lists = parts.split_side_by_side_lists(header_columns)
-    column_numbers = [column.number for column in list_columns]
-    serial_columns = {column.number for column in list_columns if column.serial}
+    # Lists may stand side by side, each under a top heading of its own, such as 80-89岁 and 90岁以上.
+    columns_without_list_headings, side_by_side_lists = parts.split_side_by_side_lists(header_columns)
+    column_numbers = [column.number for column in header_columns]
+    serial_columns = {column.number for column in columns_without_list_headings if column.serial}
     body = classify_table_body_rows(grid, header, column_numbers, serial_columns, example_rows)
 
     # Side-by-side lists only say where new entries go, so a table that has entries is not split into them.
     if body.entries:
         content = _read_table_with_entries(grid, header, body, header_columns, chosen_kind)
     else:
-        content = _read_empty_list(grid, body, list_columns, side_by_side_lists)
+        content = _read_empty_list(grid, body, columns_without_list_headings, side_by_side_lists)
 
     # An empty list may repeat its columns to the right to save paper. 序号 | 姓名 | 序号 | 姓名 has two such panels,
-    # at the offsets 0 and 2, and the layout lists only the first panel's columns.
+    # at the offsets 0 and 2, and the layout lists only the first panel's columns. Side-by-side lists are panels too.
     panel_offsets = (0,) if content.rows else parts.find_repeated_column_group_offsets(content.columns)
     columns_per_panel = len(content.columns) // len(panel_offsets)
 
@@ -166,4 +167,4 @@ def _list_rows_outside_table(grid: SheetView, layout: Layout) -> list[int]:
     table_rows = {*layout.free_rows, *layout.example_rows, *(row.number for row in (*layout.rows, *layout.total_rows))}
     top, bottom = layout.head_rows
     rows = [row for row in sorted(grid.sheet.cells) if row not in table_rows and not top <= row <= bottom]
-    return [row for row in rows if grid.read_row(row)][:MAX_HEADER_ROW]
+    return [row for row in rows if grid.read_row(row)][:_MAX_ROWS_OUTSIDE_TABLE]

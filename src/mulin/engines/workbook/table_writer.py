@@ -43,8 +43,12 @@ class TableWriter(FormWriter):
         self.free = list(layout.free_rows)  # the rows that can take a new entry
         self.moves: dict[int, int] = {}  # the rows that have changed place, by their number in the file as it came
         self.insertions: list[tuple[int, int]] = []  # after which row, and how many
-        self.added = 0  # how many rows were inserted
         self.renumbered = False  # whether the serial numbers printed in the free rows must be overwritten
+
+    @property
+    def inserted_row_count(self) -> int:
+        """Return how many rows have been inserted so far."""
+        return sum(count for _after, count in self.insertions)
 
     def clear_existing_rows(self, *, forced: bool = False) -> None:
         """Clear the rows that the form came with; in a statistics table, clear only the figures.
@@ -54,24 +58,33 @@ class TableWriter(FormWriter):
 
         `forced` clears locked cells too, except serial numbers and codes.
         """
-        is_statistics_table = self.layout.kind == "counts"
-        last_label_column = max(self.layout.label_columns, default=0)
         code_columns = {
             column.number
             for column in self.layout.columns
             if column.serial or column.heading.endswith(("代码", "编码"))
         }
         for row in (*self.layout.rows, *self.layout.total_rows):
-            is_entry_row = not is_statistics_table and row.number in self.kept
-            for column, value in self.grid.read_row(row.number).items():
-                may_clear = not self.grid.is_locked(row.number, column) or (forced and column not in code_columns)
-                is_figure = column > last_label_column and not isinstance(value, str) and column not in code_columns
-                is_data = is_figure or (is_entry_row and not is_placeholder_value(value))
-                if is_data and may_clear:
+            for column in self._list_columns_with_data(row.number, code_columns):
+                overrides_lock = forced and column not in code_columns
+                if overrides_lock or not self.grid.is_locked(row.number, column):
                     self.clear(row.number, column)
 
-        if not is_statistics_table:
+        if self.layout.kind != "counts":
             self._free_emptied_rows()
+
+    def _list_columns_with_data(self, row: int, code_columns: Collection[int]) -> list[int]:
+        """Return the columns in which a list's entry has a value, or in which any other row has a figure."""
+        values = self.grid.read_row(row)
+        is_list_entry = self.layout.kind != "counts" and row in self.kept
+        if is_list_entry:
+            return [column for column, value in values.items() if not is_placeholder_value(value)]
+
+        last_label_column = max(self.layout.label_columns, default=0)
+        return [
+            column
+            for column, value in values.items()
+            if column > last_label_column and column not in code_columns and not isinstance(value, str)
+        ]
 
     def _free_emptied_rows(self) -> None:
         """Turn the kept rows that hold nothing but a serial number into free rows, unless they are hidden."""
@@ -319,7 +332,6 @@ class TableWriter(FormWriter):
         self.book.insert_rows(self.sheet, after=after, count=count)
         self.shift_expected_rows(after, count)
         self.insertions.append((after, count))
-        self.added = count
         self.add_free_rows(after + 1, count)
 
     def add_free_rows(self, first: int, count: int) -> None:
@@ -381,35 +393,35 @@ class TableWriter(FormWriter):
             for number, part in enumerate(self.layout.parts)
         ]
         is_side_by_side = any(part.panel for part in self.layout.parts)
-        self.added = self._write_panels(entries_by_part) if is_side_by_side else self._write_sections(entries_by_part)
+        if is_side_by_side:
+            self._write_panels(entries_by_part)
+        else:
+            self._write_sections(entries_by_part)
 
-    def _write_panels(self, entries_by_part: Sequence[tuple[Part, list[Values]]]) -> int:
-        """Write parts that stand side by side, and return how many rows were inserted.
+    def _write_panels(self, entries_by_part: Sequence[tuple[Part, list[Values]]]) -> None:
+        """Write parts that stand side by side.
 
         The panels use different columns of the same rows. So a row that was free for the first panel, or was inserted
         for it, is still free for the second.
         """
         self.kept = []  # new serial numbers continue from the `kept` rows, but each panel is numbered from 1
-        rows_added = 0
         for part, entries in entries_by_part:
-            rows_added += self._write_part(part, entries, can_add_rows=True)
-        return rows_added
+            self._write_part(part, entries, can_add_rows=True)
 
-    def _write_sections(self, entries_by_part: Sequence[tuple[Part, list[Values]]]) -> int:
-        """Write parts that stand one below the other, and return how many rows were inserted.
+    def _write_sections(self, entries_by_part: Sequence[tuple[Part, list[Values]]]) -> None:
+        """Write parts that stand one below the other.
 
         Each section uses only its own rows, which the rows inserted above it have moved down. For example, if a section
         had the free rows 10 and 11, and the one above it grew by 3 rows, then its free rows are now 13 and 14.
         """
         original_free = self.free
         original_kept = self.kept
-        rows_added = 0
         for part, entries in entries_by_part:
+            rows_added = self.inserted_row_count
             self.free = [row + rows_added for row in original_free if part.top <= row <= part.bottom]
             self.kept = [row + rows_added for row in original_kept if part.top <= row <= part.bottom]
             has_row_to_copy = bool(self.free or self.kept)
-            rows_added += self._write_part(part, entries, can_add_rows=has_row_to_copy)
-        return rows_added
+            self._write_part(part, entries, can_add_rows=has_row_to_copy)
 
     @contextmanager
     def _use_only_panel(self, panel: int) -> Iterator[None]:
@@ -422,17 +434,12 @@ class TableWriter(FormWriter):
         yield
         self.layout = full_layout
 
-    def _insert_rows_for(self, entry_count: int) -> int:
-        """Make room for this many entries if the sheet allows it, and return how many rows were inserted."""
-        self.ensure_free_rows(entry_count)
-        return self.added
-
-    def _write_part(self, part: Part, entries: Sequence[Values], *, can_add_rows: bool) -> int:
-        """Write entries into the `free` rows of one part's panel, and return how many rows were inserted."""
-        self.added = 0  # until `insert_rows` sets it for this part
+    def _write_part(self, part: Part, entries: Sequence[Values], *, can_add_rows: bool) -> None:
+        """Write entries into the `free` rows of one part's panel."""
         self.renumbered = True  # each part has its own numbering, whatever is printed in its rows
         with self._use_only_panel(part.panel):
-            inserted_count = self._insert_rows_for(len(entries)) if can_add_rows else 0
+            if can_add_rows:
+                self.ensure_free_rows(len(entries))
             written_count = self.write_rows(entries, start=0)
 
         # Entries are left over only if the sheet could not be extended, which is reported as "locked". A plain list
@@ -440,7 +447,6 @@ class TableWriter(FormWriter):
         if written_count < len(entries):
             first_column = self.layout.columns[0].number + part.panel
             raise CellRefusedError("locked", format_cell_reference(part.top, first_column))
-        return inserted_count
 
     def _find_last_serial(self) -> int:
         """Return the highest serial number of the entries that stay or, if they have none, their count."""
@@ -473,7 +479,7 @@ class TableWriter(FormWriter):
         """Return whether the serial numbers that the form has printed in its free rows must be overwritten."""
         # A further copy continues the numbering, unless its sheet is protected, as the cells may then be locked.
         continues_numbering = is_further_copy and not self.sheet.protected
-        return self.renumbered or bool(self.added) or continues_numbering
+        return self.renumbered or self.inserted_row_count > 0 or continues_numbering
 
     def _has_printed_serial(self, sheet_row: int, column: int) -> bool:
         return self.shown.get(sheet_row, {}).get(column) is not None

@@ -346,8 +346,8 @@ def _has_what_was_asked(question: Reading, listing: Listing) -> bool:
 def _list_covered_sections(question: Reading, listings: Sequence[Listing], *, is_referral: bool) -> frozenset[str]:
     """Return the codes of the search sections that would only repeat an answer that shows all these listings."""
     sections = set() if is_referral else {listing.section for listing in listings}
-    # `is_question` is false for a bare word to look up. For a real question, the other listings with its words were
-    # considered and fitted less well.
+    # The answer was sought among the listings of these four sections, so whatever else they hold does not answer a
+    # question. It may still interest somebody who only looks up a word.
     if question.is_question:
         sections |= {Section.ERRANDS, Section.UNITS, Section.PLACES, Section.HOME_SERVICES}
     return frozenset(section.value for section in sections)

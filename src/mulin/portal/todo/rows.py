@@ -242,13 +242,10 @@ def _format_first_item_with_count(first: str, count: int, template: str) -> str:
 
 
 def _can_viewer_claim(item: TaskItem) -> bool:
-    if not item.is_unclaimed:
-        return False
-
-    # Working on a task does not claim it, but the task then stays with that worker and is not offered to others.
-    has_been_worked_on = _is_claimed_or_worked_on(item.hand)
+    """Return whether a task is open to any colleague, nobody has begun it, and it is not yet the viewer's."""
+    is_open_to_colleagues = item.task.kind.whose == "anyone"
     is_already_viewers = item.hand.is_viewer  # it lies in the viewer's grid, or was passed on to them
-    return not has_been_worked_on and not is_already_viewers
+    return is_open_to_colleagues and not _is_claimed_or_worked_on(item.hand) and not is_already_viewers
 
 
 @dataclass(frozen=True)

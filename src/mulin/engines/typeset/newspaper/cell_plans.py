@@ -34,7 +34,7 @@ NO_FIGURE: Final = FigureSize(columns=0, min_rows=0, max_rows=0)
 class Division(NamedTuple):
     """The room that each thing below a headline gets. The text gets the rest."""
 
-    extra_headline_rows: int  # 0 or 1
+    extra_headline_rows: int  # 0 or 1; the headline can take up a spare row, so that the story fills its box
     figure_columns: int
     figure_rows: int
     filler_rows: int

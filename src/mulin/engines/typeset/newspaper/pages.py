@@ -82,8 +82,7 @@ def list_band_arrangements(band: tuple[int, ...]) -> list[tuple[Column, ...]]:
 def list_possible_next_story_groups(count: int) -> tuple[tuple[_NextBand, ...], ...]:
     """List, for each set of stories already on a page, the groups of stories that can go in the next band.
 
-    The result is indexed by the set's bitmask. A band has the first unplaced story and up to two others, and the band
-    of that story alone is listed first.
+    The result is indexed by the set's bitmask. A band has the first unplaced story and up to two others.
 
     Examples
     --------
@@ -275,10 +274,9 @@ class PageSolver:
                 continue
 
             costs_before = costs[before]
-            next_bands = next_bands_by_set[before]
 
             # Either the most important remaining story leads a new band below the others...
-            for after, positions in next_bands:
+            for after, positions in next_bands_by_set[before]:
                 band = tuple(pieces[position] for position in positions)
                 band_costs, _costs_by_arrangement = self._get_story_row_layout_costs(band)
                 if band_costs.min() < IMPOSSIBLE_COST:
@@ -286,8 +284,9 @@ class PageSolver:
                     costs[after] = np.minimum(costs[after], new_costs) if after in costs else new_costs
                     predecessors.setdefault(after, []).append((before, band))
 
-            # ...or it is left out, which takes no height. That handles the same set as its band alone, the first one.
-            after, (lead_position,) = next_bands[0]
+            # ...or it is left out, which takes no height.
+            lead_position = next(position for position in range(len(pieces)) if not before & (1 << position))
+            after = before | (1 << lead_position)
             new_costs = np.minimum(costs_before + self.get_omission_cost(pieces[lead_position]), IMPOSSIBLE_COST)
             costs[after] = np.minimum(costs[after], new_costs) if after in costs else new_costs
             predecessors.setdefault(after, []).append((before, _NO_BAND))
