@@ -188,6 +188,7 @@ def test_the_community_s_own_telephone_is_not_given_as_that_of_the_office(secret
 
     links = lxml.html.fromstring(secretary.get("/must-report/").text).xpath("//main//a[starts-with(@href, 'tel:')]")
 
+    # These are the police, and the public hotline that stands in for a sub-district office without a number.
     assert [link.get("href") for link in links] == ["tel:110", "tel:12345"]
 
 

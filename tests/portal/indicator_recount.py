@@ -25,6 +25,7 @@ from mulin.engines import reach
 DAY = timedelta(days=1)
 HIGH_RISK = 3  # an assessment's `risk` runs from 1 to 4, and those from 3 on are the most in need
 DEFAULT_VISIT_INTERVAL_DAYS = 7  # for somebody who has no assessment in force
+LONGEST_VISIT_INTERVAL_DAYS = 30  # so an older visit cannot keep anybody on time in the month
 
 
 class Recount:
@@ -140,7 +141,7 @@ class Recount:
             if visit.state not in {"ended", "confirmed"}:
                 continue
             ended_on = to_local_date(visit.ended_at)
-            if self.first - 30 * DAY <= ended_on <= self.last:
+            if self.first - LONGEST_VISIT_INTERVAL_DAYS * DAY <= ended_on <= self.last:
                 visits[visit.pair.person_id][ended_on] = visit.state == "confirmed"
         return visits
 
@@ -172,13 +173,12 @@ class Recount:
         if not any(confirmed_by_day.values()):
             return True
 
-        # The 30 days before the month only serve to find the first due day; being overdue then does not count.
+        # The days before the month only serve to find the first due day; being overdue then does not count.
         due_on = first_due_on
-        for offset in range(-30, self.last.day):
+        for offset in range(-LONGEST_VISIT_INTERVAL_DAYS, self.last.day):
             day = self.first + offset * DAY
             is_visited = confirmed_by_day.get(day)
-            is_due_day_missed = day == due_on and not is_visited
-            is_overdue = day > due_on or is_due_day_missed
+            is_overdue = day > due_on if is_visited else day >= due_on  # as judged at the end of the day
             if day >= self.first and is_overdue:
                 return True
             if is_visited:

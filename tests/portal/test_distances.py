@@ -237,8 +237,7 @@ def answer_yearly_survey(world: World) -> None:
         )
 
 
-def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_wall(world: World) -> None:
-    """One month of records, some of them random, is stored once and then checked wherever its figures are shown."""
+def add_month_of_records(world: World) -> None:
     # Sixty neighbours, each at a door of their own, give every indicator something to count.
     rng = random.Random(1)
     street_map.add_walking_network()
@@ -257,6 +256,61 @@ def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_w
     add_care_records(world, everybody, rng)
     add_activities(world, everybody, rng)
     answer_yearly_survey(world)
+
+
+def assert_answered_share_is_quoted_with_its_caveat(percentage: int) -> None:
+    # A caveat is an indicator that is shown beside another, to reveal whether that one is being gamed. Wherever
+    # "answered" is quoted, the 6 in 100 reports that never became a matter go with it.
+    quotable_figure = figures.find_quotable_figure("distance-answered")
+    assert quotable_figure.ask("BG/", MARCH, APRIL) == percentage
+
+    quoted = LiveFigure("distance-answered", "BG/", "2026-03-01", "2026-03-31")
+    caveat = "未列为事项的反映（百分比，截至上月底）"
+    assert f"；{caveat}：6；" in next(format_block_paragraphs(quoted))
+
+    article_caveats = [(str(title), number) for title, number in compute_article_live_statistic(quoted).caveats]
+    assert (caveat, 6) in article_caveats
+
+    query = {"place": "BG/", "since": quoted.since, "until": quoted.until}
+    figure_page = Client().get(reverse("figure", args=[quoted.figure]), query).text
+    assert f"{caveat}：6<" in figure_page
+
+    # A working method's page quotes the figures that its card names. This stands in for a method of the sub-district.
+    method_card = SimpleNamespace(figures=[quoted.figure])
+    working_method = SimpleNamespace(home="", place_path="BG/", card=method_card)
+    statistics = list_statistics_with_caveats(working_method, APRIL)
+    assert (caveat, "6") in [(str(statistic.title), statistic.value) for statistic in statistics]
+
+
+def assert_survey_figure_says_who_answered(wall: str) -> None:
+    # A figure from the survey says who was not reached and how the answers came. It invited 112 households: the
+    # world's 2, the 60 neighbours' and 50 more. 80 answered, so 32 did not, which is 29 in 100.
+    respect_page = fetch_page("respect")
+    assert "80 人作答，其中 50 人回答“是”。另有 32 户被抽中，但未访问到或未作答。" in respect_page
+    assert "每 100 户有 29 户未访问到" in respect_page
+    assert "每100户有29户未访问到" in wall
+    assert "50% 的回答由工作人员代填。有 40 份在一小时内" in respect_page
+
+    # Two in three said that they have lived here for under five years, and get a figure of their own.
+    assert "居住不满五年的居民" in respect_page
+
+
+def assert_contact_counts_only_who_asked(recount) -> None:
+    # One of the two requests to a contact was answered within a day.
+    assert recount["contact-asked", "BG/"] == (1, 2)
+    # In "contact", a household is a good case only if it asked and was answered in time. The other households of
+    # building 1 have the same contact, but never asked.
+    households_answered_in_time, _all_households = recount["contact", "BG/"]
+    assert households_answered_in_time == 1, "one answer does not count for the neighbours"
+
+    # A list of these cases would reveal who asked, so its address redirects to the indicator's page.
+    rows_response = Client().get("/distances/contact/rows/?place=BG/GH/")
+    assert rows_response["Location"] == "/distances/contact/?place=BG%2FGH%2F"
+
+
+def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_wall(world: World) -> None:
+    """One month of records, some of them random, is stored once and then checked wherever its figures are shown."""
+    add_month_of_records(world)
 
     # The stored figures equal an independent recount, `{(indicator's key, place): (good cases, all cases)}`.
     store_month()
@@ -291,52 +345,15 @@ def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_w
     for words in (f"{all_matters}件中有{matters_in_time}件", "有6条当场答复", "有6条已超过一天", "共1页"):
         assert words in wall
 
-    # A caveat is an indicator that is shown beside another, to reveal whether that one is being gamed. Wherever
-    # "answered" is quoted, the 6 in 100 reports that never became a matter go with it.
-    quotable_figure = figures.find_quotable_figure("distance-answered")
-    assert quotable_figure.ask("BG/", MARCH, APRIL) == round(100 * matters_in_time / all_matters)
-
-    quoted = LiveFigure("distance-answered", "BG/", "2026-03-01", "2026-03-31")
-    caveat = "未列为事项的反映（百分比，截至上月底）"
-    assert f"；{caveat}：6；" in next(format_block_paragraphs(quoted))
-
-    article_caveats = [(str(title), number) for title, number in compute_article_live_statistic(quoted).caveats]
-    assert (caveat, 6) in article_caveats
-
-    query = {"place": "BG/", "since": quoted.since, "until": quoted.until}
-    figure_page = Client().get(reverse("figure", args=[quoted.figure]), query).text
-    assert f"{caveat}：6<" in figure_page
-
-    # A working method's page quotes the figures that its card names. This stands in for a method of the sub-district.
-    method_card = SimpleNamespace(figures=[quoted.figure])
-    working_method = SimpleNamespace(home="", place_path="BG/", card=method_card)
-    statistics = list_statistics_with_caveats(working_method, APRIL)
-    assert (caveat, "6") in [(str(statistic.title), statistic.value) for statistic in statistics]
-
-    # A figure from the survey says who was not reached and how the answers came. It invited 112 households: the
-    # world's 2, the 60 neighbours' and 50 more. 80 answered, so 32 did not, which is 29 in 100.
-    respect_page = fetch_page("respect")
-    assert "80 人作答，其中 50 人回答“是”。另有 32 户被抽中，但未访问到或未作答。" in respect_page
-    assert "每 100 户有 29 户未访问到" in respect_page
-    assert "每100户有29户未访问到" in wall
-    assert "50% 的回答由工作人员代填。有 40 份在一小时内" in respect_page
-    assert "居住不满五年的居民" in respect_page
+    assert_answered_share_is_quoted_with_its_caveat(round(100 * matters_in_time / all_matters))
+    assert_survey_figure_says_who_answered(wall)
 
     # An indicator's page links to its caveats: answered matters to solved ones, households with a helper to those
     # visited on time, and households near an activity to the residents who came to one.
     for key, caveat_key in (("answered", "solved"), ("helped", "visited"), ("nearby", "came")):
         assert f'href="/distances/{caveat_key}/' in fetch_page(key)
 
-    # One of the two requests to a contact was answered within a day.
-    assert recount["contact-asked", "BG/"] == (1, 2)
-    # In "contact", a household is a good case only if it asked and was answered in time. The other households of
-    # building 1 have the same contact, but never asked.
-    households_answered_in_time, _all_households = recount["contact", "BG/"]
-    assert households_answered_in_time == 1, "one answer does not count for the neighbours"
-
-    # A list of these cases would reveal who asked, so its address redirects to the indicator's page.
-    rows_response = Client().get("/distances/contact/rows/?place=BG/GH/")
-    assert rows_response["Location"] == "/distances/contact/?place=BG%2FGH%2F"
+    assert_contact_counts_only_who_asked(recount)
 
 
 def test_the_rows_tell_the_rounds_of_one_case_apart(probe) -> None:
@@ -418,6 +435,8 @@ def test_the_yearly_survey_cannot_be_reworded_aimed_or_asked_again(world: World)
 
     texts = ["您觉得自己是这儿的人吗？", "是", "不是", "说不好"]
     assert_refused("不能修改", editing.correct_question_typos, question="q1", texts=texts, now=later(days=2), **acting)
+
+    # It closes after three weeks and cannot be extended after that. The next may begin 270 days after it opened.
     assert_refused(
         "不能再延长", editing.extend_survey_deadline, closes_on=date(2026, 5, 1), now=later(days=40), **acting
     )

@@ -141,9 +141,10 @@ def test_who_left_after_the_draw_gives_way_to_the_next(world: World, worker: Cli
     course = Class(world.gh, seats=1)
     Preview(worker, build_paste_url(course), "1. 马兰\n2. 李四").send()
     (winner,) = course.draw().list_sign_ups("in")
-    sign_ups.cancel_sign_up(code=winner.code, **course.build_arguments(days=2))
+    sign_ups.cancel_sign_up(code=winner.code, **course.build_arguments(days=2, hour=9))  # on the day of the draw
     time_machine.move_to(at_day_hour(2, 10))
 
+    # The session of `worker` has expired by now.
     results = read_results(course, signed_in("gh-colleague", "worker", world.gh))
     assert "中签名单" not in results
     runner_up_line = "2. 李四" if winner.who == "马兰" else "1. 马兰"
@@ -213,8 +214,10 @@ def test_a_linked_report_gets_its_matters_progress_until_it_is_withdrawn(world: 
     for reply in (read_posts(number, worker)[0], read_posts(matter_number, worker)[0]):
         assert "回复 @老张" in reply
         assert "“灯又不亮了”\n办理事项：修楼道灯\n当前进度：" in reply
-    assert read_posts(matter_number)[0].count("修楼道灯") == 1
-    assert "办理事项：修楼道灯" in read_posts(number)[0]
+
+    visitor = Client()
+    assert read_posts(matter_number, visitor)[0].count("修楼道灯") == 1, "the matter's title is not repeated"
+    assert "办理事项：修楼道灯" in read_posts(number, visitor)[0]
 
     intake.withdraw_voice(number=number, **acting)
     assert "灯又不亮了" not in "".join(read_posts(number, worker) + read_posts(matter_number, worker))

@@ -325,9 +325,10 @@ def test_a_posted_account_stays_and_its_correction_stands_beside_it(village):
 
     # A sum of 50,000 yuan or more must be posted within five days, of which two have passed.
     assert get_tasks_by_kind(village)["large"].due == day() + timedelta(days=3)
+    # No quarter's account has been posted since the books were opened, so the statement covers them all.
     assert "account" in get_tasks_by_kind(village)
 
-    first_day, _last_day = rent.get_accounting_period(day(ago=200), months=3)
+    first_day, _last_day = rent.get_accounting_period(village.books.opened_on, months=3)
     period = {"books": village.books, "first": first_day, "last": day(), **as_system()}
     statement = statements.create_account_statement(**period)
     repeated_statement = statements.create_account_statement(**period)

@@ -10,7 +10,7 @@ from mulin.apps.collective.actions import statements
 from mulin.core import gate
 from mulin.core.gate import Grant, Viewer
 from mulin.core.records.attachments import create_attachment
-from mulin.core.records.models import Attachment, Thread
+from mulin.core.records.models import Attachment
 from tests.apps.collective.village import PAPER, as_system, build_named_file, day
 from tests.browsers import signed_in
 from tests.world import build_jpeg
@@ -42,15 +42,15 @@ def test_the_accountant_opens_the_photo_of_the_posted_members(village):
     assert Client().get(photo_url).status_code == 404
 
 
-def test_keeping_the_books_opens_no_file_of_another_place_or_subject(village):
+def test_keeping_the_books_opens_no_file_of_another_place_or_subject(village, world):
     contract_thread = village.record_earlier_lease("Z01").thread
-    other_thread = Thread.objects.exclude(kind__in=("contract", "statement")).filter(place_path=village.place.path)[0]
     signed_copy, other_file = (
         create_attachment(thread, PAPER, role="contract", audience=Attachment.STAFF, now=timezone.now())
-        for thread in (contract_thread, other_thread)
+        for thread in (contract_thread, village.books.thread)
     )
 
-    for path, expected_files in ((village.place.path, [signed_copy]), ("BG/GH/", [])):
+    other_community = world.gh
+    for path, expected_files in ((village.place.path, [signed_copy]), (other_community.path, [])):
         keeper = Viewer(ref="login:x", grants=(Grant("collective.keep", path),))
         assert list(gate.filter_visible(Attachment.objects.all(), keeper, "read")) == expected_files
         assert [

@@ -234,12 +234,13 @@ def test_candidate_withdrawn_after_printing_is_struck_and_too_few_void_the_vote(
 
 
 def test_counting_crew_member_has_one_seat_and_does_not_live_with_a_candidate(hall, world):
-    son = add_person(name="王小军", place=world.door, birth_year=1975, by=SYSTEM, now=hall.now)
-    hall.nominate_seven().nominate(world.wang).print_ballots()
+    mother = world.wang  # 王桂芳
+    son = add_person(name="王小军", place=mother.place, birth_year=1975, by=SYSTEM, now=hall.now)
+    hall.nominate_seven().nominate(mother).print_ballots()
     caller, first_typist, second_typist, scrutineer = CREW
     for crew, message in (
         ((caller, world.li, world.li, scrutineer), "已是第 1 桌的计票人甲"),
-        ((caller, world.li, "李志强", scrutineer), "只能担任一个岗位"),
+        ((caller, world.li, world.li.name, scrutineer), "只能担任一个岗位"),
         ((caller, first_typist, second_typist, son), "与候选人王桂芳同住"),
         ((caller, first_typist, second_typist, "王小军"), "同住"),
         (("丁一", first_typist, second_typist, scrutineer), "丁一 是候选人"),
@@ -285,7 +286,8 @@ def test_two_of_one_name_are_told_apart_and_a_name_written_in_can_win(hall):
         hall.print_ballots()
 
     candidates.update_candidate_profile(order=5, woman=False, note="西院", **hall.how)  # the first 李五
-    # The paper marks 冯三 and 刘四, and has three names written in. The bare 李五 could be either of the two.
+    # Of the eight printed names, the paper marks 冯三 and 刘四. Writing in the printed 陈六 counts like a mark,
+    # whereas the bare 李五 could be either of the two.
     paper = Reading("--oo----", written=(("head", "赵𠮷"), ("member", "李五"), ("member", "陈六")))
     hall.vote([paper] * 41)
 
@@ -416,7 +418,7 @@ def test_verify_finds_one_changed_figure(hall):
 
     published = json.loads(Entry.objects.get(verb="result_announced").payload)
 
-    # A line is: post, candidate key, for, against, blank, void, written in.
+    # A line is: post, candidate key, for, against, blank, void, written in. Ten papers leave 丁一 unmarked.
     assert published["piles"][0]["lines"][0] == ["head", "1", 30, 0, 10, 1, False]
 
 
@@ -428,18 +430,16 @@ def test_old_result_that_treated_a_corrected_nomination_as_a_namesake_still_veri
         patch.setattr(ElectionFile, "build_write_in_resolver", _build_old_write_in_resolver)
         hall.nominate_seven().vote([Reading("---oooo", written=(("head", "冯三"),))] * 41)
     assert hall.elected[0] != "冯三"
+
+    # Today's resolver agrees, because a name finds the candidate who was created for it when the result was announced.
     assert list(checks.run_integrity_checks()) == []
 
 
 def _build_old_write_in_resolver(file, _vote):
-    """Stand in for the old resolver, which took a written-in 冯三 for neither of her two nominations.
-
-    A resolver says for which candidate key a written-in name is counted. Announcing the result counts the vote,
-    and also gives each unmatched name a candidate of its own, so a later count finds another key for that name.
-    """
+    """Stand in for the old resolver, which says for which candidate key the only written-in name, 冯三, is counted."""
 
     def find_candidate_key(name):
-        # The candidate who is created for a written-in name has the proposer "ballot".
+        # Announcing the result creates a candidate for the unmatched name, with the proposer "ballot".
         for key, candidate in file.candidates.items():
             if candidate.proposer == "ballot":
                 return key

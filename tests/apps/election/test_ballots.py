@@ -132,6 +132,8 @@ def test_somebody_nominated_after_a_vote_takes_nobodys_place():
 
 
 def test_a_stored_ballot_on_which_a_late_nominee_filled_up_is_still_replayed():
+    """Earlier releases printed "CG" for today's "CBG": the late G took the place of B."""
+
     def replay_printing(names):
         printing = {"names": {"head": [], "member": list(names)}, "printed": 25, "listed": 20}
         return apply_entry(build_state_with_late_nominee(), "ballots_printed", **printing)
@@ -168,7 +170,8 @@ def test_men_fill_up_where_more_seats_are_open_than_are_kept_for_women():
 
 
 def test_a_seat_that_is_declined_is_voted_on_again():
-    state = withdraw_candidates(build_elected_state(), "C")  # A, W and C were elected
+    # A, W and C were elected. D lost the member's seat and so comes before B, who lost the head's.
+    state = withdraw_candidates(build_elected_state(), "C")
     assert summarize_next_ballot(state) == {"head": (0, ""), "member": (1, "DB")}
 
 

@@ -76,7 +76,7 @@ def test_every_import_type_has_ending_words():
         ("people", "备注", "上月往生", "上月往生", "ended skip keep back"),
         ("people", "备注", "去上海定居", "去上海定居", "ended skip keep"),  # no plain word of moving out
         ("stakes", "备注", "死亡，儿子继承", "死亡", "kept skip keep"),  # "kept": the household keeps the shares
-        # That clause loses dates, the destination of a move and fillers (已, 不幸, 将户口, 户口).
+        # That clause loses dates, fillers (已, 不幸, 将户口, 户口) and a destination that follows the status word.
         ("people", "备注", "电话核实已死亡", "电话核实死亡", "ended skip keep back"),
         ("people", "备注", "家属告知已去世", "家属告知去世", "ended skip keep back"),
         ("people", "备注", "已搬至女儿家", "搬至", "ended skip keep back"),
@@ -120,26 +120,32 @@ def test_a_word_that_may_end_a_row_is_asked_about(kind, head, cell, word, offere
 @pytest.mark.parametrize(
     ("kind", "head", "cells"),
     [
+        # The cell names an ordinary state, or denies an ending.
         ("people", "状态", "正常 在住 常住 外出务工 人户分离 未迁出 — 无 正常（独居）"),
+        ("people", "是否死亡", "否 无"),
+        ("books", "馆藏状态", "在馆 借出 在架"),
+        ("facilities", "状态", "营业中 正常营业"),
+        ("units", "登记状态", "存续 在业 存续（在营、开业、在册）"),
+        ("voices", "办理状态", "办理中 待受理 已派单 未办结"),
+        ("assets", "使用状态", "自用 闲置 已出租"),
+        ("contracts", "合同状态", "履行中 正常"),
+        # The cell says something else about a resident, who is still one.
         ("people", "备注", "2019年从荷塘村迁至本社区 独居 党员 脑卒中 电梯故障"),
         ("people", "婚姻状态", "丧偶 离异"),
-        ("people", "是否死亡", "否 无"),
         ("people", "是否在职", "否"),
         ("people", "是否常住", "否"),
+        # The heading asks only for the state of a relative.
         ("people", "配偶状态", "已故 离异"),
         ("people", "配偶是否在世", "否"),
         ("homes", "子女是否死亡", "是"),
         ("stakes", "配偶生存状况", "已故"),
-        ("books", "馆藏状态", "在馆 借出 在架"),
+        # The remark is not about the end of the book itself.
         ("books", "备注", "光盘丢失 某某捐赠"),
+        # A remark with a day or a time gives opening hours, unless it also says 已 (already).
         ("facilities", "备注", "周一闭馆 晚上10点关门 春节停业"),
-        ("facilities", "状态", "营业中 正常营业"),
-        ("units", "登记状态", "存续 在业 存续（在营、开业、在册）"),
-        ("voices", "办理状态", "办理中 待受理 已派单 未办结"),
+        # The ending is only requested, planned or possible, or is that of an earlier contract.
         ("voices", "备注", "请于5日内办结"),
-        ("assets", "使用状态", "自用 闲置 已出租"),
         ("assets", "备注", "拟报废 待处置"),
-        ("contracts", "合同状态", "履行中 正常"),
         ("contracts", "备注", "到期续租 欠租三个月可解除 如遇征收，合同自动终止 原合同已解除"),
     ],
 )

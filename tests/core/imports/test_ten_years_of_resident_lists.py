@@ -146,12 +146,9 @@ class Town:
         people = [neighbour for neighbour in self.everybody if community in neighbour.homes]
         self.chance.shuffle(people)
 
-        columns = []
-        for name in COLUMNS:
-            # Every column but the name is left out with a chance of one in five, which is drawn for each on its own.
-            is_left_out = name == self.chance.choice(["", "", "门牌", "出生年份", "电话"])
-            if not is_left_out:
-                columns.append(name)
+        # Every column but the name is in the lot once, so it is left out with a chance of one in five.
+        lot = ["", "", "门牌", "出生年份", "电话"]
+        columns = [name for name in COLUMNS if self.chance.choice(lot) != name]
         if columns == ["姓名"]:  # a name alone cannot tell a newcomer from the one resident who has it
             columns.append("门牌")
         if self.chance.random() < 0.7:
@@ -173,10 +170,10 @@ class Town:
             with_all_columns = list[Reply]()
             for neighbour, match in questions:
                 reply = "是" if self.is_same_person(neighbour, match, community) else "不是"
-                has_no_candidates = match == MatchResult()
+                was_refused_unmatched = match == MatchResult()  # as is a bare name that the list has several times
                 needs_more_columns = match.why is MatchDoubt.SEVERAL and columns != COLUMNS
                 asks_about_candidates = bool(match.ask)
-                if has_no_candidates or needs_more_columns:
+                if was_refused_unmatched or needs_more_columns:
                     # Yes or no would settle nothing, so the worker adds the missing facts instead.
                     with_all_columns.append((neighbour, ""))
                 elif asks_about_candidates:

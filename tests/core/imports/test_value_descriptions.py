@@ -369,6 +369,7 @@ def test_a_returned_file_asks_again_before_it_creates_a_building(village):
 
     _sheet, unanswered_draft, refused_plan = read_list("people", file.data, village.place)
     asked_question = unanswered_draft.asked_questions["buildings:HT"]
+    # Until the user answers, the import assumes "back", which rejects the rows of the unknown building.
     assert (asked_question.answer, asked_question.origin) == ("back", "preselected")
     assert read_parsed_values("people", unanswered_draft, refused_plan)["赵五"].faults == ["door"]
 
