@@ -161,6 +161,7 @@ class RoutingTable:
                     plan[home, category] = self.street_units[handler]
                 # COMMITTEE needs no rule, since the community's rule for everything else covers it.
 
+        # A planned rule for one category would outrank the place's custom rule for everything else, so it goes too.
         custom_keys = {(route.place, route.category) for route in self.custom_routes}
         return {
             (place, category): unit

@@ -100,6 +100,7 @@ def _is_part_of_number(text_before_digits: str) -> bool:
 def _names_road_or_house(name: str) -> bool:
     """Return whether a name ends like that of a road, a village or a single house, and not like an estate's."""
     is_house = name.endswith(("楼", "公寓", "大厦"))  # "building", "apartments" or "tower"
+    # Every name is taken to have numbered entrances, unless it ends in a word such as 路 (road) or 村 (village).
     is_road_or_village = not address.has_numbered_entrances(name)
     return is_house or is_road_or_village
 

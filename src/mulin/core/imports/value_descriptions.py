@@ -149,7 +149,7 @@ def _assign_values_to_columns(row: ImportRow, columns: Mapping[str, object]) -> 
     values = dict(row.values)
     _move_place_to_most_precise_column(row, values)
     _spread_point_over_columns(values, has_lon_column="lon" in columns)
-    # "words" is the text of a resident's report. Without a parsed value, the preview goes by the cell's text.
+    # The parsed text of a resident's report ("words") includes the title, which the preview shows in its own column.
     values.pop("words", None)
     return values
 

@@ -131,16 +131,16 @@ def _sum_monthly_counts(counts: Sequence[IndicatorCount]) -> IndicatorCount:
     )
 
 
-def _choose_parts_to_hide(sizes: dict[str, int], hidden: set[str]) -> set[str]:
-    """Return the parts of a published total to hide, so that subtraction reveals no small or `hidden` one.
+def _choose_parts_to_hide_as_cover(sizes: dict[str, int], hidden: set[str]) -> set[str]:
+    """Return the parts of a published total that must be hidden together, so that subtraction reveals none of them.
 
-    `sizes` gives the number of people in each part. The total less the shown parts is the sum of the others, so there
-    must be at least two others, with at least ten people together. For example, of 60, 25, 11 and 4, both 4 and 11 are
-    hidden, and subtraction gives only 15.
+    `sizes` gives the number of people in each part, and `hidden` has the parts that are hidden anyway, including the
+    small ones. The total less the shown parts must leave at least two parts, with at least ten people together. For
+    example, of 60, 25, 11 and a hidden 4, the 11 is hidden too, and subtraction gives only 15.
 
-    The callers have hidden the small parts already, and add the result to those. It may include `_REST`.
+    The result may include `_REST` and parts of `hidden`.
     """
-    # The rest is never shown. With a rest of 30 and a hidden 4, subtraction gives only 34, so nothing more is hidden.
+    # The rest is never shown. With a rest of 30 and a hidden 4, subtraction gives only 34, so no cover is needed.
     if sizes.get(_REST, 0) >= MIN_SAMPLE_SIZE:
         return set()
 
@@ -346,7 +346,7 @@ class IndicatorHistory:
         `subtracted_first` are places whose sum is published, so that a reader can take them out of that total.
         """
         sizes = self._count_smallest_group_per_place(indicator, count, parts, subtracted_first)
-        return _choose_parts_to_hide(sizes, hidden) - {_REST}
+        return _choose_parts_to_hide_as_cover(sizes, hidden) - {_REST}
 
     def _cover_villages_and_urban_communities(
         self, indicator: IndicatorDefinition, count: IndicatorCount, hidden: set[str]
@@ -358,10 +358,9 @@ class IndicatorHistory:
         villages = [place for place, kinds in self._estate_kinds_by_community.items() if VILLAGE in kinds]
         urban_communities = [place for place in self._estate_kinds_by_community if place not in villages]
 
-        # The villages add up to their own total. Only a survey's figure reveals groups smaller than `n` (those who said
-        # yes, and the others). Surveys have no total of villages and never get here, so `n` is the size to protect.
+        # The villages add up to their own total. No survey has such a total, so each village's smallest group is `n`.
         village_sizes = {place: count[place].n for place in villages}
-        hidden_villages = _choose_parts_to_hide(village_sizes, hidden)
+        hidden_villages = _choose_parts_to_hide_as_cover(village_sizes, hidden)
 
         # The urban half has no total of its own. It is the sub-district less the villages, which may leave a rest.
         hidden_urban = self._cover_breakdown(indicator, count, urban_communities, hidden, subtracted_first=villages)
@@ -449,6 +448,6 @@ class IndicatorHistory:
             previous_year_counts = counts[YEAR:]
             for year_counts in (latest_year_counts, previous_year_counts):
                 sizes = {str(count.month): count[place].n for count in year_counts}
-                hidden_months |= _choose_parts_to_hide(sizes, hidden_months)
+                hidden_months |= _choose_parts_to_hide_as_cover(sizes, hidden_months)
 
         return [(count, str(count.month) not in hidden_months) for count in counts]

@@ -198,18 +198,18 @@ class _RecipientDates:
         # `announced_at` is set once the message has been handed to a gateway, which may or may not have sent it.
         may_have_arrived = message.announced_at is not None
         for key, belief in _load_dates_known_to_recipient(message).items():
-            # After two person records are merged, two pending messages can cover the same date.
-            further_slots = list(self.dates[key].believed_slots) if key in self.dates else []
-            if may_have_arrived:
-                further_slots.append(belief.current_slot)
-            self.dates[key] = _add_slots_known_to_recipient(belief, further_slots)
+            # After two person records are merged, an older pending message can cover the same date. Only its believed
+            # slots are kept; the current slot is that of the newer message.
+            older_slots = self.dates[key].believed_slots if key in self.dates else ()
+            possibly_heard_slots = [belief.current_slot] if may_have_arrived else []
+            self.dates[key] = _add_slots_known_to_recipient(belief, [*older_slots, *possibly_heard_slots])
 
     def _may_know_unannounced_slot(self, previous: DateBelief, now: datetime) -> bool:
         """Return whether the recipient may expect a time that no message has told them yet.
 
         A wording style is `agreed` if people may know its dates without any message. For example, a visit is arranged
-        for Monday and cancelled while its announcement is still pending. By the messages, the recipient expects
-        nothing, but they may know of Monday all the same and must be told of the cancellation.
+        for Monday and cancelled while its announcement is still pending. Its only believed slot is then None
+        (no visit), but the recipient may know of Monday all the same and must be told of the cancellation.
         """
         expects_upcoming_slot = any(slot and slot.over_at > now for slot in previous.believed_slots)
         return self.subject.style.agreed and not expects_upcoming_slot

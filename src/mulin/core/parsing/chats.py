@@ -89,8 +89,11 @@ def _parse_chat_date(match: re.Match[str], today: date) -> date | None:
     return date(year, month, day)
 
 
-def _parse_chat_timestamp(match: re.Match[str], day: date | None, now: datetime) -> datetime | None:
-    """Return the datetime in a regex match, or None if invalid; a time without a date is the latest such time."""
+def _parse_chat_timestamp(match: re.Match[str], separator_day: date | None, now: datetime) -> datetime | None:
+    """Return the datetime in a regex match, or None if invalid.
+
+    A time without a date is on the day of the last separator line (--- 12月20日 ---), or else is the latest such time.
+    """
     hour = int(match["hour"])
     part_of_day = match["half"] or match["pm"]
     is_early_afternoon = part_of_day == "中午" and hour < 3  # 中午 1:30, but not 中午 11:30
@@ -100,12 +103,12 @@ def _parse_chat_timestamp(match: re.Match[str], day: date | None, now: datetime)
         hour %= 12
 
     try:
-        day = _parse_chat_date(match, now.date()) or day
-        at = datetime.combine(day or now.date(), time(hour, int(match["minute"])), now.tzinfo)
+        stated_day = _parse_chat_date(match, now.date()) or separator_day
+        at = datetime.combine(stated_day or now.date(), time(hour, int(match["minute"])), now.tzinfo)
     except ValueError:
         return None
 
-    if day is None and at > now:
+    if stated_day is None and at > now:
         return at - timedelta(days=1)
     return at
 
@@ -160,8 +163,10 @@ def _select_program_written_times(stamps: dict[int, re.Match[str]], follows_blan
 
     For example, of the lines 加油!, 2026年12月18日 09:12, 我们等到, 10:30, only the second is such a time.
     """
-    # A name usually begins a paragraph. In a paste whose first two lines are a name and a time, it may stand anywhere.
-    opens_with_name_and_time = 1 in stamps
+    # A name usually begins a paragraph. A paste that opens with a name and a time is taken to have that layout
+    # throughout, so its names need no blank line above them.
+    second_line_index = 1
+    opens_with_name_and_time = second_line_index in stamps
     positions = set()
     for index, stamp in stamps.items():
         name_index = index - 1
@@ -412,7 +417,7 @@ def _parse_untimed_messages(lines: list[str], paragraph_starts: set[int], now: d
 
         stamp = _STAMP_ALONE.fullmatch(normalize_input(line))
         if stamp:
-            current_time = _parse_chat_timestamp(stamp, day=None, now=now)
+            current_time = _parse_chat_timestamp(stamp, separator_day=None, now=now)
             continue
 
         new_message = _parse_speaker_line(line, inline=inline)

@@ -49,11 +49,11 @@ _WITH_CHANGE = re.compile(
 )
 _THREE_DECIMALS = re.compile(r"\.\d{3}$")  # 3.000 may be 3,000
 _AREA = re.compile(rf"(?P<number>{_NUMBER})(?P<word>{_AREA_WORD})?")
-# Such as 3亩2分5厘 or 一亩半. A 分 is a tenth of a 亩, a 厘 a hundredth; `last` is the 分 of 3亩2.
-_MU_AND_PARTS = re.compile(
-    rf"(?:(?P<number>{_NUMBER})亩)?"
-    rf"(?:(?P<half>(?<=亩)半|^半亩)|(?<=亩)(?P<last>{_DIGIT})|(?P<fen>{_DIGIT})分(?:(?P<li>{_DIGIT})厘?)?)(?:地)?"
-)
+_WHOLE_MU = rf"(?P<number>{_NUMBER})亩"
+_HALF_MU = r"(?P<half>(?<=亩)半|^半亩)"  # the 半 of 一亩半, or 半亩 alone
+_BARE_TENTHS_OF_MU = rf"(?<=亩)(?P<bare_tenths>{_DIGIT})"  # the 2 of 3亩2
+_TENTHS_OF_MU = rf"(?P<tenths>{_DIGIT})分(?:(?P<hundredths>{_DIGIT})厘?)?"  # the 2分5厘 of 3亩2分5厘, which is 3.25亩
+_MU_AND_PARTS = re.compile(rf"(?:{_WHOLE_MU})?(?:{_HALF_MU}|{_BARE_TENTHS_OF_MU}|{_TENTHS_OF_MU})(?:地)?")
 _PERCENT = re.compile(rf"(?P<before>[百千]分之)?(?P<number>{_NUMBER})(?P<sign>[%‰]|个百分点)?")  # 5%, 百分之五
 
 
@@ -207,8 +207,8 @@ def _parse_area_in_mu(normalized_text: str, text: str) -> Fraction:
     if mu.denominator != 1:
         raise _build_unreadable_amount_error(text)
 
-    tenths = Fraction(5) if match["half"] else _parse_number_part(match["fen"] or match["last"], text)
-    return mu + tenths / 10 + _parse_number_part(match["li"], text) / 100
+    tenths = Fraction(5) if match["half"] else _parse_number_part(match["tenths"] or match["bare_tenths"], text)
+    return mu + tenths / 10 + _parse_number_part(match["hundredths"], text) / 100
 
 
 @lru_cache(maxsize=64)  # asked for every row of a sheet

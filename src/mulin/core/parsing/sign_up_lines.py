@@ -314,7 +314,9 @@ def parse_sign_up_line(line: str) -> SignUpParty:
     # What is left are names and remarks. A list of names, such as 王桂芳、李志强, signs up at least that many people.
     words, lists_several_names = _split_name_words(text)
     if lists_several_names:
-        size = max(size, sum(may_be_personal_name(word) for word in words))
+        # This is stricter than `_list_possible_names`, so that a word such as 方便 (convenient) adds nobody.
+        likely_names = [word for word in words if may_be_personal_name(word)]
+        size = max(size, len(likely_names))
 
     possible_names = _list_possible_names(words)
     several_names = possible_names if len(possible_names) > 1 else ()

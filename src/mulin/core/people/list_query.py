@@ -134,15 +134,17 @@ class ResidentQuery:
     def count_with_missing_data(self) -> int:
         """Count the people who fail no filter condition but lack the data to check at least one.
 
-        If the list itself shows these people, `result.uncounted` is empty, and so the count is 0.
+        The count is of those whom the list leaves out, so it is 0 if the list shows these very people.
         """
         result: SelectionResult | None = self.result
         if result is None or not FilterForm(self.request.GET, self.filters).is_valid():
             return 0
 
         text = self.request.GET.get("q", "").strip()
-        people = self._filter_by_search_text(result.uncounted, text) if text else result.uncounted
-        return people.count()
+        left_out_people = result.uncounted
+        if text:
+            left_out_people = self._filter_by_search_text(left_out_people, text)
+        return left_out_people.count()
 
     def _describe_filter_condition(self, condition: Condition) -> tuple[Text, str]:
         """Return a filter condition's label and the labels of its values as one text, such as ("性别", "男、女").

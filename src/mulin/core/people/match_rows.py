@@ -120,19 +120,15 @@ class ImportedListIndex:
         if person.name != row.name:
             return self.has_name(person)
 
-        person_door = get_door_or_building_path(person.path)
         has_other_year = compare_values_if_known(row.year, person.year) == _CONFLICT
-        has_other_door = compare_values_if_known(get_door_or_building_path(row.path), person_door) == _CONFLICT
-        has_other_phone = compare_values_if_known(row.phone, person.phone) == _CONFLICT
-
-        # `_has_row_fitting` looks at all rows, including `row`. A hit proves that there is another row only if `row`
-        # itself cannot be the hit, because its year, or the value that is searched for, differs from the person's.
-        door_search_excludes_row = has_other_year or has_other_door
-        if door_search_excludes_row and self._has_row_fitting(person, door_or_phone=person_door):
-            return True
-
-        phone_search_excludes_row = has_other_year or has_other_phone
-        return phone_search_excludes_row and self._has_row_fitting(person, door_or_phone=person.phone)
+        doors = (get_door_or_building_path(row.path), get_door_or_building_path(person.path))
+        phones = (row.phone, person.phone)
+        for row_value, person_value in (doors, phones):
+            # The index holds `row` too, so a fitting row is certainly another one only if `row` itself does not fit.
+            is_row_ruled_out = has_other_year or compare_values_if_known(row_value, person_value) == _CONFLICT
+            if is_row_ruled_out and self._has_row_fitting(person, door_or_phone=person_value):
+                return True
+        return False
 
     def _has_row_fitting(self, person: RegisteredPerson, *, door_or_phone: str) -> bool:
         """Return whether any row has the person's name, this door or telephone, and no conflicting birth year."""

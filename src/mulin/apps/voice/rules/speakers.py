@@ -175,17 +175,21 @@ def _detach_voice_from_same_speaker_map(same: Mapping[str, str], voice: str) -> 
 
 def apply_evaluator_flag_changes(state: MatterState, payload: Mapping[str, Any]) -> MatterState:
     """Update a matter's state with reports' shared authors, withdrawals, new evaluators and void evaluations."""
-    voided_voices = payload.get("unjudged", ())
-    judged = state.evaluations_by_voice
-    if voided_voices:
-        judged = {voice: evaluation for voice, evaluation in judged.items() if voice not in voided_voices}
+    first_voice_by_repeat = payload.get("same", state.first_voice_by_repeat)
+    newly_withdrawn_voices = set(payload.get("gone", ()))
+    followers_now_evaluating = set(payload.get("judge", ()))
+    voices_with_void_evaluation = payload.get("unjudged", ())
+
+    evaluations = state.evaluations_by_voice
+    if voices_with_void_evaluation:
+        evaluations = {voice: evaluations[voice] for voice in evaluations if voice not in voices_with_void_evaluation}
 
     return replace(
         state,
-        first_voice_by_repeat=payload.get("same", state.first_voice_by_repeat),
-        withdrawn_voices=state.withdrawn_voices | {*payload.get("gone", ())},
-        follower_voices=state.follower_voices - {*payload.get("judge", ())},
-        evaluations_by_voice=judged,
+        first_voice_by_repeat=first_voice_by_repeat,
+        withdrawn_voices=state.withdrawn_voices | newly_withdrawn_voices,
+        follower_voices=state.follower_voices - followers_now_evaluating,
+        evaluations_by_voice=evaluations,
     )
 
 

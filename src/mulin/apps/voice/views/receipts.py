@@ -189,7 +189,7 @@ def _get_viewer_and_own_voice(request: Request, number: str) -> tuple[Viewer, Vo
 
     The phone viewer keeps all that `request.viewer` has, including a signed-in `person`, and adds the cookie's reports.
     """
-    has_opened_receipt = number in request.viewer.slips
+    has_opened_receipt = number in request.viewer.slips  # the cookie's reports then need not be loaded
     viewer = request.viewer if has_opened_receipt else build_phone_viewer(request)
     return viewer, voices.get_own_voice_or_404(viewer, number)
 
@@ -233,7 +233,8 @@ def _render_receipt_page(request: Request, voice: Voice, *, status: int = 200, *
     `submitted` holds a form to show again, as `judge_form`, `more_form`, `again_form` or `after_form`.
     """
     forms = _build_supplement_forms(submitted)
-    if hasattr(voice, "petition"):
+    is_formal_complaint = hasattr(voice, "petition")  # the office answers it privately
+    if is_formal_complaint:
         for name in ("text", "photos"):
             forms["more_form"].fields[name].help_text = _("不公开，被反映单位也看不到。")
     if not gate.has_permission(request.viewer, "own", voice):

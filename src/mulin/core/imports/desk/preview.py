@@ -182,8 +182,11 @@ def _render_preview(
     shown_sheet = draft.sheet if draft else sheet
     mapped = draft.mapped if draft else {}
     sheet_context = _build_preview_context(request, upload, kind, shown_sheet, mapped)
+    first_point_maps = _build_map_previews(request, shown_sheet, mapped) if kind.points else []
+
     has_reviewed_columns = form.chosen
     ambiguous_fields = [] if has_reviewed_columns else _list_fields_with_ambiguous_columns(kind, sheet, last_choices)
+    # An earlier import of this upload may have saved the problems of the rows that it left out.
     problems = plan.problems if plan else staging.load_upload_problems(upload.uuid)
     context = {
         "upload": upload,
@@ -193,6 +196,7 @@ def _render_preview(
         "draft": draft,
         "doubts": ambiguous_fields,
         "remembered": not has_reviewed_columns and bool(last_choices.columns),
+        "maps": first_point_maps,
         **sheet_context,
         **_paginate_problems(request, problems),
     }
@@ -202,8 +206,7 @@ def _render_preview(
         # While several columns could hold one field, the page asks for the columns first. It then shows neither the
         # questions nor the button that stores the list.
         if not ambiguous_fields:
-            list_has_coordinates = bool(sheet_context["maps"])  # the first point, once for each coordinate system
-            awaits_coordinate_system = list_has_coordinates and not upload.coordinates
+            awaits_coordinate_system = bool(first_point_maps) and not upload.coordinates
             valid_row_count = plan.good
             context["asks"] = bool(draft.asked_questions)  # whether the page shows questions, answered or not
             context["can_store"] = valid_row_count and not (draft.open_questions or awaits_coordinate_system)
@@ -364,7 +367,6 @@ def _build_preview_context(
         "earlier": history.find_previous_import(upload.data, kind.code, upload.sheet),
         "workbook": workbook,
         "other": better_kind,
-        "maps": _build_map_previews(request, sheet, mapped) if kind.points else [],
     }
 
 

@@ -67,11 +67,13 @@ class HouseholdAssignments:
         if not (key.number or key.head):
             return False
 
-        if known is not None and not key.number:
-            self._remember_first_key(key, known)
+        if known is None:
+            self._lines[key].append(row.line)
+            self._changed_paths.add(path)
+            return False
 
-        is_changed = known is not None and self._differs_from_record(key, known)
-        if known and is_changed:
+        changes_household = self._leaves_stored_household(key, known)
+        if changes_household:
             # A list can be older than the record. The record wins if its household was last changed by hand, or if
             # the list gives one that the resident had before, unless the user chose to take the list as it is.
             if self._corrections.keeps_stored_value(known.pk, former_values.HOUSEHOLD, key, subject, _("所属户")):
@@ -81,20 +83,14 @@ class HouseholdAssignments:
             row.note_change(subject, label, old_number or "", key.number or row.text(HEAD))
 
         self._lines[key].append(row.line)
-        if known:
-            self._known_ids[row.line] = known.pk
-        if is_changed or known is None or known.path != path:
+        self._known_ids[row.line] = known.pk
+        changes_door = known.path != path  # this includes a resident who had no door, and so no household
+        if changes_household or changes_door:
             self._changed_paths.add(path)
-        return is_changed
+        return changes_household
 
-    def _remember_first_key(self, key: _HouseholdKey, resident: RegisteredPerson) -> None:
-        """Take the first key under which a member is listed as the list's name for that member's stored household."""
-        household_id, _number = self._stored.get(resident.pk, (None, None))
-        if household_id is not None:
-            self._first_key_by_household.setdefault(household_id, key)
-
-    def _differs_from_record(self, key: _HouseholdKey, resident: RegisteredPerson) -> bool:
-        """Return whether a row puts a resident who already has a household into another one."""
+    def _leaves_stored_household(self, key: _HouseholdKey, resident: RegisteredPerson) -> bool:
+        """Return whether a row puts a resident who already has a household into another one; call it in row order."""
         household_id, number = self._stored.get(resident.pk, (None, None))
         if household_id is None:
             return False
@@ -103,7 +99,8 @@ class HouseholdAssignments:
 
         # Without a 户号, only a split can be seen. For example, A and B are stored as one household. A is listed first,
         # under the head A, and so stays. B is listed under the head B, and so leaves.
-        return key != self._first_key_by_household[household_id]
+        first_key = self._first_key_by_household.setdefault(household_id, key)
+        return key != first_key
 
     def write(self, journal: ImportJournal, new_ids: Mapping[int, int], now: datetime) -> None:
         """Put the residents into their households; `new_ids` are the ids of the new residents, by line."""
@@ -204,9 +201,13 @@ def _load_doors(paths: Sequence[str]) -> dict[str, _Door]:
 
 def _save_doors(doors: Collection[_Door], journal: ImportJournal, new_ids: Collection[int], now: datetime) -> None:
     Household.objects.bulk_create(household for door in doors for household in door.households if household.pk is None)
+    _save_household_numbers(doors, journal, new_ids)  # first, since it reads the households that people are leaving
+    _save_moves(doors, journal, new_ids, now)
 
-    # The journal keeps the old values that undoing the import restores. An old 户号 is kept only for a household in
-    # which somebody lived before the import. Nobody has been moved yet, so `household_id` is still the stored one.
+
+def _save_household_numbers(doors: Collection[_Door], journal: ImportJournal, new_ids: Collection[int]) -> None:
+    # The journal keeps the old values that undoing the import restores. A household of only new residents needs none,
+    # because undoing removes it with its last member.
     earlier_residents = [person for door in doors for person in door.household_of if person.pk not in new_ids]
     lasting_household_ids = {person.household_id for person in earlier_residents}
     renumbered = [household for door in doors for household in door.renumbered]
@@ -215,6 +216,8 @@ def _save_doors(doors: Collection[_Door], journal: ImportJournal, new_ids: Colle
     )
     Household.objects.bulk_update(renumbered, ["number"], batch_size=BATCH)
 
+
+def _save_moves(doors: Collection[_Door], journal: ImportJournal, new_ids: Collection[int], now: datetime) -> None:
     moved_people = []
     former_household_ids = set()
     for door in doors:

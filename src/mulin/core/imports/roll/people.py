@@ -110,8 +110,9 @@ class _RowPlanner:
             parser, self._index, self._stored_details, self._corrections, self.changes
         )
 
-        # These row numbers (编号) seem to be those of another list.
-        self._foreign_numbers = self._index.find_foreign_numbers(parser.numbered)
+        # A list may number its people in a column of its own (编号). Such a number is not used for matching if the
+        # names suggest that the stored residents were numbered by another list.
+        self._foreign_numbers = self._index.find_foreign_numbers(parser.names_by_row_number)
 
     def plan_row(self, row: ImportRow) -> str:
         outcome = self._plan_empty_flat(row) if row.text(NO_RESIDENT) else self._plan_resident_and_dwelling(row)
@@ -204,8 +205,8 @@ class _RowPlanner:
 
         `match` has either a certain `person`, or candidates to `ask` the user about and the reason `why`, or neither.
         """
-        # UNASKED has one candidate. For example, the user has answered that the row is not the Wang at door 101, but it
-        # also fits the Wang at door 202. If an earlier row is that second Wang, this row must be a new person.
+        # UNASKED means that the user has marked the row 不是 (not the same person), and yet it fits one resident. If
+        # that resident has an earlier row, the mark says that this row is no repeat of it, so it is a new person.
         if match.why is MatchDoubt.UNASKED and match.ask[0].pk in self._listed_ids:
             return None
 

@@ -97,7 +97,7 @@ class PersonRowParser:
         self._has_separate_floors = False
         # The list's names, by community path and row number (编号). The residents' import compares them with the stored
         # names to tell whether these numbers are those of another list.
-        self.numbered: dict[str, dict[str, str]] = defaultdict(dict)
+        self.names_by_row_number: dict[str, dict[str, str]] = defaultdict(dict)
 
     def scan_whole_list(self, sheet: Sheet, mapped: Mapped) -> ImportedListIndex:
         """Collect everybody in the whole list, with doors and phone numbers for names that occur more than once.
@@ -154,7 +154,7 @@ class PersonRowParser:
             names.append(f"{community_path}{name}")
             if "source_key" in mapped:
                 number = collapse_whitespace(line.cells[mapped["source_key"]].text).removesuffix(".0")
-                self.numbered[community_path][number] = name
+                self.names_by_row_number[community_path][number] = name
         return names
 
     def _collect_building_entrances(self, sheet: Sheet, mapped: Mapped) -> None:

@@ -105,8 +105,8 @@ class ResidentChanges:
 
     def _write_batch(self, residents: Sequence[PendingResident], journal: ImportJournal) -> dict[int, int]:
         """Save some residents with their branches, numbers and marks; return the new ones' keys by line."""
-        doors = self._create_doors([resident.home for resident in residents], journal)
-        people_to_register = [_build_person_to_register(resident, doors) for resident in residents]
+        new_doors = self._create_doors([resident.home for resident in residents], journal)
+        people_to_register = [_build_person_to_register(resident, new_doors) for resident in residents]
         new_people = bulk_register_people(listed=people_to_register, by=self._by, now=self._now)
         journal.track_created(new_people)
 
@@ -136,12 +136,15 @@ class ResidentChanges:
         return doors
 
 
-def _build_person_to_register(resident: PendingResident, doors: dict[str, Place]) -> PersonToRegister:
+def _build_person_to_register(resident: PendingResident, new_doors: dict[str, Place]) -> PersonToRegister:
     listed = resident.listed
+    home = resident.home
+    is_new_door = home.door is not None  # `home.place` is then only its building
+    # An empty name keeps the stored one, so a list that differs only in spacing, for example, does not rewrite it.
     has_new_name = resident.record is None or resident.record.name != listed.normalized.name
     return PersonToRegister(
         name=listed.name if has_new_name else "",
-        place=doors[resident.home.path] if resident.home.door is not None else resident.home.place,
+        place=new_doors[home.path] if is_new_door else home.place,
         phone=listed.phone,
         birth_year=listed.birth_year,
         source_key=listed.number,

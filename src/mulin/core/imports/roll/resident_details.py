@@ -145,13 +145,19 @@ class StoredDetails:
             return DetailChanges(particulars)
 
         marks = tuple(self._compare_resident_marks(row, person, subject, path, corrections))
+        # This comes last, because the details above must be compared with the number that was stored before this row.
+        new_number = self._assign_first_number(row, key)
+        if new_number and person:
+            row.note_change(subject, _("身份证号"), "", _("加密保存"))
+
+        return DetailChanges(particulars, new_number, marks)
+
+    def _assign_first_number(self, row: ImportRow, key: int) -> str:
+        """Return the row's number if the person has none yet, or else ""; later rows then see it as stored."""
         new_number = "" if self._numbers.get(key) else row.text(NUMBER)
         if new_number:
             self._numbers[key] = new_number
-            if person:
-                row.note_change(subject, _("身份证号"), "", _("加密保存"))
-
-        return DetailChanges(particulars, new_number, marks)
+        return new_number
 
     def _read_listed_values(self, row: ImportRow, *, may_see_sensitive: bool) -> dict[str, str | date]:
         listed_values: dict[str, str | date] = {}

@@ -104,7 +104,11 @@ class ResidentUpdatePlanner:
             row.note_change(listed.name, _("党支部"), "", branch.title)
 
         repeats_record = _is_resident_unchanged(listed.normalized, future_home, record)
-        if repeats_record or _repeats_merged_duplicate(listed, matched, record):
+        # A row that only repeats a merged duplicate must not overwrite the record. It is compared by the door as
+        # listed, because `future_home` has replaced the duplicate's door with the record's.
+        is_merged_duplicate = matched != record
+        repeats_duplicate = is_merged_duplicate and _is_resident_unchanged(listed.normalized, listed.home, matched)
+        if repeats_record or repeats_duplicate:
             return self._plan_details_and_branch_only(record, detail_changes, branch)
 
         # The caller has checked the permission at the matched door, but the record may be in another community.
@@ -169,15 +173,6 @@ def _drop_household_cells(row: ImportRow) -> None:
     """Remove what a row says about the household at its outdated door, so that the household step ignores it."""
     for code in ("relation", household_columns.NUMBER, household_columns.HEAD):
         row.texts.pop(code, None)
-
-
-def _repeats_merged_duplicate(listed: ImportedPerson, matched: RegisteredPerson, record: RegisteredPerson) -> bool:
-    """Return whether a row, as it is written, only repeats the values of a duplicate that was merged into `record`.
-
-    A list that still shows the duplicate's door or telephone brings no news, and must not overwrite the record's.
-    """
-    is_duplicate = matched != record
-    return is_duplicate and _is_resident_unchanged(listed.normalized, listed.home, matched)
 
 
 def _is_resident_unchanged(listed_person: PersonInRow, home: ResolvedHome, resident: RegisteredPerson) -> bool:

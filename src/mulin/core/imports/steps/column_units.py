@@ -125,16 +125,18 @@ def _collect_measurement_units_from_text(
         unit = _normalize_measurement_unit(word, measure)
         sentence = templates[origin] % {"text": _quote_match_in_context(text, match)}
         stands_alone = _stands_alone(text, match, origin)
+        is_rate_or_unsupported = not unit or _is_rent_rate(text, match, code, origin)
 
         # A supported unit on its own, as in 单位：万元, is a statement.
-        if stands_alone and unit and not _is_rent_rate(text, match, code, origin):
+        if stands_alone and not is_rate_or_unsupported:
             sentences_by_unit.setdefault(unit, sentence)
             continue
 
         # Money is assumed to be in yuan if the file gives no clue, so weaker signs of another unit are kept as hints:
         # a rate, an unsupported unit (单位：美元), or a multiple within a heading or title (50万元以上项目).
+        is_lone_rate_or_unsupported = stands_alone and is_rate_or_unsupported
         is_prominent_multiple = origin in {"head", "title"} and word in {"万元", "千元"}
-        if measure is MONEY and (stands_alone or is_prominent_multiple):
+        if measure is MONEY and (is_lone_rate_or_unsupported or is_prominent_multiple):
             evidence.hints.append(sentence)
 
     if len(sentences_by_unit) == 1:
@@ -378,7 +380,7 @@ def _build_measurement_unit_question(
         f"unit:{head}",
         text,
         tuple(_list_measurement_unit_choices(evidence, measure, draft.known_answers)),
-        alias=f"unit:{measure.name}",
+        alias=f"unit:{measure.name}",  # the key of a command-line answer for all columns of this measure
     )
 
     statements = [*evidence.column_statements.values(), *evidence.row_statements.values()]
@@ -389,10 +391,10 @@ def _build_measurement_unit_question(
     distinct_sentences = list(dict.fromkeys((*statements, *evidence.hints)))
     quotes = "".join(distinct_sentences[:MOST_QUOTES])
     if statements:
-        # Nothing was preselected, so the evidence conflicts. A lone statement can conflict only with cells that carry
-        # their own unit, such as 120㎡ under the heading 面积（亩）. The bare figures could then be in either unit.
-        has_mixed_units = measure is AREA and len(statements) == 1
-        default = SEND_BACK if has_mixed_units else ""
+        # Nothing was preselected, so the evidence conflicts. If there is only one statement, the cells contradict it,
+        # as 120㎡ does under the heading 面积（亩）. The default is then that of an area without any stated unit.
+        is_contradicted_by_cells = measure is AREA and len(statements) == 1
+        default = SEND_BACK if is_contradicted_by_cells else ""
         return replace(question, evidence=quotes + _("以上信息不一致。"), default=default)
     if quotes:
         return replace(question, evidence=quotes + _("无法确定这是否为该列的单位。"))

@@ -230,10 +230,10 @@ def _ask_whom_column_describes(draft: ImportDraft, heads: SheetHeadings, field: 
         _ask_about_doubtful_columns(draft, heads, field, owners)
         return
 
-    # An unmapped field is given a column only if exactly one fits it best.
+    # A field stays unmapped if several columns fit it equally well. The preview's choice of columns settles that.
     if field.code not in draft.mapped:
-        best_columns = heads.find_personal_columns(field, name_column)  # more than one if they are tied
-        if len(best_columns) != 1:
+        is_tied = len(heads.find_personal_columns(field, name_column)) != 1
+        if is_tied:
             return
 
     if draft.mapped.get(field.code) not in own_columns:
@@ -285,13 +285,14 @@ def _build_column_ownership_question(
 ) -> ImportQuestion:
     """Build the question whether a column that follows another person's name is about the row's own person.
 
-    `owner` is the guess from the headings. `EARLIER` means that the column stands before the own person's name, so it
-    is probably the other's. `LIKELY` means that the other is somebody who seldom has such a column, such as the head
-    of the household, so it is probably the own person's.
+    `owner` is the guess from the headings. In these examples the column is 电话, and 姓名 is the row's own person:
+
+    - `EARLIER`, as in 配偶 (spouse), 电话, 姓名: the column is probably the spouse's.
+    - `LIKELY`, as in 姓名, 户主 (head of household), 电话: it is probably the own person's.
     """
     head = draft.sheet.head
     name_column = draft.mapped["name"]
-    # A column is doubtful only if a name precedes it, so the fallback is only for the type checker.
+    # A column is doubtful only if another person's name precedes it, so the fallback is for the type checker.
     other_name_column = heads.people.find_preceding_name_column(column) or 0
     placeholders = {
         "column": head[column],

@@ -1,7 +1,7 @@
 """Grouping the rows of a list by the status word in their cells, so that each group makes one question.
 
 In a status column (状态, 是否注销) every word that is not known to be harmless is asked about. Remarks are free text,
-so only the words of an `EndedStatus` are.
+so only the words of an ending are. An ending (`EndedStatus`) says how a record ended, such as lost or deceased.
 """
 
 from __future__ import annotations
@@ -126,8 +126,8 @@ def _limit_questions_about_endings(
 ) -> Iterable[StatusGroup]:
     """Return a column's groups with a known ending, merging the rare ones where there can be very many."""
     if vocabulary.about_people:
-        # 已故 (has died) and 老伴去世 (the spouse has died) name the same ending, but only one ends the row. A merged
-        # group may hold both, so it must not be imported as ended, and more groups keep a question of their own.
+        # 已故 (has died) and 老伴去世 (the spouse has died) name the same ending, but only the first is about the row's
+        # person. A merged group may hold both, so it must not be imported as ended.
         return _merge_rare_status_words(groups, limit=MOST_REMARKS, may_import_as_ended=False)
     if column.type is StatusColumnType.STATE:  # each spelling, such as 已注销 and 注销中, is a group
         return _merge_rare_status_words(groups, limit=MOST_UNKNOWN)
@@ -164,6 +164,7 @@ def _combine_status_groups(
     digest = hashlib.sha256(all_words.encode()).hexdigest()[:_DIGEST_LENGTH]
     cells = dict(sorted(cell for group in groups for cell in group.cells.items()))
     if ending and not may_import_as_ended:
-        # Without a label, importing the rows as ended is not offered.
+        # Without a label, importing the rows as ended is not offered. With the answer `BACK` as both defaults, the
+        # command-line import rejects the rows, whichever type of column has the words.
         ending = replace(ending, label="", default=BACK, default_elsewhere=BACK)
     return StatusGroup(column=groups[0].column, word=digest, ending=ending, cells=cells)

@@ -45,12 +45,12 @@ _UNANSWERED = ""
 
 def ask_about_status_words(draft: ImportDraft, vocabulary: StatusVocabulary) -> None:
     """Ask about each status word in a list and apply the answers, which may drop rows."""
-    columns = find_status_columns(draft, vocabulary)
+    columns = find_status_columns(draft, vocabulary)  # the most explicit first, such as 状态 (status) before remarks
     answers = _ask_column_by_column(draft, vocabulary, columns)
     _mark_status_columns_read(draft, columns, [group for group, _answer in answers])
 
-    # A row can be in the groups of several columns, and each answer overwrites what an earlier one set. Ignored words
-    # therefore go first, and the other answers in reverse, so that the one for the most explicit column stays.
+    # A row whose word was unknown or ignored can get another answer in a later column, and each answer overwrites what
+    # was set before. Ignored words therefore go first, and the others in reverse, so that the first column's stays.
     ignoring_answers = [(group, answer) for group, answer in answers if answer == KEEP]
     other_answers = [(group, answer) for group, answer in answers if answer != KEEP]
     for group, answer in (*ignoring_answers, *reversed(other_answers)):

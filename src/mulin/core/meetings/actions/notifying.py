@@ -48,7 +48,7 @@ def notify_meeting_changes(
 
     A meeting is in the phase `NOTICED` while it is announced and still to be held.
     """
-    _expire_outdated_date_notices(meeting.thread.number, before, after, now)
+    _expire_outdated_legacy_notices(meeting.thread.number, before, after, now)
     _expire_notices_to_removed_names(before.roll.keys() - after.roll.keys(), now)
 
     is_announced = after.phase is MeetingPhase.NOTICED
@@ -68,12 +68,12 @@ def notify_meeting_changes(
             _notify_agenda_item_result(meeting, after, order, now)
 
 
-def _expire_outdated_date_notices(
+def _expire_outdated_legacy_notices(
     number: str, before: rules.MeetingState, after: rules.MeetingState, now: datetime
 ) -> None:
-    """Expire the pending notices of a date that no longer holds, if they have no `kind`.
+    """Expire the pending notices of a date that no longer holds, if an earlier release queued them.
 
-    The notices with a `kind` are left to the `appointments` module, which corrects them.
+    Only those have no `kind`. All others come from the `appointments` module, which corrects them itself.
     """
     if before.starts_at and _get_phase_time_and_room(before) != _get_phase_time_and_room(after):
         delivery_records.expire_pending_notifications(_list_meeting_date_notifications(number).filter(kind=""), now)

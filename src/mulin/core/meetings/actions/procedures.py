@@ -216,12 +216,15 @@ def override_procedure_locally(
     with transaction.atomic():
         # This also locks the community's row, so that its overrides are changed by one request at a time.
         gate.get_visible_or_404(list_communities().select_for_update(), by, "read", pk=place.pk)
+
+        # The limit is the sub-district's rules on the override's first day. `get_procedure_in_force` also refuses a
+        # procedure that is not in force then, or that consists of several meetings.
         is_meeting_procedure = kind is rule_kinds.MEETING_RULE_KIND
         get_street_rules = get_procedure_in_force if is_meeting_procedure else get_rules_in_force
         street_rules = get_street_rules(code, starts_on)
 
         # A change builds on the community's latest rules, even if those are only planned for a later day.
-        local_rules = get_latest_local_rules(code, place.path, to_local_date(now))
+        local_rules = get_latest_local_rules(code, place.path, today=to_local_date(now))
         changed_figures = {name: value for name, value in figures.items() if getattr(local_rules, name) != value}
         if is_meeting_procedure:
             _require_valid_local_override(street_rules, place, changed_figures)

@@ -69,14 +69,14 @@ class _MeetingBatch:
 
     Each action normally locks the meeting and replays all of its entries. In a batch, that state is handed on instead:
     the batch offers its own transaction first, and each action takes what is offered and offers its own when it ends.
-    The first action nested in another one finds nothing on offer, and so reads the state in the normal way.
+    An action that finds nothing on offer, because an enclosing action has taken it, reads the state in the normal way.
     """
 
     number: str  # the meeting's register number
     saved_entry_count: int  # how many of the meeting's entries were in the database when the batch began
     offered: MeetingTransaction | None = None
 
-    def reuse_last_transaction(self, writer: RegisterWriter) -> MeetingTransaction | None:
+    def take_offered_transaction(self, writer: RegisterWriter) -> MeetingTransaction | None:
         """Take the offered state and return a new transaction with it; None if there is none or it is out of date."""
         previous = self.offered
         self.offered = None
@@ -111,7 +111,7 @@ def _find_meeting_action_batch(number: str) -> _MeetingBatch | None:
 def _lock_meeting(writer: RegisterWriter, number: str) -> MeetingTransaction:
     batch = _find_meeting_action_batch(number)
     if batch is not None:
-        locked = batch.reuse_last_transaction(writer)
+        locked = batch.take_offered_transaction(writer)
         if locked is not None:
             return locked
 

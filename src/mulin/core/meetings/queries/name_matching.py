@@ -104,8 +104,8 @@ def find_resident_by_typed_name(line: str, meeting: Meeting, viewer: Viewer) -> 
 def _clean_pasted_line(pasted_line: str) -> tuple[str, str]:
     """Return a pasted line reduced to its name and door, and the telephone number that it contains."""
     without_phone, phone = split_name_and_phone(pasted_line)
-    # `extract_name_and_door` drops a number such as 13800001234, but not "138 0000 1234". On a line marked
-    # `UNREGISTERED`, what is left becomes a guest's name, so there the number is removed first.
+    # `without_phone` may have lost a door that stood beside the number, and a resident is matched by that door. A guest
+    # needs none, and `extract_name_and_door` alone would leave a spaced number (138 0000 1234) in the guest's name.
     is_guest = UNREGISTERED in without_phone
     return extract_name_and_door(without_phone if is_guest else pasted_line), phone
 

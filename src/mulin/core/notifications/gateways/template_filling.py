@@ -95,9 +95,9 @@ def _list_message_bodies(message: Message, template: Template, values: Mapping[s
     enough. The whole news will always do, and comes last.
     """
     whole_news = values["news"]
-    filled_names = [name for name in ("when", "place") if values[name]]
-    can_use_parts = values["event"] and template.uses_variables(*filled_names)
-    if not can_use_parts:
+    # A short text leaves out the time and the place, so the template must show them in variables of their own.
+    shows_time_and_place = all(template.uses_variables(name) for name in ("when", "place") if values[name])
+    if not values["event"] or not shows_time_and_place:
         return [whole_news]
 
     must_say_former_time = values["was"] and not template.uses_variables("was")
