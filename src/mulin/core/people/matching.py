@@ -224,7 +224,7 @@ def _match_against_candidates(
     if len(sure) == 1:
         return MatchResult(sure[0].person)
     if sure:
-        return _build_match_result(_keep_best_scored_candidates(sure))
+        return _accept_best_or_ask_about_tie(sure)
     if not likely and not doubtful:
         return MatchResult()
 
@@ -263,21 +263,23 @@ def _narrow_likely_candidates(
     return likely
 
 
-def _build_match_result(candidates: list[_ScoredCandidate], *, accept_single: bool = True) -> MatchResult:
-    """Return a question if the candidates are several people; one is the match if `accept_single`, else asked about."""
+def _build_question(candidates: list[_ScoredCandidate]) -> MatchResult:
+    """Return a question that names each person among the candidates once; there must be at least one."""
     # A person may have several entries; the best comes last and replaces the others.
     worst_first = sorted(candidates, key=lambda candidate: candidate.weight)
     best_by_person = {candidate.person.pk: candidate for candidate in worst_first}
-    if not best_by_person:
-        return MatchResult()
     if len(best_by_person) > 1:
         people = tuple(candidate.person for candidate in reversed(best_by_person.values()))
         return MatchResult(ask=people, why=MatchDoubt.SEVERAL)
 
     (only_candidate,) = best_by_person.values()
-    if accept_single:
-        return MatchResult(only_candidate.person)
     return MatchResult(ask=(only_candidate.person,), why=only_candidate.why)
+
+
+def _accept_best_or_ask_about_tie(candidates: list[_ScoredCandidate]) -> MatchResult:
+    question = _build_question(_keep_best_scored_candidates(candidates))
+    is_tie = len(question.ask) > 1
+    return question if is_tie else MatchResult(question.ask[0])
 
 
 def _is_one_person_without_rival(likely: list[_ScoredCandidate], rivals: list[_ScoredCandidate]) -> bool:
@@ -300,15 +302,13 @@ def _choose_among_weak_matches(
 
     # One Wang Guifang is likely, no other is in doubt, and the list has her only once or the user said yes: a match.
     if _is_one_person_without_rival(likely, rivals=doubtful_namesakes) and (is_only_row or is_confirmed_by_user):
-        return _build_match_result(likely)
+        return _accept_best_or_ask_about_tie(likely)
 
     # Anything else needs the user. People of another name are included only if there is no doubtful namesake.
     candidates = likely + (doubtful_namesakes or doubtful)
-    if not is_confirmed_by_user:
-        return _build_match_result(candidates, accept_single=False)
-
-    # The user's "same person" does not say who was meant. The best score decides, and a tie is asked about again.
-    return _build_match_result(_keep_best_scored_candidates(candidates))
+    if is_confirmed_by_user:  # the answer "same person" does not say who was meant
+        return _accept_best_or_ask_about_tie(candidates)
+    return _build_question(candidates)
 
 
 def _judge_candidate_against_row(

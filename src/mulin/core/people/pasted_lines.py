@@ -159,8 +159,8 @@ def _names_somebody_else(word: str, person: Person, neighbours: Sequence[Person]
 
 def _has_title_of_other_sex(form_of_address: re.Match[str], person: Person) -> bool:
     """Return whether a title contradicts a resident's recorded sex, as 何叔叔 (Uncle He) does for a woman."""
-    has_title = form_of_address["before_title"] is not None  # 老何 (old He) and 小何 (young He) have only a prefix
-    if not has_title or not person.sex:
+    has_only_prefix = form_of_address["after_prefix"] is not None  # 老何 (old He) and 小何 (young He) fit either sex
+    if has_only_prefix or not person.sex:
         return False
     return bool(_UNFITTING_ADDRESS_BY_SEX[person.sex].search(form_of_address.string))
 
@@ -213,16 +213,13 @@ def _may_name_another_person(
 
 
 def _mentions_another_resident(person: Person, mentioned: list[Person]) -> bool:
-    """Return whether the line has the name of a resident other than `person`.
-
-    A name of two characters counts only if it is a housemate's.
-    """
+    """Return whether the line has the name of a resident other than `person`."""
     for other in mentioned:
         # Writing 高明亮 mentions both 高明亮 and any resident called 高明. Neither is a second name on the line.
         is_within_own_name = other.name_key in person.name_key
-        is_long_name = len(other.name_key) > 2
-        is_housemate = other.place_id == person.place_id
-        if (is_long_name or is_housemate) and not is_within_own_name:
+        # Any two adjacent characters of the line count as a mention, so a short name can occur by chance.
+        may_be_chance = len(other.name_key) <= 2 and other.place_id != person.place_id
+        if not is_within_own_name and not may_be_chance:
             return True
     return False
 

@@ -125,7 +125,8 @@ class NewPastedLine:
             if str(resident.uuid) == answer:
                 return [resident]
 
-        # "张三 李四 3-201" is two guests if the worker confirmed a head count (`size`) of 2, and otherwise one.
+        # "张三 李四 3-201" is one guest's name, unless the worker confirmed a head count (`size`) above 1.
+        # Then 张三 is chosen here, and `build_party` adds 李四.
         is_party_of_named_guests = self.names and size > 1
         if is_party_of_named_guests:
             return [self._build_first_named_guest()]
@@ -139,17 +140,19 @@ class NewPastedLine:
         written = self.entry.party
         return GuestDetails(f"{self.names[0]} {written.door}".strip(), written.phone)
 
+    def _list_names_besides(self, people: Sequence[Person | GuestDetails]) -> list[str]:
+        # A guest's name may end in the door, as in "张三 3-201", while `self.names` has only 张三.
+        name_keys = set()
+        for person in people:
+            name_without_door, _space, _door = person.name.partition(" ")
+            name_keys.add(build_name_key(name_without_door))
+        return [name for name in self.names if build_name_key(name) not in name_keys]
+
     def build_party(self, answer: str, size: int) -> list[Person | GuestDetails]:
         """Return the people a pasted line signs up: the worker's choice, then other names, then companions."""
         party = self._list_chosen_people(answer, size)
 
-        # A chosen guest's name may end in the door, as in "张三 3-201", while `self.names` has only 张三.
-        chosen_names = set()
-        for person in party:
-            name_without_door, _space, _door = person.name.partition(" ")
-            chosen_names.add(build_name_key(name_without_door))
-
-        other_names = [name for name in self.names if build_name_key(name) not in chosen_names]
+        other_names = self._list_names_besides(party)
         free_places = max(size - len(party), 0)
         party += [GuestDetails(name) for name in other_names[:free_places]]
 
@@ -307,16 +310,15 @@ def _join_member_names(party: Sequence[SignUpListMember]) -> str:
 
 
 def _find_withdrawn_parties(
-    parties: Mapping[str, Sequence[SignUpListMember]], vanished_keys: Collection[str], leaving: Sequence[NewPastedLine]
+    parties: Mapping[str, Sequence[SignUpListMember]], new_lines: Sequence[NewPastedLine], skipped: Collection[str]
 ) -> dict[str, str]:
-    """Return, by line key, the names of the listed parties that one of the `leaving` lines may mean."""
-    withdrawn = {}
-    for key, party in parties.items():
-        if key in vanished_keys:
-            continue
-        if any(_could_line_mean_list_member(party[0], line.entry, line.match) for line in leaving):
-            withdrawn[key] = _join_member_names(party)
-    return withdrawn
+    """Return, by line key, the names of the parties whose sign-up one of the new lines may call off."""
+    withdrawals = [line for line in new_lines if line.entry.party.withdrawn and line.key not in skipped]
+    return {
+        key: _join_member_names(party)
+        for key, party in parties.items()
+        if any(_could_line_mean_list_member(party[0], line.entry, line.match) for line in withdrawals)
+    }
 
 
 def _group_active_members_by_line_key(members: Sequence[SignUpListMember]) -> dict[str, list[SignUpListMember]]:
@@ -458,12 +460,13 @@ def plan_pasted_signups(text: str, target: PasteTarget, viewer: Viewer, skipped:
             is_still_listed = keys[position] in listed_parties
             earlier_lines.append((entry, is_still_listed))
 
-    leaving = [line for line in new_lines if line.entry.party.withdrawn and line.key not in skipped]
+    # A party whose line has vanished is offered for removal anyway, so only the others can count as withdrawn.
+    parties_with_line = {key: party for key, party in listed_parties.items() if key not in vanished}
     return PastePlan(
         new=new_lines,
         earlier_lines=earlier_lines,
         vanished_names={key: _join_member_names(party) for key, party in vanished.items()},
         other=pasted.other,
         lines=dict(zip(keys, pasted.entries, strict=True)),
-        withdrawn=_find_withdrawn_parties(listed_parties, vanished.keys(), leaving),
+        withdrawn=_find_withdrawn_parties(parties_with_line, new_lines, skipped),
     )

@@ -59,7 +59,7 @@ _DOOR = re.compile(
 _BUILDING_ALONE = re.compile(rf"{_COMPOUND}第?(?P<building>{_NUMBER})(?P<building_word>{_BUILDING})?")  # 桂花苑12号楼
 # A floor after a building or an entrance, with the door if one follows: 2楼201 in 3幢2楼201.
 _FLOOR = re.compile(
-    rf"(?:(?<=[幢栋棟座元])|(?<=号楼))(?P<dash>-)?第?(?P<floor>{_NUMBER})[楼层](?:-?(?P<door>{_NUMBER})|$)"
+    rf"(?:(?<=[幢栋棟座元])|(?<=号楼))(?P<dash_before_floor>-)?第?(?P<floor>{_NUMBER})[楼层](?:-?(?P<door>{_NUMBER})|$)"
 )
 # An entrance without a door stands for the building: 2单元 in 3幢2单元.
 _ENTRANCE_ALONE = re.compile(rf"(?:(?<=[幢栋棟座])|(?<=号楼))第?{_NUMBER}(?:单元|门)$")
@@ -227,8 +227,11 @@ def _strip_floor_from_address(normalized_text: str) -> str:
         floor_of_door = normalize_address_number(door)[:-2]  # 2 in 201
         if floor_of_door != floor:
             return ""  # 3幢2楼1号 is 201 in some houses, and 1 in others
-    if match["dash"] and floor == "1":
-        return ""  # -1层 is the basement
+
+    # The dash may be a minus sign in 3幢-1层101. Before any other floor, as in 3幢-2层201, it is read as a separator.
+    may_be_basement = match["dash_before_floor"] and floor == "1"
+    if may_be_basement:
+        return ""
     return normalized_text[: match.start()] + door + normalized_text[match.end() :]
 
 

@@ -61,13 +61,16 @@ class SheetHeadings:
 
     def _is_marked_as_other_persons(self, field: ImportField, column: int, subject: int) -> bool:
         """Return whether a column without a role is somebody else's, by a bracketed note or the name before it."""
-        # In 家属姓名, 电话 the telephone would count as a relative's. But if the user chose 家属姓名 as `subject`, the
-        # rows are about the relatives. So after the subject's name, only a note can mark a column as somebody else's.
-        follows_subject = self.people.find_preceding_name_column(column) == subject
-        has_note = BRACKETED_TEXT.search(self.names[column])  # as in 电话（子女）
-        if follows_subject and not has_note:
+        if not is_other_persons_column(self.names, column, field.others):
             return False
-        return is_other_persons_column(self.names, column, field.others)
+
+        has_note = BRACKETED_TEXT.search(self.names[column])  # as in 电话（子女）
+        if has_note:
+            return True
+
+        # The column follows a relative's name, as in 家属姓名, 电话. It is not somebody else's if the user has said
+        # that the rows are about those relatives.
+        return self.people.find_preceding_name_column(column) != subject
 
     def _rank_column_for_field(self, field: ImportField, column: int, owner: ColumnOwner) -> tuple[int, int]:
         """Return a sort key, the best column lowest: by owner, then by the order of the field's headings.
@@ -110,25 +113,30 @@ class SheetHeadings:
                 return self._prefer_heading_without_brackets(columns)
         return []
 
-    def _find_main_person_name_columns(self, columns: list[int]) -> list[int]:
-        """Return the columns that may name the row's person, given the `columns` that were found by heading.
+    def _find_name_columns_of_main_roles(self) -> list[int]:
+        """Return the name columns of those whom a list may be about, such as 成员姓名 (member) or 业主姓名 (owner)."""
+        role_by_name_column = self.people.roles
+        return [column for column, role in role_by_name_column.items() if is_main_person_role(role)]
 
-        A main-person role is one that a list may be about, such as 成员 (member) or 业主 (owner). If only 户主姓名 was
-        found, a 成员姓名 beside it may name the row's person too.
-
-        If nothing was found, the main-person roles are taken. Failing that, any unknown role is, such as 选手 in
-        选手姓名, but never a relative (配偶) or a contact (紧急联系人).
-        """
-        roles = self.people.roles
-        subject_columns = [column for column, role in roles.items() if is_main_person_role(role)]
-        if columns:
-            are_household_heads = all(self.keys[column].startswith(HOUSEHOLD_HEAD) for column in columns)
-            return [*columns, *subject_columns] if are_household_heads else columns
-
-        unknown_role_columns = [
-            column for column, role in roles.items() if role and not is_family_role(role) and not is_contact_role(role)
+    def _find_name_columns_of_unknown_roles(self) -> list[int]:
+        """Return name columns such as 选手姓名 (contestant), whose role is neither a relative nor a contact."""
+        role_by_name_column = self.people.roles
+        return [
+            column
+            for column, role in role_by_name_column.items()
+            if role and not is_family_role(role) and not is_contact_role(role)
         ]
-        return subject_columns or unknown_role_columns
+
+    def _find_main_person_name_columns(self, found_by_heading: list[int]) -> list[int]:
+        """Return the columns that may name the row's person."""
+        if not found_by_heading:
+            return self._find_name_columns_of_main_roles() or self._find_name_columns_of_unknown_roles()
+
+        # If only 户主姓名 was found, a 成员姓名 beside it may name the row's person too.
+        are_household_heads = all(self.keys[column].startswith(HOUSEHOLD_HEAD) for column in found_by_heading)
+        if are_household_heads:
+            return [*found_by_heading, *self._find_name_columns_of_main_roles()]
+        return found_by_heading
 
     def match_fields_to_columns(self, fields: Sequence[ImportField]) -> dict[str, list[int]]:
         """Map each field to its matching columns; several if the headings do not decide between them.

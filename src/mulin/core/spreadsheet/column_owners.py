@@ -198,8 +198,8 @@ class NameColumns:
 
     def _classify_before_subject(self, other_name_column: int) -> ColumnOwner:
         """Judge a column that follows another person's name and comes before the subject's."""
-        # A contact has at most the telephone directly after their name. A later one, as in
-        # 紧急联系人, 地址, 电话, 姓名, is the subject's.
+        # A contact's own telephone, directly after their name, has been set aside by `is_other_persons_column`. So this
+        # is a later one, as in 紧急联系人, 地址, 电话, 姓名, and it is the subject's.
         if is_contact_role(self.roles[other_name_column]):
             return ColumnOwner.OWN
         return ColumnOwner.EARLIER  # 配偶, 电话, 姓名

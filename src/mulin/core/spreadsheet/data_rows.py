@@ -61,10 +61,70 @@ class _DownwardMerge(NamedTuple):
     last_row: int
 
 
-def extract_data_rows(
-    grid: RawGrid, heads: slice, known: Collection[str]
-) -> tuple[list[SheetRow], dict[str, str], list[SheetRow], list[str]]:
-    """Return a sheet's data rows, a message per reason for skipping rows, the total rows and the notes.
+class _MergedCells:
+    """A sheet's merged cells, followed row by row from top to bottom."""
+
+    def __init__(self, grid: RawGrid) -> None:
+        self._widest_by_first_row: dict[int, int] = {}
+        self._extents_by_first_row: dict[int, list[tuple[int, int]]] = defaultdict(list)  # each a column and last row
+        for area in grid.merged:
+            width = area.right - area.left + 1
+            self._widest_by_first_row[area.top] = max(self._widest_by_first_row.get(area.top, 0), width)
+            if area.bottom > area.top:
+                self._extents_by_first_row[area.top].append((area.left, area.bottom))
+
+        self._covering_by_column: dict[int, _DownwardMerge] = {}  # the merges that cover the current row
+
+    def advance_to(self, line: SheetRow) -> None:
+        """Make a row the current one: drop the merges that ended above it, and add those that start in it."""
+        self._covering_by_column = {
+            column: merge for column, merge in self._covering_by_column.items() if line.number <= merge.last_row
+        }
+        for column, last_row in self._extents_by_first_row.get(line.number, ()):
+            # Every copy of the cell has the same `group`, so that the import can count a merged amount only once.
+            cell = line.cells[column]._replace(group=line.number) if column < len(line.cells) else EMPTY
+            self._covering_by_column[column] = _DownwardMerge(cell, last_row)
+
+    def get_width(self, line: SheetRow) -> int:
+        """Return the width of the widest merged cell that starts in a row, or 0."""
+        return self._widest_by_first_row.get(line.number, 0)
+
+    def gives_value_to_row(self, detector: UnfilledRowDetector) -> bool:
+        """Return whether a merged cell with a value, such as a name merged over two rows, covers the current row.
+
+        A merged place name does not count, because blank forms come with it filled in.
+        """
+        return any(
+            merge.cell.text and not detector.is_place_column(column)
+            for column, merge in self._covering_by_column.items()
+        )
+
+    def copy_into(self, line: SheetRow) -> SheetRow:
+        """Return the current row with the merged cells that cover it copied into it."""
+        if not self._covering_by_column:
+            return line
+
+        cells = list(line.cells)
+        for column, (cell, _last_row) in self._covering_by_column.items():
+            while len(cells) <= column:
+                cells.append(EMPTY)
+            if cell.text and cells[column].text in {"", cell.text}:  # some programs keep a copy in each covered cell
+                cells[column] = cell
+
+        return SheetRow(line.number, tuple(cells))
+
+
+class ExtractedRows(NamedTuple):
+    """A sheet's data rows, and what is reported of the other rows."""
+
+    data_rows: list[SheetRow]
+    messages_by_skip_reason: dict[str, str]
+    totals: list[SheetRow]
+    notes: list[str]
+
+
+def extract_data_rows(grid: RawGrid, heads: slice, known: Collection[str]) -> ExtractedRows:
+    """Separate a sheet's data rows from the rows that are skipped.
 
     `heads` selects the heading rows in `grid.lines`, and `known` holds the known column headings. A row is skipped if
     it is "hidden", "unfilled" (only a row number), a "total", a "note", the title of a "part", a legend of the
@@ -77,16 +137,13 @@ def extract_data_rows(
     """
     heading_lines = grid.lines[heads]
     width = max(len(line.cells) for line in heading_lines)
-    merges_by_row, merge_widths = _index_merged_cells(grid)
+    merged_cells = _MergedCells(grid)
     detector = UnfilledRowDetector(heading_lines)
-    merges_by_column: dict[int, _DownwardMerge] = {}  # the latest to have started in each column; it may have ended
 
     data_rows: list[SheetRow] = []
     skipped_rows: list[tuple[str, SheetRow]] = []  # each with its reason
     for line in grid.lines[heads.stop :]:
-        if line.number in merges_by_row:
-            merges_by_column |= _read_merges_starting_in_row(line, merges_by_row[line.number])
-
+        merged_cells.advance_to(line)
         if line.number in grid.hidden:
             skipped_rows.append(("hidden", line))
             continue
@@ -94,28 +151,23 @@ def extract_data_rows(
         filled_columns = list_filled_columns(line)
         last_row = data_rows[-1] if data_rows else None
         # A row with only its row number is an unused line of a form, unless a merged cell gives it a value.
-        has_merged_value = _continues_merged_row(line, merges_by_column, detector)
+        has_merged_value = merged_cells.gives_value_to_row(detector)
         if not has_merged_value and detector.is_unfilled_row(line, filled_columns, last_row):
             skipped_rows.append(("unfilled", line))
             continue
 
-        reason = _classify_non_data_row(line, filled_columns, width, merge_widths.get(line.number, 0), data_rows)
+        reason = _classify_non_data_row(line, filled_columns, width, merged_cells.get_width(line), data_rows)
         if not reason:
             reason = _classify_heading_like_row(line, filled_columns, heading_lines, known)
 
         if reason:
             skipped_rows.append((reason, line))
-        elif merges_by_column:
-            merges_by_column = {
-                column: merge for column, merge in merges_by_column.items() if line.number <= merge.last_row
-            }
-            data_rows.append(_fill_merged_cells(line, merges_by_column))
         else:
-            data_rows.append(line)
+            data_rows.append(merged_cells.copy_into(line))
 
     totals = [line for reason, line in skipped_rows if reason == "total"]
     notes = [" ".join(_list_filled_texts(line)) for reason, line in skipped_rows if reason in {"note", "part"}]
-    return data_rows, _build_messages_by_reason(skipped_rows), totals, notes
+    return ExtractedRows(data_rows, _build_messages_by_reason(skipped_rows), totals, notes)
 
 
 def _list_filled_texts(line: SheetRow) -> list[str]:
@@ -164,52 +216,6 @@ def is_labelled_total(line: SheetRow) -> bool:
 def is_section_title(name: str) -> bool:
     """Return whether a text is the name of a building or village group, such as 第三组."""
     return _SECTION_TITLE.fullmatch(name) is not None
-
-
-def _index_merged_cells(grid: RawGrid) -> tuple[dict[int, list[tuple[int, int]]], dict[int, int]]:
-    """Index by first row the downward merges, as (column, last row), and the width of the widest merge."""
-    merges_by_row: dict[int, list[tuple[int, int]]] = defaultdict(list)
-    merge_widths: dict[int, int] = {}
-    for area in grid.merged:
-        if area.bottom > area.top:
-            merges_by_row[area.top].append((area.left, area.bottom))
-        merge_widths[area.top] = max(merge_widths.get(area.top, 0), area.right - area.left + 1)
-    return merges_by_row, merge_widths
-
-
-def _read_merges_starting_in_row(line: SheetRow, extents: Sequence[tuple[int, int]]) -> dict[int, _DownwardMerge]:
-    """Return, by column, the merged cells that start in a row; `extents` has the column and last row of each."""
-    merges = {}
-    for column, last_row in extents:
-        # Every copy of the cell has the same `group`, so that the import can count a merged amount only once.
-        cell = line.cells[column]._replace(group=line.number) if column < len(line.cells) else EMPTY
-        merges[column] = _DownwardMerge(cell, last_row)
-    return merges
-
-
-def _continues_merged_row(
-    line: SheetRow, merges_by_column: dict[int, _DownwardMerge], detector: UnfilledRowDetector
-) -> bool:
-    """Return whether a row is covered by a merged cell with a value, such as a name merged over two rows.
-
-    A merged place name does not count, because blank forms come with it filled in.
-    """
-    return any(
-        line.number <= merge.last_row and merge.cell.text and not detector.is_place_column(column)
-        for column, merge in merges_by_column.items()
-    )
-
-
-def _fill_merged_cells(line: SheetRow, merges_by_column: dict[int, _DownwardMerge]) -> SheetRow:
-    """Return a row with the merged cells that cover it copied into it."""
-    cells = list(line.cells)
-    for column, (cell, _last_row) in merges_by_column.items():
-        while len(cells) <= column:
-            cells.append(EMPTY)
-        if cell.text and cells[column].text in {"", cell.text}:  # some programs keep a copy in each covered cell
-            cells[column] = cell
-
-    return SheetRow(line.number, tuple(cells))
 
 
 def _classify_non_data_row(

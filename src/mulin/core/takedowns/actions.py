@@ -247,12 +247,13 @@ class _Hiding:
         change = TextChange(
             numbers={own_thread.number for own_thread in self.own_threads},
             place_path=place_path,
-            rewrite=clause_masker.mask,
-            rewrite_copy=self._mask_if_repeating,
+            rewrite=clause_masker.mask,  # for a copy about one of `numbers`
+            rewrite_copy=self._mask_if_repeating,  # for any other copy
             hidden_files=[str(photo.uuid) for photo in photos],
             now=now,
         )
-        rewrite_copies(change, [related_thread.number for related_thread in self.related_threads])
+        # Of the notifications, only those about an own or a related thread are searched.
+        rewrite_copies(change, related_numbers=[related_thread.number for related_thread in self.related_threads])
 
 
 class _LockedTexts(NamedTuple):

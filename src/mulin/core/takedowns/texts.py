@@ -279,35 +279,36 @@ def _iter_copied_texts(thread: Thread) -> Iterator[str]:
             yield from iter_typed_texts(list(declaration.copies(thread)))
 
 
-def list_public_texts(stored: ThreadTexts, thread_ids: Collection[int]) -> list[PublicText]:
-    """List each wording of some of the loaded threads once.
-
-    The wordings of entries come first, in order, then those only in rows, then those only in copies that apps keep.
-    Only a wording from an entry has `at` and `entry`. A resident's own words are always listed as a quote, without
-    these two, even if an entry has them.
-    """
+def _iter_public_texts(stored: ThreadTexts, thread_ids: Collection[int]) -> Iterator[PublicText]:
+    """Yield a wording for each place in which it stands: the entries in order, then rows, then the apps' copies."""
     decision_labels = registry.list_decision_labels()  # columns such as "deliberation.Resolution.text"
     decisions = {column.value for column in stored.columns if column.label in decision_labels}
 
-    texts: dict[str, PublicText] = {}
     entries = [entry for entry in stored.entries if entry.thread_id in thread_ids]
     for entry in entries:
         for text in iter_entry_texts(entry):
-            texts.setdefault(text, PublicText(text, entry.at, entry, is_decision=text in decisions))
+            yield PublicText(text, entry.at, entry, is_decision=text in decisions)
 
     columns = [column for column in stored.columns if column.thread_id in thread_ids]
     for column in columns:
         for text in iter_typed_texts(column.value):
-            is_quote = isinstance(column.row, Sealed)
-            if is_quote or text not in texts:
-                texts[text] = PublicText(text, is_quote=is_quote, is_decision=text in decisions)
+            yield PublicText(text, is_quote=isinstance(column.row, Sealed), is_decision=text in decisions)
 
     threads = [thread for thread in stored.threads if thread.pk in thread_ids]
     for thread in threads:
         for text in _iter_copied_texts(thread):
-            texts.setdefault(text, PublicText(text))
+            yield PublicText(text)
 
-    return list(texts.values())
+
+def list_public_texts(stored: ThreadTexts, thread_ids: Collection[int]) -> list[PublicText]:
+    """List each wording of some of the loaded threads once, as it is first found."""
+    public_by_text: dict[str, PublicText] = {}
+    for public in _iter_public_texts(stored, thread_ids):
+        is_first_found = public.text not in public_by_text
+        # A resident's own words are listed as a quote even if an entry has them too.
+        if is_first_found or public.is_quote:
+            public_by_text[public.text] = public
+    return list(public_by_text.values())
 
 
 def list_public_photos(threads: Collection[Thread]) -> QuerySet[Attachment]:

@@ -77,16 +77,17 @@ def _closes_twelve_hours_later(opening: WrittenTime, closing: WrittenTime) -> bo
 def _can_be_read_in_two_ways(opening: WrittenTime, closing: WrittenTime) -> bool:
     """Return whether a slot whose closing time names no part of the day has a second likely meaning."""
     # 6点到9点 (6 to 9) may be a morning or an evening. A slot that lasts until 11 is believed to be a morning.
-    if opening.may_mean_pm and closing.minute < _11_AM:
+    may_be_morning_or_evening = opening.may_mean_pm and closing.minute < _11_AM
+    if may_be_morning_or_evening:
         return True
 
     runs_overnight = closing.minute <= opening.minute
-    if not runs_overnight:
-        return False
+    return runs_overnight and _is_overnight_slot_doubtful(opening, closing)
 
-    if not closing.is_half_of_day_known:
-        if closing.minute + _TWELVE_HOURS > opening.minute:  # "9 to 5" probably closes at 17:00
-            return True
-        if opening.has_day_part:  # "10pm to 6" is on a 12-hour clock, but does not say which 6 is meant
-            return True
+
+def _is_overnight_slot_doubtful(opening: WrittenTime, closing: WrittenTime) -> bool:
+    may_close_on_same_day = closing.minute + _TWELVE_HOURS > opening.minute  # "9 to 5" probably closes at 17:00
+    uses_12_hour_clock = opening.has_day_part  # "10pm to 6" does not say which 6 is meant
+    if not closing.is_half_of_day_known and (may_close_on_same_day or uses_12_hour_clock):
+        return True
     return is_probable_am_pm_mistake((opening.minute, closing.minute + DAY))  # 09:00-05:00 for 09:00-17:00

@@ -88,7 +88,7 @@ class ClauseParser:
         if token.kind is TokenKind.SEMICOLON:
             self._end_clause(keeps_times=False)
         elif token.kind is TokenKind.OPENING_BRACKET:
-            self._day_collector.begin_exception()
+            self._day_collector.begin_exception()  # in case one follows, as in "Mon-Fri (Wed closed) 9-17"
         elif token.kind is TokenKind.CLOSING_BRACKET:
             self._end_clause(keeps_times=True)  # more times may follow, as in "Mon-Fri (8-12) (14-17)"
         elif "," in token.text and self._time_collector.awaits_closing_time:  # "8, 10" are two times, not a slot
@@ -98,7 +98,8 @@ class ClauseParser:
         if self._time_collector.is_last_slot_within_previous():  # "8:30-17:00 (12:00-13:30 closed)"
             self._time_collector.note_break()
         else:
-            self._close_collected_days(also_holidays=token.text == "closed on public holidays")
+            names_holidays = token.text == "closed on public holidays"  # this whole phrase is one token
+            self._close_collected_days(also_holidays=names_holidays)
 
     def _end_clause(self, *, keeps_times: bool) -> None:
         if self._is_except_pending:  # "except Mon" closes Monday without the word "closed"
@@ -137,6 +138,7 @@ class ClauseParser:
         """Close the days and the public holidays that were named last; reject "closed" if it is about neither."""
         self._write_collected_hours()
 
+        # "Mon (closed)" takes Monday, but in "Mon (holidays closed) 9-17" Monday stays and awaits its hours.
         days = self._day_collector.take_last_named_days(mentions_holidays=self._are_holidays_pending)
         closes_on_holidays = self._are_holidays_pending or also_holidays
         if not days and not closes_on_holidays:

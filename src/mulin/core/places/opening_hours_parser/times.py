@@ -61,7 +61,7 @@ class TimeCollector:
             self.minutes.append(resolve_opening_minute(time, previous_closing_minute=last_minute))
             self._unclosed_opening = time
         else:
-            # The last minute is the opening's own, unless "24 hours" was added between the two times.
+            # This leaves the opening as it is, except in a text such as "8:00 24 hours 17:00".
             opening = replace(self._unclosed_opening, minute=self.minutes[-1])
             self.minutes.append(resolve_closing_minute(opening, time))
             self._unclosed_opening = None

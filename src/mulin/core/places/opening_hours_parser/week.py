@@ -66,23 +66,27 @@ class WeekBuilder:
             raise UnparsableHoursError
         self._reject_days_meant_for_previous_hours(clause.days)
 
-        days = self._list_meant_days(clause)
-        if not self._is_addition(clause, days):
-            days = self._list_days_to_replace(clause, days)
-            self._clear_days(days)
-        self._open_days(days, clause.slots)
+        meant_days = self._list_meant_days(clause)
+        if self._is_addition(clause, meant_days):
+            changed_days = meant_days
+        else:
+            changed_days = self._list_days_to_replace(clause, meant_days)
+            self._clear_days(changed_days)
+        self._open_days(changed_days, clause.slots)
 
-        if clause.days:
-            self.were_previous_days_assumed = False
-        elif not self._previous_days:
-            self.were_previous_days_assumed = True
-        self._previous_days = days
+        if not self._continues_previous_clause(clause):
+            self.were_previous_days_assumed = not clause.days
+        self._previous_days = changed_days
+
+    def _continues_previous_clause(self, clause: HoursClause) -> bool:
+        """Return whether a clause only gives more hours for the same days, as the 14-17 of "Mon 8-12; 14-17" does."""
+        return not clause.days and bool(self._previous_days)
 
     def _list_meant_days(self, clause: HoursClause) -> list[int]:
         """Return the days that a clause is for, without those that an earlier clause has closed."""
         if clause.days:
             meant_days = clause.days
-        elif self._previous_days:  # the 14-17 of "Mon-Fri 8-12; 14-17"
+        elif self._continues_previous_clause(clause):
             meant_days = self._previous_days
         elif len(self._closed_days) > _MOST_EXCEPTED_DAYS:
             # In "weekdays, holidays closed, 9-17" the word "closed" is meant for the holidays, but has closed the
@@ -100,8 +104,7 @@ class WeekBuilder:
         """Return True if a clause adds to these days' hours and False if it replaces them; reject a doubtful case."""
         earlier_slots = {slot for day in days for slot in self._slots_by_day[day]}
         if _overlaps_any(clause.slots, earlier_slots):
-            continues_previous_clause = not clause.days and bool(self._previous_days)
-            if continues_previous_clause:  # "Mon 8-12; 11-17" contradicts itself
+            if self._continues_previous_clause(clause):  # "Mon 8-12; 11-17" contradicts itself
                 raise UnparsableHoursError
             return False  # "daily 8-20; Sun 9-12"
 
