@@ -17,6 +17,7 @@ import psycopg
 import pytest
 
 from mulin.operations.moving import copying, schemas
+from mulin.operations.moving.command import describe_switch_to_target
 from mulin.operations.moving.target import replace_url_schema
 from tests import schema_dump
 from tests.cluster import empty_database
@@ -191,6 +192,23 @@ def test_moving_back_into_a_sqlite_file_keeps_every_row(moved: Home, digests: st
 
     assert Home(sqlite_file.parent).ask(PRINT_DIGESTS_SCRIPT) == digests
     assert [path.name for path in sqlite_file.parent.iterdir()] == ["mulin.sqlite3"]
+
+
+def test_a_move_to_sqlite_says_where_the_file_goes_and_which_settings_to_remove(source: Home, tmp_path: Path) -> None:
+    sqlite_file = tmp_path / "mulin.sqlite3"
+
+    output = source.ask(build_move_script(f"sqlite:///{sqlite_file}"))
+
+    assert f"Move any old mulin.sqlite3* out of {source.folder}, then put {sqlite_file} there." in output
+    assert "Remove DATABASE_URL and MULIN_MIGRATE_URL from the settings before you start." in output
+    assert "sqlite:///" not in output
+
+
+def test_a_sqlite_file_that_was_moved_into_the_home_is_left_there(tmp_path: Path) -> None:
+    advice = describe_switch_to_target(f"sqlite:///{tmp_path}/mulin.sqlite3", home=tmp_path)
+
+    assert "Remove DATABASE_URL" in advice
+    assert "mulin.sqlite3" not in advice
 
 
 def test_everything_arrives_also_after_a_killed_try(source: Home, moved: Home, database: str, digests: str) -> None:

@@ -9,6 +9,8 @@ import sys
 from pathlib import Path
 from typing import Any
 
+from django.conf import settings
+
 from mulin.core import storage
 from mulin.operations.command_errors import redact_secrets
 from mulin.operations.django_setup import prepare
@@ -42,10 +44,32 @@ def run_move_command(args: argparse.Namespace) -> int:
         return 2
 
     sys.stdout.write(
-        f"\n✓ 迁移完成，原数据库未改动 · moved: {row_count} 行 rows\n  今后使用 from now on: {redact_secrets(url)}\n"
+        f"\n✓ 迁移完成，原数据库未改动 · moved: {row_count} 行 rows\n"
+        f"{describe_switch_to_target(url, home=settings.HOME)}"
         f"  附件仍在 {files_location}。 Files stay in {files_location}.\n"
     )
     return 0
+
+
+def describe_switch_to_target(url: str, *, home: Path) -> str:
+    """Return the lines that tell the operator how to make the installation in `home` use the moved database."""
+    if not url.startswith("sqlite:///"):
+        return f"  今后使用 from now on: {redact_secrets(url)}\n"
+
+    # No setting names an SQLite file: without DATABASE_URL, Mulin uses the one in its home.
+    settings_step = (
+        "  启动前请从设置中删去 DATABASE_URL 和 MULIN_MIGRATE_URL。\n"
+        "  Remove DATABASE_URL and MULIN_MIGRATE_URL from the settings before you start.\n"
+    )
+    sqlite_file = Path(url.removeprefix("sqlite:///"))
+    if sqlite_file.parent == home:
+        return settings_step
+
+    file_step = (
+        f"  请先移走 {home} 中原有的 mulin.sqlite3*，再放入 {sqlite_file}。\n"
+        f"  Move any old mulin.sqlite3* out of {home}, then put {sqlite_file} there.\n"
+    )
+    return file_step + settings_step
 
 
 def _run_file_move(*, into_store: bool) -> int:
