@@ -182,7 +182,8 @@ def equal_shares(
 
     Examples
     --------
-    Six voters want two things in the east, four want one in the west. Most ticks would give the east both.
+    Six voters want two things in the east, four want one in the west. Most ticks would give the east both. Here each
+    voter has 800, so the six have 800 left after the bench, and their shares are 3200 short of the lamp.
 
     >>> costs = {"east bench": 4000, "east lamp": 4000, "west ramp": 3000}
     >>> outcome = equal_shares(costs, [["east bench", "east lamp"]] * 6 + [["west ramp"]] * 4, 8000)

@@ -58,7 +58,9 @@ def _reverse_journal_row(writer: CommandRowWriter, row: Row) -> Refused | None:
     # They stay there, because the main row is reversed afterwards and needs them.
     if not is_main_row:
         return None
-    # What now exceeds the giver's own ceiling goes to the giver's pool. The policy's cap on savings is not applied.
+
+    # A balance has two upper limits, the account's `ceiling` and the policy's `store_cap`. A reversal heeds only the
+    # first: what now exceeds it goes to the giver's pool.
     return move_excess_balance_to_pool(writer, giver, row.minutes, store_cap=None)
 
 

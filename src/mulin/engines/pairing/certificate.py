@@ -105,6 +105,9 @@ def compute_dual_bound(problem: Problem, plan: Plan) -> int:
     bargains: slots and edges that are cheaper than the prices say. It can use each of them at most once, so the
     estimate less all bargains is a lower bound, whatever the prices are.
 
+    For example, a household priced 250 takes a helper priced 60, by an edge that costs 100 and a slot that costs 20.
+    The bargains are 250 - 100 - 60 = 90 on the edge and 60 - 20 = 40 on the slot, and 250 - 90 - 40 is the real 120.
+
     A plan is judged on the problem as it was solved: without the helpers who have left (`plan.left`), and with
     `plan.stability` seconds taken off the cost of each pair that exists today.
     """

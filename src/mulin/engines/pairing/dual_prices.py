@@ -172,8 +172,9 @@ def compute_dual_prices(problem: Problem, links: EdgeArrays, most_rounds: int = 
     if not has_settled:
         return None
 
-    # If everybody wants one helper, a served household's price is lowered to what its own pair costs, including the
-    # helper's price. The bound that the prices prove stays the same.
+    # A served household's price is lowered to what its own pair costs. If H in the example had a free slot at 30, A's
+    # price would fall from 250 to 100 + 30, and the bound would stay the same. A household with several helpers would
+    # fall to the cost of its cheapest pair, which would weaken the bound.
     everybody_wants_one = problem.wanted is None
     if everybody_wants_one:
         _lower_household_prices(links, pairs, household_price, helper_price)
@@ -210,7 +211,11 @@ def _raise_helper_savings(links: EdgeArrays, unused: Ints, household_saving: Int
 
 
 def compute_marginal_savings(problem: Problem, links: EdgeArrays, most_rounds: int = 10_000) -> tuple[Ints, Ints]:
-    """Return the saving (never negative) if a household wanted one helper less or a helper had one more slot.
+    """Return the saving (never negative) if a household wanted one helper less or a helper had one more slot for free.
+
+    For example, A has G at a cost of 250, because H, who would cost only 100, is full with B at 60. If A wanted no
+    helper, that would save 250. One more slot at H would let A move there and save 150. If B wanted no helper, that
+    would free such a slot and save 60 + 150.
 
     Returns
     -------

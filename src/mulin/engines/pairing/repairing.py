@@ -232,9 +232,8 @@ def _fill_free_slots(network: ResidualNetwork, joined_helpers: list[int], freed_
 
     `joined_helpers` are new or can take more than before. `freed_helpers` have lost a household that changed.
     """
-    # `fill_free_slot` only searches if the helper's price is above the cost of taking one more household. So that price
-    # must first be raised to the most that any household would gain from the helper. For example, a household priced
-    # 500 that has an edge of cost 200 to the helper would gain 300.
+    # `fill_free_slot` takes a helper's price, less the load cost of the free slot, as the most that filling it can
+    # save. So a joined helper's price is first raised to the most that any household would gain from that helper.
     # A freed helper was already available in the old plan, and keeps the price from there.
     for helper in joined_helpers:
         network.raise_helper_price(helper)

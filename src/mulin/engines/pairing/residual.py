@@ -226,11 +226,9 @@ class ResidualNetwork:
                 break
 
             for target, reduced_cost, edge in arcs(node):
-                # A backward search looks for one more household for the helper at the origin. Going straight to the
-                # sink would mean that this helper gives up a household just to fill the slot again, which is no change.
-                if backwards and node == origin and target == GOAL:
-                    continue
-                if target in distances:
+                # By the arc sink -> origin, the helper would give up a household just to fill that slot again.
+                is_refilling_own_slot = backwards and node == origin and target == GOAL
+                if is_refilling_own_slot or target in distances:
                     continue
 
                 # Dijkstra's search needs costs of 0 or more. In a repair some can be negative, for example because
@@ -330,9 +328,9 @@ class ResidualNetwork:
 
         self._lower_prices(distances, path_cost=distances[GOAL])
 
-        path, (last_kind, last_index) = self._trace_augmenting_path(origin, predecessors)
-        if last_kind == HOUSEHOLD:  # the chain ends by serving a household that was left out
-            self.unmet[last_index] -= 1
+        path, (kind_after_sink, index_after_sink) = self._trace_augmenting_path(origin, predecessors)
+        if kind_after_sink == HOUSEHOLD:  # sink -> household: a household that was left out is served
+            self.unmet[index_after_sink] -= 1
 
         path.reverse()
         self._augment_along_path(path)

@@ -27,13 +27,12 @@ def _solve_by_augmenting_paths(problem: Problem, cost: Ints) -> tuple[Ints, Ints
 
     Return the edges that are pairs, the households' dual prices and the helpers' dual prices.
     """
-    # A price is the cost of the cheapest way to place one more pair, and the search needs a lower bound for it to start
-    # from. A helper's next household costs at least as much as the first one does.
+    # The search counts each step by how much more it costs than the price says, and cannot handle a negative amount.
+    # So everybody starts at the price of their cheapest step. A helper's is to take a first household.
     helper_price = np.full(len(problem.helpers), problem.load_cost[0], np.int64)
 
-    # A household can do without a helper and pay the penalty, or take one and pay the edge plus that helper's price.
-    # Every way begins with one of these steps, so none is cheaper than their minimum. For example, edges of 60 and 90
-    # to helpers priced 0 give 60.
+    # A household's steps are to do without a helper and pay the penalty, or to take one and pay the edge plus that
+    # helper's price. For example, edges of 60 and 90 to helpers priced 0 give 60.
     household_price = problem.risk * problem.unmet
     offer_by_edge = cost + helper_price[problem.cols]
     np.minimum.at(household_price, problem.rows, offer_by_edge)  # each household keeps the lowest of its offers

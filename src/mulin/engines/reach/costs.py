@@ -91,14 +91,14 @@ class Costs:
     def from_start(self) -> Times:
         """Return the slots' weights for searching forwards from a starting point.
 
-        The matrix is laid out for `to_goal`, whose search moves against the walker: its step from u to v costs the walk
-        from v to u. A forward search moves with the walker, so the same step must cost the walk from u to v. Every
-        edge's two times are therefore exchanged.
+        This search uses the same matrix as the backward one, but the walker goes the other way. So each slot takes
+        the time of the opposite arc.
         """
         edge_count = len(self.net.u)
         u_to_v_ms = self.arc_ms[:edge_count]
         v_to_u_ms = self.arc_ms[edge_count:]
-        return self._min_over_parallel_arcs(np.concatenate([v_to_u_ms, u_to_v_ms]))
+        opposite_arc_ms = np.concatenate([v_to_u_ms, u_to_v_ms])
+        return self._min_over_parallel_arcs(opposite_arc_ms)
 
     def _min_over_parallel_arcs(self, arc_ms: Times) -> Times:
         """Return the least time in each slot of the sparse graph; parallel edges share a slot."""
@@ -128,17 +128,9 @@ class Costs:
         """Return the milliseconds from each segment's point a to a spot `along_mm` into it, and from there back to a.
 
         The time is in proportion to the distance: 2 m into a segment of 10 m and 8000 ms take 1600 ms.
-
-        A part of a blocked segment gets its proportion of `BLOCKED` in the same way. That does not mark it as blocked,
-        but makes it far too slow to walk: 1 mm of a blocked segment of 50 m takes more than a day. Callers get the time
-        between two spots by subtraction, which would give 0 if both spots had the full `BLOCKED`.
         """
         length = np.maximum(self.net.length_mm[segment], 1)
-
-        # `BLOCKED * along_mm` could overflow, so the blocked and the passable times are computed separately. Dividing
-        # first rounds down, so a spot at the segment's end is given exactly `BLOCKED`.
-        blocked_ms_per_mm = BLOCKED // length
-        blocked_part_ms = np.where(along_mm >= length, BLOCKED, blocked_ms_per_mm * along_mm)
+        blocked_part_ms = _compute_part_of_blocked_ms(along_mm, length)
 
         def compute_partial_ms(whole_ms: Ints) -> Ints:
             is_blocked = whole_ms >= BLOCKED
@@ -146,6 +138,16 @@ class Costs:
             return np.where(is_blocked, blocked_part_ms, passable_part_ms)
 
         return compute_partial_ms(self.ahead[segment]), compute_partial_ms(self.back[segment])
+
+
+def _compute_part_of_blocked_ms(along_mm: Ints, length_mm: Ints) -> Ints:
+    """Return the proportion of `BLOCKED` for a part of a blocked segment; 1 mm of 50 m takes more than a day.
+
+    The time between two spots is the difference of their parts, which would be 0 if both had the full `BLOCKED`.
+    """
+    ms_per_mm = BLOCKED // length_mm  # dividing comes first, because `BLOCKED * along_mm` could overflow
+    is_whole_segment = along_mm >= length_mm
+    return np.where(is_whole_segment, BLOCKED, ms_per_mm * along_mm)
 
 
 def costs(net: Network, walker: Walker, minute: int | None = None) -> Costs:

@@ -313,8 +313,9 @@ def _find_last_junctions(cost: Costs, facilities: Snap, time_ms: Ints) -> tuple[
 
 def _find_next_junctions(cost: Costs, time_ms: Ints) -> Ints:
     """Return for each junction the lowest neighbour that a fastest way passes next, or -1 if there is none."""
-    # An arc is an edge walked in one direction. These three arrays have one element for each arc, and are sorted by
-    # `walk_to`.
+    # The topology is a sparse matrix with a cell for each walk between neighbours (an arc). It is laid out for
+    # searching backwards from a goal, so the column (`indices`) is the walk's start and the row its end. These three
+    # arrays have one element for each cell, row by row.
     walk_from = cost.net.topology.indices
     walk_to = cost.net.topology.rows
     arc_ms = cost.to_goal

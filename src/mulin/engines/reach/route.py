@@ -263,21 +263,20 @@ def _trace_route_to_junction(
         (station.segment, station.along_mm) for station in net.stations if station.node == node and station.edge == edge
     ]
 
+    def compute_walking_ms(pieces: list[SegmentSpan]) -> int:
+        return sum_walking_ms(cost, _reverse_spans(pieces) if walked_in_reverse else pieces)
+
     routes = [_list_segment_spans_between(cost, position, target) for target in targets]
-    return min(routes, key=lambda pieces: sum_walking_ms(cost, pieces, towards=walked_in_reverse))
+    return min(routes, key=compute_walking_ms)
 
 
-def sum_walking_ms(cost: Costs, pieces: list[SegmentSpan], *, towards: bool = False) -> int:
-    """Return the milliseconds needed to walk the spans; with `towards`, to walk them from their end to their beginning.
-
-    The two may differ, for example on a slope.
-    """
-    is_reversed = towards
+def sum_walking_ms(cost: Costs, pieces: list[SegmentSpan]) -> int:
+    """Return the milliseconds needed to walk the spans; on a slope this depends on their direction."""
     total_ms = 0
     for seg, begin, end in pieces:
-        # `cost.part` gives the times between the segment's point a and both ends of the span, for each direction.
+        # Each array has two times: between the segment's point a and `begin`, and between a and `end`.
         times_from_a, times_to_a = cost.part(np.array([seg, seg]), np.array([begin, end]))
-        is_walked_away_from_a = begin >= end if is_reversed else end >= begin
+        is_walked_away_from_a = end >= begin
         begin_ms, end_ms = times_from_a if is_walked_away_from_a else times_to_a
         total_ms += abs(int(end_ms - begin_ms))
     return total_ms

@@ -342,7 +342,7 @@ def _find_dijkstra_starts_at_stale_border(time: Times, after: Costs, stale_nodes
     slots = _list_slots_of_junctions(after, stale_nodes)
     junctions = topology.rows[slots].astype(np.int64)
     neighbours = topology.indices[slots]
-    junction_to_neighbour_ms = after.from_start[slots]
+    junction_to_neighbour_ms = after.from_start[slots]  # this walk leads from the row to the column
     return junctions, time[neighbours].astype(np.int64) + junction_to_neighbour_ms
 
 

@@ -215,38 +215,48 @@ def _search_branch_and_bound_tree(
     solver = _CaseSolver(
         problem=reduced_problem, original_columns=kept_columns, upper=upper, scale=scale, kernel=kernel
     )
-    # The certificate names a site by the caller's number for it, which stays the same when columns are left out.
-    site_number_by_column = reduced_problem.sites
 
     # The root is the certificate's first case. Its prices are those that ruled out the sites above.
-    first_column = _choose_branching_site(reduced_status, root.often[kept_columns])
-    branches = [int(site_number_by_column[first_column])]
-    prices = [root.price]
+    split_column = _choose_branching_site(reduced_status, root.often[kept_columns])
+    root_case = _BoundedCase(root_bound, root.price, reduced_status, split_column)
 
     # Where the bound is close to `upper`, starting from slightly better prices may close both halves at once.
     is_gap_small = (upper - root_bound) * SMALL_GAP_DIVISOR <= upper
     start_price = solver.refine_prices(reduced_status, root.price) if is_gap_small else root.price
 
-    lower = upper  # the lowest bound of any leaf
-    stack = _split_case(reduced_status, start_price, first_column)
+    halves = _split_case(reduced_status, start_price, split_column)
+    cases = [root_case, *_bound_cases_depth_first(solver, halves, max_cases=max_nodes - 1, deadline=deadline)]
+
+    lowest_leaf_bound = min(case.bound for case in cases if case.split_column is None)
+    return _build_certificate(cases, reduced_problem, scale), lowest_leaf_bound, len(cases)
+
+
+def _bound_cases_depth_first(
+    solver: _CaseSolver, first_cases: list[tuple[SiteStatus, Ints]], *, max_cases: int, deadline: float | None
+) -> list[_BoundedCase]:
+    """Bound some cases and all those into which they are split, and return them in preorder."""
+    cases: list[_BoundedCase] = []
+    stack = list(first_cases)
     while stack:
         status, parent_price = stack.pop()
         # Every case that waits on the stack must still go into the certificate, so it counts against the limit too.
-        case_count = len(branches) + len(stack)
-        if case_count >= max_nodes or _has_passed(deadline):
+        case_count = len(cases) + len(stack)
+        if case_count >= max_cases or _has_passed(deadline):
             case = solver.bound_as_leaf(status, parent_price)
         else:
             case = solver.bound_by_ascent(status, parent_price)
 
-        prices.append(case.price)
-        if case.split_column is None:
-            branches.append(_LEAF)
-            lower = min(lower, case.bound)
-        else:
-            branches.append(int(site_number_by_column[case.split_column]))
+        cases.append(case)
+        if case.split_column is not None:
             stack += _split_case(case.status, case.price, case.split_column)
+    return cases
 
-    return Certificate(scale, np.array(branches), np.array(prices)), lower, len(branches)
+
+def _build_certificate(cases: list[_BoundedCase], problem: MedianProblem, scale: int) -> Certificate:
+    # The certificate names a site by the caller's number for it, which stays the same when columns are left out.
+    site_number_by_column = problem.sites
+    branches = [_LEAF if case.split_column is None else int(site_number_by_column[case.split_column]) for case in cases]
+    return Certificate(scale, np.array(branches), np.array([case.price for case in cases]))
 
 
 def _has_passed(deadline: float | None) -> bool:

@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import ctypes
 from dataclasses import dataclass
+from typing import NamedTuple
 
 import numpy as np
 from numpy.typing import NDArray
@@ -208,6 +209,56 @@ def _build_initial_result(price: Ints, *, site_count: int, upper: int) -> Ascent
     )
 
 
+class _Round(NamedTuple):
+    """What one set of prices gives."""
+
+    scaled_price: Ints
+    scaled_earn: Ints
+    scaled_bound: int
+    picked_sites: Ints
+    plan_cost: int  # the real cost of `picked_sites`, which is an upper bound
+    subgradient: Ints
+
+
+def _evaluate_prices(problem: MedianProblem, status: SiteStatus, scaled_cost: Ints, scaled_price: Ints) -> _Round:
+    open_sites = np.flatnonzero(status == IN)
+    free_sites = np.flatnonzero(status == FREE)
+    missing_count = problem.p - len(open_sites)
+
+    # A site's `earn` is the sum of min(0, cost - price) over the demands. The lower it is, the better the site.
+    scaled_earn = np.minimum(scaled_cost - scaled_price[:, None], 0).sum(axis=0)  # (m,)
+    cheapest_first = free_sites[np.lexsort((free_sites, scaled_earn[free_sites]))]  # ties by site number
+    picked_sites = np.sort(np.concatenate([open_sites, cheapest_first[:missing_count]]))
+
+    # A picked site serves a demand that offers more than it costs. Each demand should be served once:
+    # the price of an unserved one has to rise, and that of one served several times to fall.
+    times_served = (scaled_cost[:, picked_sites] < scaled_price[:, None]).sum(axis=1)  # (n,)
+
+    return _Round(
+        scaled_price=scaled_price,
+        scaled_earn=scaled_earn,
+        scaled_bound=int(scaled_price.sum()) + int(scaled_earn[picked_sites].sum()),
+        picked_sites=picked_sites,
+        plan_cost=int(problem.cost[:, picked_sites].min(axis=1).sum()),
+        subgradient=1 - times_served,
+    )
+
+
+def _keep_improvements(best: AscentResult, this_round: _Round) -> None:
+    # A moving average of how often each site is picked. Only the caller uses it, to choose a site to branch on.
+    best.often *= 0.95
+    best.often[this_round.picked_sites] += 0.05
+
+    if this_round.plan_cost < best.upper:
+        best.upper = this_round.plan_cost
+        best.chosen = this_round.picked_sites
+
+    if this_round.scaled_bound > best.bound:
+        best.bound = this_round.scaled_bound
+        best.price = this_round.scaled_price.copy()
+        best.earn = this_round.scaled_earn
+
+
 def _run_subgradient_ascent_numpy(
     problem: MedianProblem, status: SiteStatus, price: Ints, steps: SubgradientSettings, *, upper: int, scale: int
 ) -> AscentResult:
@@ -216,46 +267,21 @@ def _run_subgradient_ascent_numpy(
     Each round picks the cheapest sites at `round_price`, keeps in `best` whatever improves on it, and moves the prices
     one step. Prices, `earn` and bounds are multiplied by `scale`; `cost` and `upper` are not.
     """
-    cost = problem.cost
+    demand_count, site_count = problem.cost.shape
     scaled_cost = problem.cost * scale
-    open_sites = np.flatnonzero(status == IN)
-    free_sites = np.flatnonzero(status == FREE)
-    missing_count = problem.p - len(open_sites)
 
     round_price = price.astype(np.int64).copy()
-    best = _build_initial_result(round_price, site_count=cost.shape[1], upper=upper)
-    direction = np.zeros(len(cost))  # in which the prices last moved
+    best = _build_initial_result(round_price, site_count=site_count, upper=upper)
+    direction = np.zeros(demand_count)  # in which the prices last moved
     theta = steps.theta  # scales the length of a step
     stalled_rounds = 0  # since the bound last rose noticeably
     for _ in range(steps.rounds):
-        # A site's `earn` is the sum of min(0, cost - price) over the demands. The lower it is, the better the site.
-        earn = np.minimum(scaled_cost - round_price[:, None], 0).sum(axis=0)  # (m,)
-        cheapest_first = free_sites[np.lexsort((free_sites, earn[free_sites]))]  # ties by site number
-        picked_sites = np.sort(np.concatenate([open_sites, cheapest_first[:missing_count]]))
-        round_bound = int(round_price.sum()) + int(earn[picked_sites].sum())
+        this_round = _evaluate_prices(problem, status, scaled_cost, round_price)
+        subgradient = this_round.subgradient
 
-        # A moving average of how often each site is picked. Only the caller uses it, to choose a site to branch on.
-        best.often *= 0.95
-        best.often[picked_sites] += 0.05
-
-        # The picked sites are also a plan, whose real cost is an upper bound.
-        picked_cost = cost[:, picked_sites]  # (n, p)
-        plan_cost = int(picked_cost.min(axis=1).sum())
-        if plan_cost < best.upper:
-            best.upper = plan_cost
-            best.chosen = picked_sites
-
-        # A picked site serves a demand that offers more than it costs. Each demand should be served once:
-        # the price of an unserved one has to rise, and that of one served several times to fall.
-        times_served = (picked_cost * scale < round_price[:, None]).sum(axis=1)  # (n,)
-        subgradient = 1 - times_served
-
-        has_progressed = round_bound > best.bound + _MIN_RELATIVE_PROGRESS * abs(best.bound)
+        has_progressed = this_round.scaled_bound > best.bound + _MIN_RELATIVE_PROGRESS * abs(best.bound)
         stalled_rounds = 0 if has_progressed else stalled_rounds + 1
-        if round_bound > best.bound:
-            best.bound = round_bound
-            best.price = round_price.copy()
-            best.earn = earn
+        _keep_improvements(best, this_round)
 
         # Costs are whole numbers, so any bound above `upper - 1` shows that no plan is cheaper than `upper`.
         is_proven_optimal = best.bound > (best.upper - 1) * scale
@@ -269,17 +295,17 @@ def _run_subgradient_ascent_numpy(
             if theta < steps.theta_end:
                 break
             round_price = best.price.copy()
-            direction = np.zeros(len(cost))
+            direction = np.zeros(demand_count)
             continue
 
         direction = subgradient + _MOMENTUM * direction
         # If the momentum leads downhill, drop it. The next round, at the same prices, follows the subgradient alone.
         if float(direction @ subgradient) <= 0:
-            direction = np.zeros(len(cost))
+            direction = np.zeros(demand_count)
             continue
 
         # Polyak's step size: the gap between the best plan and this bound, over the squared length of the direction.
-        scaled_gap = best.upper * scale - round_bound
+        scaled_gap = best.upper * scale - this_round.scaled_bound
         step = theta * scaled_gap / float(direction @ direction)
         round_price = np.maximum(round_price + np.rint(step * direction).astype(np.int64), 0)
 

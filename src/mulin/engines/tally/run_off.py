@@ -43,8 +43,8 @@ def _select_standing_names(
     tied_seats = result.tied_seats[post.key]
     tied_names = {outcome.name for outcome in outcomes if outcome.tied}
 
-    # For the seats kept for women, the best women stand. If a woman is among the tied, this step picks nobody, and any
-    # kept seat that is not tied is treated as unrestricted here.
+    # For the seats kept for women, the best women stand. A kept seat for which women are tied is one of `tied_seats`
+    # too, and must not be subtracted twice. So if a woman is among the tied, no seat is counted as kept.
     is_woman_tied = any(name in women for name in tied_names)
     womens_seats = 0 if is_woman_tied else kept_for_women
     contending_women = [outcome for outcome in contenders if outcome.name in women]
