@@ -21,7 +21,8 @@ from mulin.apps.sharing.desk import counter
 from mulin.apps.sharing.models import Copy, Item, Loan
 from mulin.apps.sharing.queries import scanning
 from mulin.core.access.models import Look
-from mulin.core.people.actions import record_departure
+from mulin.core.dates import to_local_date
+from mulin.core.people.actions import record_consent, record_departure, withdraw_consent
 from mulin.core.records import tasks
 from tests.apps.sharing.station_setup import DAY, Town, get_card_number, is_register_consistent, sign_in_with_card
 from tests.browsers import signed_in
@@ -201,6 +202,24 @@ def test_labels_can_be_scanned(town: Town, desk: Desk) -> None:
     scanned_barcodes = scanning.read_barcodes_from_photo(rendering.stdout)
 
     assert set(scanned_barcodes) == set(Copy.objects.values_list("barcode", flat=True))
+
+
+def test_late_list_leaves_out_the_number_of_a_borrower_who_withdrew_consent_to_calls(town: Town) -> None:
+    wang = town.world.wang
+    town.lend(town.add_item("老街", town.village), wang)
+    record_consent(person=wang, purpose="contact", wording="可以打电话", **town.how)
+    withdraw_consent(person=wang, purpose="contact", **town.how)
+    Loan.objects.update(due_on=to_local_date(town.now - DAY))
+    worker = signed_in("yx-worker", "worker", town.world.yx)
+    path = reverse("sharing:sheet", args=[town.village.uuid, "late"])
+
+    sheet = extract_pdf_text(worker.get(path).content)
+
+    assert wang.phone not in sheet
+    assert "王桂芳已撤回" in sheet
+
+    record_consent(person=wang, purpose="contact", wording="可以打电话", **town.how)
+    assert wang.phone in extract_pdf_text(worker.get(path).content)
 
 
 def test_borrower_who_moved_away_is_on_the_late_list_and_hidden_from_neighbours(town: Town, desk: Desk) -> None:

@@ -165,6 +165,31 @@ def test_phone_number_is_hidden_after_contact_consent_is_withdrawn(world: World)
     assert Look.objects.count() == look_count
 
 
+def test_number_of_a_representative_who_withdrew_consent_to_calls_is_hidden(world: World) -> None:
+    now = timezone.now()
+    world.li.phone = ""
+    world.li.save(update_fields=["phone"])
+    speaker = Speaker(person=world.li, through=world.wang)
+    slip = intake.record_voice(
+        by=world.worker, now=now, words=WORDS, channel="counter", place=world.door, speaker=speaker
+    )
+    worker = signed_in("gh-worker", "worker", world.gh)
+    url = f"/desk/phone/{slip.voice.thread.number}/"
+    assert world.wang.phone in worker.post(url).text
+
+    people.record_consent(person=world.wang, purpose="contact", wording="可以打", by=world.worker, now=now)
+    people.withdraw_consent(person=world.wang, purpose="contact", by=world.worker, now=now)
+
+    page = worker.post(url, follow=True).text
+    assert world.wang.phone not in page
+    assert "王桂芳已撤回电话联系授权" in page
+
+    # The speaker's own number does not depend on the representative's consent.
+    world.li.phone = "00000001002"
+    world.li.save(update_fields=["phone"])
+    assert "00000001002" in worker.post(url).text
+
+
 def test_worker_can_call_the_speaker_of_a_waiting_voice_and_return_to_it(world: World) -> None:
     voice = record_voice(world, world.wang, public=False)
     worker = signed_in("gh-worker", "worker", world.gh)

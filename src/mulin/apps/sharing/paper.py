@@ -20,6 +20,7 @@ from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date, is_english_active
 from mulin.core.people.models import Person
+from mulin.core.people.queries import get_phone_for_calls
 from mulin.core.places import opening_hours
 from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict, get_community_title
@@ -47,12 +48,22 @@ def _render_list_pdf(
     return render_pdf_response("list", sheet, file=file, place_path=station.place_path, discloses=discloses)
 
 
+def _describe_borrower_phone(person: Person, now: datetime) -> str:
+    """Return the number to call, or why there is none."""
+    if not person.phone:
+        return _("未留电话")
+
+    withdrawal_note = _("%(name)s已撤回电话联系授权，号码不再显示。如本人重新同意，请先登记授权。")
+    return get_phone_for_calls(person, now=now) or withdrawal_note % {"name": person.name}
+
+
 def render_overdue_list(station: Station, viewer: Viewer, now: datetime) -> HttpResponse:
     """Render the PDF of overdue loans, one row per borrower; only a worker's copy has telephone numbers."""
     is_overdue = loans.build_overdue_filter(to_local_date(now))
     overdue_loans = gate.filter_visible(Loan.objects.filter(is_overdue, station=station), viewer, "desk")
+    overdue_loans = overdue_loans.select_related("item", "person").prefetch_related("person__consents")
     loans_by_person: dict[Person, list[Loan]] = {}
-    for loan in overdue_loans.select_related("item", "person").order_by("due_on", "pk")[:MOST_ROWS]:
+    for loan in overdue_loans.order_by("due_on", "pk")[:MOST_ROWS]:
         if loan.person:
             loans_by_person.setdefault(loan.person, []).append(loan)
 
@@ -62,9 +73,7 @@ def render_overdue_list(station: Station, viewer: Viewer, now: datetime) -> Http
     for person, person_loans in loans_by_person.items():
         left_remark = _("（已不在本地居住）") if person.left_on else ""
         borrower = " ".join([person.name, get_community_title(person.place_path), left_remark])
-        phone = ""
-        if shows_phones:
-            phone = person.phone or _("未留电话")
+        phone = _describe_borrower_phone(person, now) if shows_phones else ""
         titles = " ".join(str(loan.item) for loan in person_loans)[:_LONGEST_TITLES_CELL]
         earliest_due_day = format_short_date(person_loans[0].due_on)
         table.append((borrower, phone, titles, earliest_due_day, ""))  # the last column is filled in by hand

@@ -40,10 +40,16 @@ BACK_TO_NEXT = "next"  # as `back`: the worker rings one speaker after the other
 def _find_reason_not_to_call(voice: Voice) -> str:
     """Return why a speaker's phone number is withheld, or "" if the speaker may be called."""
     number = voice.thread.number
-    if voice.speaker and people.has_withdrawn_consent(
-        voice.speaker, Purpose.CONTACT, now=timezone.now(), subject=number
-    ):
+    now = timezone.now()
+    if voice.speaker and people.has_withdrawn_consent(voice.speaker, Purpose.CONTACT, now=now, subject=number):
         return _("本人已撤回电话联系的授权，请上门或等本人来访时回访。")
+
+    # A speaker without a number is called through the person who spoke for them.
+    has_own_number = bool(voice.speaker_phone or (voice.speaker and voice.speaker.phone))
+    representative = None if has_own_number else voice.spoken_by
+    if representative and people.has_withdrawn_consent(representative, Purpose.CONTACT, now=now, subject=number):
+        message = _("%(name)s已撤回电话联系授权，号码不再显示。如本人重新同意，请先登记授权。")
+        return message % {"name": representative.name}
 
     speakers = map_voices_to_people([voice])[voice.pk]
     if speakers and all(person.left_on for person in speakers):
