@@ -9,7 +9,18 @@ from enum import StrEnum
 from django.utils.translation import gettext_noop
 
 RECEIVED = gettext_noop("已领取")
-_LEADING_NEGATION = re.compile(r"^(?:不需?[要用]|无|没|未|暂不|暂无)")
+_CLAUSE_BREAK = re.compile("[，,；;。]|但是?")
+_LEADING_NEGATION = re.compile(
+    r"""
+    (?:暂时?|目前|现在|已经?|尚|并|均)*  # adverbs such as "at present" may come first
+    (?:
+        不[再太]?(?:需|要|用|必|存在)  # 不 alone denies nothing, as 不舒服 and 不合格 report trouble
+        | 无(?!法)  # 无法 ("unable to") reports trouble too
+        | 没 | 未 | 暂不
+    )
+    """,
+    re.VERBOSE,
+)
 _HELP_WORDS = re.compile("帮助|帮忙|不舒服")
 _FAULT_WORDS = re.compile("隐患|故障|损坏|不合格")
 
@@ -30,11 +41,14 @@ def find_consequence(option: str) -> Consequence | None:
     """
     if option == RECEIVED:
         return Consequence.RECEIPT
-    if _LEADING_NEGATION.match(option):
-        return None
-    if _HELP_WORDS.search(option):
+
+    # A negation covers only its own clause: 不需送医，需要帮助 ("no doctor needed, help needed") asks for help.
+    clauses = [clause.strip() for clause in _CLAUSE_BREAK.split(option)]
+    affirmed_text = " ".join(clause for clause in clauses if not _LEADING_NEGATION.match(clause))
+
+    if _HELP_WORDS.search(affirmed_text):
         return Consequence.HELP
-    return Consequence.FAULT if _FAULT_WORDS.search(option) else None
+    return Consequence.FAULT if _FAULT_WORDS.search(affirmed_text) else None
 
 
 def collect_consequences(options: Iterable[str]) -> set[Consequence]:

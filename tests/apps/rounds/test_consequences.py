@@ -1,0 +1,52 @@
+"""What the wording of an option that a worker wrote sets off."""
+
+from __future__ import annotations
+
+import pytest
+
+from mulin.apps.rounds.rules.consequences import find_consequence
+
+
+@pytest.mark.parametrize(
+    "option",
+    [
+        "不需帮助",
+        "不需要帮助",
+        "不用帮忙",
+        "不要帮忙",
+        "不必帮忙",
+        "不再需要帮助",
+        "暂不需要帮助",
+        "暂时不需要帮助",
+        "还好，不需帮助",
+        "没有不舒服",
+        "不存在隐患",
+        "暂无隐患",
+        "目前无隐患",
+        "未发现明显隐患",
+        "无故障、损坏",
+    ],
+)
+def test_a_denial_sets_off_nothing(option: str) -> None:
+    assert find_consequence(option) is None
+
+
+@pytest.mark.parametrize(
+    ("option", "consequence"),
+    [
+        ("不舒服", "help"),
+        ("目前需要帮助", "help"),
+        ("不能自理需要帮助", "help"),
+        ("目前无法自理需要帮助", "help"),
+        ("不需送医，需要帮助", "help"),
+        ("不需送医但需要帮助", "help"),
+        ("无人照顾，需要帮助", "help"),
+        ("有隐患，需要帮助", "help"),
+        ("不合格", "fault"),
+        ("存在隐患", "fault"),
+        ("已损坏", "fault"),
+        ("不需帮助，有隐患", "fault"),
+    ],
+)
+def test_what_is_not_denied_has_its_consequence(option: str, consequence: str) -> None:
+    assert find_consequence(option) == consequence
