@@ -191,6 +191,32 @@ def test_moving_back_after_a_real_departure_does_not_restore_the_sign_up(world, 
     assert read_pending_notices(leaver) == ""
 
 
+@pytest.mark.parametrize("told", [False, True])
+def test_moving_back_does_not_retract_the_news_that_a_shift_is_open(world, people, told):
+    course = Class(world.gh, helpers=1, leader=world.li)
+    sign_ups.sign_up_helpers(order=1, people=[people[0]], **course.build_arguments())
+    mark_departed(world, people[0])
+    if told:
+        mark_all_notices_told(world, at_day_hour(2, 9.5))
+
+    move_person(person=people[0], to=world.door, by=world.worker, now=at_day_hour(2, 10))
+
+    assert SignUp.objects.get(person=people[0]).state == "gone"
+    assert "仍会参加" not in read_pending_notices(world.li)
+    assert ("需安排替补" in read_pending_notices(world.li)) is not told
+
+
+def test_news_that_a_shift_is_open_is_retracted_after_a_mistake(world, people):
+    course = Class(world.gh, helpers=1, leader=world.li)
+    sign_ups.sign_up_helpers(order=1, people=[people[0]], **course.build_arguments())
+    mark_departed(world, people[0])
+    mark_all_notices_told(world, at_day_hour(2, 9.5))
+
+    undo_mark_departed(world, people[0])
+
+    assert "该志愿者仍会参加" in read_pending_notices(world.li)
+
+
 @pytest.mark.parametrize("filled", [False, True])
 def test_returner_gets_the_shift_back_unless_it_was_filled(world, people, filled):
     returner, stand_in = people[:2]

@@ -123,7 +123,7 @@ def _has_signed_up_again(sign_up: SignUp) -> bool:
 def _prevent_retraction(work: DepartureUndoContext, *, subject: str) -> None:
     """Record that what people were told about `subject`, such as "a helper has left", is still true.
 
-    After an undo, everybody who received one of the departure's notices is normally told that it was a mistake.
+    After a mistaken departure, everybody who received one of its notices is normally told that it was wrong.
     """
     work.replaced.add(subject)
 
@@ -166,7 +166,7 @@ def _restore_sign_ups(work: DepartureUndoContext) -> None:
             if work.mistake and not _has_signed_up_again(sign_up):
                 _restore_and_report_sign_up(work, locked, sign_up, former_state, open_offer_ids)
             else:
-                # Somebody who has signed up again does take part, so the news that they left is still retracted.
+                # After a mistake, the news that they left is still retracted, as they have signed up again.
                 private_notices.cancel_pending_private_notices([format_sign_up_reference(sign_up)], now=work.now)
 
             # A person who takes part again is no leaver, and keeps the unsent notices about the activity's dates.

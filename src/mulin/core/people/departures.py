@@ -119,8 +119,8 @@ def correct_departure(person: Person, *, died: bool, by: Viewer, now: datetime) 
 def undo_departures(rows: QuerySet[Departure], *, by: Viewer, now: datetime, mistake: bool = True) -> list[str]:
     """Restore what these departures ended, and return sentences about what could not be restored.
 
-    Without `mistake` the person really was away: only handlers with `returns` are undone, and successors
-    are still sought.
+    Without `mistake` the person really was away: only handlers with `returns` are undone, successors
+    are still sought, and the news of the departure is not retracted.
     """
     warnings: list[str] = []
     # Newest first, because each departure's steps hold the values that the one before left.
@@ -142,8 +142,9 @@ def undo_departures(rows: QuerySet[Departure], *, by: Viewer, now: datetime, mis
             )
             undo = handler.undo or DepartureUndoContext.restore_updated_rows
             undo(context)
-            # `undo` has put into `context.replaced` the subjects of those notifications that still hold.
-            _retract_notifications(undo_data[name][NEWS], context.replaced, now)
+            if mistake:
+                # `undo` has put into `context.replaced` the subjects of those notifications that still hold.
+                _retract_notifications(undo_data[name][NEWS], context.replaced, now)
 
         if mistake:
             departure.vacancies.all().delete()
