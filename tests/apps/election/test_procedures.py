@@ -73,6 +73,18 @@ def test_a_running_election_keeps_its_copy_and_the_next_takes_the_new_rules(worl
     assert "施行日期未核对" not in page
 
 
+def test_a_second_change_by_a_community_keeps_its_first(world):
+    secretary = signed_in("gh-worker", "secretary", world.gh)
+    post_rule_change(secretary, COMMUNITY_RULES_URL, "居民会议", list_days=25)
+
+    response = post_rule_change(secretary, COMMUNITY_RULES_URL, "居民公约", proxies=2)
+
+    assert response.status_code == 302
+    rules = get_rules_in_force("residents", timezone.localdate(), world.gh.path)
+    assert (rules.list_days, rules.proxies) == (25, 2)
+    assert (rules.sources["list_days"], rules.sources["proxies"]) == ("居民会议", "居民公约")
+
+
 def test_what_the_office_has_set_binds_a_community(world, office):
     """A rule binds a community if the law or the office has set it, and the community may then only tighten it.
 

@@ -1,7 +1,7 @@
 """The registry of kinds of versioned rules, which share the model, pages and form of meeting procedures.
 
-A rules object is one version of a set of rules. It is a frozen dataclass with `code`, `starts_on`, `held_in`,
-`sources`, `name`, `source(name)` and `facts()`. A "figure" is one of its values, such as the days of notice.
+A rules object (`VersionedRules`) is one version of a set of rules. A "figure" is one of its values, such as the days of
+notice.
 
 An app's first version is shipped in its code and has no database row. Later versions are `ProcedureVersion` rows, like
 those of meeting procedures, but with the column `kind` (the kind of meeting) left empty.
@@ -10,8 +10,9 @@ those of meeting procedures, but with the column `kind` (the kind of meeting) le
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass
-from typing import Any
+from dataclasses import Field, dataclass
+from datetime import date
+from typing import Any, ClassVar, Protocol
 
 from django import forms
 from django.utils.functional import Promise
@@ -22,13 +23,42 @@ from mulin.core.meetings.rules.shipped_procedures import SHIPPED
 from mulin.core.registry import Registry
 
 
+class VersionedRules(Protocol):
+    """One version of a set of rules of any kind: a frozen dataclass with a field for each figure."""
+
+    __dataclass_fields__: ClassVar[dict[str, Field[Any]]]  # `dataclasses.replace` requires this
+
+    @property
+    def code(self) -> str:
+        """Return the code that all versions of these rules share."""
+
+    @property
+    def name(self) -> str:
+        """Return the title in the active language."""
+
+    @property
+    def starts_on(self) -> date:
+        """Return the first day of this version."""
+
+    @property
+    def held_in(self) -> str:
+        """Return "community" or "village" if the rules are only for that kind of place, or else an empty string."""
+
+    @property
+    def sources(self) -> Mapping[str, str]:
+        """Return the legal or other basis of each figure that has one, by the figure's name."""
+
+    def facts(self) -> dict[str, Any]:
+        """Return the figures by name, as JSON values."""
+
+
 @dataclass(frozen=True)
 class RuleKind:
     """The functions that read, display and validate one kind of versioned rules, such as meeting procedures."""
 
-    shipped: Mapping[str, Any]  # the built-in rules by code; no other kind may use these codes
+    shipped: Mapping[str, VersionedRules]  # the built-in rules by code; no other kind may use these codes
     # `read(facts, sources)` builds a rules object from its figures and the basis of each, both by the figure's name.
-    read: Callable[[Mapping[str, Any], Mapping[str, str]], Any]
+    read: Callable[[Mapping[str, Any], Mapping[str, str]], VersionedRules]
     # `figures(rules, earlier_versions)` lists the figures of a version for display.
     figures: Callable[[Any, Sequence[Any]], Iterable[procedure_text.ProcedureFigure]]
     in_short: Callable[[Any], str]  # summarises a version

@@ -3,9 +3,9 @@
 No register entry is written: each version records who set it and when. A meeting or an election keeps
 the rules it began with, which are copied into its entry.
 
-A set of rules is a frozen dataclass: a `Procedure`, or an app's own class, which is why it is typed `Any`. Each of its
-adjustable attributes, such as `quorum`, is a figure, and `sources` names the authority for each figure. The rules come
-in three layers: those shipped with Mulin, the sub-district's ("street") versions, and a community's override.
+A set of rules (`VersionedRules`) is a `Procedure`, or an instance of an app's own class. Each of its adjustable
+attributes, such as `quorum`, is a figure, and `sources` names the authority for each figure. The rules come in three
+layers: those shipped with Mulin, the sub-district's ("street") versions, and a community's override.
 """
 
 from __future__ import annotations
@@ -35,6 +35,7 @@ from mulin.core.meetings.queries.procedures import (
     get_rules_in_force,
     list_rule_versions,
 )
+from mulin.core.meetings.rule_kinds import VersionedRules
 from mulin.core.meetings.rules import Procedure
 from mulin.core.meetings.rules.laws import parse_citation
 from mulin.core.meetings.rules.legal_limits import is_laxer_than_law
@@ -65,7 +66,7 @@ def _clean_basis_for_rule_change(source: str, starts_on: date, now: datetime) ->
     return source
 
 
-def _refuse_rules_laxer_than_law(superior_rules: Any, changed_figures: Mapping[str, Any]) -> None:
+def _refuse_rules_laxer_than_law(superior_rules: VersionedRules, changed_figures: Mapping[str, Any]) -> None:
     """Refuse a figure that is laxer than in `superior_rules`: the shipped law, or the sub-district's rules."""
     kind = rule_kinds.get_rule_kind(superior_rules.code)
     for rule in kind.figures(superior_rules, ()):
@@ -74,9 +75,9 @@ def _refuse_rules_laxer_than_law(superior_rules: Any, changed_figures: Mapping[s
             raise Refusal(message % {"title": rule.title, "source": rule.source, "words": rule.words})
 
 
-def _require_newest_rules(code: str) -> Any:
+def _require_newest_rules(code: str) -> VersionedRules:
     """Return the version that starts last, which may be an app's shipped rules; raise 404 for an unknown code."""
-    versions_newest_first = list_rule_versions(code)
+    versions_newest_first: list[VersionedRules] = list_rule_versions(code)
     if not versions_newest_first:
         raise Http404
     return versions_newest_first[0]
@@ -88,8 +89,8 @@ def _is_used_by_a_meeting(code: str, versions: Iterable[ProcedureVersion]) -> bo
 
 
 def _build_changed_rules(
-    code: str, newest_rules: Any, figures: Mapping[str, Any], *, starts_on: date, source: str
-) -> Any:
+    code: str, newest_rules: VersionedRules, figures: Mapping[str, Any], *, starts_on: date, source: str
+) -> VersionedRules:
     """Return the newest rules with other figures and another start; refuse them if nothing changes or they are lax."""
     changed_figures = {name: value for name, value in figures.items() if getattr(newest_rules, name) != value}
     brings_start_forward = starts_on < newest_rules.starts_on  # a change too, even with the same figures
@@ -106,7 +107,7 @@ def _build_changed_rules(
 
 def create_procedure_version(
     *, code: str, figures: Mapping[str, Any], starts_on: date, source: str, by: Viewer, now: datetime
-) -> Any:
+) -> VersionedRules:
     """Change the numeric rules (quorum, periods) of a meeting procedure or of an app, from a given day on.
 
     Each changed figure gets the new source. The version builds on the newest one, and replaces those that start on or
@@ -161,7 +162,7 @@ def _require_valid_local_override(street_rules: Procedure, place: Place, figures
         raise Refusal(_("此类会议按到场人数计算法定人数，社区不能自行增设委托参会。"))
 
 
-def _read_override_sources_in_force(override: LocalFigures | None, local_rules: Any) -> dict[str, str]:
+def _read_override_sources_in_force(override: LocalFigures | None, local_rules: VersionedRules) -> dict[str, str]:
     """Return the source of each figure of a community's override, leaving out those that no longer hold.
 
     For example, a community chose 5 days' notice, and the sub-district later demands 7. `local_rules`, the rules that
@@ -169,12 +170,13 @@ def _read_override_sources_in_force(override: LocalFigures | None, local_rules: 
     `local_rules` has the source that the override stored for it.
     """
     sources = json.loads(override.sources) if override else {}
-    return {name: source for name, source in sources.items() if local_rules.source(name) == source}
+    return {name: source for name, source in sources.items() if local_rules.sources.get(name) == source}
 
 
-def _collect_differing_figures(community_rules: Any, street_rules: Any, names: Iterable[str]) -> dict[str, Any]:
+def _collect_differing_figures(
+    community_rules: VersionedRules, street_rules: VersionedRules, names: Iterable[str]
+) -> dict[str, Any]:
     """Return the community's value of each named figure that differs from the sub-district's, ready for JSON."""
-    # `facts()` returns all figures of a set of rules by name, as JSON values.
     community_figures = community_rules.facts()
     street_figures = street_rules.facts()
     return {name: community_figures[name] for name in names if community_figures[name] != street_figures[name]}
@@ -183,8 +185,8 @@ def _collect_differing_figures(community_rules: Any, street_rules: Any, names: I
 def _build_override_columns(
     last_override: LocalFigures | None,
     *,
-    local_rules: Any,
-    street_rules: Any,
+    local_rules: VersionedRules,
+    street_rules: VersionedRules,
     changed_figures: Mapping[str, Any],
     source: str,
 ) -> dict[str, str]:
@@ -204,7 +206,7 @@ def _build_override_columns(
 
 def override_procedure_locally(
     *, code: str, place: Place, figures: Mapping[str, Any], starts_on: date, source: str, by: Viewer, now: datetime
-) -> Any:
+) -> VersionedRules:
     """Give one community its own values for a meeting procedure's rules, from a given day on.
 
     A figure set back to the sub-district's value follows the sub-district again. The community's rows from that day

@@ -83,7 +83,7 @@ class ProcedureForm(forms.Form):
         help_text=_("填写相关规定或会议决定，将显示在修改的条目旁"),
     )
 
-    def __init__(self, *args: Any, procedure: Any, **kwargs: Any) -> None:
+    def __init__(self, *args: Any, procedure: rule_kinds.VersionedRules, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         build_app_fields = rule_kinds.get_rule_kind(procedure.code).fields
         if build_app_fields:

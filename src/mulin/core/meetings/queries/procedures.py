@@ -13,7 +13,7 @@ from __future__ import annotations
 import json
 from dataclasses import replace
 from datetime import date
-from typing import Any
+from typing import Any, TypeVar
 
 from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
@@ -21,11 +21,14 @@ from django.utils.translation import gettext as _
 from mulin import canon
 from mulin.core.meetings import rule_kinds
 from mulin.core.meetings.models import LocalFigures, ProcedureVersion
+from mulin.core.meetings.rule_kinds import VersionedRules
 from mulin.core.meetings.rules import Procedure
 from mulin.core.refusals import Refusal
 
+_Rules = TypeVar("_Rules", bound=VersionedRules)
 
-def build_procedure_columns(rules: Any) -> dict[str, Any]:
+
+def build_procedure_columns(rules: VersionedRules) -> dict[str, Any]:
     """Return the `ProcedureVersion` column values for a set of rules."""
     facts = {name: value for name, value in rules.facts().items() if name != "sources"}
     return {
@@ -42,7 +45,7 @@ def parse_procedure_row(row: ProcedureVersion) -> Any:
     return rule_kinds.get_rule_kind(row.code).read(json.loads(row.facts), json.loads(row.sources))
 
 
-def apply_community_rule_overrides(street_rules: Any, override: LocalFigures | None) -> Any:
+def apply_community_rule_overrides(street_rules: _Rules, override: LocalFigures | None) -> _Rules:
     """Return rules with a community's overrides, dropping any that a stricter law or sub-district rule voids."""
     if override is None:
         return street_rules
@@ -81,7 +84,7 @@ def _list_meeting_procedure_versions_in_force(day: date) -> QuerySet[ProcedureVe
     return _list_procedure_versions_in_force(day).exclude(kind="")
 
 
-def pick_rule_version_for_day(versions: list[Any], day: date) -> Any:
+def pick_rule_version_for_day(versions: list[_Rules], day: date) -> _Rules:
     """Return the first of the versions, given newest first, that has begun by a day; else the oldest."""
     return next((version for version in versions if version.starts_on <= day), versions[-1])
 
@@ -130,7 +133,7 @@ def list_procedures_in_force(day: date, path: str = "") -> list[Procedure]:
     ]
 
 
-def list_app_rules_in_force(kind: rule_kinds.RuleKind, day: date, path: str = "") -> list[Any]:
+def list_app_rules_in_force(kind: rule_kinds.RuleKind, day: date, path: str = "") -> list[VersionedRules]:
     """List an app's dated rules in force on a day; given a community's path, with that community's overrides."""
     rules_by_code = dict(kind.shipped)
     for version in _list_procedure_versions_in_force(day).filter(code__in=kind.shipped):
@@ -183,8 +186,9 @@ def get_procedure_in_force(code: str, day: date, path: str = "") -> Procedure:
     return procedure
 
 
-def get_latest_local_rules(code: str, path: str, today: date) -> Any:
+def get_latest_local_rules(code: str, path: str, today: date) -> VersionedRules:
     """Return a community's latest rules, even if only planned, as the base for its next change."""
     override = LocalFigures.objects.filter(code=code, place__path=path).order_by("starts_on").last()
     day = max(today, override.starts_on) if override else today
-    return apply_community_rule_overrides(get_rules_in_force(code, day), override)
+    street_rules: VersionedRules = get_rules_in_force(code, day)
+    return apply_community_rule_overrides(street_rules, override)

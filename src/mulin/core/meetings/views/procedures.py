@@ -32,6 +32,7 @@ from mulin.core.meetings.queries.procedures import (
     list_rule_versions,
     pick_rule_version_for_day,
 )
+from mulin.core.meetings.rule_kinds import VersionedRules
 from mulin.core.meetings.rules.procedure import Procedure
 from mulin.core.meetings.rules.procedure_text import summarize_procedure
 from mulin.core.meetings.views.page_context import find_viewer_community
@@ -77,7 +78,7 @@ def list_procedures_page(request: Request) -> HttpResponse:
     return render(request, "meetings/procedures.html", {"groups": groups, "place": place, "others": app_groups})
 
 
-def _list_rule_versions_or_404(code: str, place: Place | None) -> list[Any]:
+def _list_rule_versions_or_404(code: str, place: Place | None) -> list[VersionedRules]:
     versions = list_rule_versions(code, place.path if place else "")
     if not versions or getattr(versions[0], "steps", None):  # one with `steps` is a sequence of other procedures
         raise Http404
@@ -112,9 +113,9 @@ def _add_sources_to_meeting_rules(meeting_rules: Procedure, version: Procedure) 
     return replace(meeting_rules, sources=matching_sources if is_same_edition else {})
 
 
-def _pair_versions_with_last_days(versions: list[Any]) -> list[tuple[Any, date | None]]:
+def _pair_versions_with_last_days(versions: list[VersionedRules]) -> list[tuple[VersionedRules, date | None]]:
     """Pair each version, newest first, with the day before the next one starts; the newest has no last day."""
-    pairs: list[tuple[Any, date | None]] = [(versions[0], None)]
+    pairs: list[tuple[VersionedRules, date | None]] = [(versions[0], None)]
     for later_version, version in pairwise(versions):
         pairs.append((version, later_version.starts_on - timedelta(days=1)))
     return pairs
@@ -182,7 +183,7 @@ def show_procedure_detail(request: Request, code: str) -> HttpResponse:
     return render(request, "meetings/procedure.html", context)
 
 
-def _serve_procedure_form(request: Request, procedure: Any, place: Place | None) -> HttpResponse:
+def _serve_procedure_form(request: Request, procedure: VersionedRules, place: Place | None) -> HttpResponse:
     now = timezone.now()
     by = request.viewer
     old_rules_note = rule_kinds.get_rule_kind(procedure.code).kept
