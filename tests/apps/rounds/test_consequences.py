@@ -25,6 +25,8 @@ from mulin.apps.rounds.rules.consequences import find_consequence
         "目前无隐患",
         "未发现明显隐患",
         "无故障、损坏",
+        "燃气无隐患",
+        "无隐患，线路未发现明显故障",
     ],
 )
 def test_a_denial_sets_off_nothing(option: str) -> None:
@@ -46,6 +48,7 @@ def test_a_denial_sets_off_nothing(option: str) -> None:
         ("存在隐患", "fault"),
         ("已损坏", "fault"),
         ("不需帮助，有隐患", "fault"),
+        ("燃气无隐患，线路有故障", "fault"),
     ],
 )
 def test_what_is_not_denied_has_its_consequence(option: str, consequence: str) -> None:

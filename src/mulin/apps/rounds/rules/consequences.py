@@ -23,6 +23,8 @@ _LEADING_NEGATION = re.compile(
 )
 _HELP_WORDS = re.compile("帮助|帮忙|不舒服")
 _FAULT_WORDS = re.compile("隐患|故障|损坏|不合格")
+# A fault that is denied after its subject: 燃气无隐患, 线路未发现明显故障.
+_DENIED_FAULT = re.compile("(?:无|没有|未发现|未见|不存在)(?:明显|任何|安全)*(?:隐患|故障|损坏)")
 
 
 class Consequence(StrEnum):
@@ -48,7 +50,9 @@ def find_consequence(option: str) -> Consequence | None:
 
     if _HELP_WORDS.search(affirmed_text):
         return Consequence.HELP
-    return Consequence.FAULT if _FAULT_WORDS.search(affirmed_text) else None
+
+    has_fault = _FAULT_WORDS.search(_DENIED_FAULT.sub(" ", affirmed_text))
+    return Consequence.FAULT if has_fault else None
 
 
 def collect_consequences(options: Iterable[str]) -> set[Consequence]:
