@@ -216,7 +216,7 @@ def test_late_list_leaves_out_the_number_of_a_borrower_who_withdrew_consent_to_c
     sheet = extract_pdf_text(worker.get(path).content)
 
     assert wang.phone not in sheet
-    assert "王桂芳已撤回" in sheet
+    assert "已撤回电话授权" in sheet
 
     record_consent(person=wang, purpose="contact", wording="可以打电话", **town.how)
     assert wang.phone in extract_pdf_text(worker.get(path).content)

@@ -53,8 +53,7 @@ def _describe_borrower_phone(person: Person, now: datetime) -> str:
     if not person.phone:
         return _("未留电话")
 
-    withdrawal_note = _("%(name)s已撤回电话联系授权，号码不再显示。如本人重新同意，请先登记授权。")
-    return get_phone_for_calls(person, now=now) or withdrawal_note % {"name": person.name}
+    return get_phone_for_calls(person, now=now) or _("已撤回电话授权")
 
 
 def render_overdue_list(station: Station, viewer: Viewer, now: datetime) -> HttpResponse:

@@ -57,8 +57,7 @@ def build_phone_cell(person: Person) -> Cell:
 
     phone = get_phone_for_calls(person, now=timezone.now())
     if not phone:
-        message = _("%(name)s已撤回电话联系授权，号码不再显示。如本人重新同意，请先登记授权。")
-        return Cell(message % {"name": person.name})
+        return Cell(_("已撤回电话授权"))
     return Cell(phone, href=f"tel:{phone}")
 
 
