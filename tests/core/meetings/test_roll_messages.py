@@ -53,6 +53,18 @@ def enlist(meeting_args, *people):
     )
 
 
+def test_pasted_guest_with_a_door_gets_the_telephone_alone(world, meeting_args):
+    worker = signed_in("gh-colleague", "secretary", world.gh)
+    names = "马兰 5-101 138 0000 1234 不在册\n王桂芳 3-201 13800001234"
+
+    response = worker.post(f"/desk/meetings/{meeting_args['number']}/roll/", {"names": names, "capacity": "resident"})
+
+    assert response.status_code == 302
+    guest, resident = (line.person for line in Listed.objects.order_by("pk"))
+    assert (guest.name, guest.phone) == ("马兰", "138 0000 1234")
+    assert resident == world.wang
+
+
 def test_somebody_unregistered_is_a_guest_who_hears_of_another_room(world, meeting_args):
     worker = signed_in("gh-colleague", "secretary", world.gh)
     roll_url = f"/desk/meetings/{meeting_args['number']}/roll/"

@@ -8,6 +8,7 @@ from django.utils import timezone
 from mulin.core.gate import SYSTEM
 from mulin.core.people import actions, guests, queries
 from mulin.core.people.models import DataRequest, Person
+from mulin.core.people.phone import split_off_phone
 from mulin.core.records import checks, tasks
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
@@ -23,6 +24,34 @@ def world(db):
 
 def get_or_create_guest(name="马兰", phone=PHONE, path="BG/GH/"):
     return guests.get_or_create_guest(name=name, phone=phone, place_path=path, now=timezone.now())
+
+
+@pytest.mark.parametrize(
+    ("typed", "name", "phone"),
+    [
+        ("王桂芳 3-201 13800001234", "王桂芳", "13800001234"),
+        ("王桂芳 3-201 138 0000 1234", "王桂芳", "138 0000 1234"),
+        ("王桂芳 12-3-1201 0571-88001234", "王桂芳", "0571-88001234"),
+        ("王桂芳 3幢201 13800001234", "王桂芳", "13800001234"),
+        ("王桂芳 13800001234 3-201", "王桂芳", "13800001234"),
+        ("王桂芳 13800001234 3幢201", "王桂芳", "13800001234"),
+        ("王桂芳 12-3-1201", "王桂芳 12-3-1201", ""),
+        ("马兰 +86 138-0000-1234", "马兰", "+86 138-0000-1234"),
+        ("马兰 86-138-0000-1234", "马兰", "86-138-0000-1234"),
+        ("马兰 86-138 0000 1234", "马兰", "86-138 0000 1234"),
+        ("马兰 +86 10-8800 1234", "马兰", "+86 10-8800 1234"),
+        ("马兰 0571 8800-1234", "马兰", "0571 8800-1234"),
+        ("李元138 0000 1234", "李元", "138 0000 1234"),
+        # A mistyped number stays whole, so that it is refused.
+        ("马兰 138 5712 345", "马兰", "138 5712 345"),
+    ],
+)
+def test_door_is_not_taken_into_a_telephone_number(typed, name, phone):
+    assert guests.split_name_and_phone(typed) == (name, phone)
+
+
+def test_door_stays_in_a_text_from_which_the_telephone_is_split_off():
+    assert split_off_phone("韩冬 3-201 13800001234") == ("韩冬 3-201", "13800001234")
 
 
 def test_guest_is_found_again_by_name_and_phone_but_not_by_name_alone(world):

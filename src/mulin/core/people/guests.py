@@ -26,7 +26,6 @@ from mulin.core.places.queries import get_community_path
 from mulin.core.registry import Registry
 
 LONGEST_NAME = 120
-_POSSIBLE_PHONE = re.compile(r"\+?\d[\d -]{5,}\d")
 _SEPARATORS = " ,，:：()（）"
 _activity_sources: Registry[str, Callable[[datetime], QuerySet[Any, Any]]] = Registry()
 _namesake_checks: Registry[str, Callable[[], QuerySet[Any, Any]]] = Registry()
@@ -53,15 +52,18 @@ class GuestDetails:
 def split_name_and_phone(typed: str) -> tuple[str, str]:
     """Split typed text into a name and the telephone number it contains, if any.
 
+    A text with a number also loses its door, which would otherwise become part of a guest's name.
+
     >>> split_name_and_phone("马兰 138 0000 1234"), split_name_and_phone("王桂芳 3-201")
     (('马兰', '138 0000 1234'), ('王桂芳 3-201', ''))
     """
     text = normalize_input(typed)
-    for match in _POSSIBLE_PHONE.finditer(text):
-        if phones.looks_like_phone_number(match[0]):
-            name = f"{text[: match.start()]} {text[match.end() :]}".strip(_SEPARATORS)
-            return name, match.group()
-    return typed, ""
+    number = phones.find_phone_number(text)
+    if not number:
+        return typed, ""
+
+    name = phones.remove_doors(text).replace(number, " ", 1)
+    return name.strip(_SEPARATORS), number
 
 
 def get_or_create_guest(*, name: str, place_path: str, now: datetime, phone: str = "") -> Person:

@@ -19,15 +19,22 @@ __all__ = [
     "build_phone_digits_expression",
     "clean_phone_number",
     "extract_phone_digits",
+    "find_phone_number",
     "is_masked_phone",
     "looks_like_phone_number",
     "mask_phone",
     "parse_imported_phone",
     "parse_phone_search",
+    "remove_doors",
     "split_off_phone",
 ]
 
 _MASK_CHARACTERS = re.compile(r"[*＊×xX]{2,}")  # a single x marks an extension
+_POSSIBLE_PHONE = re.compile(r"\+?\d[\d -]{5,}\d")  # seven or more digits, spaces and hyphens
+# 3-201 or 12-3-1201, but not 86-138 or the 10-8800 of +86 10-8800 1234, which begin telephone numbers.
+_DOOR_WITH_HYPHENS = r"(?<!\+\d\d )(?!86-1)[1-9]\d?(?:-\d{1,2})?-\d{3,4}"
+_DOOR_WITH_WORDS = r"(?:\d{1,3}(?:号楼|单元|[幢栋组]))+\d{1,4}"  # 3幢201 or 3号楼2单元201
+_DOOR = re.compile(rf"(?<![\d+-])(?:{_DOOR_WITH_HYPHENS}|{_DOOR_WITH_WORDS})(?![\d-])[室号]?")
 
 
 def build_phone_digits_expression(column: str) -> Any:
@@ -71,16 +78,27 @@ def mask_phone(text: str) -> str:
     return "****" if digits else ""
 
 
+def remove_doors(text: str) -> str:
+    """Replace each door in a text, such as 3-201, with a comma, so that the digits around it do not join up."""
+    return _DOOR.sub(",", text)
+
+
+def find_phone_number(text: str) -> str:
+    """Return the first telephone number in a text as it is written, or ""; a door beside it is no part of it."""
+    possible_numbers: list[str] = _POSSIBLE_PHONE.findall(remove_doors(text))
+    return next(filter(looks_like_phone_number, possible_numbers), "")
+
+
 def split_off_phone(text: str) -> tuple[str, str]:
     """Split a text about somebody into the rest of the text and the telephone number in it.
 
     >>> split_off_phone("韩冬（儿子）138 0000 1234"), split_off_phone("韩冬（13800001234）"), split_off_phone("住3-201")
     (('韩冬（儿子）', '138 0000 1234'), ('韩冬', '13800001234'), ('住3-201', ''))
     """
-    for match in re.finditer(r"\+?\d[\d -]{5,}\d", text):  # seven or more digits, spaces and hyphens
-        number = match.group()
-        if looks_like_phone_number(number):
-            # The brackets that the number leaves empty go with it, and so does its label.
-            rest = re.sub(r"[(（]\s*[)）]|(?:电话|手机)[:：]?", "", text.replace(number, ""))
-            return rest.strip(" ,，:：、/;；-"), number
-    return text, ""
+    number = find_phone_number(text)
+    if not number:
+        return text, ""
+
+    # The brackets that the number leaves empty go with it, and so does its label.
+    rest = re.sub(r"[(（]\s*[)）]|(?:电话|手机)[:：]?", "", text.replace(number, ""))
+    return rest.strip(" ,，:：、/;；-"), number
