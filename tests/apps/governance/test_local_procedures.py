@@ -101,6 +101,22 @@ def test_a_source_cannot_pass_for_the_law_or_be_left_out(town, source):
         override_for_community(town, source=source, notice_days=12)
 
 
+@pytest.mark.parametrize(("days_ahead", "is_warned"), [(4, True), (5, False)])
+def test_notice_period_that_only_the_community_sets_gives_a_warning(town, days_ahead, is_warned):
+    code = "committees_discuss"  # it has no notice period by default
+    arguments = {"place": town.gh, "by": town.secretary, "now": NOW}
+    override_procedure_locally(code=code, figures={"notice_days": 5}, starts_on=TODAY, source=SOURCE, **arguments)
+    meeting = actions.create_meeting(procedure=code, title="商议", **arguments)
+    call_form = {"way": code, "title": "商议", "room": "礼堂", "starts_at": f"{TODAY + timedelta(days_ahead)} 19:00"}
+
+    with time_machine.travel(NOW):
+        desk = sign_in_with_role("secretary", town.gh)
+        page = desk.post(f"/desk/meetings/{meeting.thread.number}/call/", call_form, follow=True).text
+
+    assert "已保存。" in page
+    assert ("如通知尚未张贴，需要改期" in page) is is_warned
+
+
 def test_the_page_changes_new_meetings_and_shows_everybody_why(town):
     arguments = {"by": town.secretary, "now": NOW}
     old_meeting = actions.create_meeting(procedure="assembly", title="旧会", place=town.gh, **arguments)

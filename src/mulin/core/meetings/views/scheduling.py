@@ -157,16 +157,15 @@ def _check_notice_period_before_saving(
         _require_statutory_notice_period(cleaned_data, state, now)
 
 
-def _describe_late_notice(meeting: Meeting, chosen_procedure: rules.Procedure, now: datetime) -> str:
+def _describe_late_notice(meeting: Meeting, now: datetime) -> str:
     """Return a warning if it is too late to post the notice of a meeting that has just been saved, or ""."""
     saved_state = queries.load_meeting_state(meeting)
+    procedure = saved_state.procedure or rules.NO_PROCEDURE  # with the community's own figures for the meeting's day
     is_posting_recorded = bool(saved_state.notices)
-    if is_posting_recorded or not _requires_notice(chosen_procedure):
+    if is_posting_recorded or not _requires_notice(procedure):
         return ""
 
-    # `chosen_procedure` has the sub-district's figures. The saved one has the community's own, for the meeting's day.
-    saved_procedure = saved_state.procedure or rules.NO_PROCEDURE
-    return describe_late_meeting_notice(saved_procedure, saved_state, now)
+    return describe_late_meeting_notice(procedure, saved_state, now)
 
 
 def _requires_notice(procedure: rules.Procedure) -> bool:
@@ -199,7 +198,7 @@ def _save_schedule(
         enlist_branch_members(number=number, by=request.viewer, now=now)
 
     success_text = _("已保存。通知可以打印张贴。")
-    if late_warning := _describe_late_notice(meeting, form.chosen, now):
+    if late_warning := _describe_late_notice(meeting, now):
         success_text = _("已保存。如通知尚未张贴，需要改期。")
         messages.warning(request, late_warning)
 
