@@ -145,6 +145,15 @@ def test_the_other_columns_follow_the_chosen_person():
     assert read_columns("people", text, name=0) == (householder_columns, {})
 
 
+def test_the_chosen_persons_plain_telephone_column_is_the_default_before_a_spare_one():
+    text = "户主姓名,电话（备用）,电话,成员姓名\n甄大海,88001234,13900001235,甄小河"
+
+    headings_by_field, answer_origins = read_columns("people", text, {"column:name": "户主姓名"})
+
+    assert headings_by_field == {"name": "户主姓名", "phone": "电话"}
+    assert answer_origins == {"name": "given", "phone": "default"}
+
+
 def test_a_chosen_column_is_not_asked_about():
     text = "姓名,配偶姓名,出生年份\n甄大海,禹春兰,1951"
     expected_columns = {"name": "姓名", "birth_year": "出生年份"}

@@ -51,8 +51,11 @@ class SheetHeadings:
                 continue
             owners[column] = self._find_column_owner(field, column, role, subject)
 
-        ranked_columns = sorted(owners, key=lambda column: self._rank_column_for_field(field, column, owners[column]))
-        return {column: owners[column] for column in ranked_columns}
+        def get_sort_key(column: int) -> tuple[tuple[int, int], bool]:
+            # 电话 and 电话（备用） have the same rank, and the plain heading comes first.
+            return self._rank_column_for_field(field, column, owners[column]), self._has_qualifying_note(column)
+
+        return {column: owners[column] for column in sorted(owners, key=get_sort_key)}
 
     def _find_column_owner(self, field: ImportField, column: int, role: str, subject: int) -> ColumnOwner:
         if not role and self._is_marked_as_other_persons(field, column, subject):
