@@ -163,6 +163,12 @@ def test_unreadable_hours_are_refused(written: str) -> None:
         read(written)
 
 
+@pytest.mark.parametrize("written", ["8:00 24小时 17:00", "周一 8:00-全天-17:00", "8:00 24 hours 17:00"])
+def test_a_whole_day_between_an_opening_and_its_closing_is_refused(written: str) -> None:
+    with pytest.raises(Refusal, match="开放时间"):
+        read(written)
+
+
 @pytest.mark.parametrize("language", ["zh-hans", "en"])
 @pytest.mark.parametrize(
     "hours", ["Mo-Fr 08:00-11:30,13:00-17:00; Sa 08:00-12:00; PH off", "Mo-Su 00:00-24:00", "Tu,Th 18:00-02:00"]

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 from datetime import timedelta
 
 from mulin.core.parsing import match_time_of_day
@@ -49,7 +48,10 @@ class TimeCollector:
         self._is_break_pending = True
 
     def add_whole_day(self) -> None:
-        """Add the slot from midnight to midnight."""
+        """Add the slot from midnight to midnight; reject it between an opening and its closing."""
+        if self.awaits_closing_time:
+            raise UnparsableHoursError
+
         self.minutes += [0, DAY]
 
     def add_time(self, text: str) -> None:
@@ -61,9 +63,7 @@ class TimeCollector:
             self.minutes.append(resolve_opening_minute(time, previous_closing_minute=last_minute))
             self._unclosed_opening = time
         else:
-            # This leaves the opening as it is, except in a text such as "8:00 24 hours 17:00".
-            opening = replace(self._unclosed_opening, minute=self.minutes[-1])
-            self.minutes.append(resolve_closing_minute(opening, time))
+            self.minutes.append(resolve_closing_minute(self._unclosed_opening, time))
             self._unclosed_opening = None
 
         self.pending_day_part = ""
