@@ -167,6 +167,27 @@ def test_task_type_with_the_deprecated_sign_is_still_listed() -> None:
         assert [task.key for task in tasks.list_open_tasks(world.worker, now=later())] == [number]
 
 
+def test_recusal_withholds_a_task_whose_key_was_refined() -> None:
+    world = build_world()
+    open_sample_matter(world, record_sample_voice(world).voice.thread.number)
+    (judgement,) = (kind for kind in tasks.list_task_types() if kind.name == "voice.judgement")
+    kind = replace(
+        judgement,
+        rows=lambda _viewer, _now: Matter.objects.all(),
+        key="pk",
+        refine=lambda task, _today: replace(task, key="refined"),
+    )
+    recusal = tasks.Recusal(kind.verb, rows=lambda _viewer: Matter.objects.all(), key="pk")
+
+    with tasks._KINDS.override({kind.name: kind}, clear=True):
+        (task,) = tasks.list_open_tasks(world.worker, now=later())
+        assert tasks.find_listed_tasks([(world.worker, task)], now=later()) == [(world.worker, task)]
+
+        with tasks._recusals.override({"party": recusal}):
+            assert tasks.list_open_tasks(world.worker, now=later()) == []
+            assert tasks.find_listed_tasks([(world.worker, task)], now=later()) == []
+
+
 def test_today_sends_as_many_queries_for_nine_tasks_as_for_one() -> None:
     world = build_world()
     worker = signed_in("gh-worker", "worker", world.gh)

@@ -272,15 +272,14 @@ def _select_own_tasks(viewer_ref: str, tasks: list[Task], keys_by_query: Mapping
     """Return those of one type's `tasks` that its query gave the viewer, except those that they are recused from."""
     kind = tasks[0].kind
 
-    # The query knows a task by its `stored_key`, which is the key before `refine` could change it.
     own_keys = keys_by_query[_QueryName(viewer_ref, "task", kind.name)]
-    own_tasks = [task for task in tasks if task.stored_key in own_keys]
-
-    # Recusals are compared with `key` as the task now has it, which here is after `refine`.
     recused_keys: set[str] = set()
     for recusal_name in _select_recusals(kind.verb):
         recused_keys |= keys_by_query[_QueryName(viewer_ref, "recusal", recusal_name)]
-    return [task for task in own_tasks if task.key not in recused_keys]
+
+    # The queries know a task by its `stored_key`, which is the key before `refine` could change it.
+    listed_keys = own_keys - recused_keys
+    return [task for task in tasks if task.stored_key in listed_keys]
 
 
 def _load_task_and_recusal_keys(
