@@ -1,10 +1,12 @@
 """拨打 shows a number only after the look is logged."""
 
 import pytest
+from django.utils import timezone
 
 from mulin.core.access.models import Look
 from mulin.core.gate import SYSTEM
 from mulin.core.people import actions
+from mulin.core.people.queries import get_phone_for_calls, has_withdrawn_consent
 from tests.core.street_setup import NOW, build, later, sign_in_with_role
 
 pytestmark = pytest.mark.django_db
@@ -77,3 +79,39 @@ def test_back_link_stays_on_this_site(town, wang, back, kept):
     page = worker.post(f"/desk/people/{wang.uuid}/call/", {"back": back}).content.decode()
 
     assert (f'href="{back}"' in page) is kept
+
+
+@pytest.mark.parametrize("consent_subjects", [[], ["GH-2"]])
+def test_withdrawal_without_a_recorded_general_consent_stops_calls(town, wang, consent_subjects):
+    for subject in consent_subjects:
+        actions.record_consent(person=wang, purpose="contact", subject=subject, wording="可以打", by=SYSTEM, now=NOW)
+    worker = sign_in_with_role("worker", town.gh)
+    url = f"/desk/people/{wang.uuid}/"
+
+    worker.post(f"{url}withdraw/", {"purpose": "contact", "subject": ""})
+
+    page = worker.post(f"{url}call/", follow=True).text
+    assert "王桂芳已撤回电话联系授权" in page
+    assert "tel:138" not in page
+    assert get_phone_for_calls(wang, now=timezone.now()) == ""
+
+    worker.post(f"{url}consent/", {"purpose": "contact", "wording": "可以打电话"})
+    assert "tel:13800001234" in worker.post(f"{url}call/").text
+
+
+def test_withdrawal_for_one_number_stops_only_the_calls_about_it(town, wang):
+    worker = sign_in_with_role("worker", town.gh)
+
+    worker.post(f"/desk/people/{wang.uuid}/withdraw/", {"purpose": "contact", "subject": "GH-2"})
+
+    assert has_withdrawn_consent(wang, "contact", subject="GH-2", now=timezone.now())
+    assert not has_withdrawn_consent(wang, "contact", now=timezone.now())
+
+
+def test_record_shows_no_consent_that_was_never_given(town, wang):
+    actions.withdraw_consent(person=wang, purpose="contact", by=SYSTEM, now=NOW)
+
+    page = sign_in_with_role("worker", town.gh).get(f"/desk/people/{wang.uuid}/").text
+
+    assert "日撤回" in page
+    assert "日同意" not in page

@@ -228,6 +228,11 @@ class Consent(models.Model):
     class Meta:
         indexes = [models.Index(fields=["person", "purpose", "withdrawn_at"])]
 
+    @property
+    def was_given(self) -> bool:
+        """Whether the person ever agreed; a row without a wording only records that they refuse calls."""
+        return bool(self.wording)
+
 
 class Delegation(models.Model):
     """One person's authority to act for another who cannot sign in, for named purposes and dates."""

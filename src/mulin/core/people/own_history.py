@@ -30,7 +30,8 @@ def _list_person_history_events(person: Person, viewer: Viewer) -> Iterator[Hist
         yield HistoryItem(noted_at, title, description)
 
     for consent in gate.filter_visible(Consent.objects.filter(person=person), viewer, "read"):
-        yield HistoryItem(consent.given_at, _("授权同意"), consent.get_purpose_display())
+        if consent.was_given:
+            yield HistoryItem(consent.given_at, _("授权同意"), consent.get_purpose_display())
         if consent.withdrawn_at:
             yield HistoryItem(consent.withdrawn_at, _("撤回授权"), consent.get_purpose_display())
 

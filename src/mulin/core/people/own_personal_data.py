@@ -84,7 +84,9 @@ def _list_consent_data(person: Person) -> Iterator[PersonalDataRow]:
             parts.append(_("%(name)s代为同意") % {"name": consent.given_by.name})
         if consent.withdrawn_at:
             parts.append(_("%(day)s撤回") % {"day": consent.withdrawn_at.date().isoformat()})
-        yield PersonalDataRow(consent.given_at, _("授权同意"), " · ".join(part for part in parts if part), where)
+
+        title = _("授权同意") if consent.was_given else _("撤回授权")
+        yield PersonalDataRow(consent.given_at, title, " · ".join(part for part in parts if part), where)
 
 
 def _preview_consent_erasure(person: Person) -> Iterator[ErasureOutcome]:

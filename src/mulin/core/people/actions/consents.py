@@ -118,13 +118,27 @@ def withdraw_consent(*, person: Person, purpose: str, by: Viewer, now: datetime,
     """
     _require_self_or_editor(by, person)
     clean_subject = None if subject is None else collapse_whitespace(subject)
+    withdrawn_subject = clean_subject or ""  # empty for the general consent
 
     with transaction.atomic():
         consents = Consent.objects.filter(person=person, purpose=purpose, withdrawn_at=None)
         if clean_subject is not None:
             consents = consents.filter(subject=clean_subject)
+        has_recorded_consent = consents.filter(subject=withdrawn_subject).exists()
         count = consents.update(withdrawn_at=now)
 
+        # Unlike the other purposes, calls need no consent and stop only if a withdrawal is on record.
+        if purpose == Purpose.CONTACT and not has_recorded_consent:
+            Consent.objects.create(
+                person=person,
+                purpose=purpose,
+                subject=withdrawn_subject[:_LONGEST_SUBJECT],
+                wording="",
+                given_at=now,
+                recorded_by=by.ref,
+                withdrawn_at=now,
+            )
+
         # Published even if no row changed: an app may hold a consent of its own for this purpose.
-        publish_event(ConsentWithdrawn(str(person.uuid), purpose, clean_subject or "", by.ref, now))
+        publish_event(ConsentWithdrawn(str(person.uuid), purpose, withdrawn_subject, by.ref, now))
     return count
