@@ -49,11 +49,10 @@ _WITH_CHANGE = re.compile(
 )
 _THREE_DECIMALS = re.compile(r"\.\d{3}$")  # 3.000 may be 3,000
 _AREA = re.compile(rf"(?P<number>{_NUMBER})(?P<word>{_AREA_WORD})?")
-_WHOLE_MU = rf"(?P<number>{_NUMBER})亩"
 _HALF_MU = r"(?P<half>(?<=亩)半|^半亩)"  # the 半 of 一亩半, or 半亩 alone
 _BARE_TENTHS_OF_MU = rf"(?<=亩)(?P<bare_tenths>{_DIGIT})"  # the 2 of 3亩2
-_TENTHS_OF_MU = rf"(?P<tenths>{_DIGIT})分(?:(?P<hundredths>{_DIGIT})厘?)?"  # the 2分5厘 of 3亩2分5厘, which is 3.25亩
-_MU_AND_PARTS = re.compile(rf"(?:{_WHOLE_MU})?(?:{_HALF_MU}|{_BARE_TENTHS_OF_MU}|{_TENTHS_OF_MU})(?:地)?")
+_TENTHS_OF_MU = rf"(?P<tenths>{_DIGIT})分(?:(?P<hundredths>{_DIGIT})(?:厘)?)?"  # the 2分5厘 of 3亩2分5厘 (3.25亩)
+_MU_AND_PARTS = re.compile(rf"(?:(?P<number>{_NUMBER})亩)?(?:{_HALF_MU}|{_BARE_TENTHS_OF_MU}|{_TENTHS_OF_MU})(?:地)?")
 _PERCENT = re.compile(rf"(?P<before>[百千]分之)?(?P<number>{_NUMBER})(?P<sign>[%‰]|个百分点)?")  # 5%, 百分之五
 
 

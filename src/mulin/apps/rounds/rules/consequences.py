@@ -9,7 +9,7 @@ from enum import StrEnum
 from django.utils.translation import gettext_noop
 
 RECEIVED = gettext_noop("已领取")
-_CLAUSE_BREAK = re.compile("[，,；;。]|但是?")
+_CLAUSE_BREAK = re.compile("[，,；;。]|但(?:是)?")
 _LEADING_NEGATION = re.compile(
     r"""
     (?:暂时?|目前|现在|已经?|尚|并|均)*  # adverbs such as "at present" may come first
