@@ -34,7 +34,9 @@ from django.utils import timezone
 
 from mulin.apps.sheets.models import Fill, RememberedForm
 from mulin.core.access.models import Login, Look, SavedView
+from mulin.core.gate import SYSTEM
 from mulin.core.people import facts
+from mulin.core.people.actions.marks import set_resident_column
 from mulin.core.people.facts import catalogue
 from mulin.core.people.models import Handover, IdentityNumber, Person
 from tests.apps.sheets.form_filling import Desk, build_sheet, read_rows, read_text
@@ -241,6 +243,19 @@ def test_public_notice_is_masked_each_time_unless_the_worker_turns_it_off(worker
 
     worker.upload(form)
     assert read_rows(worker.download()) == masked_rows
+
+
+@pytest.mark.parametrize(
+    ("title", "first_row"), [("90岁以上老人名单", "沈桂英 13900005678"), ("90岁以上老人公示名单", "沈桂英 _")]
+)
+def test_emergency_telephone_is_whole_only_in_a_file_that_is_not_posted(worker, roll, title, first_row):
+    set_resident_column(person=roll["shen91"], kind="contact_phone", value="13900005678", by=SYSTEM, now=timezone.now())
+
+    page = worker.upload(build_sheet(title, "姓名 紧急联系电话", note=JUNE))
+
+    assert "13900005678" not in page
+    assert ("139****5678" in page) is ("公示" not in title)
+    assert read_rows(worker.download())[0] == first_row
 
 
 def test_new_detail_is_masked_on_the_wall_by_default(worker):

@@ -11,6 +11,7 @@ from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.rules import value_formats
 from mulin.apps.sheets.rules.setup import Slot
 from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
+from mulin.core.people.fact_editing import is_phone_fact
 from mulin.core.people.facts import masks
 
 
@@ -35,23 +36,27 @@ def get_mask(opened: OpenForm, key: str) -> masks.Mask:
 
 
 def mask_for_preview(opened: OpenForm, slot: Slot, value: object) -> object:
-    """Mask a value for the web page; identity, phone and account numbers are whole only in the file.
-
-    The page uses the same masks as a list that is posted in public.
-    """
+    """Mask a value for the web page; identity, phone and account numbers are whole only in the file."""
     # `setup.get(slot)` would return an empty assignment for a read-only slot, whose value must be masked too.
     key = opened.setup.slots[slot.key].fact if slot.key in opened.setup.slots else ""
-    is_hidden = _is_hidden_on_pages(opened, key)
-    if is_hidden and isinstance(value, str | date) and not value_formats.is_masked(str(value)):
-        return get_mask(opened, key)(value)
+    mask = _find_preview_mask(opened, key)
+    if mask and isinstance(value, str | date) and not value_formats.is_masked(str(value)):
+        return mask(value)
     if not isinstance(value, str):
         return value
     return value_formats.mask_account_numbers(mask_identity_numbers_in_text(value))
 
 
-def _is_hidden_on_pages(opened: OpenForm, key: str) -> bool:
+def _find_preview_mask(opened: OpenForm, key: str) -> masks.Mask | None:
+    """Return the function that masks a fact or a record's column on the web page, or None if it is shown whole."""
     if opened.record_type:
-        return is_private_record_column(opened, key)
+        return get_mask(opened, key) if is_private_record_column(opened, key) else None
 
     fact = opened.catalogue.get(key)
-    return fact is not None and fact.is_masked_on_pages
+    if fact is None:
+        return None
+
+    # A telephone in a custom column, such as the emergency contact's, has no `on_walls`: public lists leave it out.
+    if is_phone_fact(fact):
+        return masks.mask_phone
+    return fact.on_walls if fact.is_masked_on_pages else None

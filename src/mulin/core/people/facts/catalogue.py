@@ -193,7 +193,7 @@ class Fact:
         """Whether the on-screen preview of a filled form shows only a part of the value, as of an identity number.
 
         The preview is for a worker to check the values, so it never hides one wholly. A sensitive fact that has no
-        partial mask is shown there in full.
+        partial mask is shown there in full, unless it is a telephone number.
         """
         has_partial_mask = self.on_walls is not hide_value
         return self.sensitive and has_partial_mask
