@@ -13,7 +13,8 @@ from django.utils import timezone
 from mulin.apps.culture.actions import attendance, dates, sign_ups
 from mulin.apps.culture.models import Activity, Presence, SignUp
 from mulin.core.gate import SYSTEM
-from mulin.core.notifications.models import Notification
+from mulin.core.notifications.actions import set_notification_preference
+from mulin.core.notifications.models import Channel, Notification, Pace
 from mulin.core.people import guests
 from mulin.core.people.actions import add_person, merge_people, unmerge_people
 from mulin.core.people.guests import GuestDetails
@@ -85,6 +86,23 @@ def test_guest_is_notified_of_an_offered_place_and_of_a_cancelled_date(world, de
 
     assert "轮到" in guest_notices
     assert "已取消" in guest_notices
+
+
+def test_a_guests_offer_reaches_the_matched_resident_who_asked_for_no_news(world):
+    course = Class(world.gh, seats=1, dates=2)
+    (wangs_code,) = course.sign_up(world.wang)
+    course.close()
+    sign_ups.sign_up_party(party=[GuestDetails("李志强", PHONE)], **course.build_arguments(days=1, hour=18))
+    sign_ups.cancel_sign_up(code=wangs_code, **course.build_arguments(days=1, hour=19))
+    set_notification_preference(
+        person=world.li, way=Channel.NONE, address="", pace=Pace.ONCE, by=world.worker, now=at_day_hour(1, 19)
+    )
+
+    sign_ups.sign_up_party(party=[world.li], same=True, **course.build_arguments(days=1, hour=20))
+
+    offer = Notification.objects.get(text__contains="已轮到您")
+    assert (offer.person, offer.done_at) == (world.li, None)
+    assert offer.way == "call"
 
 
 def test_a_teacher_from_outside_leads_a_course(world, desk):

@@ -204,15 +204,24 @@ def save_deliverable_notifications(
     return Notification.objects.bulk_create(notifications)
 
 
+def _reroute_notifications(messages: Sequence[tuple[Addressee, Notification]], now: datetime) -> None:
+    """Save pending notifications with their addressee's person, channel and time; without a channel they lapse."""
+    set_notification_channels_and_times(messages, now)
+    for draft, notification in messages:
+        notification.person = draft.person
+        if notification.way == Channel.NONE:
+            notification.done_at = now
+            notification.outcome = Notification.Outcome.LAPSED
+
+    notifications = [notification for _draft, notification in messages]
+    Notification.objects.bulk_update(notifications, ["person", "way", "ready_at", "done_at", "outcome"])
+
+
 def readdress_pending_notifications(draft: Addressee, *, now: datetime) -> None:
     """Redirect the pending notifications of a register number to the right person and that person's channel."""
-    pending_notifications = Notification.objects.filter(number=draft.number, done_at=None)
-    way, pace = _choose_channel_and_frequency(draft, _load_contact_preferences([draft]), now)
-    if way == Channel.NONE:
-        pending_notifications.update(person=draft.person, done_at=now, outcome=Notification.Outcome.LAPSED)
-    else:
-        ready_at = now if way in MANUAL_CHANNELS else rules.compute_send_time(now, pace)
-        pending_notifications.update(person=draft.person, way=way, ready_at=ready_at)
+    with transaction.atomic():
+        pending_notifications = Notification.objects.select_for_update().filter(number=draft.number, done_at=None)
+        _reroute_notifications([(draft, notification) for notification in pending_notifications], now)
 
 
 def _clean_channel_address(person: Person, way: str, address: str) -> str:
@@ -255,13 +264,7 @@ def _reroute_pending_notifications(person: Person, now: datetime, *, is_same_gat
         (Addressee(notification.number, person, notification.place_path), notification)
         for notification in pending_notifications
     ]
-    set_notification_channels_and_times(messages, now)
-    for notification in pending_notifications:
-        if notification.way == Channel.NONE:
-            notification.done_at = now
-            notification.outcome = Notification.Outcome.LAPSED
-
-    Notification.objects.bulk_update(pending_notifications, ["way", "ready_at", "done_at", "outcome"])
+    _reroute_notifications(messages, now)
 
 
 def set_notification_preference(
