@@ -15,7 +15,7 @@ from datetime import date
 
 import pytest
 
-from mulin.apps.care.actions import absence, follow_ups, pairing, visits
+from mulin.apps.care.actions import absence, existing_pairs, follow_ups, pairing, visits
 from mulin.apps.care.models import FollowUp, Pair, Visit
 from mulin.core.access import task_assignment
 from mulin.core.people.actions.moves import record_departure, undo_departure
@@ -166,6 +166,28 @@ def test_worker_who_is_also_the_helper_cannot_check_their_own_work(world: World)
 
     with pytest.raises(Refusal, match="同事"):
         visits.mark_visit_followed_up(visit=visit, by=helping_worker, now=visit.ends_at)
+
+
+@pytest.mark.parametrize(("own_side", "other_side"), [("helper", "home"), ("home", "helper")])
+@pytest.mark.parametrize("has_other_side_agreed", [False, True])
+def test_one_side_of_a_proposal_enters_it_as_an_existing_pair_only_once_the_other_agreed(
+    world: World, own_side: str, other_side: str, *, has_other_side_agreed: bool
+) -> None:
+    own_person = world.li if own_side == "helper" else world.wang
+    involved_worker = replace(world.worker, person=str(own_person.uuid))
+    record_need(world.wang, world.colleague)
+    enlist_as_helper(world.li, world.colleague)
+    run = pairing.create_pairing_run(path=world.gh.path, by=world.colleague, now=NOON)
+    (proposal,) = pairing.adopt_pairing_run(run=run, by=world.colleague, now=NOON)
+    same_people = existing_pairs.ExistingPair(helper=world.li, person=world.wang)
+
+    with pytest.raises(Refusal, match="另一方的意见须由同事征求"):
+        existing_pairs.record_existing_pair(pair=same_people, by=involved_worker, now=NOON)
+
+    if has_other_side_agreed:
+        pairing.answer_proposed_pair(pair=proposal, side=other_side, yes=True, by=world.colleague, now=NOON)
+    recorder = involved_worker if has_other_side_agreed else world.colleague
+    assert existing_pairs.record_existing_pair(pair=same_people, by=recorder, now=NOON).state == "active"
 
 
 def test_a_death_entered_twice_is_undone_whole(world: World, pair: Pair) -> None:

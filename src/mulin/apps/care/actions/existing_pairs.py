@@ -14,7 +14,7 @@ from django.db.models import Q
 from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions.assessments import MAX_CAPACITY, AssessmentInput, lock_people_for_care, record_assessment
-from mulin.apps.care.actions.pairing import close_pair
+from mulin.apps.care.actions.pairing import close_pair, forbid_answering_for_partner
 from mulin.apps.care.models import Assessment, Ban, Helper, Pair
 from mulin.apps.care.models.pairing import OPEN
 from mulin.core.dates import start_of_day, to_local_date
@@ -48,13 +48,30 @@ def find_active_pair(helper: Person, person: Person) -> Pair | None:
     return Pair.objects.filter(_IS_REGULAR_PAIR, helper__person=helper, person=person, state=Pair.State.ACTIVE).first()
 
 
-def validate_existing_pair(pair: ExistingPair, today: date, *, added_load: int = 0) -> None:
-    """Refuse a pair that cannot be; `added_load` counts the helper's other households in the same list."""
+def _forbid_agreeing_for_partner(pair: ExistingPair, by: Viewer) -> None:
+    """Refuse one side of a proposed pair while the other has not agreed, as entering the pair says yes for both."""
+    proposals = Pair.objects.filter(_IS_REGULAR_PAIR, state=Pair.State.PROPOSED)
+    proposal = proposals.filter(helper__person=pair.helper, person=pair.person).first()
+    if proposal is None:
+        return
+
+    if proposal.home_yes_at is None:
+        forbid_answering_for_partner(by, partner_uuid=pair.helper.uuid)
+    if proposal.helper_yes_at is None:
+        forbid_answering_for_partner(by, partner_uuid=pair.person.uuid)
+
+
+def validate_existing_pair(pair: ExistingPair, by: Viewer, today: date, *, added_load: int = 0) -> None:
+    """Refuse a pair that cannot be, or that a colleague must enter.
+
+    `added_load` counts the helper's other households in the same list.
+    """
     require(pair.helper != pair.person, _("帮扶人和帮扶对象不能是同一个人。"))
     for person in (pair.helper, pair.person):
         require(person.left_on is None, _("档案显示，%(name)s 已迁出或去世。") % {"name": person.name})
     require(pair.since is None or _EARLIEST_PAIRING <= pair.since <= today, _("请核对结对日期。"))
     require(not Ban.objects.filter(helper__person=pair.helper, person=pair.person).exists(), _("两人已设置回避。"))
+    _forbid_agreeing_for_partner(pair, by)
 
     other_active_pairs = Pair.objects.filter(state=Pair.State.ACTIVE).exclude(
         helper__person=pair.helper, person=pair.person
@@ -99,7 +116,7 @@ def record_existing_pair(*, pair: ExistingPair, by: Viewer, now: datetime) -> Pa
 
     with transaction.atomic():
         lock_people_for_care([pair.person, pair.helper], by=by)
-        validate_existing_pair(pair, today)
+        validate_existing_pair(pair, by, today)
         if active_pair := find_active_pair(pair.helper, pair.person):
             active_pair.pinned = True
             active_pair.save(update_fields=["pinned"])

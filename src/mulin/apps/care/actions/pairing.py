@@ -225,7 +225,7 @@ def record_pair_agreements(*, willing: Mapping[str, Collection[str]], by: Viewer
             require_permission_at(by, CARE_PERMISSION, path)
             for side in willing[str(pair_uuid)]:
                 partner_uuid = resident_uuid if side == HELPER else helper_uuid
-                _forbid_answering_for_partner(by, partner_uuid)
+                forbid_answering_for_partner(by, partner_uuid)
                 column = "helper_yes_at" if side == HELPER else "home_yes_at"
                 pair_ids_by_column[column].append(pair_id)
 
@@ -236,14 +236,15 @@ def record_pair_agreements(*, willing: Mapping[str, Collection[str]], by: Viewer
         return begin_agreed_pairs(now=now)
 
 
-def _forbid_answering_for_partner(by: Viewer, partner_uuid: UUID) -> None:
+def forbid_answering_for_partner(by: Viewer, partner_uuid: UUID) -> None:
+    """Refuse an answer for one side of a pair if the actor is its other side, `partner_uuid`."""
     if is_actor_among_people(by, partner_uuid):
         raise Refusal(_("您是该结对的一方，另一方的意见须由同事征求。"))
 
 
 def _apply_pair_answer(pair: Pair, side: str, by: Viewer, *, yes: bool, now: datetime) -> None:
     partner = pair.person if side == HELPER else pair.helper.person
-    _forbid_answering_for_partner(by, partner.uuid)
+    forbid_answering_for_partner(by, partner.uuid)
 
     if not yes:
         # A helper who only declines to stand in may still be proposed to this household later.

@@ -145,7 +145,8 @@ class PairsImport:
             helper=helper, person=person, consent_wording=str(CONSENT_WORDING), **details
         )
         added_load = sum(other_pair.helper == helper for other_pair in self._pairs)
-        validate = partial(existing_pairs.validate_existing_pair, pair, to_local_date(self._now), added_load=added_load)
+        today = to_local_date(self._now)
+        validate = partial(existing_pairs.validate_existing_pair, pair, self._by, today, added_load=added_load)
         row.parse_field("helper", otherwise=None, clean=validate)  # records a refusal as that column's fault
         if row.faults:
             return ""
