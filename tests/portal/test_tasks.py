@@ -167,23 +167,25 @@ def test_task_type_with_the_deprecated_sign_is_still_listed() -> None:
         assert [task.key for task in tasks.list_open_tasks(world.worker, now=later())] == [number]
 
 
-def test_recusal_withholds_a_task_whose_key_was_refined() -> None:
+def test_a_conflict_of_interest_withholds_a_task_even_if_its_type_rewrites_the_key() -> None:
     world = build_world()
     open_sample_matter(world, record_sample_voice(world).voice.thread.number)
     (judgement,) = (kind for kind in tasks.list_task_types() if kind.name == "voice.judgement")
-    kind = replace(
-        judgement,
-        rows=lambda _viewer, _now: Matter.objects.all(),
-        key="pk",
-        refine=lambda task, _today: replace(task, key="refined"),
-    )
-    recusal = tasks.Recusal(kind.verb, rows=lambda _viewer: Matter.objects.all(), key="pk")
+
+    def rewrite_key(task: tasks.Task, _today: date) -> tasks.Task:
+        return replace(task, key="rewritten")
+
+    # The task type and the conflict both identify a matter by this column. Compared with the rewritten key instead,
+    # the conflict would match nothing, and the worker would get a task in their own case.
+    key_column = "pk"
+    kind = replace(judgement, rows=lambda _viewer, _now: Matter.objects.all(), key=key_column, refine=rewrite_key)
+    conflict_in_every_matter = tasks.Recusal(kind.verb, rows=lambda _viewer: Matter.objects.all(), key=key_column)
 
     with tasks._KINDS.override({kind.name: kind}, clear=True):
         (task,) = tasks.list_open_tasks(world.worker, now=later())
         assert tasks.find_listed_tasks([(world.worker, task)], now=later()) == [(world.worker, task)]
 
-        with tasks._recusals.override({"party": recusal}):
+        with tasks._recusals.override({"party": conflict_in_every_matter}):
             assert tasks.list_open_tasks(world.worker, now=later()) == []
             assert tasks.find_listed_tasks([(world.worker, task)], now=later()) == []
 

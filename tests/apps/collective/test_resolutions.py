@@ -79,17 +79,20 @@ def test_the_room_offers_the_drafts_motion(village, keeper):
     assert html.unescape(offered_motion) == motions.format_draft_motion(payout)
 
 
-def test_the_body_follows_from_the_kind_of_draft_and_not_from_its_title(village):
-    income_plan = create_plan(village, "宅基地租金量化分配")
-    land_plan = create_plan(village, source="compensation")
+def test_whether_delegates_may_decide_a_payout_follows_from_its_money_and_not_from_its_title(village):
+    # The law reserves land compensation for the assembly of all members; ordinary income is open to their delegates.
+    # The title's 宅基地 (house plots) and 量化 (allotting shares) would reserve an agenda item that is typed by hand.
+    income_plan = create_plan(village, title="宅基地租金量化分配", source=Payout.Source.GAIN)
+    land_plan = create_plan(village, source=Payout.Source.COMPENSATION)
     with pytest.raises(Refusal, match="请选择会议类别"):
         resolutions.propose_draft_to_meeting(row=land_plan, procedure="member_delegates", **as_system())
 
     resolutions.propose_draft_to_meeting(row=income_plan, procedure="member_assembly", **as_system())
     meeting = resolutions.propose_draft_to_meeting(row=land_plan, procedure="member_assembly", **as_system())
 
-    agenda_items = meeting_queries.load_meeting_state(meeting).items.values()
-    assert [agenda_item.subject for agenda_item in agenda_items] == ["collective", "members_only"]
+    income_item, land_item = meeting_queries.load_meeting_state(meeting).items.values()
+    assert income_item.subject == "collective"  # the assembly or the delegates may decide it
+    assert land_item.subject == "members_only"  # only the assembly may
 
 
 def test_verify_notes_what_an_earlier_release_took_for_consent(village, capsys):
