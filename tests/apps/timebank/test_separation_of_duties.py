@@ -12,7 +12,7 @@ from dataclasses import replace
 import pytest
 from django.http import Http404
 
-from mulin.apps.timebank.actions import accounts, claims, helping, settlements, transfers
+from mulin.apps.timebank.actions import accounts, claims, corrections, helping, objections, settlements, transfers
 from mulin.apps.timebank.actions.helping import HelpPlan
 from mulin.apps.timebank.models import Help, Holder, Posting
 from mulin.core.refusals import Refusal
@@ -44,6 +44,32 @@ def test_arranger_cannot_approve_even_after_the_help_was_rearranged(world: World
 
     approved_help = claims.approve_help(row=help_session, by=world.clerk, now=NOW)
     assert approved_help.state == "credited"
+
+
+def test_two_workers_and_the_office_can_finish_a_corrected_record(world: World) -> None:
+    """The first confirmer may approve, and the first recorder may answer an objection, as nobody else is left."""
+    help_session = create_planned_help(world)
+    began, ended = later(hours=24), later(hours=26)
+    helping.record_help_given(row=help_session, began=began, ended=ended, by=world.worker, now=NOW)
+    helping.confirm_help(row=help_session, by=world.colleague, now=NOW)
+    recipient = build_card_viewer(world.wang)
+    objections.object_to_help(row=help_session, objection="other", words="只来了一小时", by=recipient, now=NOW)
+    corrections.correct_help_times(row=help_session, began=began, ended=later(hours=25), by=world.clerk, now=NOW)
+    helping.confirm_help(row=help_session, by=recipient, now=NOW)
+
+    for involved in (world.worker, world.clerk):
+        with pytest.raises(Refusal, match="其他同事"):
+            claims.approve_help(row=help_session, by=involved, now=NOW)
+    assert claims.approve_help(row=help_session, by=world.colleague, now=NOW).state == "credited"
+
+    objections.object_to_help(row=help_session, objection="other", words="还是不对", by=recipient, now=NOW)
+    for involved in (world.colleague, world.clerk):
+        with pytest.raises(Refusal, match="其他同事"):
+            objections.answer_help_objection(row=help_session, counts=True, why="没有错", by=involved, now=NOW)
+    answered_help = objections.answer_help_objection(
+        row=help_session, counts=True, why="没有错", by=world.worker, now=NOW
+    )
+    assert answered_help.objected_at is None
 
 
 def test_a_keeper_does_not_audit_her_own_card(world: World, card: Holder) -> None:
