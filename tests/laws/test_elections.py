@@ -110,7 +110,7 @@ def is_turnout_valid(voted, code):
     """Return whether the vote is valid when `voted` of 60 voters take part."""
     box = BallotFigures(issued=voted, spoiled=0, left=60 - voted, returned=voted)
     vote = Vote(number=1, ballot=build_ballot(candidates=6), printed=60, boxes={1: box})
-    checked_vote = voting.compute_turnout_and_faults(build_election_state(code), vote, due=60, present=None)
+    checked_vote = voting.compute_turnout_and_faults(build_election_state(code), vote, entitled=60, present=None)
     return not checked_vote.faults
 
 

@@ -79,7 +79,7 @@ def test_a_void_vote_is_explained_by_its_cause(build_state, expected_start):
 def test_more_issued_than_voters_is_said_before_the_count_begins():
     state = seal_box(print_ballots(build_ready_state()))
     state = open_box(state, papers=(21, 0, 4, 21))  # issued, spoiled, left, returned
-    vote = voting.compute_turnout_and_faults(state, state.running_vote, due=20, present=None)
+    vote = voting.compute_turnout_and_faults(state, state.running_vote, entitled=20, present=None)
 
     description = result_text.describe_void_vote(state, vote)
     assert description == "发出 21 张，多于有选举权的 20 人，本次投票无效。"

@@ -42,13 +42,11 @@ _OUTSIDER_WORDS = re.compile("小区|[苑村]|花园|外地|隔壁|邻居|朋友
 _MALE_TITLES = "爷|叔|伯|公|哥|先生"
 _FEMALE_TITLES = "姨|妈|姐|奶|婆|婶|女士"
 _SEXES = {"男": Sex.MALE.value, "女": Sex.FEMALE.value}
-# By a resident's recorded sex ("" if unknown): the forms of address that do not identify that resident on their own,
-# even with the right surname. 何叔叔 (Uncle He) is not a woman, and if the sex is unknown, a title of either sex may
-# mean a relative. 小何 (young He) may be the resident's child, whatever the sex.
-_UNFITTING_ADDRESS_BY_SEX = {
-    Sex.FEMALE.value: re.compile(f"(?:{_MALE_TITLES})$|^小"),
-    Sex.MALE.value: re.compile(f"(?:{_FEMALE_TITLES})$|^小"),
-    "": re.compile(f"(?:{_MALE_TITLES}|{_FEMALE_TITLES})$|^小"),
+# By a resident's recorded sex: the titles that may be of the other sex, which is either if the sex is unknown ("").
+_TITLE_OF_OTHER_SEX = {
+    Sex.FEMALE.value: re.compile(f"(?:{_MALE_TITLES})$"),
+    Sex.MALE.value: re.compile(f"(?:{_FEMALE_TITLES})$"),
+    "": re.compile(f"(?:{_MALE_TITLES}|{_FEMALE_TITLES})$"),
 }
 
 
@@ -86,13 +84,14 @@ def _list_possible_names_in_line(party: SignUpParty) -> set[str]:
     return names
 
 
-def _get_addressed_surname(form_of_address: re.Match[str]) -> str:
+def _get_name_character(form_of_address: re.Match[str]) -> str:
+    """Return the character that stands for the name: 王 in 老王 (old Wang), or 芳 in 芳姐 (Sister Fang)."""
     return form_of_address["after_prefix"] or form_of_address["before_title"]
 
 
 def _list_surnames(party: SignUpParty) -> set[str]:
     matches = (_FORM_OF_ADDRESS.fullmatch(word) for word in party.words)
-    return {_get_addressed_surname(match) for match in matches if match}
+    return {_get_name_character(match) for match in matches if match}
 
 
 def _lives_at_typed_address(person: Person, door: str) -> bool:
@@ -157,30 +156,24 @@ def _names_somebody_else(word: str, person: Person, neighbours: Sequence[Person]
     return _addresses_somebody_else(form_of_address, person)
 
 
-def _has_title_of_other_sex(form_of_address: re.Match[str], person: Person) -> bool:
-    """Return whether a title contradicts a resident's recorded sex, as 何叔叔 (Uncle He) does for a woman."""
-    has_only_prefix = form_of_address["after_prefix"] is not None  # 老何 (old He) and 小何 (young He) fit either sex
-    if has_only_prefix or not person.sex:
-        return False
-    return bool(_UNFITTING_ADDRESS_BY_SEX[person.sex].search(form_of_address.string))
-
-
 def _addresses_somebody_else(form_of_address: re.Match[str], person: Person) -> bool:
     """Return whether a form of address, such as 王阿姨 (Auntie Wang) or 老王 (old Wang), is not the resident's.
 
     The line also has the resident's full name, so a form of address that is too vague to identify them does no harm.
     """
     word = form_of_address.string
-    surname = _get_addressed_surname(form_of_address)
-    # Any character of the name is accepted, so 王桂芳 may be both 王阿姨 and 芳姐 (Sister Fang).
-    if surname in person.name:
-        return _has_title_of_other_sex(form_of_address, person)
+    character = _get_name_character(form_of_address)
+    if character not in person.name:
+        # Ordinary words such as 小区 (estate) match too. Only a real surname or 阿姨 (auntie) makes the word a person.
+        is_surname = starts_with_surname(f"{character}某")  # it expects a whole name: 李某 is "a certain Li"
+        return is_surname or word == "阿姨"
 
-    # The pattern also matches ordinary words, such as 小区, so the supposed surname has to be a real one.
-    # `starts_with_surname` expects a whole name, which the placeholder 某 supplies: 李某 is "a certain Li".
-    has_real_surname = starts_with_surname(f"{surname}某")
-    # 阿姨 (auntie) on its own matches as the prefix 阿 and the "surname" 姨. It has no surname, but is still a person.
-    return has_real_surname or word == "阿姨"
+    has_title = form_of_address["before_title"] is not None
+    if not has_title or not person.sex:
+        return False
+
+    is_young_person = character == "小"  # 小师傅 is "young master", even beside the name 王小明
+    return is_young_person or bool(_TITLE_OF_OTHER_SEX[person.sex].search(word))
 
 
 def _may_name_another_person(
@@ -283,9 +276,10 @@ def _find_addressed_resident(party: SignUpParty, line_residents: _FoundResidents
 
     [person] = same_surname
     is_confirmed = person in line_residents.by_phone and person.place_id in door_ids
-    if is_confirmed and not _UNFITTING_ADDRESS_BY_SEX[person.sex].search(party.words[0]):
-        return person
-    return None
+    # 小何 (young He) may be the resident's child, and 何叔叔 (Uncle He) a woman's relative.
+    word = party.words[0]
+    may_be_relative = word.startswith("小") or _TITLE_OF_OTHER_SEX[person.sex].search(word)
+    return person if is_confirmed and not may_be_relative else None
 
 
 def _find_residents_for_line(party: SignUpParty, people: Sequence[Person], door_ids: set[int]) -> _FoundResidents:

@@ -76,9 +76,9 @@ def apply_ballots_printed(state: ElectionState, fact: Fact, _at: datetime) -> El
     # A value in `boxes` says whether the box is mobile: at least one fixed station is needed.
     require(not all(state.boxes.values()), _("请先设置投票站。"))
 
-    voter_count = fact["listed"]
+    entitled_count = fact["listed"]
     obstacles = [
-        *ballots.list_voter_list_obstacles(state, voter_count),
+        *ballots.list_voter_list_obstacles(state, entitled_count),
         *ballots.list_candidate_problems_blocking_vote(state),
     ]
     require(not obstacles, "".join(obstacles))
@@ -168,53 +168,57 @@ def apply_ballot_box_opened(state: ElectionState, fact: Fact, at: datetime) -> E
     return new_state
 
 
-def compute_turnout_and_faults(state: ElectionState, vote: Vote, due: int, present: int | None) -> Vote:
+def compute_turnout_and_faults(state: ElectionState, vote: Vote, entitled: int, present: int | None) -> Vote:
     """Return the vote with its turnout figures set, and with the faults in them that would make it void.
 
-    `due` is the number of people entitled to vote, and `present` the number who signed in at the election's meeting.
-    Without a meeting `present` is None, and the ballots issued count as the attendance.
+    `entitled` is the number of people on the voter list, and `present` the number who signed in at the election's
+    meeting. Without a meeting `present` is None, and the ballots issued count as the attendance.
     """
     issued = vote.papers.issued
     # A party branch is elected by its members, but any resident may take part in its recommendation round. Residents
     # are on no list, so whoever got a ballot counts as entitled, and no minimum turnout applies.
     open_to_all = vote.recommending and state.rules.party
     if open_to_all:
-        due = issued
+        entitled = issued
         present = issued
     elif present is None:
         present = issued
 
-    vote = replace(vote, entitled=due, present=present)
+    vote = replace(vote, entitled=entitled, present=present)
     rules = replace(state.rules.counting, turnout=None) if open_to_all else state.rules.counting
     return replace(vote, faults=tally.faults(rules, vote.turnout))
+
+
+def _compute_recount_turnout(state: ElectionState, recount: Vote, *, is_at_meeting: bool) -> Vote:
+    """Return a recount with its turnout judged by the numbers of voters that it copied from the original vote."""
+    # Without a meeting, the attendance is the number of ballots issued, which the recount may have corrected.
+    present = recount.present if is_at_meeting else recount.papers.issued
+    return compute_turnout_and_faults(state, recount, entitled=recount.entitled, present=present)
 
 
 def apply_ballot_count_begun(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Start the count once all boxes are open, or void the vote if its turnout figures are faulty.
 
-    `fact["due"]` is the number of people entitled to vote. `fact["present"]` is the number signed in at the
-    election's meeting, or None if the election is not held at a meeting.
+    `apply_ballot_box_opened` calls this again when a box's figures are corrected during the count.
     """
     vote = get_running_vote(state, "voting", "counting")
     is_recount = bool(vote.original_vote_number)
     require(is_recount or vote.boxes.keys() == state.boxes.keys(), _("还有票箱未开启。"))
     _require_ballots_accounted_for(vote)
-    if is_recount:
-        # The entry has today's numbers of voters, but a recount is judged by those of the original vote, which
-        # `vote.entitled` and `vote.present` have copied. Without a meeting, the attendance is the number of ballots
-        # issued. A recount may correct that number, so None is passed to have it taken again.
-        is_at_meeting = fact["present"] is not None
-        original_present = vote.present if is_at_meeting else None
-        vote = compute_turnout_and_faults(state, vote, due=vote.entitled, present=original_present)
-    else:
-        obstacles = list(ballots.list_voter_list_obstacles(state, fact["due"]))
-        require(not obstacles, "".join(obstacles))
-        vote = compute_turnout_and_faults(state, vote, fact["due"], fact["present"])
 
-    eligible_count = min(vote.entitled, vote.present)
-    if vote.papers.issued > eligible_count:
+    signed_in_count = fact["present"]  # None unless the election is held at a meeting
+    if is_recount:
+        vote = _compute_recount_turnout(state, vote, is_at_meeting=signed_in_count is not None)
+    else:
+        entitled_count = fact["due"]
+        obstacles = list(ballots.list_voter_list_obstacles(state, entitled_count))
+        require(not obstacles, "".join(obstacles))
+        vote = compute_turnout_and_faults(state, vote, entitled=entitled_count, present=signed_in_count)
+
+    most_ballots = min(vote.entitled, vote.present)
+    if vote.papers.issued > most_ballots:
         message = _("发出 %(issued)s 张，但可领票的只有 %(most)s 人。请核对签到和名单。")
-        raise Refusal(message % {"issued": vote.papers.issued, "most": eligible_count})
+        raise Refusal(message % {"issued": vote.papers.issued, "most": most_ballots})
     if vote.faults:
         # A vote that fails on its figures is an outcome, so a result notice is due, as it is after a count.
         state = replace(state, outdated_notices=state.outdated_notices | {"result"})

@@ -86,37 +86,30 @@ class UnitsImport:
         self._pending_units: list[_PendingUnit] = []
         self._units_to_dissolve: list[Group] = []
         self._seen_keys: set[str] = set()
-        # What `_survey_listed_keys` finds out about the list that is being checked.
-        self._listed_names: set[str] = set()  # the name key of the first row with each key
         self._row_numbers: set[str] = set()  # the list's keys that may be mere row numbers, such as 1, 2, 3
-        self._is_another_list = False
+        self._misleading_row_numbers: set[str] = set()
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
         self._pending_units = []
         self._units_to_dissolve = []
         self._seen_keys = set()
-        self._survey_listed_keys(sheet, mapped)
+
+        listed_names = _read_names_by_key(sheet, mapped)
+        self._row_numbers = find_row_numbers(listed_names)
+        self._misleading_row_numbers = self._find_misleading_row_numbers(listed_names)
         return validate_import_rows(sheet, UNITS, mapped, self._plan_unit_row_import, progress)
 
-    def _survey_listed_keys(self, sheet: Sheet, mapped: Mapped) -> None:
-        """Store what `_should_use_row_number_as_key` needs to know about the list as a whole.
-
-        Many lists fill the key column with 1, 2, 3, so two unrelated lists use the same keys for different units. If
-        at least half of the units stored under this list's row numbers have another name than the list gives them,
-        they are taken to have come from another list (`_is_another_list`).
-        """
-        names_by_key: dict[str, str] = {}
-        if "key" in mapped:
-            for line in sheet.lines:
-                listed_key = collapse_whitespace(line.cells[mapped["key"]].text)
-                listed_name = build_name_key(line.cells[mapped["name"]].text)
-                names_by_key.setdefault(listed_key, listed_name)  # of two rows with one key, the first has it
-
-        self._listed_names = set(names_by_key.values())
-        self._row_numbers = find_row_numbers(names_by_key)
+    def _find_misleading_row_numbers(self, listed_names: dict[str, str]) -> set[str]:
+        """Return the row numbers that cannot serve as keys, judged by the names stored and listed under them."""
         stored_names = {key: unit.name_key for key, unit in self._units_by_key.items() if key in self._row_numbers}
-        self._is_another_list = compare_names_by_number(names_by_key, stored_names).is_another_list
+        # Stored are "1 School, 2 Clinic", but the list has "1 Bank, 2 Shop, 3 Hotel": none of its numbers is used.
+        if compare_names_by_number(listed_names, stored_names).is_another_list:
+            return set(self._row_numbers)
+
+        # Stored is "9 Clinic", but the list has "9 Bank, 10 Clinic": the row 9 must not rename the clinic.
+        all_listed_names = set(listed_names.values())
+        return {number for number, stored_name in stored_names.items() if stored_name in all_listed_names}
 
     def _resolve_unit_place(self, text: str) -> Place:
         if text:
@@ -166,8 +159,14 @@ class UnitsImport:
         answers = row.parse_field("answers", None, _parse_handles_matters_flag, row.text("answers"))
         if row.faults or kind is None or place is None:
             return None
-        if typed_key in self._row_numbers and not self._should_use_row_number_as_key(typed_key, name, phone, place):
-            typed_key = ""
+
+        if typed_key in self._row_numbers:
+            name_key = build_name_key(name, LONGEST_NAME)
+            is_found_by_name = (place.path, name_key) in self._units_by_name
+            if is_found_by_name or typed_key in self._misleading_row_numbers:
+                typed_key = ""  # the row is matched by place and name instead
+            elif typed_key in self._units_by_key:
+                _require_same_unit(self._units_by_key[typed_key], name_key, phone)
 
         stored_unit = self._find_existing_unit(typed_key, name, kind, place)
         key = self._claim_unit_key(typed_key, name, place, stored_unit)
@@ -219,29 +218,6 @@ class UnitsImport:
         self._units_to_dissolve.append(unit)
         return "changed"
 
-    def _should_use_row_number_as_key(self, key: str, name: str, phone: str, place: Place) -> bool:
-        """Return whether a typed key that looks like a row number (1, 2, 3…) may identify the row's unit.
-
-        If not, the caller drops it and matches the unit by place and name. Refuse the row if the key belongs to
-        a stored unit that may be either this one under an old name or another one.
-        """
-        name_key = build_name_key(name, LONGEST_NAME)
-        is_found_by_name = (place.path, name_key) in self._units_by_name
-        if is_found_by_name or self._is_another_list:
-            return False
-
-        stored_unit = self._units_by_key.get(key)
-        if stored_unit is None:  # the number is free, so a new unit can have it
-            return True
-
-        # `_listed_names` has the name of the first row with each key, and not those of rows that repeat a key.
-        were_rows_renumbered = stored_unit.name_key in self._listed_names  # the list has the number's unit elsewhere
-        if were_rows_renumbered:
-            return False
-
-        _require_same_unit(stored_unit, name_key, phone)
-        return True
-
     def _find_existing_unit(self, key: str, name: str, kind: GroupKind, place: Place) -> Group | None:
         unit = (
             self._units_by_key.get(key)
@@ -289,6 +265,16 @@ class UnitsImport:
                     if pending.ended:
                         new_unit = dissolve_group(group=new_unit, by=self._by, now=self._now)
                     journal.track_created([new_unit])
+
+
+def _read_names_by_key(sheet: Sheet, mapped: Mapped) -> dict[str, str]:
+    """Return the normalised name that a list gives under each key; of two rows with one key, the first counts."""
+    names_by_key: dict[str, str] = {}
+    if "key" in mapped:
+        for line in sheet.lines:
+            key = collapse_whitespace(line.cells[mapped["key"]].text)
+            names_by_key.setdefault(key, build_name_key(line.cells[mapped["name"]].text))
+    return names_by_key
 
 
 def _get_editable_values(unit: _PendingUnit | Group) -> tuple[str, str, str, str, bool]:

@@ -88,6 +88,12 @@ def _is_used_by_a_meeting(code: str, versions: Iterable[ProcedureVersion]) -> bo
     return Meeting.objects.filter(procedure__in=version_keys).exists()
 
 
+def _replace_figures(rules: VersionedRules, figures: Mapping[str, Any], *, source: str) -> VersionedRules:
+    """Return the rules with the given figures, each of which cites `source`."""
+    sources = {**rules.sources, **dict.fromkeys(figures, source)}
+    return replace(rules, sources=sources, **figures)
+
+
 def _build_changed_rules(
     code: str, newest_rules: VersionedRules, figures: Mapping[str, Any], *, starts_on: date, source: str
 ) -> VersionedRules:
@@ -101,8 +107,7 @@ def _build_changed_rules(
     shipped_rules = rule_kinds.get_rule_kind(code).shipped.get(code, newest_rules)
     _refuse_rules_laxer_than_law(shipped_rules, changed_figures)
 
-    sources = {**newest_rules.sources, **dict.fromkeys(changed_figures, source)}
-    return replace(newest_rules, starts_on=starts_on, sources=sources, **changed_figures)
+    return replace(_replace_figures(newest_rules, changed_figures, source=source), starts_on=starts_on)
 
 
 def create_procedure_version(
@@ -162,45 +167,25 @@ def _require_valid_local_override(street_rules: Procedure, place: Place, figures
         raise Refusal(_("此类会议按到场人数计算法定人数，社区不能自行增设委托参会。"))
 
 
-def _read_override_sources_in_force(override: LocalFigures | None, local_rules: VersionedRules) -> dict[str, str]:
-    """Return the source of each figure of a community's override, leaving out those that no longer hold.
+def _list_figures_still_overridden(override: LocalFigures | None, local_rules: VersionedRules) -> list[str]:
+    """Return the names of the figures for which `local_rules` still cite the community's override.
 
-    For example, a community chose 5 days' notice, and the sub-district later demands 7. `local_rules`, the rules that
-    really apply there, then has 7 days with the sub-district's source. A figure therefore still holds only if
-    `local_rules` has the source that the override stored for it.
+    If a community chose 5 days' notice and the sub-district later demands 7, they cite the sub-district instead.
     """
-    sources = json.loads(override.sources) if override else {}
-    return {name: source for name, source in sources.items() if local_rules.sources.get(name) == source}
-
-
-def _collect_differing_figures(
-    community_rules: VersionedRules, street_rules: VersionedRules, names: Iterable[str]
-) -> dict[str, Any]:
-    """Return the community's value of each named figure that differs from the sub-district's, ready for JSON."""
-    community_figures = community_rules.facts()
-    street_figures = street_rules.facts()
-    return {name: community_figures[name] for name in names if community_figures[name] != street_figures[name]}
+    override_sources = json.loads(override.sources) if override else {}
+    return [name for name, source in override_sources.items() if local_rules.sources.get(name) == source]
 
 
 def _build_override_columns(
-    last_override: LocalFigures | None,
-    *,
-    local_rules: VersionedRules,
-    street_rules: VersionedRules,
-    changed_figures: Mapping[str, Any],
-    source: str,
+    new_rules: VersionedRules, street_rules: VersionedRules, figure_names: Iterable[str]
 ) -> dict[str, str]:
-    """Return the `figures` and `sources` columns of a community's new override.
-
-    Only one override applies at a time. So the new one has the figures of the last one that still hold as well as
-    those changed now, except any that equal the sub-district's.
-    """
-    sources = _read_override_sources_in_force(last_override, local_rules) | dict.fromkeys(changed_figures, source)
-    new_rules = replace(local_rules, **changed_figures)
-    figures = _collect_differing_figures(new_rules, street_rules, names=sources)
+    """Return the columns that store the named figures of `new_rules`, except those equal to the sub-district's."""
+    new_figures = new_rules.facts()
+    street_figures = street_rules.facts()
+    differing_names = [name for name in figure_names if new_figures[name] != street_figures[name]]
     return {
-        "figures": canon.to_canonical_json(figures),
-        "sources": canon.to_canonical_json({name: sources[name] for name in figures}),
+        "figures": canon.to_canonical_json({name: new_figures[name] for name in differing_names}),
+        "sources": canon.to_canonical_json({name: new_rules.sources[name] for name in differing_names}),
     }
 
 
@@ -234,15 +219,13 @@ def override_procedure_locally(
             raise Refusal(_("内容未修改。"))
 
         _refuse_rules_laxer_than_law(street_rules, changed_figures)
+        new_rules = _replace_figures(local_rules, changed_figures, source=source)
 
+        # Only one override applies at a time, so the new one repeats what still holds of the last one.
         overrides = LocalFigures.objects.filter(place=place, code=code)
-        columns = _build_override_columns(
-            overrides.order_by("starts_on").last(),
-            local_rules=local_rules,
-            street_rules=street_rules,
-            changed_figures=changed_figures,
-            source=source,
-        )
+        kept_names = _list_figures_still_overridden(overrides.order_by("starts_on").last(), local_rules)
+        columns = _build_override_columns(new_rules, street_rules, figure_names=[*kept_names, *changed_figures])
+
         overrides.filter(starts_on__gte=starts_on).delete()
         override = LocalFigures.objects.create(
             place=place, code=code, starts_on=starts_on, set_by=by.ref, set_at=now, **columns
