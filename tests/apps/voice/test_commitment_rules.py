@@ -14,6 +14,7 @@ from datetime import date
 
 import pytest
 
+from mulin.core.dates import end_of_day
 from mulin.core.refusals import Refusal
 from tests.apps.voice.matter_states import apply_entry, build_march_moment, build_opened_state, build_promised_state
 
@@ -61,35 +62,45 @@ def test_a_day_is_brought_forward_by_at_least_one():
         apply_entry(build_promised_state(6), "brought_forward", id="6", due="2026-03-06")
 
 
-@pytest.mark.parametrize(
-    ("promise_fields", "unchanged_day", "asked_day", "agreed_days", "agreed_due"),
-    [
-        pytest.param({"id": "6"}, 6, 7, [7, 20], "08T00:00", id="one_promise"),  # the 6th moves to the 7th
-        pytest.param({}, 20, 21, [21, 21], "22T00:00", id="all_promises"),  # both move to the 21st
-    ],
-)
-def test_a_later_day_counts_only_once_it_is_agreed(promise_fields, unchanged_day, asked_day, agreed_days, agreed_due):
-    """A request must ask for a day after `unchanged_day`, which is the day that it postpones.
-
-    With an `id`, it postpones that one promise. Entries of earlier releases have no `id` and ask for one day for all
-    promises, which must lie after the last of them. Until the request is agreed, the deadline stays the 6th.
-    """
-    state = build_promised_state(6, 20)
+def test_a_promise_is_postponed_by_at_least_one_day():
     with pytest.raises(Refusal, match="须晚于原承诺日期"):
-        apply_entry(state, "date_proposed", due=f"2026-03-{unchanged_day:02}", **promise_fields)
+        apply_entry(build_promised_state(6, 20), "date_proposed", id="6", due="2026-03-06")
 
-    proposed_state = apply_entry(state, "date_proposed", due=f"2026-03-{asked_day:02}", **promise_fields)
-    assert proposed_state.due == build_march_moment("07T00:00")
-    assert proposed_state.latest_requested_day == date(2026, 3, asked_day)
 
-    agreed_state = apply_entry(proposed_state, "date_agreed", **promise_fields, **NEAREST_DEADLINE_MARKER)
-    assert [promise.due.day for promise in agreed_state.commitments] == agreed_days
-    assert agreed_state.due == build_march_moment(agreed_due)
+def test_a_later_day_counts_only_once_it_is_agreed():
+    proposed_state = apply_entry(build_promised_state(6, 20), "date_proposed", id="6", due="2026-03-07")
+    assert proposed_state.due == end_of_day(date(2026, 3, 6))
+    assert proposed_state.latest_requested_day == date(2026, 3, 7)
+
+    agreed_state = apply_entry(proposed_state, "date_agreed", id="6", **NEAREST_DEADLINE_MARKER)
+    assert [promise.due for promise in agreed_state.commitments] == [date(2026, 3, 7), date(2026, 3, 20)]
+    assert agreed_state.due == end_of_day(date(2026, 3, 7))
     assert agreed_state.latest_requested_day is None
 
-    refused_state = apply_entry(proposed_state, "date_refused", **promise_fields, **NEAREST_DEADLINE_MARKER)
+    refused_state = apply_entry(proposed_state, "date_refused", id="6", **NEAREST_DEADLINE_MARKER)
+    assert refused_state.due == end_of_day(date(2026, 3, 6))
     assert refused_state.latest_requested_day is None
-    assert refused_state.due == build_march_moment("07T00:00")
+
+
+def test_a_request_that_names_no_promise_must_ask_for_a_day_after_the_last_one():
+    with pytest.raises(Refusal, match="须晚于原承诺日期"):
+        apply_entry(build_promised_state(6, 20), "date_proposed", due="2026-03-20")
+
+
+def test_a_request_that_names_no_promise_moves_all_of_them_once_it_is_agreed():
+    """Earlier releases wrote such requests."""
+    proposed_state = apply_entry(build_promised_state(6, 20), "date_proposed", due="2026-03-21")
+    assert proposed_state.due == end_of_day(date(2026, 3, 6))
+    assert proposed_state.latest_requested_day == date(2026, 3, 21)
+
+    agreed_state = apply_entry(proposed_state, "date_agreed", **NEAREST_DEADLINE_MARKER)
+    assert [promise.due for promise in agreed_state.commitments] == [date(2026, 3, 21), date(2026, 3, 21)]
+    assert agreed_state.due == end_of_day(date(2026, 3, 21))
+    assert agreed_state.latest_requested_day is None
+
+    refused_state = apply_entry(proposed_state, "date_refused", **NEAREST_DEADLINE_MARKER)
+    assert refused_state.due == end_of_day(date(2026, 3, 6))
+    assert refused_state.latest_requested_day is None
 
 
 def test_a_day_that_was_asked_for_lapses_when_a_pause_reaches_it():

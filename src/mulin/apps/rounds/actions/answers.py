@@ -79,6 +79,17 @@ def _clean_note(text: str) -> str:
     return mask_identity_numbers_in_text(collapse_whitespace(text))[:LONGEST_ANSWER]
 
 
+def _to_roll_text(whole_value: str) -> str:
+    return "" if whole_value == NOTHING else whole_value
+
+
+def _mask_answer(fact: Fact | None, whole_value: str) -> str:
+    """Return what `Answer.value` may keep of an answer, as that column is not encrypted."""
+    if fact is None or whole_value in {*DECLINED_OR_UNSURE, UNCHANGED}:
+        return whole_value
+    return mask_fact_text(fact, _to_roll_text(whole_value)) or NOTHING
+
+
 @dataclass
 class AnswerWriter:
     """The writer of one attempt's answers, in a transaction that has locked the stop's person.
@@ -101,51 +112,48 @@ class AnswerWriter:
         fact = self.facts.get(question.fact)
         answer = Answer(attempt=self.attempt, question=question.key, note=_clean_note(answer_input.note), at=at)
 
-        with catch_refusal() as caught:
-            value = clean_answer(question, fact, answer_input.value)
-            answer.value = value
-            if fact and value not in DECLINED_OR_UNSURE:  # those leave the roll alone
+        try:
+            whole_value = clean_answer(question, fact, answer_input.value)
+            if fact and whole_value not in DECLINED_OR_UNSURE:  # those leave the roll alone
                 roll = RollField(self.attempt.stop, question, fact, self.by, self.now)
-                self._update_roll(roll, answer, answer_input)
-
-        if caught.refusal:
+                self._update_roll(roll, answer, whole_value, shown_digest=answer_input.shown_digest)
+        except Refusal as refusal:
             if self.strict:
-                raise AnswerRefusal(self.stop_uuid, question.key, caught.why)
+                raise AnswerRefusal(self.stop_uuid, question.key, str(refusal)) from refusal
             answer.value = _clean_note(answer_input.value)
             answer.state = Answer.State.REFUSED
-            answer.problem = _clean_note(caught.why)
+            answer.problem = _clean_note(str(refusal))
             self.remarks.append(_("“%(question)s”保存失败，已列入待办。") % {"question": question.title})
+        else:
+            answer.value = _mask_answer(fact, whole_value)
 
         answer.save()
         self._report(question, answer, answer_input.photo)
 
-    def _update_roll(self, roll: RollField, answer: Answer, answer_input: AnswerInput) -> None:
+    def _update_roll(self, roll: RollField, answer: Answer, whole_value: str, *, shown_digest: str) -> None:
         """Write a fact's answer to the roll, or mark it as a conflict if it could overwrite a newer value.
 
         Workers may correct themselves, so a value that came from the same worker's earlier answer at this stop is
-        overwritten. This masks `answer.value` and may set the answer's state; the caller saves the answer.
+        overwritten. This may set the answer's `state` and `sealed`; the caller saves the answer.
         """
         require(self.by.can("people.edit", roll.stop.home.path), _("该居民的档案已转至其他社区。"))
         stored = roll.read()
-        was_shown = is_shown_value(answer_input.shown_digest, roll.fact.key, stored)
-        if answer.value == UNCHANGED:
+        was_shown = is_shown_value(shown_digest, roll.fact.key, stored)
+        if whole_value == UNCHANGED:
             if was_shown:
                 roll.confirm()
             return
 
-        # The roll gets the whole text, where "" empties the field. `answer.value` is not encrypted, so it keeps only
-        # the masked text, or the word `NOTHING` for an empty one.
-        whole_text = "" if answer.value == NOTHING else answer.value
-        answer.value = mask_fact_text(roll.fact, whole_text) or NOTHING
+        new_text = _to_roll_text(whole_value)
         is_newest = was_shown and not roll.has_changed_since(self.known_at)
 
-        if roll.is_same(whole_text, stored):
+        if roll.is_same(new_text, stored):
             roll.confirm()
         elif is_newest or roll.is_own_earlier_answer(answer, stored):
-            roll.apply(answer, whole_text)
+            roll.apply(answer, new_text)
         else:
             answer.state = Answer.State.CONFLICT
-            answer.sealed = seal_value(FactChange(whole_text))
+            answer.sealed = seal_value(FactChange(new_text))
             self.remarks.append(
                 _("“%(question)s”在档案中已有更新，未覆盖，请核实。") % {"question": roll.question.title}
             )

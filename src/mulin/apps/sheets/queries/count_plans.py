@@ -41,14 +41,21 @@ def _get_column_number(slot: Slot) -> int:
 
 
 @dataclass(frozen=True)
+class _Axis:
+    """The counted columns of a table, or its labelled rows, with the measure of each in the same order."""
+
+    slots: list[Slot]
+    measures: list[Measure | None]
+
+
+@dataclass(frozen=True)
 class _RowCounter:
     """What is needed to count the cells of any one row of a count table."""
 
     formatter: CellFormatter
     counter: ResidentCounter
     title_measure: Measure
-    columns: Sequence[Slot]
-    column_measures: Sequence[Measure | None]
+    columns: _Axis
 
     def fill_counts(
         self, planned_row: PlannedRow, row_measure: Measure | None, *, row_label: str = "", sheet_row: Row | None = None
@@ -58,7 +65,7 @@ class _RowCounter:
         `sheet_row` is the row as it stands in the uploaded file, or None for a new row. A text that is printed there
         always stays. A printed number stays too, unless the worker chose to replace the file's figures.
         """
-        for slot, column_measure in zip(self.columns, self.column_measures, strict=True):
+        for slot, column_measure in zip(self.columns.slots, self.columns.measures, strict=True):
             column_number = _get_column_number(slot)
             printed_value = sheet_row.values.get(column_number) if sheet_row else None
             is_empty = sheet_row is None or column_number in sheet_row.open  # `open`: its empty, writable columns
@@ -98,36 +105,44 @@ def _write_figure(planned_row: PlannedRow, slot: Slot, figure: CountCell) -> Non
 def plan_count_table(formatter: CellFormatter) -> None:
     """Plan a figure for each row and column of a count table, in `formatter.plan`."""
     opened = formatter.opened
-    layout = opened.layout  # the table as it stands in the file, or None if the form has only blanks
     reader = LabelReader(opened)
-    # A column's `source` says what fills it. A counted column has the source `AS_LABELLED` if its label says whom it
-    # counts, or `COUNT` followed by a query string if a worker has chosen that.
-    columns = [
-        slot for slot in list_writable_columns(opened) if opened.setup.get(slot).source.startswith((AS_LABELLED, COUNT))
-    ]
-    label_slots = [slot for slot in opened.slots if slot.row_number]  # one for each labelled row
+    columns = _parse_axis(reader, _list_counted_columns(opened))
+    labelled_rows = _parse_axis(reader, [slot for slot in opened.slots if slot.row_number])
+    row_counter = _build_row_counter(formatter, reader, columns, labelled_rows)
 
-    column_measures = reader.parse_axis_measures(columns)
-    row_measures = reader.parse_axis_measures(label_slots)
-    depends_on_title = count_titles.depends_on_title(opened, column_measures, row_measures)
+    table = opened.layout  # None if the form has only blanks
+    has_filled_rows = table is not None and table.kind == "rows"
+    if table and labelled_rows.slots:  # each row says whom it counts, such as an age band
+        _plan_labelled_rows(row_counter, labelled_rows, list_count_table_rows(table))
+    elif table and has_filled_rows and opened.setup.is_submission:  # a community wrote its own figures
+        _plan_submitted_rows(formatter, table.rows)
+    else:  # the form names no rows, so it gets one for each area
+        _plan_area_rows(formatter, row_counter)
+
+
+def _list_counted_columns(opened: OpenForm) -> list[Slot]:
+    """Return the columns that count whom their label names (`AS_LABELLED`) or whom a worker chose (`COUNT`)."""
+    columns = list_writable_columns(opened)
+    return [column for column in columns if opened.setup.get(column).source.startswith((AS_LABELLED, COUNT))]
+
+
+def _parse_axis(reader: LabelReader, slots: list[Slot]) -> _Axis:
+    return _Axis(slots, reader.parse_axis_measures(slots))
+
+
+def _build_row_counter(formatter: CellFormatter, reader: LabelReader, columns: _Axis, rows: _Axis) -> _RowCounter:
+    """Settle whom the table counts, and note in the plan how its title and labels were understood."""
+    opened = formatter.opened
+    label_measures = columns.measures + rows.measures
+    depends_on_title = count_titles.depends_on_title(opened, columns.measures, rows.measures)
     _ask_about_title(formatter, depends_on_title=depends_on_title)
-    _note_how_labels_were_read(formatter, reader, columns + label_slots, column_measures + row_measures)
+    _note_how_labels_were_read(formatter, reader, columns.slots + rows.slots, label_measures)
 
     # A title about people over 60 normally narrows every cell to them. The labels can overrule that, as when one
     # column is "over 60" and another is "total".
-    title_measure = count_titles.get_title_measure(opened, [*column_measures, *row_measures])
+    title_measure = count_titles.get_title_measure(opened, label_measures)
     formatter.plan.scope_description = describe_measure(opened, title_measure)
-
-    counter = ResidentCounter(opened, reader.areas)
-    row_counter = _RowCounter(formatter, counter, title_measure, columns, column_measures)
-    came_filled_in = layout is not None and layout.kind == "rows"
-    if layout and label_slots:
-        for slot, measure, sheet_row in zip(label_slots, row_measures, list_count_table_rows(layout), strict=True):
-            _plan_labelled_row(row_counter, slot, measure, sheet_row)
-    elif layout and came_filled_in and opened.setup.is_submission:
-        _plan_submitted_rows(formatter, layout.rows)
-    else:
-        _plan_area_rows(formatter, row_counter)
+    return _RowCounter(formatter, ResidentCounter(opened, reader.areas), title_measure, columns)
 
 
 def _note_how_labels_were_read(
@@ -144,13 +159,13 @@ def _note_how_labels_were_read(
     }
 
 
-def _plan_labelled_row(row_counter: _RowCounter, slot: Slot, measure: Measure | None, sheet_row: Row) -> None:
-    """Plan the figures of a row whose label says whom it counts, such as an age band."""
+def _plan_labelled_rows(row_counter: _RowCounter, rows: _Axis, sheet_rows: Sequence[Row]) -> None:
     formatter = row_counter.formatter
-    planned_row = PlannedRow(RowSubject(slot.label, url=""), row_number=slot.row_number)
-    row_counter.fill_counts(planned_row, measure, row_label=slot.label, sheet_row=sheet_row)
-    _add_manually_entered_counts(formatter, planned_row, slot, sheet_row)
-    formatter.plan.rows.append(planned_row)
+    for slot, measure, sheet_row in zip(rows.slots, rows.measures, sheet_rows, strict=True):
+        planned_row = PlannedRow(RowSubject(slot.label, url=""), row_number=slot.row_number)
+        row_counter.fill_counts(planned_row, measure, row_label=slot.label, sheet_row=sheet_row)
+        _add_manually_entered_counts(formatter, planned_row, slot, sheet_row)
+        formatter.plan.rows.append(planned_row)
 
 
 def _plan_submitted_rows(formatter: CellFormatter, sheet_rows: Sequence[Row]) -> None:
@@ -271,9 +286,7 @@ def _add_manually_entered_counts(
         if row_value is not None:
             for column in fillable_columns:
                 planned_row.cells[column.key] = row_value
-                planned_row.figures.pop(
-                    column.key, None
-                )  # or the preview would show the count instead of the typed value
+                planned_row.figures.pop(column.key, None)  # the preview would otherwise show the count
         return
 
     is_about_other_place = any(figure.is_elsewhere for figure in planned_row.figures.values())

@@ -95,21 +95,21 @@ def _require_access_through_channel(by: Viewer, voice: Voice, matter: Matter, ch
         raise Refusal(_("该反映人还通过邻里卡或窗口反映过此事，请用邻里卡登录或凭当时的回执评价。"))
 
 
-def _is_recorder_the_speaker(by: Viewer, voice: Voice, channel: str) -> bool:
-    """Return whether the viewer, who recorded a voice, was entering their own report."""
+def _is_viewer_the_speaker(by: Viewer, voice: Voice, channel: str) -> bool:
     if voice.speaker:
         return by.person == str(voice.speaker.uuid)
+    if by.person:  # the viewer has a person record, but the speaker has none
+        return False
 
-    # The voice is linked to no person record, so a viewer who has one is not its speaker. One who has none is believed
-    # on a channel that speakers use themselves, where a receipt or their unit has shown the voice to be theirs.
-    has_person_record = by.person != ""
-    return not has_person_record and channel in Evaluation.SELF_GIVEN
+    # There are no records to compare. On these channels, `_require_access_through_channel` has already required that
+    # the voice is the viewer's own.
+    return channel in Evaluation.SELF_GIVEN
 
 
 def _refuse_recorder_of_voice(by: Viewer, voice: Voice, channel: str) -> None:
     """Refuse whoever recorded the voice, unless that is the speaker."""
     is_recorder = bool(by.ref) and by.ref == voice.recorded_by
-    is_speaker = _is_recorder_the_speaker(by, voice, channel)
+    is_speaker = _is_viewer_the_speaker(by, voice, channel)
     if is_recorder and not is_speaker:
         raise Refusal(_("登记人不能登记回访，请由其他同事回访。"))
 
@@ -164,17 +164,13 @@ def _clean_text_beside_recording(text: str, recording: ValidatedRecording | None
 def _note_evaluation_words(
     voice: Voice, comment: str, *, is_settled_with_worker: bool, has_photos: bool, has_recording: bool, now: datetime
 ) -> None:
-    """Bring an evaluation's comment and photos to a worker's attention.
-
-    Both calls scan the comment for words of danger, and make the voice urgent if there are any. `note_later_words` also
-    gives a worker the task of reading it and looking at the photos. No such task is made if a worker recorded the
-    evaluation and the matter is solved, unless there is a recording: that cannot be scanned, and has to be heard.
-    With a recording, `comment` is never empty: it holds a placeholder if the speaker wrote nothing.
-    """
-    if is_settled_with_worker and not has_recording:
+    """Scan an evaluation's comment for danger, and give a worker a task if there is something to hear or read."""
+    if has_recording:  # it cannot be scanned, so somebody always has to hear it
+        attention.note_later_words(voice, comment, recording=True, now=now)
+    elif is_settled_with_worker:  # a worker took the comment down and the problem is solved, so there is no task
         attention.note_danger_in_words(voice, comment, now)
     elif comment or has_photos:
-        attention.note_later_words(voice, comment, recording=has_recording, now=now)
+        attention.note_later_words(voice, comment, recording=False, now=now)
 
 
 def record_evaluation(

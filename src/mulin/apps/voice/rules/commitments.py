@@ -92,6 +92,26 @@ def apply_extension_requested(state: MatterState, entry: EntryData) -> MatterSta
     return replace(after, proposed_day=None)
 
 
+def _extend_one_commitment(state: MatterState, commitment: CommitmentState) -> MatterState:
+    # A request that an earlier version recorded named no commitment, so its date is in `proposed_day`.
+    requested_day = commitment.requested_due or state.proposed_day
+    if requested_day is None:
+        raise Refusal(_("没有待审核的延期申请。"))
+    return _replace_commitment(state, commitment.with_due_date(requested_day))
+
+
+def _extend_all_open_commitments(state: MatterState) -> MatterState:
+    """Grant the one date that earlier versions requested for all commitments; no `original_due` is recorded."""
+    if state.proposed_day is None:  # only single commitments have requests, and this approval names none of them
+        return state
+
+    commitments = tuple(
+        commitment if commitment.delivered else replace(commitment, due=state.proposed_day)
+        for commitment in state.commitments
+    )
+    return replace(state, commitments=commitments)
+
+
 def apply_extension_approved(state: MatterState, entry: EntryData) -> MatterState:
     """Make the requested later date the due date of a commitment or plan."""
     require(state.latest_requested_day, _("没有待审核的延期申请。"))
@@ -100,24 +120,10 @@ def apply_extension_approved(state: MatterState, entry: EntryData) -> MatterStat
         return replace(state, due=end_of_day(state.proposed_day), proposed_day=None)
 
     if "id" in entry.payload:
-        commitment = _get_open_commitment(state, entry)
-        # A request that an earlier version recorded named no commitment, so its date is in `proposed_day`.
-        day = commitment.requested_due or state.proposed_day
-        if day is None:
-            raise Refusal(_("没有待审核的延期申请。"))
-        # `with_due_date` clears the granted `requested_due`, and keeps the first date as `original_due`.
-        after = _replace_commitment(state, commitment.with_due_date(day))
+        after = _extend_one_commitment(state, _get_open_commitment(state, entry))
     else:
-        # An entry that names no commitment, as in earlier versions, moves all that are still open. It changes only
-        # their `due`, and records no `original_due`.
-        commitments = tuple(
-            commitment if commitment.delivered else replace(commitment, due=state.proposed_day or commitment.due)
-            for commitment in state.commitments
-        )
-        after = replace(state, commitments=commitments)
-
-    after = replace(after, proposed_day=None)
-    return replace(after, due=_compute_commitment_deadline(after, entry))
+        after = _extend_all_open_commitments(state)
+    return replace(after, proposed_day=None, due=_compute_commitment_deadline(after, entry))
 
 
 def apply_extension_refused(state: MatterState, entry: EntryData) -> MatterState:
@@ -143,8 +149,10 @@ def _add_unpromised_work(state: MatterState, entry: EntryData) -> MatterState:
     """Add work that a unit finished without promising it; from now on the unit cannot evaluate the matter."""
     require(state.phase in LIVE, _("该事项已不在办理中，无需办结。"))
     owner = entry.payload["unpromised"]["owner"]
-    has_part = any(commitment.owner == owner for commitment in state.commitments)
-    require(not (has_part and state.open_commitments), _("本单位的部分已办结，正在等待其他单位。"))
+    # Only a unit with no open commitment reports such work, so the open ones belong to other units.
+    has_finished_own_part = any(commitment.owner == owner for commitment in state.commitments)
+    is_waiting_for_others = has_finished_own_part and bool(state.open_commitments)
+    require(not is_waiting_for_others, _("本单位的部分已办结，正在等待其他单位。"))
 
     due = parse_entry_date(entry.payload["unpromised"]["due"])
     work = CommitmentState(id=entry.payload["id"], owner=owner, what="", due=due, delivered=True, promised=False)

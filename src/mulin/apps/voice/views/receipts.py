@@ -11,6 +11,7 @@ A browser has one of two levels of access to a report:
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import Any
 
@@ -59,6 +60,16 @@ from mulin.core.web.submit import get_form_status_code, refusal_as_form_error, r
 # Wrong secrets allowed in an hour. Many residents may share one IP address.
 MAX_TRIES_PER_NUMBER = 8
 MAX_TRIES_PER_IP = 60
+
+
+@dataclass(frozen=True)
+class _ReportForms:
+    """The forms of a report's page; a view passes in the one that it shows again with its errors."""
+
+    evaluation: EvaluationForm = field(default_factory=EvaluationForm)
+    supplement: SupplementForm = field(default_factory=SupplementForm)
+    recurrence: SupplementForm = field(default_factory=SupplementForm)  # to report that the problem is back
+    after_evaluation: AfterEvaluationForm | None = None  # its blank form comes from `build_verdict_forms`
 
 
 def _get_voice_and_secret(request: Request, number: str) -> tuple[Voice, str]:
@@ -133,7 +144,7 @@ def enter_receipt_secret(request: Request) -> HttpResponse:
     if scanned:
         if gate.has_permission(request.viewer, "own", scanned):
             return redirect("voice:slip", number=scanned.thread.number)
-        return render_report_progress(request, scanned, **_build_supplement_forms({}))
+        return render_report_progress(request, scanned, **_build_form_context(_ReportForms()))
 
     form = ReceiptForm(request.POST or None, initial={"number": request.GET.get("number", "")})
     status = 200
@@ -194,31 +205,24 @@ def _get_viewer_and_own_voice(request: Request, number: str) -> tuple[Viewer, Vo
     return viewer, voices.get_own_voice_or_404(viewer, number)
 
 
-def _build_supplement_forms(submitted: dict[str, Any]) -> dict[str, Any]:
-    """Return the forms of a report's page by their names in the template, with any that was `submitted`."""
-    forms = {
-        "judge_form": EvaluationForm(),
-        "more_form": SupplementForm(),  # to add something to the report
-        "again_form": SupplementForm(),  # to report that the problem is back
-        **submitted,
+def _build_form_context(forms: _ReportForms) -> dict[str, Any]:
+    """Return the forms for the template, each with its own label and HTML ids."""
+    forms.supplement.set_text_label(_("补充内容（不公开）"))
+    forms.recurrence.set_text_label(_("现在的情况（不公开）"))
+    return {
+        "evaluation_form": prefix_form_ids(forms.evaluation, "judge"),
+        "supplement_form": prefix_form_ids(forms.supplement, "more"),
+        "recurrence_form": prefix_form_ids(forms.recurrence, "again"),
     }
-    forms["more_form"].set_text_label(_("补充内容（不公开）"))
-    forms["again_form"].set_text_label(_("现在的情况（不公开）"))
-    for name in ("judge", "more", "again"):
-        prefix_form_ids(forms[f"{name}_form"], name)
-    return forms
 
 
 def _render_matter_body(speaker_page: SpeakerPage, now: datetime) -> tuple[str, Sequence[Any]]:
-    """Return the HTML of a report's matter, if it has one, and what the speaker is asked to evaluate.
-
-    That is `to_judge`: the history lines with the promises, results and explanations since the matter was last opened.
-    """
+    """Return the HTML of a report's matter, if it has one, and the lines of its history that await evaluation."""
     if not speaker_page.matter:
         return "", ()
 
     if speaker_page.may_judge:
-        # `to_judge` is not cached, so the matter's data is loaded anyway and the HTML is rendered from it.
+        # The lines are not cached, so the matter's data is loaded anyway and the HTML is rendered from it.
         matter_page = build_matter_page(speaker_page.matter, now=now)
         return render_loaded_matter_body(matter_page, now=now), matter_page.to_judge
 
@@ -227,25 +231,24 @@ def _render_matter_body(speaker_page: SpeakerPage, now: datetime) -> tuple[str, 
         return get_cached_matter_body(speaker_page.matter), ()
 
 
-def _render_receipt_page(request: Request, voice: Voice, *, status: int = 200, **submitted: Any) -> HttpResponse:
-    """Render a report's page, or only its progress if the browser merely remembers the report.
-
-    `submitted` holds a form to show again, as `judge_form`, `more_form`, `again_form` or `after_form`.
-    """
-    forms = _build_supplement_forms(submitted)
+def _render_receipt_page(request: Request, voice: Voice, forms: _ReportForms, *, status: int = 200) -> HttpResponse:
+    """Render a report's page, or only its progress if the browser merely remembers the report."""
+    form_context = _build_form_context(forms)
     is_formal_complaint = hasattr(voice, "petition")  # the office answers it privately
     if is_formal_complaint:
         for name in ("text", "photos"):
-            forms["more_form"].fields[name].help_text = _("不公开，被反映单位也看不到。")
+            forms.supplement.fields[name].help_text = _("不公开，被反映单位也看不到。")
+
     if not gate.has_permission(request.viewer, "own", voice):
-        return render_report_progress(request, voice, status=status, **forms)
-    return render(request, "voice/slip.html", _build_receipt_page_context(request, voice, forms), status=status)
+        return render_report_progress(request, voice, status=status, after_form=forms.after_evaluation, **form_context)
+    context = _build_receipt_page_context(request, voice, forms) | form_context
+    return render(request, "voice/slip.html", context, status=status)
 
 
-def _build_receipt_page_context(request: Request, voice: Voice, forms: dict[str, Any]) -> dict[str, Any]:
+def _build_receipt_page_context(request: Request, voice: Voice, forms: _ReportForms) -> dict[str, Any]:
     now = timezone.now()
     speaker_page = build_speaker_page(voice, now=now)
-    matter_html, to_judge = _render_matter_body(speaker_page, now)
+    matter_html, lines_to_evaluate = _render_matter_body(speaker_page, now)
 
     fresh_evaluation = None
     if speaker_page.matter and speaker_page.is_active:
@@ -261,17 +264,15 @@ def _build_receipt_page_context(request: Request, voice: Voice, forms: dict[str,
     if speaker_page.matter:
         report_and_matter_numbers.add(speaker_page.matter.thread.number)
 
-    forms["judge_form"].add_explained_help_text(speaker_page.matter)
-    submitted_after_form = forms.get("after_form")  # present only if an addition to an evaluation was not accepted
+    forms.evaluation.add_explained_help_text(speaker_page.matter)
     return {
         "own": speaker_page,
-        "to_judge": to_judge,
+        "lines_to_evaluate": lines_to_evaluate,
         "by_card": card_sign_in_url,
         "body": matter_html,
         "announced": upcoming.list_announced_meetings(report_and_matter_numbers, today=to_local_date(now)),
-        "verdict": build_verdict_forms(voice.thread.number, fresh_evaluation, submitted_after_form),
+        "verdict": build_verdict_forms(voice.thread.number, fresh_evaluation, forms.after_evaluation),
         "window_days": WINDOW_DAYS,
-        **forms,
     }
 
 
@@ -279,7 +280,7 @@ def _build_receipt_page_context(request: Request, voice: Voice, forms: dict[str,
 def show_receipt_page(request: Request, number: str) -> HttpResponse:
     """Show a voice, its status and the speaker's actions to the holder of its receipt."""
     _viewer, voice = _get_viewer_and_own_voice(request, number)
-    return _render_receipt_page(request, voice)
+    return _render_receipt_page(request, voice, _ReportForms())
 
 
 def _get_evaluation_channel(viewer: Viewer, voice: Voice) -> str:
@@ -287,7 +288,7 @@ def _get_evaluation_channel(viewer: Viewer, voice: Voice) -> str:
     return Evaluation.How.CARD if by_card else Evaluation.How.SLIP
 
 
-def _redirect_to_verdict(request: Request, number: str) -> HttpResponse:
+def _redirect_to_evaluation_card(request: Request, number: str) -> HttpResponse:
     """Redirect to the card on which the speaker rated, in the list or on the report's own page."""
     if request.POST.get("back") == "list":
         return redirect(reverse("voice:slip_door") + f"#report-{number}")
@@ -316,8 +317,8 @@ def submit_own_evaluation(request: Request, number: str) -> HttpResponse:
                 now=timezone.now(),
                 key=data["key"],
             )
-            return _redirect_to_verdict(request, number)
-    return _render_receipt_page(request, voice, status=get_form_status_code(request), judge_form=form)
+            return _redirect_to_evaluation_card(request, number)
+    return _render_receipt_page(request, voice, _ReportForms(evaluation=form), status=get_form_status_code(request))
 
 
 @declare_page_access(everybody=True, get=False, post=True)
@@ -328,7 +329,7 @@ def take_back_own_evaluation(request: Request, number: str) -> HttpResponse:
     if form.is_valid():
         with refusal_as_message(request):
             second_thoughts.undo_own_evaluation(voice=number, by=viewer, now=timezone.now(), **form.cleaned_data)
-    return _redirect_to_verdict(request, number)
+    return _redirect_to_evaluation_card(request, number)
 
 
 @declare_page_access(everybody=True, post=True)
@@ -359,48 +360,58 @@ def add_to_own_evaluation(request: Request, number: str) -> HttpResponse:
             voice.refresh_from_db(fields=["danger"])
             if voice.danger:
                 return redirect("voice:slip", number=number)  # that page says whom to ring
-            return _redirect_to_verdict(request, number)
-    return _render_receipt_page(request, voice, status=get_form_status_code(request), after_form=form)
+            return _redirect_to_evaluation_card(request, number)
+    return _render_receipt_page(
+        request, voice, _ReportForms(after_evaluation=form), status=get_form_status_code(request)
+    )
 
 
-def _handle_supplement_form(
-    request: Request, number: str, *, context_key: str, success_message: str, action: Callable[..., object]
-) -> HttpResponse:
-    viewer, voice = _get_viewer_and_own_voice(request, number)
-    form = SupplementForm(request.POST or None, request.FILES or None)
+def _submit_supplement_form(
+    request: Request, form: SupplementForm, action: Callable[..., object], *, by: Viewer
+) -> bool:
+    """Pass a posted form to an action and return whether it was accepted; if not, the form holds the errors."""
     now = timezone.now()
     if request.method == "POST" and form.is_valid() and not reject_over_daily_limit(request, form, now=now):
         data = form.cleaned_data
         with refusal_as_form_error(form, "text", files="photos"):
             files = {"photos": read_uploaded_photos(data), "recording": data["recording"]}
-            action(data["text"], **files, for_unit=True, urgent=data["urgent"], by=viewer, now=now, key=data["key"])
-            messages.success(request, success_message)
-            return redirect("voice:slip", number=number)
-    return _render_receipt_page(request, voice, status=get_form_status_code(request), **{context_key: form})
+            action(data["text"], **files, for_unit=True, urgent=data["urgent"], by=by, now=now, key=data["key"])
+            return True
+    return False
 
 
 @declare_page_access(everybody=True, post=True)
 def submit_own_supplement(request: Request, number: str) -> HttpResponse:
     """Add a speaker's supplement to their own voice."""
-    return _handle_supplement_form(
+    viewer, voice = _get_viewer_and_own_voice(request, number)
+    form = SupplementForm(request.POST or None, request.FILES or None)
+    is_accepted = _submit_supplement_form(
         request,
-        number,
-        context_key="more_form",
-        success_message=_("补充已提交，原内容仍会保留。"),
-        action=lambda text, **kwargs: intake.add_voice_supplement(number=number, words=text, **kwargs),
+        form,
+        lambda text, **kwargs: intake.add_voice_supplement(number=number, words=text, **kwargs),
+        by=viewer,
     )
+    if is_accepted:
+        messages.success(request, _("补充已提交，原内容仍会保留。"))
+        return redirect("voice:slip", number=number)
+    return _render_receipt_page(request, voice, _ReportForms(supplement=form), status=get_form_status_code(request))
 
 
 @declare_page_access(everybody=True, post=True)
 def report_problem_recurred(request: Request, number: str) -> HttpResponse:
     """Reopen a closed matter because its speaker reports that the problem is back."""
-    return _handle_supplement_form(
+    viewer, voice = _get_viewer_and_own_voice(request, number)
+    form = SupplementForm(request.POST or None, request.FILES or None)
+    is_accepted = _submit_supplement_form(
         request,
-        number,
-        context_key="again_form",
-        success_message=_("已收到，这件事将交上一级重新办理。"),
-        action=lambda text, **kwargs: evaluations.reopen_closed_matter(voice=number, text=text, **kwargs),
+        form,
+        lambda text, **kwargs: evaluations.reopen_closed_matter(voice=number, text=text, **kwargs),
+        by=viewer,
     )
+    if is_accepted:
+        messages.success(request, _("已收到，这件事将交上一级重新办理。"))
+        return redirect("voice:slip", number=number)
+    return _render_receipt_page(request, voice, _ReportForms(recurrence=form), status=get_form_status_code(request))
 
 
 _SUCCESS_MESSAGES: dict[str, Callable[[], str]] = {

@@ -85,22 +85,29 @@ def _choose_hukou_source(slot: Slot, default: str) -> str:
 def _infer_fact_source(printed_groups: Sequence[str], printed_heading: str, find_fact: FindFact) -> str:
     """Return the fact that a heading names, as the resident's own or as that of the household's head (户主)."""
     groups, heading = _find_naming_heading(printed_groups, printed_heading, find_fact)
-    heading = _HEADING_BY_LEAD_IN.get(heading, heading)
     key = _find_fact_key(groups, heading, find_fact)
     if not key:
         return _infer_head_source(heading, find_fact)
-    if not is_fact_of_anybody(key):
-        return FACT + key
+    if is_fact_of_anybody(key):  # a plain 电话 (telephone), for example, does not say whose it is
+        return _choose_source_by_groups(key, groups)
+    return FACT + key
 
-    # A third party may have this fact too, as with a phone number, so
-    # the groups above the heading decide whose it is.
+
+def _choose_source_by_groups(key: str, groups: Sequence[str]) -> str:
+    """Return a fact as the household head's or the resident's, or EMPTY if the groups above it leave that in doubt."""
     if any(group.startswith("户主") for group in groups):
         # The head's name has a source of its own, FACT + "head_name". The head's other facts are HEAD + key.
         return FACT + "head_name" if key == "name" else HEAD + key
 
-    # Below a group that says more than "basic information", a plain heading may be about somebody else.
-    are_groups_neutral = all(_NEUTRAL_GROUP.fullmatch(SUBJECT_PREFIX.sub("", group)) for group in groups)
+    # A group may be about somebody whom `is_about_third_party` has no word for. So only those are trusted that say no
+    # more than 基本信息 (basic information).
+    are_groups_neutral = all(_NEUTRAL_GROUP.fullmatch(_strip_word_for_resident(group)) for group in groups)
     return FACT + key if are_groups_neutral else EMPTY
+
+
+def _strip_word_for_resident(heading: str) -> str:
+    """Remove a leading word for the listed resident: 学生的电话 (the pupil's telephone) becomes 电话."""
+    return SUBJECT_PREFIX.sub("", heading)
 
 
 def _find_naming_heading(groups: Sequence[str], heading: str, find_fact: FindFact) -> tuple[Sequence[str], str]:
@@ -117,17 +124,23 @@ def _find_naming_heading(groups: Sequence[str], heading: str, find_fact: FindFac
 
 
 def _find_fact_key(groups: Sequence[str], heading: str, find_fact: FindFact) -> str:
-    """Return the key of the fact that a heading names: with its nearest group, alone, or by its core word."""
-    with_nearest_group = "".join((*groups[-1:], heading))
-    without_subject = SUBJECT_PREFIX.sub("", heading.removesuffix("本人"))
-    for spelling in (with_nearest_group, heading, without_subject):
+    """Return the key of the fact that a heading names, or ""; the first spelling that is known decides."""
+    plain_heading = _HEADING_BY_LEAD_IN.get(heading, heading)
+    with_nearest_group = "".join((*groups[-1:], plain_heading))  # 户籍 above 地址 is read as 户籍地址
+    without_resident = _strip_word_for_resident(plain_heading.removesuffix("本人"))
+    for spelling in (with_nearest_group, plain_heading, without_resident):
         if key := find_fact(spelling):
             return key
+    return _find_fact_key_by_synonym(plain_heading, find_fact)
 
+
+def _find_fact_key_by_synonym(heading: str, find_fact: FindFact) -> str:
+    """Return the key for a heading that names the resident and then a synonym, as in 学生手机 (pupil's mobile)."""
     core_heading = find_core_heading(heading)
-    if core_heading and is_main_person_role(core_heading.owner):
-        return find_fact(core_heading.word)
-    return ""
+    if core_heading is None:
+        return ""
+    whose, standard_heading = core_heading  # 学生 (pupil) and 电话 (telephone)
+    return find_fact(standard_heading) if is_main_person_role(whose) else ""
 
 
 def _infer_head_source(heading: str, find_fact: FindFact) -> str:
