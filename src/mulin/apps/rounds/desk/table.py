@@ -201,17 +201,18 @@ class RoundPage:
             note=_("已完成的对象不受影响。"),
         )
 
-    def _get_primary_link(self) -> Link | str:
-        if self.round.form_url:
-            return Link(_("导出上级表格"), self.round.form_url, "download")
+    def _list_next_steps(self) -> list[Link]:
+        """Return the links to what remains to be done, in the order of the work."""
         if self.round.kind == Round.Kind.PAIRING:
-            return Link(_("结对方案"), reverse("care:runs"), "hand-heart")
-        if self.round.closed_at or not self.count_stops()["open"]:
-            return ""
+            return [Link(_("结对方案"), reverse("care:runs"), "hand-heart")]
 
-        return Link(
-            _("开始上门"), reverse("rounds:doors", query={**self.kept_query, "round": self.round.uuid}), "door-open"
-        )
+        steps = []
+        if not self.round.closed_at and self.count_stops()["open"]:
+            doors_url = reverse("rounds:doors", query={**self.kept_query, "round": self.round.uuid})
+            steps.append(Link(_("开始上门"), doors_url, "door-open"))
+        if self.round.form_url:
+            steps.append(Link(_("导出上级表格"), self.round.form_url, "download"))
+        return steps
 
     def build_listing(self) -> Listing:
         """Return the table."""
@@ -225,6 +226,7 @@ class RoundPage:
             del tab_labels["review"]
         tabs = [ListTab(label, self._build_url(state=state), counts[state]) for state, label in tab_labels.items()]
 
+        next_steps = self._list_next_steps()
         stops = self.stops.select_related("person__place", "place").defer("person__place__shape", "place__shape")
         return Listing(
             title=self.round.title,
@@ -246,7 +248,8 @@ class RoundPage:
             actions=build_round_actions(
                 self.round, self.viewer, self.now, waiting=total_counts["open"], tried=total_counts["tried"]
             ),
-            primary=self._get_primary_link(),
+            primary=next_steps[0] if next_steps else "",
+            links=next_steps[1:],
             export=Export(lambda stops: Disclosure(_list_exported_people(stops), "dealings", EXPORTED)),
             empty=_("名单中的居民均已不在此居住。"),
         )
