@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 from datetime import timedelta
 
 import pytest
@@ -10,6 +11,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import Client
 from django.utils import timezone
 
+from mulin.apps.voice.actions import intake
 from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.core.access.models import Look
 from mulin.core.dates import to_local_date
@@ -331,3 +333,28 @@ def test_call_list_offers_no_phone_number_where_none_was_left(world: World) -> N
     assert number in page
     assert "未留电话" in page
     assert f"/desk/phone/{number}/" not in page
+
+
+def test_the_intake_form_keeps_day_and_channel_only_straight_after_saving(world: World) -> None:
+    worker = signed_in("gh-worker", "worker", world.gh)
+    old_day = format_day_from_today(-21)
+
+    response = worker.post("/desk/say/", build_intake_fields(world, heard_on=old_day, channel="paper"), follow=True)
+    form = response.context["form"]
+    assert (form["heard_on"].value().isoformat(), form["channel"].value()) == (old_day, "paper")
+
+    form = worker.get("/desk/say/").context["form"]
+    assert (form["heard_on"].value().isoformat(), form["channel"].value()) == (format_day_from_today(0), "counter")
+
+
+def test_the_intake_form_takes_nothing_from_a_request_recorded_on_another_page(world: World) -> None:
+    worker = signed_in("gh-worker", "worker", world.gh)
+    url_after_saving = worker.post("/desk/say/", build_intake_fields(world)).headers["Location"]
+    now = timezone.now()
+    old_note = {"words": "长凳坏了", "channel": "paper", "place": world.gh, "heard_at": now - timedelta(days=21)}
+    recorder = replace(world.worker, ref=Voice.objects.get().recorded_by)
+    intake.record_voice(by=recorder, now=now, speaker=intake.Speaker(), **old_note)
+
+    for url in ("/desk/say/", url_after_saving):
+        form = worker.get(url).context["form"]
+        assert (form["heard_on"].value().isoformat(), form["channel"].value()) == (format_day_from_today(0), "counter")

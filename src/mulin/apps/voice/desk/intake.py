@@ -12,6 +12,7 @@ from django.core.paginator import Page, Paginator
 from django.db.models import QuerySet
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
+from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
@@ -184,15 +185,24 @@ def _list_typed_voices(viewer: Viewer, stack: uuid.UUID | None, now: datetime) -
     )
 
 
+def _find_voice_to_continue_from(request: Request, latest: Voice | None, stack: uuid.UUID | None) -> Voice | None:
+    """Return the latest voice if it is of this batch, or if `?after=` says that this form has just saved it.
+
+    Any other voice may be an old note, and a new report that took its day would raise no alert.
+    """
+    was_just_saved = latest is not None and latest.thread.number == request.GET.get("after")
+    return latest if stack or was_just_saved else None
+
+
 def _prefill_community_day_and_channel(
-    latest: Voice | None, viewer: Viewer, stack: uuid.UUID | None, now: datetime
+    previous: Voice | None, viewer: Viewer, stack: uuid.UUID | None, now: datetime
 ) -> dict[str, Any]:
-    """Return the initial values that carry over from the voice typed last, or the defaults for the first."""
-    if latest:
+    """Return the initial values that carry over from the previous voice, or the defaults if there is none."""
+    if previous:
         return {
-            "community": get_community_path(latest.place_path),
-            "heard_on": to_local_date(latest.heard_at),
-            "channel": latest.channel,
+            "community": get_community_path(previous.place_path),
+            "heard_on": to_local_date(previous.heard_at),
+            "channel": previous.channel,
         }
     return {
         "community": get_default_community_path(viewer),
@@ -259,7 +269,8 @@ def _serve_intake_form(request: Request, stack: uuid.UUID | None) -> HttpRespons
     if mistyped:
         initial = _prefill_form_from_mistyped_voice(mistyped)
     else:
-        initial = _prefill_community_day_and_channel(latest, viewer, stack, now) | speaker
+        previous = _find_voice_to_continue_from(request, latest, stack)
+        initial = _prefill_community_day_and_channel(previous, viewer, stack, now) | speaker
     form = IntakeForm(request.POST or None, communities=communities, initial=initial)
 
     # The name under which the browser keeps what has been typed but not yet saved.
@@ -271,7 +282,9 @@ def _serve_intake_form(request: Request, stack: uuid.UUID | None) -> HttpRespons
         voice = _try_saving_intake_form(form, viewer, stack, now, mistyped)
         if voice is not None:
             _confirm_voice_recorded(request, voice, draft_name)
-            return redirect(request.path)
+            if stack or mistyped:
+                return redirect(request.path)
+            return redirect(reverse("voice:intake", query={"after": voice.thread.number}))
         form.focus_first_error()
         status = 422
 
