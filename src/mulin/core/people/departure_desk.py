@@ -60,7 +60,7 @@ def register_resident_departure(request: Request, uuid: UUID) -> HttpResponse:
 
         require(destination is None, _("档案已在该社区。如需更改门牌，请使用“编辑档案”。"))
         actions.record_departure(person=person, on=day, died=died, based_on=based_on, by=viewer, now=now)
-        messages.success(request, _("已登记，往来记录保留。待接替的职务和待注销的爱心储蓄卡已列入待办。"))
+        messages.success(request, _("已登记，往来记录保留。如有职务需接替或爱心储蓄卡需注销，将列入待办。"))
         report_open_reviews(request, [person.household_id])
         return None
 
@@ -112,7 +112,7 @@ def register_resident_return(request: Request, uuid: UUID) -> HttpResponse:
                 "仅用于登记有误的情况。职务、邻里卡、名额、预约和结对将恢复；名额已由他人递补的，"
                 "本人列为候补第一位；职务已有人接任的，不再恢复。"
             ),
-            success=_("已撤销，该居民恢复为在住。需重新安排的结对和服务已列入待办。"),
+            success=_("已撤销，该居民恢复为在住。如有结对或服务需重新安排，将列入待办。"),
         )
         return serve_action(request, header, undo, "mistake")
 
