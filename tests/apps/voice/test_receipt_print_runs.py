@@ -115,3 +115,15 @@ def test_a_stack_is_printed_again_only_after_a_page_that_warns(world: World) -> 
     reprint_response = worker.post(stack_url, {"do": "reprint", "key": "all"})
     assert reprint_response["Content-Type"] == "application/pdf"
     assert Voice.objects.get().slip_mac not in {first_slip_mac, ""}
+
+
+@pytest.mark.usefixtures("_unset_paper")
+def test_a_receipt_printed_after_acceptance_promises_no_day_for_the_answer(world: World) -> None:
+    number = record_paper_voice(world, "3-403", "楼道灯坏了")
+    wording = {"title": "楼道照明维修", "description": "楼道照明维修", "category": "other", "klass": "ordinary"}
+    matters.open_matter(number=number, by=world.worker, now=later(), **wording)
+    worker = signed_in("gh-worker", "worker", world.gh)
+
+    pdf = worker.post("/desk/slips/", {"number": number, "key": "run", "as": "pdf"}).text
+
+    assert "answer_by=None" in pdf

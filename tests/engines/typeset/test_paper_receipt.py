@@ -123,6 +123,15 @@ def test_the_promise_is_in_plain_words():
     assert "2026年11月20日收到，11月24日登记" in text
 
 
+@pytest.mark.parametrize("paper", ["roll", "A5"])
+def test_a_slip_without_a_day_for_the_answer_promises_none(paper):
+    text = read_slip_text(slip(answer_by=None, next_step="", paper=paper, english=True))
+
+    assert "最迟" not in text
+    assert "前答复您" not in text
+    assert "Receipt" in text
+
+
 def test_a_promise_in_the_next_year_names_the_year():
     receipt = slip(answer_by=date(2027, 1, 4))
     assert "2027年1月4日" in read_slip_text(receipt)

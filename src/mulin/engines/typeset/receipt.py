@@ -34,7 +34,7 @@ class Slip:
     heard, recorded
         The day it was said and the day it was written down.
     answer_by
-        The last day for the first answer.
+        The last day for the first answer; None if none is owed any more, and the slip then names no day.
     next_step
         What happens next, in one plain sentence of at most 80 characters; may be empty.
     about
@@ -70,7 +70,7 @@ class Slip:
     community: str
     heard: date
     recorded: date
-    answer_by: date
+    answer_by: date | None
     phone: str
     link: str
     next_step: str = ""
@@ -99,7 +99,7 @@ class Slip:
         document.validate_choice("纸张", self.paper, ("roll", "A5"))
         if self.heard > self.recorded:
             raise BadSheet("登记日期", "不能早于收到日期")
-        if self.answer_by < self.recorded:
+        if self.answer_by and self.answer_by < self.recorded:
             raise BadSheet("答复日期", "不能早于登记日期")
 
     @property
@@ -120,8 +120,7 @@ class Slip:
             "secret": [self.secret[:4], self.secret[4:]],
             "community": join_lines_with_spaces(self.community),
             "said": dates_line,
-            "answer_by": format_short_chinese_date(self.answer_by, self.recorded),
-            "answer_weekday": format_chinese_weekday(self.answer_by),
+            "answer_by": self._format_answer_day(),
             "next_step": join_lines_with_spaces(self.next_step),
             "about": join_lines_with_spaces(self.about),
             "door": join_lines_with_spaces(self.door),
@@ -132,5 +131,14 @@ class Slip:
             "handed_to": join_lines_with_spaces(self.handed_to),
             "reissued": self.reissued,
             "paper": self.paper,
-            "english": format_english_date(self.answer_by) if self.english else "",
+            "english": self.english,
+        }
+
+    def _format_answer_day(self) -> dict[str, str] | None:
+        if self.answer_by is None:
+            return None
+        return {
+            "day": format_short_chinese_date(self.answer_by, self.recorded),
+            "weekday": format_chinese_weekday(self.answer_by),
+            "english": format_english_date(self.answer_by),
         }

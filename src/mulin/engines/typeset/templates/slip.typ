@@ -7,13 +7,13 @@
 #let main = if roll { 11.5pt } else { 13pt }
 
 // For whoever reads no Chinese: the same in small English, behind the Chinese.
-#let also(it, words) = if it.english != "" { text(size: if roll { 8pt } else { 9.5pt }, fill: quiet)[ #words] }
+#let also(it, words) = if it.english { text(size: if roll { 8pt } else { 9.5pt }, fill: quiet)[ #words] }
 
 #let head(it) = {
   grid(
     columns: (1fr, auto), column-gutter: 4mm, align: (left + horizon, right + horizon),
     fitted((15pt, 14pt, 13pt, 12pt, 11pt, 10pt), lines: 2, strong(it.community)),
-    box(fill: deep, inset: (x: 2.4mm, y: 1.5mm), radius: 0.8mm, text(size: 12pt, fill: white, strong[登记回执#if it.english != "" [ Receipt]])),
+    box(fill: deep, inset: (x: 2.4mm, y: 1.5mm), radius: 0.8mm, text(size: 12pt, fill: white, strong[登记回执#if it.english [ Receipt]])),
   )
   v(2.2mm)
   line(length: 100%, stroke: 1.2pt + deep)
@@ -41,22 +41,24 @@
   }
 }
 
-#let promise(it) = block(
+#let promise(it) = if it.answer_by != none or it.next_step != "" { block(
   width: 100%, inset: (x: 3.6mm, y: 3.6mm), radius: 1.2mm,
   stroke: if roll { 1.4pt + black } else { 1pt + bamboo }, fill: if roll { none } else { tint },
   {
-    text(size: main)[最迟]
-    v(2.2mm)
-    fitted((33pt, 30pt, 27pt, 25pt, 23pt, 21pt, 19pt, 17pt), {
-      set text(cjk-latin-spacing: none)
-      strong(it.answer_by)
-      text(size: 0.6em)[#h(0.6em)#it.answer_weekday]
-    })
-    v(2.2mm)
-    text(size: main)[前答复您。#also(it)[reply due #it.english]]
+    if it.answer_by != none {
+      text(size: main)[最迟]
+      v(2.2mm)
+      fitted((33pt, 30pt, 27pt, 25pt, 23pt, 21pt, 19pt, 17pt), {
+        set text(cjk-latin-spacing: none)
+        strong(it.answer_by.day)
+        text(size: 0.6em)[#h(0.6em)#it.answer_by.weekday]
+      })
+      v(2.2mm)
+      text(size: main)[前答复您。#also(it)[reply due #it.answer_by.english]]
+    }
     if it.next_step != "" { v(2mm); fitted((main, main - 1pt, main - 2pt), lines: 3, leading: 0.4em, it.next_step) }
   },
-)
+) }
 
 #let ring(it, sizes) = {
   text(size: small)[咨询电话#also(it)[Enquiries]]
