@@ -371,6 +371,11 @@ def test_rows_marked_dead_or_moved_away_are_not_registered(town: Street) -> None
     assert plan.new == 2
 
 
+def test_the_advice_on_a_status_word_asks_for_no_second_upload(town: Street) -> None:
+    (problem,) = import_people("姓名,备注\n孙一,已迁出\n", town.gh).problems
+    assert problem.what == "本行填有“已迁出”。请核对“备注”，修改该行或在导入时另选处理方式。"
+
+
 def test_death_is_read_in_a_longer_remark_and_in_a_column_of_its_own(town: Street) -> None:
     departed_rows = [
         "2025年3月去世，已销户,,",

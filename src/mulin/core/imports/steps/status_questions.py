@@ -181,7 +181,7 @@ def _reject_row_for_status(
         asides = BRACKETED_TEXT.findall(quote)
         quote = next((aside for aside in asides if vocabulary.search_remark(aside)), "")
 
-    message = _("本行填有“%(text)s”。请核对“%(column)s”，并在重新上传时选择处理方式。")
+    message = _("本行填有“%(text)s”。请核对“%(column)s”，修改该行或在导入时另选处理方式。")
     placeholders = {"text": quote[:MAX_QUOTE_LENGTH], "column": draft.sheet.head[group.column.position]}
     draft.reject_row(line_number, vocabulary.state_field or vocabulary.name_field, message % placeholders)
 
