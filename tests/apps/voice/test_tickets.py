@@ -406,6 +406,18 @@ def test_search_results_mask_a_caller_made_confidential_later(world: World) -> N
     assert "王桂芳" not in page
 
 
+@pytest.mark.parametrize("url", ["/search/", "/desk/tickets/", "/desk/voices/"])
+def test_a_request_is_not_found_by_its_callers_name_while_it_is_confidential(world: World, url: str) -> None:
+    number = record_voice_made_confidential_later(world).thread.number
+    worker = signed_in("gh-worker", "worker", world.gh)
+
+    assert "***说" in worker.get(url, {"q": "楼上搭建"}).text
+    assert "楼上搭建" not in worker.get(url, {"q": "王桂芳"}).text
+
+    tickets.correct_hotline_ticket(number=number, ticket=HotlineTicket("DH02"), by=world.worker, now=NOON)
+    assert "楼上搭建" in worker.get(url, {"q": "王桂芳"}).text
+
+
 @pytest.mark.parametrize(
     ("added_words", "task_type", "expected"),
     [

@@ -11,6 +11,7 @@ from django.db.models import Q
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.models import Correction, Matter, Voice
+from mulin.apps.voice.rules.tickets import redact_caller_details
 from mulin.core.gate import Viewer
 from mulin.core.places.queries import get_community_path
 from mulin.core.records import sealed_texts, search
@@ -51,9 +52,15 @@ def _iter_voice_search_texts(keys: Sequence[int] | None) -> Iterator[SearchText]
     for voice_id, text in supplements.values_list("voice_id", "words__text"):
         supplements_by_voice.setdefault(voice_id, []).append(text)
 
-    rows = voices.values_list("pk", "words__text", "where", "place_path")
-    for pk, text, where, path in rows.iterator(chunk_size=2000):
-        if search_text := join_search_text(text, where, *supplements_by_voice.get(pk, ())):
+    rows = voices.values_list(
+        "pk", "words__text", "where", "place_path", "confidential", "speaker_name", "speaker_phone"
+    )
+    for pk, text, where, path, is_confidential, name, phone in rows.iterator(chunk_size=2000):
+        search_text = join_search_text(text, where, *supplements_by_voice.get(pk, ()))
+        if is_confidential:
+            # A hit for a name would tell the searcher whom the masked words are about.
+            search_text = redact_caller_details(search_text, name, phone)
+        if search_text:
             yield SearchText(pk, search_text, build_community_search_tags(path))
 
 

@@ -164,9 +164,10 @@ def correct_hotline_ticket(*, number: str, ticket: HotlineTicket, by: Viewer, no
         writer.add_entry(voice.thread, "ticket_noted", {})
         _save_voice_with_hotline_deadline(writer, voice, locked, previous_limit)
 
+        if ticket.confidential != stored_ticket.confidential:
+            search_index.refresh_search_index(search.VOICE, [voice.pk])
         if becomes_confidential:
             speakers.refresh_matter_evaluators([voice], writer)
-            search_index.refresh_search_index(search.VOICE, [voice.pk])
             addressee = notifications.Addressee(number, None, voice.place_path, phone=bool(voice.speaker_phone))
             notifications.readdress_pending_notifications(addressee, now=now)
     return voice

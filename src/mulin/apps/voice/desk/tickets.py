@@ -25,6 +25,7 @@ from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries.disclosures import build_speaker_disclosure
 from mulin.apps.voice.queries.status_labels import get_staff_status
 from mulin.apps.voice.queries.tickets import HotlineReply, build_ticket_replies, list_tickets
+from mulin.apps.voice.queries.voices import filter_voices_by_shown_text
 from mulin.core.forms.fields import TokenForm
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_deadline
@@ -208,7 +209,7 @@ def list_hotline_tickets(request: Request) -> HttpResponse:
             ListTab(labels["late"], "?reply=late", ticket_voices.filter(states["late"]).count()),
         ],
         filters=[
-            SearchFilter(_("工单号或诉求内容"), ["ticket", "words__text", "thread__number"]),
+            SearchFilter(_("工单号或诉求内容"), apply=filter_voices_by_shown_text),
             ChoiceFilter(
                 "reply", _("回复情况"), list(labels.items()), apply=build_any_choice_filter(lambda name: states[name])
             ),

@@ -256,7 +256,7 @@ def _build_waiting_listing(
             ListTab(_("逾期"), "?flag=late", waiting.filter(late).count()),
         ],
         filters=[
-            SearchFilter(_("诉求内容或编号"), ["words__text", "thread__number", "ticket"]),
+            SearchFilter(_("诉求内容或编号"), apply=voices.filter_voices_by_shown_text),
             ChoiceFilter("flag", _("标记"), [("late", _("逾期"))], apply=build_any_choice_filter(lambda _flag: late)),
             ChoiceFilter("channel", _("来源"), Channel.choices),
             build_place_filter(request),

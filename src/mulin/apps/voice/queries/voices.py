@@ -33,6 +33,7 @@ from mulin.core.places.models import Kind
 from mulin.core.places.queries import find_place_by_address, get_community_path
 from mulin.core.records.models import Entry
 from mulin.core.records.queries import annotate_latest_register_hash
+from mulin.core.records.search import build_column_search_filter, contains_all_search_words
 from mulin.core.records.writing import parse_entry_rows
 
 MOBILE_NUMBER_DIGITS = 11  # digits of a number; a country code may stand before them
@@ -166,6 +167,21 @@ def match_speaker_phone(number: str) -> Q:
         .filter(bare__contains=number)
     )
     return Q(pk__in=voices.filter(bare__contains=number).values("pk")) | Q(speaker__in=people.values("pk"))
+
+
+def filter_voices_by_shown_text(voices: QuerySet[Voice], text: str) -> QuerySet[Voice]:
+    """Keep the voices that have every search word in their numbers or in their words as staff see them.
+
+    The stored words may still name a confidential caller, and a hit for that name would give the caller away.
+    """
+    has_search_words = build_column_search_filter(text, ["words__text", "thread__number", "ticket"])
+    confidential_hits = Voice.objects.filter(has_search_words, confidential=True).select_related("thread", "words")
+    masked_hits = [
+        voice.pk
+        for voice in confidential_hits
+        if not contains_all_search_words(text, [voice.shown_words, voice.thread.number, voice.ticket])
+    ]
+    return voices.filter(has_search_words).exclude(pk__in=masked_hits)
 
 
 def match_unregistered_speaker(words: str, communities: Iterable[str]) -> Q:
