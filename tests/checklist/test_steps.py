@@ -220,3 +220,7 @@ def test_manually_added_route_is_kept(admin):
     save_setup_step(admin, "routes")
 
     assert list(Route.objects.filter(category="school").values_list("unit__name", "ends_on")) == [("自来水公司", None)]
+
+
+def test_the_checklist_names_the_features_that_are_on_at_first(admin):
+    assert "默认仅启用诉求、居民档案、公告和上门任务等基本功能。" in admin.get("/desk/setup/").text

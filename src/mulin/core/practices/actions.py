@@ -58,7 +58,7 @@ def switch_feature(*, code: str, place: Place, on: bool, by: Viewer, now: dateti
 
 
 def disable_optional_features(*, street: Place, now: datetime) -> None:
-    """Switch off every feature except reports, residents and notices, for a new installation."""
+    """Switch off every feature that a new installation does not start with."""
     codes = [feature.code for feature in list_switchable_features() if not (feature.always or feature.at_start)]
     _record_feature_switch(codes, street, on=False, by=SYSTEM, now=now)
 
