@@ -313,3 +313,16 @@ def test_comment_of_an_evaluation_by_slip_reaches_the_unit(world: World) -> None
     assert response.status_code == 302
     assert Evaluation.objects.get().for_unit
     assert REASON in read_unit_page(world, number)
+
+
+@pytest.mark.parametrize(
+    ("reported", "expected"), [("3幢楼下", ["3幢楼下"]), ("3幢", ["3幢"]), ("13幢楼下", ["3幢", "13幢楼下"])]
+)
+def test_the_head_of_the_units_page_names_a_place_once(world: World, reported: str, expected: list[str]) -> None:
+    where = ProblemLocation(reported, None, for_unit=True)
+    fields = {"words": "路灯不亮", "channel": "counter", "place": world.gh, "speaker": intake.Speaker()}
+    number = intake.record_voice(by=world.worker, now=later(), where=where, **fields).voice.thread.number
+    open_sample_matter(world, number)
+    Matter.objects.update(where="3幢")
+
+    assert re.findall(r"<p>(\d+幢[^<\s]*)\s*</p>", read_unit_page(world, number)) == expected

@@ -76,6 +76,12 @@ class SpeakerInput:
         """Return whether the first supplement says why the matter is not solved."""
         return bool(self.added) and self.added[0].is_unsolved_reason
 
+    def list_location_lines(self, public_location: str) -> list[str]:
+        """Return a matter's public location and the first reported one, without repeating how the latter begins."""
+        reported = f"{self.spots[0].words} {self.spots[0].place}".strip() if self.spots else ""
+        lines = [reported] if reported.startswith(public_location) else [public_location, reported]
+        return [line for line in lines if line]
+
 
 def _load_located_voices(matter: int) -> QuerySet[Voice]:
     voices = Voice.objects.filter(links__matter=matter, links__undone_at=None)
