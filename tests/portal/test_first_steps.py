@@ -101,6 +101,12 @@ def test_others_are_told_who_takes_it_and_a_search_is_no_empty_page() -> None:
     assert "data-purpose" not in client.get("/matters/?q=灯").content.decode()
 
 
+def test_a_unit_without_matters_is_told_that_they_appear_once_assigned() -> None:
+    unit = sign_in_to_empty_street("unit")
+    page = lxml.html.fromstring(unit.get("/desk/", follow=True).content.decode())
+    assert page.xpath("//*[@data-step]/text()") == ["社区派单后，事项将显示在这里。"]
+
+
 def test_every_step_belongs_to_a_page_that_exists() -> None:
     page_names = {name.removeprefix("portal:") for name in read_expected_audiences()}
     assert set(BY_PAGE) - page_names == set()

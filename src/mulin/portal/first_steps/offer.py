@@ -46,6 +46,8 @@ def get_empty_page_hint_once(request: Request) -> FirstStepHint | None:
     vars(request)["first_step_shown"] = True
     if step.is_open_to(request.viewer):
         return FirstStepHint(step, "")
+    if step.note_for_others:
+        return FirstStepHint(step, str(step.note_for_others))
 
     separator = ", " if is_english_active() else "、"
     roles = separator.join(step.list_roles())

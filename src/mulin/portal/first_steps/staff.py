@@ -184,7 +184,12 @@ STEPS = (
         "voice:intake",
     ),
     FirstStep(
-        ("voice:unit",), _("在此签收和办结社区派给本单位的事项。"), _("派单"), "voice:desk", verbs=("matter.open",)
+        ("voice:unit",),
+        _("在此签收和办结社区派给本单位的事项。"),
+        _("派单"),
+        "voice:desk",
+        verbs=("matter.open",),
+        note_for_others=_("社区派单后，事项将显示在这里。"),
     ),
     FirstStep(
         ("worklog:list", "reports:summary"),

@@ -17,6 +17,7 @@ class FirstStep:
     """The action suggested on an empty page.
 
     `pages` and `to` are URL names. `verbs` are the permissions needed beyond those of the target page.
+    Viewers who may not take the step are told which roles do, unless `note_for_others` says something else.
     """
 
     pages: tuple[str, ...]
@@ -25,6 +26,7 @@ class FirstStep:
     to: str
     query: str = ""
     verbs: tuple[str, ...] = ()
+    note_for_others: str | Promise = ""
 
     @property
     def url(self) -> str:
