@@ -103,8 +103,12 @@ def test_others_are_told_who_takes_it_and_a_search_is_no_empty_page() -> None:
 
 def test_a_unit_without_matters_is_told_that_they_appear_once_assigned() -> None:
     unit = sign_in_to_empty_street("unit")
-    page = lxml.html.fromstring(unit.get("/desk/", follow=True).content.decode())
-    assert page.xpath("//*[@data-step]/text()") == ["社区派单后，事项将显示在这里。"]
+
+    todo_page = lxml.html.fromstring(unit.get("/desk/").content.decode())
+    assert todo_page.xpath("//*[@data-step]/text()") == ["派给您的事项和工作将显示在这里。"]
+
+    matter_list = lxml.html.fromstring(unit.get(reverse("voice:unit")).content.decode())
+    assert matter_list.xpath("//*[@data-step]/text()") == ["社区派单后，事项将显示在这里。"]
 
 
 def test_every_step_belongs_to_a_page_that_exists() -> None:

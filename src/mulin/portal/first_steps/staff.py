@@ -197,7 +197,13 @@ STEPS = (
         _("补记"),
         "worklog:new",
     ),
-    FirstStep(("desk", "tasks"), _("待办按时限排列，完成后自动移除。"), _("登记诉求"), "voice:intake"),
+    FirstStep(
+        ("desk", "tasks"),
+        _("待办按时限排列，完成后自动移除。"),
+        _("登记诉求"),
+        "voice:intake",
+        note_for_others=_("派给您的事项和工作将显示在这里。"),
+    ),
     FirstStep(
         ("grids",),
         _("将楼栋划分为网格，每个网格由一名网格员负责。导入含“网格”列的居民名单时可自动生成。"),
