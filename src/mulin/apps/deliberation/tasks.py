@@ -118,6 +118,8 @@ def _build_meeting_task_types() -> list[TaskType]:
     has_motions_without_resolution = Exists(
         Motion.objects.filter(meeting=OuterRef("pk"), state="passed", amends=None, resolution=None)
     )
+    # The Party meetings of 四议两公开 only advise the assembly, so their motions need no resolution.
+    is_held_to_decide = Q(state__in=HELD_STATES) & ~Q(kind=Meeting.Kind.PARTY)
     # The thread's due moment is the midnight after the last day.
     minutes_due_at = Coalesce(F("thread__due") - DAY, F("starts_at") + WEEK, output_field=DateTimeField())
 
@@ -179,7 +181,7 @@ def _build_meeting_task_types() -> list[TaskType]:
         TaskType(
             "meetings.resolve",
             _("形成决议"),
-            rows=_build_meeting_organiser_task_query(Meeting, Q(state__in=HELD_STATES), has_motions_without_resolution),
+            rows=_build_meeting_organiser_task_query(Meeting, is_held_to_decide, has_motions_without_resolution),
             day="starts_at",
             due=_add_one_week,
             url=_make_task_url_builder("meetings:keep", "resolve"),

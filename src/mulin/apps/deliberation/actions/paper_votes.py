@@ -17,6 +17,7 @@ from mulin.core.groups.models import Group
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings import drafts, rules
 from mulin.core.meetings.actions.deadlines import compute_resolution_posting_end
+from mulin.core.meetings.rules.powers import is_vote_only_a_proposal
 from mulin.core.records import idempotency
 from mulin.core.refusals import Refusal, require
 
@@ -106,7 +107,7 @@ def _describe_duty(vote: PaperVote, draft: Any, matter_number: str, posting_end:
 
 
 def record_paper_vote(*, number: str, vote: PaperVote, by: Viewer, now: datetime, key: str = "") -> Resolution | None:
-    """Record a paper vote on a motion, all steps or none, and return the resolution if it passed.
+    """Record a paper vote on a motion, all steps or none, and return the resolution if it made one.
 
     The meeting ends with its last item. `key` is the form's token: a form sent twice gets the first result again.
     """
@@ -134,7 +135,7 @@ def record_paper_vote(*, number: str, vote: PaperVote, by: Viewer, now: datetime
         meetings.record_agenda_item_result(order=vote.item, text=f"{verdict}：{text}", at=at, **action_kwargs)
 
         resolution = None
-        if passed:
+        if passed and not is_vote_only_a_proposal(state.procedure, item):
             resolution = resolutions.create_resolution(motion=motion.uuid, **action_kwargs)
         if resolution and vote.owner:
             posting_end = compute_resolution_posting_end(state.procedure, now)

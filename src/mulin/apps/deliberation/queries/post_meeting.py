@@ -15,6 +15,7 @@ from mulin.apps.deliberation.rules import vote_counts
 from mulin.core.dates import to_local_date
 from mulin.core.meetings import rules
 from mulin.core.meetings.models import Attendance, Meeting, Minutes
+from mulin.core.meetings.rules.powers import is_vote_only_a_proposal
 
 
 @dataclass(frozen=True)
@@ -85,9 +86,15 @@ class MeetingFollowUp:
 
     @property
     def open_motions(self) -> list[Motion]:
-        """Return the passed motions that have no resolution yet."""
+        """Return the passed motions that have no resolution yet, except those that are only proposals."""
         # Django raises an AttributeError for a missing reverse one-to-one row.
-        return [motion for motion in self.passed if not hasattr(motion, "resolution")]
+        unresolved = [motion for motion in self.passed if not hasattr(motion, "resolution")]
+        procedure = self.state.procedure
+        if procedure is None:
+            return unresolved
+
+        items = self.state.items
+        return [motion for motion in unresolved if not is_vote_only_a_proposal(procedure, items[motion.order])]
 
     def text(self) -> str:
         """Return the text of the posted minutes, or else a draft composed from the meeting's record."""

@@ -111,6 +111,12 @@ def list_obstacles_to_resolution(procedure: Procedure, item: AgendaItemState, da
         yield str(_("该事项须先经党组织研究讨论，请登记研究日期。"))
 
 
+def is_vote_only_a_proposal(procedure: Procedure, item: AgendaItemState) -> bool:
+    """Return whether a meeting only advises on an agenda item, so that a motion passed on it makes no resolution."""
+    subject = get_agenda_item_category(procedure, item)
+    return procedure.powers == "advises" and subject not in _SUBJECTS_BY_POWERS["advises"]
+
+
 def list_obstacles_to_vote(procedure: Procedure, item: AgendaItemState, day: date) -> Iterator[str]:
     """Yield the reasons why a meeting lacks the power to vote on an agenda item.
 
