@@ -21,6 +21,7 @@ from mulin.apps.collective.models import Payout, Portion, Stake
 from mulin.apps.deliberation import actions as floor
 from mulin.core.access import actions as access
 from mulin.core.access.models import Look
+from mulin.core.notifications.actions import set_notification_preference
 from mulin.core.notifications.models import Notification
 from mulin.core.people import personal_data
 from mulin.core.records import checks
@@ -211,3 +212,15 @@ def test_removed_member_is_told_and_no_keeper_raises_their_own_stake(village):
         members.change_member_shares(
             stake=village.stakes["荷大"], shares=9000, why="改", **as_system() | {"by": keeping_member}
         )
+
+
+def test_muting_a_member_does_not_hide_a_changed_bank_account(village):
+    member = village.people["荷二"]
+    as_secretary = as_system() | {"by": make_viewer("secretary", village.place)}
+    muted = {"person": member, "way": "none", "address": "", "pace": "once"}
+
+    set_notification_preference(**muted, **as_secretary)
+    members.set_bank_account(stake=village.stakes["荷二"], account="6200000000001234", **as_system())
+    set_notification_preference(**muted, **as_secretary)  # this reroutes the messages that are waiting
+
+    assert "尾号 1234" in Notification.objects.get(person=member, done_at=None).text

@@ -15,11 +15,12 @@ class CollectiveConfig(AppConfig):
     def ready(self) -> None:
         """Register the app's hooks, voter roll and event handlers with core."""
         from mulin.apps.collective import checks, entry_text, households, motions, news, personal_data, policies, tasks
-        from mulin.apps.collective.actions import resolutions
+        from mulin.apps.collective.actions import members, resolutions
         from mulin.apps.collective.imports import import_types
         from mulin.core import events
         from mulin.core.meetings.actions import eligibility
         from mulin.core.meetings.models import Capacity
+        from mulin.core.notifications import kinds
 
         checks.register_checks()
         entry_text.register_entry_text()
@@ -29,6 +30,7 @@ class CollectiveConfig(AppConfig):
         personal_data.register_personal_data()
         policies.register_policies()
         import_types.register_imports()
+        kinds.register(members.STAKE_NOTICE)
         eligibility.register_roll_source("stakeholders", Capacity.STAKEHOLDER, resolutions.list_voting_members)
         eligibility.register_household_matcher("collective", households.are_in_same_household)
         events.subscribe(events.ResolutionTookEffect, resolutions.on_resolution_took_effect)

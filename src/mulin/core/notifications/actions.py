@@ -103,9 +103,9 @@ def _load_contact_preferences(drafts: Iterable[Addressee]) -> dict[int, _Contact
 
 
 def _choose_channel_and_frequency(
-    draft: Addressee, preferences: dict[int, _ContactPreference], now: datetime, *, awaited: bool = False
+    draft: Addressee, preferences: dict[int, _ContactPreference], now: datetime, *, must_reach: bool = False
 ) -> tuple[str, str]:
-    """Choose an addressee's channel and frequency; a message whose delivery an app awaits is never muted.
+    """Choose an addressee's channel and frequency; a message that `must_reach` them is never muted.
 
     A registered person starts with the channel that they prefer. Each check below may replace it with one that works.
     """
@@ -115,14 +115,14 @@ def _choose_channel_and_frequency(
             return Channel.CALL, Pace.ONCE
         # Somebody who is only a name on a list gets a number that begins with `BY_NAME`. They have no receipt with
         # which to look the message up, so a worker visits.
-        needs_visit = awaited or draft.number.startswith(BY_NAME)
+        needs_visit = must_reach or draft.number.startswith(BY_NAME)
         channel = Channel.VISIT if needs_visit else Channel.NONE
         return channel, Pace.ONCE
 
     phone_on_record, way, pace, has_refused = preferences[draft.person.pk]
-    # A worker calls instead if the gateway is not configured, or if an awaited message has no channel.
+    # A worker calls instead if the gateway is not configured, or if a message that must reach them has no channel.
     lacks_gateway = way in backends.GATEWAY_SETTINGS and backends.find_channel_backend(way) is None
-    if lacks_gateway or (awaited and way == Channel.NONE):
+    if lacks_gateway or (must_reach and way == Channel.NONE):
         way = Channel.CALL
 
     # `has_refused` says only that some contact consent was withdrawn. Whether that applies to this message's subject,
@@ -135,7 +135,7 @@ def _choose_channel_and_frequency(
     if way in {Channel.CALL, Channel.SMS} and not phone_on_record:
         way = Channel.CALL if has_phone_outside_record else Channel.VISIT
 
-    if awaited:
+    if must_reach:
         pace = Pace.ONCE
     return way, pace
 
@@ -183,7 +183,8 @@ def set_notification_channels_and_times(messages: Sequence[tuple[Addressee, Noti
     for draft, notification in messages:
         kind = kinds.get_notification_kind(notification.kind)
         is_awaited = kind.on_told is not None  # its app has a hook that waits for the delivery
-        notification.way, pace = _choose_channel_and_frequency(draft, preferences, now, awaited=is_awaited)
+        must_reach = is_awaited or kind.never_muted
+        notification.way, pace = _choose_channel_and_frequency(draft, preferences, now, must_reach=must_reach)
         if kind.at_once:
             pace = Pace.ONCE
 

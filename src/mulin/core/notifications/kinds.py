@@ -29,6 +29,7 @@ class NotificationKind:
     such a message is passed on at once, even to a person who asked for no notifications.
     `on_told_late(row, now)` runs when a message is delivered that had lapsed while being passed on.
     With `at_once` the message does not wait for a digest.
+    With `never_muted` it is passed on at once, even to a person who asked for no notifications, without any hook.
     """
 
     name: str
@@ -36,6 +37,7 @@ class NotificationKind:
     on_told: Callable[[Notification, datetime], None] | None = None
     on_told_late: Callable[[Notification, datetime], None] | None = None
     at_once: bool = False
+    never_muted: bool = False
 
 
 _kinds: Registry[str, NotificationKind] = Registry()

@@ -25,13 +25,15 @@ from mulin.apps.collective.rules.rent import DAY
 from mulin.core import parsing
 from mulin.core.gate import Viewer
 from mulin.core.notifications import actions as notifications
-from mulin.core.notifications import direct_recipients
+from mulin.core.notifications import direct_recipients, kinds
 from mulin.core.parsing import amounts
 from mulin.core.people.models import Person
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import Refusal, require
 
+# These messages let a member notice a wrongful change, and whoever made it may be able to mute the member too.
+STAKE_NOTICE = kinds.NotificationKind("collective.stake", never_muted=True)
 NO_STAKES = gettext_lazy("小区业主不设份额。")
 NOT_OWN_STAKE = gettext_lazy("本人的份额和账号须由其他工作人员登记。")
 NO_HOUSEHOLD = gettext_lazy("份额留在户内须先登记户号。")
@@ -223,8 +225,9 @@ def _notify_member(locked: BooksTransaction, stake: Stake, text: str) -> None:
         message = f"{locked.books.group.name}：{text}如有异议，请到服务台反映。"
         drafts = [direct_recipients.build_person_addressee(stake.person)]
         about = locked.books.thread.number
+        details = notifications.MessageDetails(kind=STAKE_NOTICE.name)
         notifications.queue_notifications(
-            app=direct_recipients.APP, about=about, text=message, drafts=drafts, now=locked.writer.now
+            app=direct_recipients.APP, about=about, text=message, drafts=drafts, details=details, now=locked.writer.now
         )
 
 
