@@ -104,3 +104,21 @@ def test_a_child_does_not_agree_alone_and_erasure_reaches_a_draft(world: World, 
     assert erasure.gone == 1
     assert "李志强" not in Article.objects.get().words
     assert not Praise.objects.exists()
+
+
+def test_a_confidential_request_is_not_made_into_an_article(world: World) -> None:
+    slip = intake.record_voice(
+        by=world.worker,
+        now=NOON,
+        words="老李真好",
+        channel="hotline",
+        place=world.door,
+        speaker=Speaker(name="王"),
+        confidential=True,
+    )
+    number = slip.voice.thread.number
+
+    with pytest.raises(Refusal, match="来电人要求保密"):
+        praise.create_praise_article(voice=number, person=world.li, said=PRAISE_CONTENT, by=world.worker, now=NOON)
+
+    assert not Article.objects.exists()

@@ -52,6 +52,8 @@ def create_praise_article(
     """Create a draft article about a person who was praised in a resident's message (voice)."""
     thread = get_readable_voice_thread(voice, by)
     require(thread.state not in CLOSED_VOICE_STATES, _("该诉求已撤回，不能写成文章。"))
+    is_confidential = Thread.objects.filter(pk=thread.pk, voice__confidential=True).exists()
+    require(not is_confidential, _("来电人要求保密，原话不能公开。"))
     require(by.person != str(person.uuid), _("您是被表扬人，请由其他同事撰写。"))
     place = Place.objects.get(path=get_community_path(thread.place_path))
 
