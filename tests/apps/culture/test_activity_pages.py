@@ -92,6 +92,12 @@ def test_a_class_from_the_counter_to_the_certificate(world):
         assert presences["小宝"].guest is True
         assert presences["过路人"] is None
 
+        # An excuse is kept on the sign-up, so 请假 ("2") is offered only to those who signed up.
+        roll_page = desk.get(f"{roll_url}?do=roll").text
+        assert f'name="m-{world.wang.uuid.hex}" value="2"' in roll_page
+        assert f'name="m-{world.li.uuid.hex}" value="0"' in roll_page
+        assert f'name="m-{world.li.uuid.hex}" value="2"' not in roll_page
+
         # A roll has been saved now, so a form that is still based on "new" is out of date.
         stale_page = desk.post(roll_url, roll_data | {"others": ""}).text
         assert "点名册已被他人修改" in stale_page

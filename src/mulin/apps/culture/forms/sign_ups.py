@@ -40,8 +40,9 @@ _MAX_NAMES_IN_REFUSAL = 10
 MARKS = (
     (attendance.THERE, pgettext_lazy("roll", "已到")),
     (attendance.AWAY, gettext_lazy("未到")),
-    (attendance.EXCUSED, pgettext_lazy("roll", "请假")),
 )
+# An excuse is stored on the sign-up, so nobody else can be given one.
+SIGN_UP_MARKS = (*MARKS, (attendance.EXCUSED, pgettext_lazy("roll", "请假")))
 
 
 class _ParticipantForm(ActivityActionForm):
@@ -201,7 +202,7 @@ class ShiftSignUpForm(_ParticipantForm):
 
 
 class AttendanceForm(ActivityActionForm):
-    """The form for typing in a paper attendance list, with a field of three buttons per person."""
+    """The form for typing in a paper attendance list, with a field of buttons per person."""
 
     rest = forms.BooleanField(label=gettext_lazy("未标记的人员均已到场"), required=False)
     others = build_textarea_field(
@@ -235,8 +236,9 @@ class AttendanceForm(ActivityActionForm):
             del self.fields["rest"]
 
         for line in self.lines:
+            marks = SIGN_UP_MARKS if line.sign_up else MARKS
             self.fields[f"m-{line.key}"] = forms.ChoiceField(
-                label=line.name, choices=MARKS, initial=line.mark, required=False, widget=forms.RadioSelect
+                label=line.name, choices=marks, initial=line.mark, required=False, widget=forms.RadioSelect
             )
 
     @cached_property

@@ -16,7 +16,9 @@
       enter(lines[Math.max(0, at - 1)]);
     } else if (/^[012]$/.test(event.key)) {
       if (!event.repeat) {
-        lines[at].querySelector('[value="' + event.key + '"]').checked = true;
+        // A line without a sign-up has no 2 (excused). It takes 0 (absent), so that the next keys stay on their lines.
+        var mark = lines[at].querySelector('[value="' + event.key + '"]') || lines[at].querySelector('[value="0"]');
+        mark.checked = true;
         // After the last line a key too many must not change her mark, nor land in a text.
         if (at + 1 < lines.length) enter(lines[at + 1]);
         else roll.closest("form").querySelector("button").focus();
