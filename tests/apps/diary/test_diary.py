@@ -339,6 +339,17 @@ def test_erased_person_is_redacted_from_the_diary(world: World) -> None:
     assert not queries.search_diary_entries(world.worker, "王桂芳")
 
 
+def test_erasure_reaches_a_name_in_the_location(world: World) -> None:
+    entries.save_diary_entry(note=build_note(world, door="王桂芳家门口"), by=world.worker, now=NOON)
+    store = personal_data.find_personal_data_store("diary")
+    assert store
+
+    store.erase(world.wang, SYSTEM, NOON)
+
+    assert DiaryEntry.objects.get().door == "某人家门口"
+    assert not queries.search_diary_entries(world.worker, "王桂芳")
+
+
 def test_entries_are_deleted_after_ten_years(world: World) -> None:
     old_entry = entries.save_diary_entry(note=build_note(world, "十年前"), by=world.worker, now=NOON)
     entries.create_voice_from_diary_entry(

@@ -191,3 +191,15 @@ def test_long_and_unprintable_notes_are_bound_too(world: World) -> None:
 
     response = sign_in_author(world).get("/desk/diary/volume/2026/")
     assert read_pdf_text(response).count("字") == 19_000
+
+
+def test_a_neighbour_named_in_the_location_is_hidden_in_the_copy(world: World) -> None:
+    entry = write_entry(world.worker, "王桂芳摔了一跤", community=world.gh, door="李志强家门口")
+    people = [str(world.wang.uuid), str(world.li.uuid)]
+    entries.tag_diary_entry(uuid=entry.uuid, people=people, household="", by=world.worker, now=NOON)
+
+    response = sign_in_author(world).post(f"/desk/diary/about/{world.wang.uuid}/", {"entry": [str(entry.uuid)]})
+
+    text = read_pdf_text(response)
+    assert "某人家门口" in text
+    assert "李志强" not in text

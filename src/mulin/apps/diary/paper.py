@@ -74,7 +74,8 @@ def render_diary_excerpts_for_person(
             other.name for other in entry.people.all() if other.pk != person.pk and other.name != person.name
         ]
         heard_on = entry.heard_at.astimezone(ZONE).date()
-        heading = f"{_format_full_date(heard_on)}　{_format_diary_entry_place(entry)}"
+        place_name = redact_names(_format_diary_entry_place(entry), other_names)
+        heading = f"{_format_full_date(heard_on)}　{place_name}"
         blocks.append(typeset.Heading(heading[:_LONGEST_LINE]))
         blocks.append(typeset.Paragraph(redact_names(entry.text, other_names)))
 

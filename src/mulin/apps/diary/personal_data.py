@@ -37,6 +37,7 @@ def select_entries_mentioning_person(person: Person) -> QuerySet[DiaryEntry]:
         namesakes = list_residents_by_name(person.name, community_path).exclude(pk=person.pk)
         if not namesakes.exists():
             contains_name = Q(text__contains=person.name) | Q(additions__text__contains=person.name)
+            contains_name |= Q(door__contains=person.name)
             contains_name |= Q(things__what__contains=person.name) | Q(things__whom__contains=person.name)
             mentions_person |= contains_name & Q(place__path__startswith=community_path)
 
@@ -84,6 +85,8 @@ def redact_person_from_entry(entry: DiaryEntry, person: Person) -> None:
         entry.door = ""
         entry.place = Place.objects.get(path=get_community_path(entry.place.path))
 
+    # A typed location may name the person, as in 李建国家门口. The result is cut to fit its column.
+    entry.door = entry.door.replace(person.name, REDACTED_NAME)[:60]
     entry.save(update_fields=["household", "text", "door", "place"])
 
     for addition in entry.additions.filter(text__contains=person.name):
