@@ -78,6 +78,33 @@ def test_an_ignored_date_is_not_the_day_of_leaving(world):
     assert left_on != date(2025, 3, 1)
 
 
+@pytest.mark.parametrize(
+    ("heading", "cell", "word", "died"),
+    [
+        ("死亡日期", "2025-03-01", "是", True),
+        ("去世时间", "2025年3月", "是", True),
+        ("是否死亡", "是", "是", True),
+        ("是否已故（是/否）", "√", "是", True),
+        ("是否在世", "否", "否", True),
+        ("迁出日期", "2025-03-01", "是", False),
+        ("死亡日期（或迁出）", "2025-03-01", "是", False),
+        ("死亡日期", "2025年迁出", "是", False),
+        ("是否死亡", "失踪", "是", False),
+        ("是否死亡", "待核实", "待核实", False),
+        ("户主是否死亡", "是", "是", False),
+        ("是否在住", "否", "否", False),
+    ],
+)
+def test_a_heading_may_say_that_a_resident_died(world, heading, cell, word, died):
+    import_rows("people", "姓名,门牌\n孙一,3-201\n", community=world.gh)
+    text = f"姓名,门牌,{heading}\n孙一,3-201,{cell}\n孙二,3-202,{cell}\n"
+
+    outcome = import_rows("people", text, {f"state:{heading}:{word}": "ended"}, community=world.gh)
+
+    assert outcome == Counts(new=1, changed=1)
+    assert [person.departure_died for person in Person.objects.filter(name__in=["孙一", "孙二"])] == [died, died]
+
+
 def test_residents_who_died_or_left_get_a_departure_date(world):
     import_rows("people", "姓名,门牌\n孙一,3-201\n", community=world.gh)
     text = "姓名,门牌,死亡日期\n孙一,3-201,2025-03-01\n孙二（迁出）,3-202,\n孙三,3-202,\n"

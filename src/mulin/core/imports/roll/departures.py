@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass
 from datetime import date
 
@@ -9,12 +10,19 @@ from django.utils.translation import gettext as _
 
 from mulin.core import parsing
 from mulin.core.imports.plan import ImportRow, Wrong
-from mulin.core.imports.steps.state_words import is_death_remark
-from mulin.core.imports.steps.states import ENDED, ENDED_ON, ENDED_WORDS
+from mulin.core.imports.steps.state_words import DEAD, MISSING, MOVED, is_death_remark
+from mulin.core.imports.steps.states import ENDED, ENDED_HEADING, ENDED_ON, ENDED_WORDS, NO, YES
+from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Refusal
+from mulin.core.spreadsheet.vocabulary import normalize_heading
 
 _EARLIEST_DEPARTURE = date(1900, 1, 1)
 _MAX_QUOTED_LENGTH = 20  # characters of a wrong date that a message repeats
+# A heading about the resident's own death: 死亡日期, 是否死亡 or 是否在世, but not 户主是否死亡.
+_DEATH_HEADING = re.compile(
+    f"(?:本人|实际)?(?:是否)?(?:已经?|仍然?|还)?(?:{DEAD}|在世|健在)的?(?:日期|日子|时间|年月|年份|标[志记识])?"
+)
+_BARE_DATE = re.compile(r"[\d\s/.:年月日号-]{4,}")
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,7 +39,8 @@ def read_departure(row: ImportRow, *, today: date) -> Departure | None:
     if not row.text(ENDED):
         return None
 
-    died = is_death_remark(row.text(ENDED_WORDS))
+    cell = row.text(ENDED_WORDS)
+    died = is_death_remark(cell) or _is_death_by_heading(row.text(ENDED_HEADING), cell)
     try:
         day = parsing.parse_typed_date(row.text(ENDED_ON))
     except Refusal:
@@ -42,3 +51,14 @@ def read_departure(row: ImportRow, *, today: date) -> Departure | None:
         raise Wrong("name", _("迁出或去世日期“%(text)s”有误，请核对。") % {"text": quoted_text})
 
     return Departure(day, day_unknown=False, died=died)
+
+
+def _is_death_by_heading(heading: str, cell: str) -> bool:
+    """Return whether the cell that ended a row is a bare date, yes or no under a heading about death alone."""
+    if re.search(f"{MOVED}|{MISSING}", heading):  # 死亡日期（或迁出） leaves open which it was
+        return False
+    if not _DEATH_HEADING.fullmatch(normalize_heading(heading)):
+        return False
+
+    # "No" ends a row under 是否在世, as "yes" does under 是否死亡.
+    return build_name_key(cell) in YES | NO or bool(_BARE_DATE.fullmatch(cell))

@@ -15,6 +15,7 @@ from django.utils.functional import Promise
 # The keys of `row.text` under which a row's validation learns that the row is to be imported as ended.
 ENDED = "ended"  # the code of the `EndedStatus`
 ENDED_WORDS = "ended_words"  # the cell that said so
+ENDED_HEADING = "ended_heading"  # the heading above that cell
 ENDED_ON = "ended_on"  # the cell of a date column such as 注销日期
 
 # The answers besides the code of an `EndedStatus`; a question that is still open has the answer "".

@@ -20,6 +20,7 @@ from mulin.core.imports.questions import (
 from mulin.core.imports.steps.states import (
     BACK,
     ENDED,
+    ENDED_HEADING,
     ENDED_ON,
     ENDED_WORDS,
     KEEP,
@@ -167,6 +168,7 @@ def _mark_row_ended(
     cell = group.cells[line_number]
     draft.set_text(line_number, ENDED, ending_code)
     draft.set_text(line_number, ENDED_WORDS, cell)
+    draft.set_text(line_number, ENDED_HEADING, draft.sheet.head[group.column.position])
     if vocabulary.state_field:
         draft.set_text(line_number, vocabulary.state_field, ending_code)
     if group.column.type is StatusColumnType.NAME:
