@@ -19,9 +19,9 @@ ROWS = (
 )
 
 
-def build_document() -> bytes:
+def build_document(title: str = "助餐补贴申请表") -> bytes:
     document = docx.Document()
-    document.add_paragraph("助餐补贴申请表")
+    document.add_paragraph(title)
     table = document.add_table(len(ROWS), 4)
     for row, texts in zip(table.rows, ROWS, strict=True):
         for cell, text in zip(row.cells, texts, strict=True):
@@ -55,6 +55,18 @@ def test_namesakes_are_asked_about_and_the_agents_fields_stay_empty(worker, roll
         "", "",
     ]  # fmt: skip
     assert Handover.objects.get().subjects.get().person == roll["shen91"]
+
+
+def test_the_worker_can_turn_off_the_masks_of_a_public_notice(worker):
+    worker.upload(build_document("助餐补贴申请及公示表"), "申请表.docx")
+    worker.do("person", name="陆阿根")
+    assert read_values(worker.download())[4:6] == ["990101********0315", "138****0002"]
+
+    worker.do("who", wall=False)
+    assert read_values(worker.download())[4:6] == ["990101194606300315", "13800000002"]
+
+    worker.do("who", wall=True)
+    assert read_values(worker.download())[4:6] == ["990101********0315", "138****0002"]
 
 
 def test_a_remembered_form_is_filled_from_a_residents_record(worker, roll):

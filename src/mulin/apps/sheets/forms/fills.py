@@ -161,7 +161,7 @@ class ResidentSelectionForm(forms.Form):
         is_shown_by_field = {
             "day": True,
             "first_day": setup.mode == RowMode.RECORDS,
-            "wall": setup.mode not in {RowMode.COUNTS, RowMode.ONE},
+            "wall": setup.mode != RowMode.COUNTS,
             "replace_rows": opened.came_filled,
             "update_rows": opened.came_filled and setup.mode in LISTS,
             "for_each": setup.mode == RowMode.ONE,
