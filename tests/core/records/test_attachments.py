@@ -65,6 +65,17 @@ def test_gps_data_is_stripped_from_a_photo() -> None:
     assert attachment.content_type == "image/jpeg"
 
 
+def test_a_comment_is_stripped_from_a_photo() -> None:
+    comment = "王桂芳家 3-201".encode()
+    buffer = io.BytesIO()
+    Image.new("RGB", (64, 48), "teal").save(buffer, "JPEG", comment=comment)
+    assert comment in buffer.getvalue()
+
+    attachment = attachments.create_attachment(create_thread(), buffer.getvalue(), role="after", now=NOON)
+
+    assert comment not in (get_media_folder() / attachment.path).read_bytes()
+
+
 def test_a_large_photo_becomes_smaller() -> None:
     attachment = attachments.create_attachment(create_thread(), build_jpeg(size=(4000, 3000)), role="after", now=NOON)
     assert (attachment.width, attachment.height) == (attachments.MAX_LONG_EDGE, attachments.MAX_LONG_EDGE * 3 // 4)

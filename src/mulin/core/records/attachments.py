@@ -101,7 +101,7 @@ def _reencode_photo(data: bytes) -> tuple[bytes, int, int]:
 
     resized = upright.resize(_compute_stored_image_size(*upright.size), Image.Resampling.LANCZOS, reducing_gap=2)
     output = io.BytesIO()
-    resized.save(output, "JPEG", quality=85, optimize=True)
+    resized.save(output, "JPEG", quality=85, optimize=True, comment=b"")  # Pillow would keep the upload's comment
     return output.getvalue(), resized.width, resized.height
 
 
