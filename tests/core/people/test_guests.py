@@ -40,6 +40,9 @@ def get_or_create_guest(name="马兰", phone=PHONE, path="BG/GH/"):
         ("马兰 86-138-0000-1234", "马兰", "86-138-0000-1234"),
         ("马兰 86-138 0000 1234", "马兰", "86-138 0000 1234"),
         ("马兰 +86 10-8800 1234", "马兰", "+86 10-8800 1234"),
+        ("马兰 0086 21-6234 5678", "马兰", "0086 21-6234 5678"),
+        ("马兰 3-201 0086 21-6234 5678", "马兰", "0086 21-6234 5678"),
+        ("马兰 138 0000 0086 21-1201", "马兰", "138 0000 0086"),
         ("马兰 0571 8800-1234", "马兰", "0571 8800-1234"),
         ("李元138 0000 1234", "李元", "138 0000 1234"),
         # A mistyped number stays whole, so that it is refused.
@@ -48,6 +51,13 @@ def get_or_create_guest(name="马兰", phone=PHONE, path="BG/GH/"):
 )
 def test_door_is_not_taken_into_a_telephone_number(typed, name, phone):
     assert guests.split_name_and_phone(typed) == (name, phone)
+
+
+@pytest.mark.parametrize("country_code", ["(+86) ", "(+86)", "（+86）", "(0086) "])
+def test_area_code_after_a_country_code_in_brackets_is_not_taken_for_a_door(country_code):
+    _name, phone = guests.split_name_and_phone(f"马兰 {country_code}21-6234 5678")
+
+    assert phone == "21-6234 5678"
 
 
 def test_door_stays_in_a_text_from_which_the_telephone_is_split_off():

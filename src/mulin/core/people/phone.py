@@ -31,8 +31,11 @@ __all__ = [
 
 _MASK_CHARACTERS = re.compile(r"[*＊×xX]{2,}")  # a single x marks an extension
 _POSSIBLE_PHONE = re.compile(r"\+?\d[\d -]{5,}\d")  # seven or more digits, spaces and hyphens
+# 21-6234 5678 after the country code written as 0086 or (+86). A mobile number that ends in 0086 may have a door after
+# it, so all eight digits are required.
+_LANDLINE_AFTER_COUNTRY_CODE = r"(?:(?<=0086 )|(?<=86[)）])|(?<=86[)）] ))\d\d-\d{4} \d{4}(?!\d)"
 # 3-201 or 12-3-1201, but not 86-138 or the 10-8800 of +86 10-8800 1234, which begin telephone numbers.
-_DOOR_WITH_HYPHENS = r"(?<!\+\d\d )(?!86-1)[1-9]\d?(?:-\d{1,2})?-\d{3,4}"
+_DOOR_WITH_HYPHENS = rf"(?<!\+\d\d )(?!86-1|{_LANDLINE_AFTER_COUNTRY_CODE})[1-9]\d?(?:-\d{{1,2}})?-\d{{3,4}}"
 _DOOR_WITH_WORDS = r"(?:\d{1,3}(?:号楼|单元|[幢栋组]))+\d{1,4}"  # 3幢201 or 3号楼2单元201
 _DOOR = re.compile(rf"(?<![\d+-])(?:{_DOOR_WITH_HYPHENS}|{_DOOR_WITH_WORDS})(?![\d-])[室号]?")
 
