@@ -450,9 +450,29 @@ def test_a_task_quotes_an_ordinary_caller_unchanged(world: World) -> None:
 def test_similar_requests_mask_a_caller_made_confidential_later(world: World) -> None:
     record_voice_made_confidential_later(world)
 
-    [item] = find_similar_items("王桂芳说楼上搭建", viewer=world.worker, path=world.gh.path, now=NOON)
+    [item] = find_similar_items("有人说楼上搭建", viewer=world.worker, path=world.gh.path, now=NOON)
 
     assert "".join(piece.text for piece in item.pieces) == "***说楼上搭建"
+
+
+@pytest.mark.parametrize("is_linked", [False, True])
+def test_a_callers_name_finds_no_similar_request_while_it_is_confidential(world: World, *, is_linked: bool) -> None:
+    number = record_voice_made_confidential_later(world).thread.number
+    if is_linked:
+        matter_number = accept_ticket(world, record_ticket(world))
+        linking.link_voice_to_matter(voice=number, matter=matter_number, by=world.worker, now=NOON)
+
+    def count_similar(text: str) -> int:
+        return len(find_similar_items(text, viewer=world.worker, path=world.gh.path, now=NOON))
+
+    assert (count_similar("王桂芳反映"), count_similar("楼上搭建")) == (0, 1)
+
+    tickets.correct_hotline_ticket(number=number, ticket=HotlineTicket("DH02"), by=world.worker, now=NOON)
+    assert count_similar("王桂芳反映") == 1
+
+    confidential_ticket = HotlineTicket("DH02", confidential=True)
+    tickets.correct_hotline_ticket(number=number, ticket=confidential_ticket, by=world.worker, now=NOON)
+    assert count_similar("王桂芳反映") == 0
 
 
 def test_the_split_form_masks_a_caller_made_confidential_later(world: World) -> None:
