@@ -175,6 +175,16 @@ def test_worker_follows_for_a_resident_and_erasure_ends_it(world: World) -> None
     assert not Follow.objects.exists()
 
 
+def test_resident_who_signed_up_is_not_offered_to_send_apologies(world: World) -> None:
+    number = create_meeting(world, "停车怎么停")
+    resident = sign_in_by_card(world.wang)
+    assert "不能到会，留言" in read_main(resident, "deliberation:meeting", number)
+
+    resident.post(reverse("deliberation:meeting", args=[number]), {"do": "follow"})
+
+    assert "不能到会，留言" not in read_main(resident, "deliberation:meeting", number)
+
+
 def test_desk_sees_attendees_and_suggestions_and_rescheduling_resets_attendance(world: World) -> None:
     number = create_meeting(world, "停车怎么停")
     resident = sign_in_by_card(world.wang)
