@@ -26,6 +26,8 @@ from mulin.apps.rounds.rules.consequences import find_consequence
         "未发现明显隐患",
         "无故障、损坏",
         "燃气无隐患",
+        "不需要帮助，有子女帮忙",
+        "无隐患，此前故障已修复",
         "无隐患，线路未发现明显故障",
     ],
 )
@@ -44,6 +46,9 @@ def test_a_denial_sets_off_nothing(option: str) -> None:
         ("不需送医但需要帮助", "help"),
         ("无人照顾，需要帮助", "help"),
         ("有隐患，需要帮助", "help"),
+        ("暂时没电需要帮助", "help"),
+        ("目前无人帮忙", "help"),
+        ("尚未整改隐患", "fault"),
         ("不合格", "fault"),
         ("存在隐患", "fault"),
         ("已损坏", "fault"),

@@ -9,22 +9,15 @@ from enum import StrEnum
 from django.utils.translation import gettext_noop
 
 RECEIVED = gettext_noop("已领取")
-_CLAUSE_BREAK = re.compile("[，,；;。]|但(?:是)?")
-_LEADING_NEGATION = re.compile(
-    r"""
-    (?:暂时?|目前|现在|已经?|尚|并|均)*  # adverbs such as "at present" may come first
-    (?:
-        不[再太]?(?:需|要|用|必|存在)  # 不 alone denies nothing, as 不舒服 and 不合格 report trouble
-        | 无(?!法)  # 无法 ("unable to") reports trouble too
-        | 没 | 未 | 暂不
-    )
-    """,
-    re.VERBOSE,
-)
 _HELP_WORDS = re.compile("帮助|帮忙|不舒服")
 _FAULT_WORDS = re.compile("隐患|故障|损坏|不合格")
-# A fault that is denied after its subject: 燃气无隐患, 线路未发现明显故障.
-_DENIED_FAULT = re.compile("(?:无|没有|未发现|未见|不存在)(?:明显|任何|安全)*(?:隐患|故障|损坏)")
+_LEADING_NEGATION = re.compile(r"^(?:不需?[要用]|无|没|未|暂不|暂无)")
+# A clause of its own that asks for help, as in 无人照顾，需要帮助 ("nobody cares for them, help needed").
+_CLAUSE_ASKING_FOR_HELP = re.compile("(?:[，,；;]|但是?)需要?(?:帮助|帮忙)")
+# Trouble that the words just before it deny, anywhere in an option: 暂时不需帮助, 线路未发现明显故障.
+_DENIED_TROUBLE = re.compile(
+    "(?:不再?需要?|不用|不必|无需)(?:帮助|帮忙)|(?:无|没有|未发现|未见|不存在)(?:明显|任何|安全)*(?:隐患|故障|损坏)"
+)
 
 
 class Consequence(StrEnum):
@@ -43,16 +36,15 @@ def find_consequence(option: str) -> Consequence | None:
     """
     if option == RECEIVED:
         return Consequence.RECEIPT
+    if _CLAUSE_ASKING_FOR_HELP.search(option):
+        return Consequence.HELP
+    if _LEADING_NEGATION.match(option):
+        return None
 
-    # A negation covers only its own clause: 不需送医，需要帮助 ("no doctor needed, help needed") asks for help.
-    clauses = [clause.strip() for clause in _CLAUSE_BREAK.split(option)]
-    affirmed_text = " ".join(clause for clause in clauses if not _LEADING_NEGATION.match(clause))
-
+    affirmed_text = _DENIED_TROUBLE.sub(" ", option)
     if _HELP_WORDS.search(affirmed_text):
         return Consequence.HELP
-
-    has_fault = _FAULT_WORDS.search(_DENIED_FAULT.sub(" ", affirmed_text))
-    return Consequence.FAULT if has_fault else None
+    return Consequence.FAULT if _FAULT_WORDS.search(affirmed_text) else None
 
 
 def collect_consequences(options: Iterable[str]) -> set[Consequence]:
