@@ -14,7 +14,7 @@ from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.rules.labels import Measure
 from mulin.core.people.facts import Selection
 
-# "Total population" and the like: such a label shows that the table covers more people than the title names.
+# "Total population" and the like: such a label means all residents, whatever the title says.
 EVERYBODY = re.compile("总人口|实有人口|常住人口")
 # "Total number of people" and the like: such a label may mean all residents, or all whom the title names.
 _GRAND_TOTAL_LABEL = re.compile("总[人户]数|(?:人口|居民)总数")
@@ -41,7 +41,7 @@ def get_title_measure(opened: OpenForm, measures: Sequence[Measure | None]) -> M
 
     # In the columns 总人口 | 80岁以上 (population | over 80), the title's age must not narrow 总人口. An attribute
     # that any label tests is therefore dropped from the title for all cells. The title's other conditions still
-    # narrow every cell, 总人口 included.
+    # narrow the cells, except those of a label that matches `EVERYBODY`.
     label_keys = {condition.key for measure in label_measures for condition in measure.conditions}
     return Measure(tuple(condition for condition in title_conditions if condition.key not in label_keys))
 
