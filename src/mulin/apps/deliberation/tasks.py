@@ -7,6 +7,7 @@ Each `TaskType` turns the rows of a query into tasks on a viewer's to-do list. I
 - `timed`: `day` is the moment of an appointment, so its hour is shown.
 - `text`, `whom` and `place`: the columns that hold the task's subject, the party concerned and the place's path.
 - `key`: the column whose value is passed to `url`.
+- `refine`: returns the task to show in place of the one found, or None to drop it.
 - `pile_url`: returns the URL of the list page on which many tasks of this type can be done.
 - `covers`: the stored deadline fields that this type watches. It does not affect the tasks. A test checks that each
   such field is named by some type, so a computed deadline, or one that another type names, needs no `covers`.
@@ -14,14 +15,16 @@ Each `TaskType` turns the rows of a query into tasks on a viewer's to-do list. I
 
 from __future__ import annotations
 
+import json
 from collections.abc import Callable
+from dataclasses import replace
 from datetime import date, datetime, timedelta
 from functools import partial
 from typing import Any
 from uuid import UUID
 
 from django.db.models import DateField, DateTimeField, Exists, ExpressionWrapper, F, OuterRef, Q, QuerySet, Subquery
-from django.db.models.functions import Coalesce
+from django.db.models.functions import Coalesce, JSONObject
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
@@ -31,9 +34,11 @@ from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.meetings.models import Invitation, Meeting
-from mulin.core.meetings.queries import HELD_STATES
+from mulin.core.meetings.queries import HELD_STATES, load_meeting_state
+from mulin.core.meetings.rules.powers import is_vote_only_a_proposal
+from mulin.core.meetings.rules.shipped_procedures import SHIPPED
 from mulin.core.records import tasks
-from mulin.core.records.tasks import TaskType
+from mulin.core.records.tasks import Task, TaskType
 
 MANAGE_PERMISSION = "meeting.call"
 RECORD_PERMISSION = "voice.record"
@@ -110,16 +115,40 @@ def _list_resolutions_with_objections(viewer: Viewer, now: datetime) -> QuerySet
     return list_resolutions(viewer, now)
 
 
+def _list_motions_without_resolution() -> QuerySet[Motion]:
+    return Motion.objects.filter(state="passed", amends=None, resolution=None)
+
+
+def _has_only_proposals_left(meeting_number: str) -> bool:
+    """Return whether all of a meeting's passed motions without a resolution are proposals, which need none."""
+    meeting = Meeting.objects.select_related("thread").get(thread__number=meeting_number)
+    state = load_meeting_state(meeting)
+    if state.procedure is None:
+        return False
+
+    motions = _list_motions_without_resolution().filter(meeting=meeting)
+    return all(is_vote_only_a_proposal(state.procedure, state.items[motion.order]) for motion in motions)
+
+
+def _drop_resolution_task_for_proposals(task: Task, _today: date) -> Task | None:
+    """Return the task 形成决议 with the meeting's title as its text, or None if the meeting passed only proposals.
+
+    The text arrives as JSON that also names the procedure, so that only an advising meeting costs further queries.
+    """
+    meeting = json.loads(task.text)
+    procedure_code, _at, _day = meeting["procedure"].partition("@")  # such as council@2000-01-01
+    only_advises = procedure_code in SHIPPED and SHIPPED[procedure_code].powers == "advises"
+    if only_advises and _has_only_proposals_left(task.key):
+        return None
+    return replace(task, text=meeting["title"])
+
+
 def _build_meeting_task_types() -> list[TaskType]:
     common_options: dict[str, Any] = {"verb": MANAGE_PERMISSION, "text": "title", "key": "thread__number"}
     common_options["pile_url"] = lambda: reverse("meetings:desk")
     organiser_url = _make_task_url_builder("meetings:keep")
     has_unanswered_opinions = Exists(Opinion.objects.filter(meeting=OuterRef("pk"), answer=""))
-    has_motions_without_resolution = Exists(
-        Motion.objects.filter(meeting=OuterRef("pk"), state="passed", amends=None, resolution=None)
-    )
-    # The Party meetings of 四议两公开 only advise the assembly, so their motions need no resolution.
-    is_held_to_decide = Q(state__in=HELD_STATES) & ~Q(kind=Meeting.Kind.PARTY)
+    has_motions_without_resolution = Exists(_list_motions_without_resolution().filter(meeting=OuterRef("pk")))
     # The thread's due moment is the midnight after the last day.
     minutes_due_at = Coalesce(F("thread__due") - DAY, F("starts_at") + WEEK, output_field=DateTimeField())
 
@@ -181,11 +210,12 @@ def _build_meeting_task_types() -> list[TaskType]:
         TaskType(
             "meetings.resolve",
             _("形成决议"),
-            rows=_build_meeting_organiser_task_query(Meeting, is_held_to_decide, has_motions_without_resolution),
+            rows=_build_meeting_organiser_task_query(Meeting, Q(state__in=HELD_STATES), has_motions_without_resolution),
             day="starts_at",
             due=_add_one_week,
             url=_make_task_url_builder("meetings:keep", "resolve"),
-            **common_options,
+            refine=_drop_resolution_task_for_proposals,
+            **common_options | {"text": JSONObject(title="title", procedure="procedure")},
         ),
         TaskType(
             "meetings.invitation",
