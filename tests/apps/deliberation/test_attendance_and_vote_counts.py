@@ -210,7 +210,7 @@ def test_candidate_cannot_record_the_count(evening: Evening) -> None:
     Login.objects.filter(username="gh-colleague").update(display_name="何小兰")
 
     reply = evening.post_act("count", item=1, hand_yes=6)
-    assert "您是本次表决的人选" in reply["error"]
+    assert "您是本次表决的候选人" in reply["error"]
 
     second_keeper = signed_in("gh-worker", "secretary", evening.town.gh)
     reply = evening.post_act("count", second_keeper, item=1, hand_no=6)
@@ -219,7 +219,7 @@ def test_candidate_cannot_record_the_count(evening: Evening) -> None:
     correction_response = evening.keeper.post(
         f"/desk/meetings/{evening.number}/count/{motion}/", {"hand_yes": 6, "reason": "反了"}
     )
-    assert "您是本次表决的人选" in correction_response.content.decode()
+    assert "您是本次表决的候选人" in correction_response.content.decode()
 
 
 @pytest.mark.parametrize("counted", [False, True])

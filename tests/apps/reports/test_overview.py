@@ -168,7 +168,7 @@ def test_done_in_time_and_solved_are_counted_apart(world: World, monkeypatch: py
     # Matters opened: the six, less the merged one.
     assert headline["受理事项"] == ("5", "本月 5")
     # Done in time: `on_time`, out of the three that were due (`on_time`, `done_late` and `not_done`).
-    assert headline["按时办结率"] == ("1/3", "单位报告 1/3")
+    assert headline["按时办结率"] == ("1/3", "单位办结 1/3")
     # Solved: `done_late`, out of the two that were judged (`on_time` and `done_late`).
     assert headline["解决率"] == ("1/2", "居民确认 1/2")
 

@@ -147,7 +147,7 @@ class OverviewPanels:
             running._replace(note=_("本周到期 %(n)s") % {"n": overview.counts["week", TOTAL]}),
             late._replace(note=self._describe_longest_delay(overview.late_units)),
             # `vars` gives a rate's `good` and `n` to the placeholders.
-            completion._replace(note=_("单位报告 %(good)s/%(n)s") % vars(overview.get_completion_rate())),
+            completion._replace(note=_("单位办结 %(good)s/%(n)s") % vars(overview.get_completion_rate())),
             solved._replace(note=_("居民确认 %(good)s/%(n)s") % vars(overview.get_solved_rate())),
         ]
 

@@ -41,7 +41,7 @@ def _merge_timebank_cards(work: MergeContext) -> None:
     kept_account, other_account = cards
     has_minutes_on_hold = other_account.held_in or other_account.held_out
     require(not has_minutes_on_hold, _("其中一张爱心储蓄卡有待复核的记录，请先复核再合并。"))
-    require(not other_account.owed, _("其中一张爱心储蓄卡尚有欠时，请先归还或核销再合并。"))
+    require(not other_account.owed, _("其中一张爱心储蓄卡尚欠时长，请先归还或核销再合并。"))
     if other_account.posted:
         _transfer_minutes_between_merged_cards(work, other_account, kept_account, other_account.posted)
 

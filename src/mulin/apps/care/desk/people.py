@@ -144,7 +144,9 @@ def _build_helper_actions(request: Request, person: Person, helper: Helper | Non
             _("退出帮扶"),
             retire_and_redirect,
             offered=helper is not None,
-            note=_("其所有结对将结束，照片将删除，并通知各户。此操作不可撤销。如只是暂时无法上门，请登记请假。"),
+            note=_(
+                "将结束该帮扶人的全部结对，删除其照片，并通知相关住户。此操作不可撤销。如只是暂时无法上门，请登记请假。"
+            ),
             success="",
             group=_("帮扶人"),
         ),

@@ -45,7 +45,7 @@ def require_impartial_vote_counter(room: RoomTransaction, motion: state.Motion) 
     subject = f"{locked.state.items[motion.item].title} {motion.text}"
     is_election = any(word in subject for word in ELECTION_KEYWORDS)
     if is_election and any(name in subject for name in list_viewer_names(locked.writer.by)):
-        raise Refusal(_("您是本次表决的人选，请由其他工作人员登录后登记票数。"))
+        raise Refusal(_("您是本次表决的候选人，请由其他工作人员登录后登记票数。"))
 
 
 def _list_unrevoked_resolutions(motion: UUID) -> QuerySet[Resolution]:

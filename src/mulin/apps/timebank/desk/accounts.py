@@ -247,7 +247,7 @@ def _build_card_actions(request: Request, holder: Holder, account: Account) -> d
             group=group,
         ),
         "repay": Action(
-            _("用余额抵还欠时"),
+            _("用余额抵扣所欠时长"),
             lambda _form: transfers.repay_time_bank_debt(holder=holder, **action_kwargs),
             offered=has_debt_and_balance,
             icon="undo-2",

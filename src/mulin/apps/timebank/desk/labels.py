@@ -42,7 +42,7 @@ CARD_USE_LABELS: dict[str, Text] = {
     "donate": gettext_lazy("捐赠时长"),
     "gift": gettext_lazy("转赠亲属"),
     "grant": gettext_lazy("申请公益时长"),
-    "writeoff": gettext_lazy("核销欠时"),
+    "writeoff": gettext_lazy("核销所欠时长"),
     "lapse": gettext_lazy("清理过期时长"),
     "close": gettext_lazy("注销储蓄卡"),
 }

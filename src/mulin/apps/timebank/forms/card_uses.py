@@ -36,7 +36,7 @@ CARD_USES: dict[str, tuple[str | Promise, str | Promise, tuple[str, ...]]] = {
         (*DURATION_FIELDS, "words"),
     ),
     "writeoff": (
-        _("核销欠时"),
+        _("核销所欠时长"),
         _("更正时垫付的时长如无法归还，可申请核销，由其他同事审核。"),
         (*DURATION_FIELDS, "words"),
     ),

@@ -28,7 +28,7 @@ INCOMING_LABELS: dict[str, str | Promise] = {
     "reversal": _("更正退回"),
     "debt": _("更正垫付"),
     "receive": _("其他社区转入"),
-    "writeoff": _("欠时已核销"),
+    "writeoff": _("所欠时长已核销"),
 }
 OUTGOING_LABELS: dict[str, str | Promise] = {
     "exchange": _("接受邻居服务"),

@@ -33,7 +33,7 @@ REFUSAL_MESSAGES: dict[str, str | Promise] = {
     "same_account": gettext_lazy("不能转给自己。"),
     "account_frozen": gettext_lazy("该账户已冻结，只能存入，不能支出。"),
     "account_closed": gettext_lazy("该账户已注销（持卡人已迁出或去世）。"),
-    "not_empty": gettext_lazy("账户尚有余额 %(posted)s、欠时 %(owed)s，处理完毕后才能注销。"),
+    "not_empty": gettext_lazy("账户尚有余额 %(posted)s、所欠时长 %(owed)s，处理完毕后才能注销。"),
     "status": gettext_lazy("账户当前状态不支持此操作，请刷新页面。"),
     "no_minutes": gettext_lazy("时长须大于 0 分钟。"),
     "floor": gettext_lazy("卡内时长不足，最多可用 %(room)s。"),

@@ -165,7 +165,7 @@ def _build_draft_name(request: Request) -> str:
 
 
 def _adapt_form_to_meeting(form: ResidentVoiceForm) -> None:
-    form.fields["words"].help_text = _("筹备会议的社工会看到，可能在会上匿名宣读。答复可凭回执查看。")
+    form.fields["words"].help_text = _("您的留言将转给筹备会议的社工，可能在会上匿名宣读。您可凭回执查看答复。")
     for name in ("where", "at_home"):
         form.fields[name].widget = HiddenInput()
 

@@ -155,7 +155,7 @@ def reassign_meeting_sign_in(*, number: str, seat: uuid.UUID, person: Person, by
         is_tied_to_role = seat_state.office or seat_state.unit or seat_state.listed
         counts_households = procedure and procedure.eligible == "households"
         if is_tied_to_role or counts_households:
-            raise Refusal(_("该签到按职务、单位、名单或户登记，不能直接更正。请删除后重新签到。"))
+            raise Refusal(_("该签到记录已关联职务、单位、名单或住户，不能直接更正。请删除后重新签到。"))
         if attendance.person == person:
             raise Refusal(_("所选居民与原记录相同。"))
         if Attendance.objects.filter(meeting=locked.meeting, person=person).exists():
