@@ -10,7 +10,7 @@ from django.db.models.functions import Length
 from django.http import HttpResponse
 from django.urls import reverse
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy, ngettext, pgettext
+from django.utils.translation import gettext_lazy, pgettext
 
 from mulin.core import gate
 from mulin.core.exports.disclosure import NOBODY
@@ -68,11 +68,6 @@ def _count_residents(buildings: list[Place]) -> list[BuildingRow]:
     ]
 
 
-def _build_count_cell(template: str, count: int) -> Cell:
-    """Return a cell whose number says what it counts, because a phone shows rows without headings."""
-    return Cell(template % {"n": count}, value=count)
-
-
 def _search_buildings(buildings: QuerySet[Place], text: str, viewer: Viewer) -> QuerySet[Place]:
     """Filter buildings by text: an address finds its building, a compound or community all of its buildings."""
     parsed_address = address.parse_address(text)
@@ -115,21 +110,9 @@ def list_buildings(request: Request) -> HttpResponse:
             ),
             Column(gettext_lazy("所在"), "place__parent__title", sort="parent__name"),
             grids.build_column(lambda row: row.place.path),
-            Column(
-                gettext_lazy("已登记门牌"),
-                lambda row: _build_count_cell(ngettext("门牌 %(n)s 个", "门牌 %(n)s 个", row.doors), row.doors),
-                numeric=True,
-            ),
-            Column(
-                gettext_lazy("已登记住户"),
-                lambda row: _build_count_cell(ngettext("住户 %(n)s 户", "住户 %(n)s 户", row.occupied), row.occupied),
-                numeric=True,
-            ),
-            Column(
-                gettext_lazy("人数"),
-                lambda row: _build_count_cell(ngettext("居民 %(n)s 人", "居民 %(n)s 人", row.residents), row.residents),
-                numeric=True,
-            ),
+            Column(gettext_lazy("已登记门牌"), "doors", numeric=True),
+            Column(gettext_lazy("已登记住户"), "occupied", numeric=True),
+            Column(gettext_lazy("人数"), "residents", numeric=True),
         ],
         links=links,
         export=Export(NOBODY),

@@ -91,7 +91,7 @@ class LocationField(forms.CharField):
 
     def __init__(self, **kwargs: Any) -> None:
         kwargs.setdefault("help_text", _("例如：3 幢楼下的路灯、菜场东门。承办单位能看到此栏。"))
-        kwargs.setdefault("label", _("在哪里"))
+        kwargs.setdefault("label", _("事发位置"))
         super().__init__(required=False, **kwargs)
 
     def to_python(self, value: Any) -> str:

@@ -60,7 +60,7 @@ class ResidentVoiceForm(TokenForm):
         help_text=_("内容仅社区工作人员可见，经您同意才会公开。"),
     )
     urgent = forms.BooleanField(label=URGENT_LABEL, required=False)
-    where = LocationField()
+    where = LocationField(label=_("在哪里"))
     at_home = forms.BooleanField(label=_("问题在我家中，同意上门人员查看我的门牌"), required=False)
     door = DoorField(
         label=_("您家的门牌"),
