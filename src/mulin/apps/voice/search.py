@@ -11,7 +11,7 @@ from django.db.models import Q
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.models import Correction, Matter, Voice
-from mulin.apps.voice.rules.tickets import redact_caller_details
+from mulin.apps.voice.rules.tickets import hide_confidential_caller
 from mulin.core.gate import Viewer
 from mulin.core.places.queries import get_community_path
 from mulin.core.records import sealed_texts, search
@@ -57,9 +57,8 @@ def _iter_voice_search_texts(keys: Sequence[int] | None) -> Iterator[SearchText]
     )
     for pk, text, where, path, is_confidential, name, phone in rows.iterator(chunk_size=2000):
         search_text = join_search_text(text, where, *supplements_by_voice.get(pk, ()))
-        if is_confidential:
-            # A hit for a name would tell the searcher whom the masked words are about.
-            search_text = redact_caller_details(search_text, name, phone)
+        # A hit for a name would tell the searcher whom the masked words are about.
+        search_text = hide_confidential_caller(search_text, confidential=is_confidential, name=name, phone=phone)
         if search_text:
             yield SearchText(pk, search_text, build_community_search_tags(path))
 

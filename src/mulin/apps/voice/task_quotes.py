@@ -12,7 +12,7 @@ from datetime import date
 
 from django.db.models.functions import JSONObject
 
-from mulin.apps.voice.rules.tickets import redact_caller_details
+from mulin.apps.voice.rules.tickets import hide_confidential_caller
 from mulin.core.records.tasks import Column, Task
 
 
@@ -24,7 +24,7 @@ def select_quote(words: Column) -> JSONObject:
 def mask_task_quote(task: Task, _today: date) -> Task:
     """Return a task whose text came from `select_quote`, with only the words that staff may read as its text."""
     quote = json.loads(task.text)
-    words = quote["words"]
-    if quote["confidential"]:
-        words = redact_caller_details(words, quote["name"], quote["phone"])
+    words = hide_confidential_caller(
+        quote["words"], confidential=quote["confidential"], name=quote["name"], phone=quote["phone"]
+    )
     return replace(task, text=words)

@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.rules.danger_words import Danger
 from mulin.apps.voice.rules.text_cleaning import is_recording_placeholder
-from mulin.apps.voice.rules.tickets import mask_caller_identity, redact_caller_details
+from mulin.apps.voice.rules.tickets import hide_confidential_caller, mask_caller_identity
 
 
 class Channel(models.TextChoices):
@@ -151,7 +151,9 @@ class Voice(models.Model):
 
     def hide_caller_details(self, text: str) -> str:
         """Return a text for a staff page, without a confidential caller's own name and telephone."""
-        return redact_caller_details(text, self.speaker_name, self.speaker_phone) if self.confidential else text
+        return hide_confidential_caller(
+            text, confidential=self.confidential, name=self.speaker_name, phone=self.speaker_phone
+        )
 
     @property
     def only_aloud(self) -> bool:

@@ -24,7 +24,7 @@ from mulin import canon
 from mulin.apps.voice.models import Matter, Voice, VoiceLink
 from mulin.apps.voice.rules.matter import JUDGING, LIVE
 from mulin.apps.voice.rules.text_cleaning import is_media_placeholder
-from mulin.apps.voice.rules.tickets import redact_caller_details
+from mulin.apps.voice.rules.tickets import hide_confidential_caller
 from mulin.core.dates import to_local_date
 from mulin.core.records import queries
 from mulin.core.records.models import Chain, Entry
@@ -35,7 +35,8 @@ MAX_INLINE_TEXTS = 100  # texts that a page takes in by itself
 MAX_VOICES_OF_MATTER = 8  # more say little that is new, and each is another chance of a false hint
 UNCLOSED_PHASES = [*LIVE, *JUDGING]
 _CHUNK = 500
-_WORDS_COLUMNS = ("words__text", "confidential", "speaker_name", "speaker_phone")  # for `_get_shown_words`
+# The words are indexed as staff see them, because a hit for a confidential caller's name would give the caller away.
+_WORDS_COLUMNS = ("words__text", "confidential", "speaker_name", "speaker_phone")
 logger = logging.getLogger(__name__)
 
 
@@ -128,19 +129,15 @@ class IndexSnapshot:
         return hits
 
 
-def _get_shown_words(text: str, confidential: bool, name: str, phone: str) -> str:  # noqa: FBT001  a row's columns
-    """Return a voice's words as staff see them, because a hit for a confidential caller's name would give them away."""
-    return redact_caller_details(text, name, phone) if confidential else text
-
-
 def _load_linked_words(matters: Sequence[int]) -> dict[int, dict[int, str]]:
     """Return the words of each matter's first voices, by matter and voice thread; none withdrawn or erased."""
     links = VoiceLink.objects.filter(matter__in=matters, undone_at=None, voice__words__shredded_at=None)
     links = links.exclude(voice__state__in=Voice.GONE).order_by("pk")
     words: dict[int, dict[int, str]] = defaultdict(dict)
     voice_columns = [f"voice__{column}" for column in _WORDS_COLUMNS]
-    for matter, thread, *words_and_caller in links.values_list("matter", "voice__thread", *voice_columns):
-        text = _get_shown_words(*words_and_caller)
+    rows = links.values_list("matter", "voice__thread", *voice_columns)
+    for matter, thread, stored_text, is_confidential, name, phone in rows:
+        text = hide_confidential_caller(stored_text, confidential=is_confidential, name=name, phone=phone)
         is_new = text not in words[matter].values() and not is_media_placeholder(text)
         if is_new and len(words[matter]) < MAX_VOICES_OF_MATTER:
             words[matter][thread] = text
@@ -159,8 +156,9 @@ def iter_open_items(condition: Q) -> Iterator[OpenItem]:
             yield OpenItem("matter", thread, path, public_text, words[pk])
 
     voices = Voice.objects.filter(condition, state=Voice.State.WAITING, words__shredded_at=None)
-    for thread, path, *words_and_caller in voices.values_list("thread", "place_path", *_WORDS_COLUMNS).iterator():
-        text = _get_shown_words(*words_and_caller)
+    rows = voices.values_list("thread", "place_path", *_WORDS_COLUMNS)
+    for thread, path, stored_text, is_confidential, name, phone in rows.iterator():
+        text = hide_confidential_caller(stored_text, confidential=is_confidential, name=name, phone=phone)
         if not is_media_placeholder(text):
             yield OpenItem("voice", thread, path, public_text="", words={thread: text})
 

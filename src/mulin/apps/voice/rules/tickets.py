@@ -45,6 +45,11 @@ def redact_caller_details(text: str, name: str, phone: str) -> str:
     return text
 
 
+def hide_confidential_caller(text: str, *, confidential: bool, name: str, phone: str) -> str:
+    """Return a text as staff may see and search it: without the caller's details if the caller is confidential."""
+    return redact_caller_details(text, name, phone) if confidential else text
+
+
 def mask_caller_identity(text: str, name: str) -> str:
     """Return a text without a caller's name and without any telephone or identity number.
 
