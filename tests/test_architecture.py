@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import ast
 import re
+import subprocess
+import sys
 from collections.abc import Iterator
 from graphlib import CycleError, TopologicalSorter
 from importlib import import_module
@@ -16,7 +18,6 @@ import pytest
 from django.apps import apps
 from django.db.models import Model
 from django.urls import URLResolver, get_resolver
-from importlinter.cli import lint_imports
 
 from mulin.apps.care import entry_text as care_entry_text
 from mulin.apps.collective import entry_text as collective_entry_text
@@ -201,10 +202,13 @@ def list_source_files(*suffixes: str) -> list[Path]:
     return [path for path in paths if path.suffix in suffixes and skipped_folders.isdisjoint(path.parts)]
 
 
-def test_layers_are_kept(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(ROOT)
-    exit_code = lint_imports(no_cache=True)
-    assert exit_code == 0
+def test_layers_are_kept() -> None:
+    """The linter gets a process of its own, because it turns off every logger of the process in which it runs."""
+    linter = Path(sys.executable).with_name("lint-imports")
+
+    result = subprocess.run([linter, "--no-cache"], cwd=ROOT, capture_output=True, text=True, check=False)
+
+    assert result.returncode == 0, result.stdout
 
 
 def test_no_modules_import_each_other_in_a_circle() -> None:
