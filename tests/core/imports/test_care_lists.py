@@ -99,15 +99,15 @@ def test_errors_are_reported_by_line_and_nothing_is_stored(world: World) -> None
     assert [(problem.line, problem.column) for problem in plan.problems] == [
         (2, "门牌"),
         (3, "姓名"),
-        (4, "最多结对几户"),
-        (4, "会帮什么"),
-        (4, "培训管到哪天"),
-        (5, "培训管到哪天"),
+        (4, "结对户数上限"),
+        (4, "服务内容"),
+        (4, "培训有效期"),
+        (5, "培训有效期"),
     ]
 
     # A form that she did not sign.
     plan = import_text("homes", FORMS.replace(",是", ",不"), world.worker)
-    assert [problem.column for problem in plan.problems] == ["本人签了字"]
+    assert [problem.column for problem in plan.problems] == ["本人同意"]
 
     # A valid form, imported by a worker of another community.
     plan = import_text("homes", FORMS, world.stranger)

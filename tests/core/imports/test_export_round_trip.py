@@ -240,7 +240,7 @@ def test_a_saved_voice_with_other_words_is_named_and_one_entered_by_mistake_is_n
         return import_file("voices", f"台账号,社区,说了什么\n{number},GH,{words}\n".encode())
 
     other_words_plan = import_voice("五楼漏水")
-    assert [(problem.line, problem.column) for problem in other_words_plan.problems] == [(2, "说了什么")]
+    assert [(problem.line, problem.column) for problem in other_words_plan.problems] == [(2, "诉求内容")]
     assert number in other_words_plan.problems[0].what
 
     same_words_plan = import_voice("-3 楼漏水")

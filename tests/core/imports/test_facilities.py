@@ -160,7 +160,7 @@ def test_every_error_is_reported_and_nothing_is_stored(world: World) -> None:
     plan = import_facilities(LIST + invalid_rows)
 
     assert [(problem.line, problem.column) for problem in plan.problems] == [
-        (4, "哪一样"), (5, "社区或村"), (5, "纬度"), (5, "开放时间"), (5, "轮椅进得去"), (6, "名称"),
+        (4, "设施类别"), (5, "社区或村"), (5, "纬度"), (5, "开放时间"), (5, "无障碍"), (6, "名称"),
     ]  # fmt: skip
     assert not Facility.objects.exists()
 
@@ -174,4 +174,4 @@ def test_facilities_page_links_to_the_import_and_its_template(world: World) -> N
 
     assert reverse("imports:facilities") in facilities_page.content.decode()
     assert import_page.status_code == 200
-    assert "哪一样" in template.content.decode()
+    assert "设施类别" in template.content.decode()

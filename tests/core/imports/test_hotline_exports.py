@@ -162,7 +162,7 @@ def test_a_telephone_saved_as_a_decimal_gains_no_digit(world: World) -> None:
 
 def test_a_wrong_date_is_reported_in_its_own_column(world: World) -> None:
     plan = import_voices("日期,时间,内容\n3/10/2025,9:05,停水了\n前些天,,停电了\n2025-10-03,饭后,停气了\n", world.gh)
-    assert [problem.column for problem in plan.problems] == ["哪一天", "哪一天", "什么时候说的"]
+    assert [problem.column for problem in plan.problems] == ["反映日期", "反映日期", "反映时间"]
 
 
 def test_the_category_of_the_hotline_is_kept(world: World) -> None:

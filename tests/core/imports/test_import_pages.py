@@ -73,6 +73,18 @@ def test_uploaded_list_is_mapped_previewed_and_imported(town, worker):
     assert list(staging.get_uploads_folder().iterdir()) == []
 
 
+@pytest.mark.parametrize(
+    ("head", "rejected_head"),
+    [("姓名,门牌,备注", "姓名,门牌,备注,同一人,哪里不对"), ("姓名,门牌,同一位", "姓名,门牌,同一位,哪里不对")],
+)
+def test_rejected_rows_have_one_column_to_tell_namesakes_apart(worker, head, rejected_head):
+    staged_url = upload(worker, f"{head}\n王桂芳,3-201,\n王桂芳,3-201,\n")["Location"]
+    worker.post(staged_url, {"name": "0", "door": "1", "whose": "GH"}, follow=True)
+
+    rejected_text = worker.get(f"{staged_url}left-out.csv").content.decode("gb18030")
+    assert rejected_head in rejected_text.splitlines()
+
+
 def test_good_rows_come_in_and_bad_ones_go_back(town, worker):
     bad_rows = "".join(f"人{index},99-1,\n" for index in range(150))  # there is no building 99
     staged_url = upload(worker, f"姓名,门牌,手机\n王桂芳,3-201,\n{bad_rows}")["Location"]

@@ -41,8 +41,8 @@ def import_text(kind, text, by=SYSTEM, community=None):
 def list_problem_cells(plan):
     """Return the line and the field of each problem.
 
-    A field is named by its label, not by the list's heading: 社区 is reported as 社区或村 for people and as 在哪里 for
-    units, and 上级 as 在哪里下面.
+    A field is named by its label, not by the list's heading: 社区 is reported as 社区或村 for people and as 所属社区
+    for units, and 上级 as 上级地点.
     """
     return [(problem.line, problem.column) for problem in plan.problems]
 
@@ -180,13 +180,13 @@ def test_every_error_is_reported_and_nothing_is_stored(town):
         ),
         ("people", "姓名,社区,门牌,电话,出生年份\n甲,GH,99-1,abc,2999\n", ["门牌", "电话", "出生年份"]),
         # A latitude without a longitude is reported at the empty 经度, before its range is checked.
-        ("places", "类别,代号,名称,上级,纬度,经度\n社区,g1,,没有的,91,\n", ["代号", "名称", "在哪里下面", "经度"]),
+        ("places", "类别,代号,名称,上级,纬度,经度\n社区,g1,,没有的,91,\n", ["代号", "名称", "上级地点", "经度"]),
         # The code and the parent are checked against the kind, so with an unknown kind they are not checked.
         ("places", "类别,代号,名称,上级,纬度,经度\n城堡,g1,,没有的,91,120\n", ["类别", "名称", "纬度"]),
         (
             "units",
             "名称,类别,社区,代号,电话,承接事项\n,帮派,没有的,,abc,也许\n",
-            ["名称", "类别", "在哪里", "电话", "承接事项"],
+            ["名称", "类别", "所属社区", "电话", "承接事项"],
         ),
     ],
 )
@@ -246,10 +246,10 @@ def test_staff_import_only_into_their_own_community(town):
 
     # A unit without a place, and a new community, would both belong to the whole sub-district.
     plan = import_text("units", "名称,类别\n物业,物业\n", by=town.secretary)
-    assert list_problem_cells(plan) == [(2, "在哪里")]
+    assert list_problem_cells(plan) == [(2, "所属社区")]
 
     plan = import_text("places", "类别,代号,名称\n社区,AB,新社区\n", by=town.secretary)
-    assert list_problem_cells(plan) == [(2, "在哪里下面")]
+    assert list_problem_cells(plan) == [(2, "上级地点")]
 
 
 def test_somebody_of_another_place_is_not_taken_over(town):
@@ -325,7 +325,7 @@ def test_invalid_places_are_reported_by_line(town):
     )
 
     assert list_problem_cells(plan) == [
-        (2, "类别"), (3, "代号"), (4, "名称"), (5, "在哪里下面"), (6, "在哪里下面"), (7, "类别"), (8, "纬度"),
+        (2, "类别"), (3, "代号"), (4, "名称"), (5, "上级地点"), (6, "上级地点"), (7, "类别"), (8, "纬度"),
         (9, "经度"), (11, "代号"), (12, "类别"),
     ]  # fmt: skip
     assert not Place.objects.filter(code="9").exists()
@@ -371,7 +371,8 @@ def test_invalid_units_are_reported_by_line(town):
     )
 
     assert list_problem_cells(plan) == [
-        (2, "类别"), (3, "名称"), (4, "在哪里"), (5, "电话"), (6, "承接事项"), (7, "代号"), (9, "名称"), (10, "在哪里"),
+        (2, "类别"), (3, "名称"), (4, "所属社区"), (5, "电话"), (6, "承接事项"), (7, "代号"), (9, "名称"),
+        (10, "所属社区"),
     ]  # fmt: skip
     assert Group.objects.count() == 4  # the town's own
 

@@ -69,7 +69,7 @@ def test_roles_and_places_are_read_and_namesakes_need_a_username(world):
         "冯一,社工,GH,gh-worker,\n"  # 10: somebody else's username
     )
     plan, _source = import_logins(rows)
-    expected_problems = [(3, "登录名"), (6, "在哪里工作"), (9, "角色"), (10, "登录名")]
+    expected_problems = [(3, "登录名"), (6, "所属社区"), (9, "角色"), (10, "登录名")]
 
     assert [(problem.line, problem.column) for problem in plan.problems] == expected_problems
     assert "无法识别“主任”" in str(plan.problems[2])

@@ -148,7 +148,7 @@ def test_namesakes_at_one_door_need_confirmation(town: Street) -> None:
 def test_namesakes_at_one_door_with_different_phones_need_confirmation(town: Street) -> None:
     plan = import_people("姓名,门牌,电话\n王秀兰,3-201,13800001234\n王秀兰,3-201,13900005678\n", town.gh)
     assert [problem.line for problem in plan.problems] == [3]
-    assert "同一位" in plan.problems[0].what
+    assert "“同一人”" in plan.problems[0].what
 
     import_people("姓名,门牌,电话\n王秀兰,3-201,13800001234\n", town.gh)
     plan = import_people("姓名,门牌,电话,同一位\n王秀兰,3-201,13900005678,不是\n", town.gh)

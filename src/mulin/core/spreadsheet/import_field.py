@@ -34,6 +34,7 @@ class ImportField:
     With `either`, any of the matching columns will do.
     A `last_resort` heading is guessed only if neither this field nor the one named by `instead` has a column.
     A `required` field may be missing if the list has the field named by `unless`.
+    `former_labels` headed the column in earlier templates, one for each language.
     """
 
     code: str
@@ -53,15 +54,20 @@ class ImportField:
     last_resort: tuple[str, ...] = ()
     instead: str = ""
     unless: str = ""
+    former_labels: tuple[str, ...] = ()
 
     @cached_property
     def keys(self) -> tuple[str, ...]:
-        """Return the field's normalised headings: its label in every language, and its synonyms."""
+        """Return the field's normalised headings, likeliest first: its labels in every language, and its synonyms."""
         labels = []
         for language, _name in settings.LANGUAGES:
             with translation.override(language):
                 labels.append(str(self.label))
-        return tuple(dict.fromkeys(map(normalize_heading, (*labels, *self.heads))))
+
+        # Rewording a label must not change which of two columns is read, so the former labels keep the first place.
+        leading_labels = self.former_labels or labels
+        headings = (*leading_labels, *self.heads, *labels)
+        return tuple(dict.fromkeys(map(normalize_heading, headings)))
 
     def normalize_cell(self, cell: SheetCell) -> SheetCell:
         """Normalise a cell for this field: blank words like 无, and restore a 3-12 that was turned into a date."""

@@ -6,6 +6,7 @@ from dataclasses import replace
 
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
+from django.utils.translation import pgettext_lazy
 
 from mulin.core.imports.quantities import QuantityField, build_count_measure
 from mulin.core.imports.roll.columns import PERSON_FIELDS, RESIDENT_STATUSES, VILLAGE_GROUP
@@ -25,30 +26,70 @@ _RESIDENT_FIELDS = tuple(
 )
 HELPERS: tuple[ImportField, ...] = (
     *_RESIDENT_FIELDS,
-    ImportField("kind", _("以什么身份"), ("身份", "以什么身份", "类别", "kind")),
+    ImportField("kind", _("身份"), ("身份", "类别", "kind"), former_labels=("以什么身份", "Role")),
     QuantityField(
-        "capacity", _("最多结对几户"), ("最多结对几户", "几户", "户数", "capacity"), numbered=True, measure=_HOUSEHOLDS
+        "capacity",
+        _("结对户数上限"),
+        ("几户", "户数", "capacity"),
+        numbered=True,
+        measure=_HOUSEHOLDS,
+        former_labels=("最多结对几户", "Maximum households"),
     ),
-    ImportField("skills", _("会帮什么"), ("会帮什么", "特长", "服务内容", "skills")),
-    ImportField("dialects", _("会说"), ("会说", "会说什么话", "dialects")),
-    ImportField("slots", _("什么时候有空"), ("什么时候有空", "有空", "服务时间", "slots")),
-    ImportField("sex", _("男女"), (*vocabulary.SEX, "sex"), personal=True),
-    ImportField("trained_until", _("培训管到哪天"), ("培训管到哪天", "培训有效期", "trained_until"), required=True),
+    ImportField(
+        "skills",
+        pgettext_lazy("import heading", "服务内容"),
+        ("特长", "服务内容", "skills"),
+        former_labels=("会帮什么", "Can help with"),
+    ),
+    ImportField("dialects", _("服务语言"), ("会说什么话", "dialects"), former_labels=("会说", "Speaks")),
+    ImportField(
+        "slots",
+        pgettext_lazy("import heading", "服务时间"),
+        ("有空", "服务时间", "slots"),
+        former_labels=("什么时候有空", "When available"),
+    ),
+    ImportField("sex", _("性别"), (*vocabulary.SEX, "sex"), personal=True, former_labels=("男女", "Gender")),
+    ImportField(
+        "trained_until",
+        _("培训有效期"),
+        ("培训有效期", "trained_until"),
+        required=True,
+        former_labels=("培训管到哪天", "Training valid until"),
+    ),
 )
 HOMES: tuple[ImportField, ...] = (
     *_RESIDENT_FIELDS,
     ImportField(
-        "needs", _("需要帮什么"), ("需要帮什么", "需要", "需求", "needs", "What help is needed"), required=True
-    ),
-    ImportField("risk", _("有多要紧"), ("有多要紧", "要紧程度", "risk", "How urgent"), required=True),
-    ImportField("every", _("多久去一次"), ("多久去一次", "走访频率", "every"), required=True),
-    ImportField("tips", _("上门要注意"), ("上门要注意", "注意", "tips")),
-    ImportField("slots", _("什么时候方便"), ("什么时候方便", "方便的时间", "slots")),
-    ImportField(
-        "expires_on", _("哪天以前要重新看过"), ("哪天以前要重新看过", "重新评估", "expires_on", "Assess again by")
+        "needs",
+        _("帮扶需求"),
+        ("需要", "需求", "needs", "What help is needed"),
+        required=True,
+        former_labels=("需要帮什么", "Care needs"),
     ),
     ImportField(
-        "agreed", _("本人签了字"), ("本人签了字", "签字", "本人同意", "agreed", "Signed by the person"), required=True
+        "risk",
+        _("关注等级"),
+        ("要紧程度", "risk", "How urgent"),
+        required=True,
+        former_labels=("有多要紧", "Care level"),
+    ),
+    ImportField(
+        "every", _("走访频率"), ("走访频率", "every"), required=True, former_labels=("多久去一次", "How often to visit")
+    ),
+    ImportField("tips", _("上门提示"), ("注意", "tips"), former_labels=("上门要注意", "What to know before visiting")),
+    ImportField("slots", _("方便的时间"), ("方便的时间", "slots"), former_labels=("什么时候方便", "Convenient times")),
+    ImportField(
+        "expires_on",
+        _("重新评估期限"),
+        ("重新评估", "expires_on", "Assess again by"),
+        former_labels=("哪天以前要重新看过", "Reassess by"),
+    ),
+    ImportField(
+        "agreed",
+        _("本人同意"),
+        ("签字", "本人同意", "agreed", "Signed by the person"),
+        required=True,
+        former_labels=("本人签了字", "Signed by resident"),
     ),
 )
 

@@ -8,7 +8,7 @@ from functools import partial
 from typing import Any
 
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
+from django.utils.translation import gettext_lazy, pgettext_lazy
 
 from mulin.apps.care.actions import existing_pairs
 from mulin.apps.care.forms.assessments import CONSENT_WORDING
@@ -59,8 +59,13 @@ FIELDS = (
         numbered=True,
     ),
     ImportField("kind", gettext_lazy("帮扶人身份"), ("帮扶人身份", "身份")),
-    ImportField("since", gettext_lazy("开始结对的日期"), ("结对日期", "结对时间", "开始结对的日期")),
-    ImportField("every", gettext_lazy("多久去一次"), ("多久去一次", "走访频率")),
+    ImportField(
+        "since",
+        pgettext_lazy("import heading", "结对日期"),
+        ("结对日期", "结对时间"),
+        former_labels=("开始结对的日期", "Paired since"),
+    ),
+    ImportField("every", gettext_lazy("走访频率"), ("走访频率",), former_labels=("多久去一次", "How often to visit")),
 )
 CHOICES: dict[str, Mapping[Any, Any]] = {"kind": dict(Helper.Kind.choices), "every": VISIT_INTERVALS}
 

@@ -63,11 +63,12 @@ CONTRACTS: tuple[ImportField, ...] = (
     ImportField("code", _("合同编号"), ("合同编号", "合同号"), numbered=True),
     ImportField(
         "assets",
-        _("租的资产"),
+        _("合同标的"),
         ("资产编号", "资产名称", "标的", "合同标的", "标的物", "租赁物", "资产", "assets", "Assets let"),
         either=True,
         required=True,
         numbered=True,
+        former_labels=("租的资产", "Leased asset"),
     ),
     ImportField("tenant", _("承租方"), ("承租方", "承租人", "承包方", "承包人", "乙方", "tenant"), required=True),
     ImportField("starts_on", _("起始日期"), _STARTS, required=True, unless="term"),

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from django.utils.translation import gettext_lazy as _
+from django.utils.translation import pgettext_lazy
 
 from mulin.apps.voice import hotline_headings
 from mulin.apps.voice.models import Voice
@@ -10,36 +11,45 @@ from mulin.core.imports.steps.states import KEEP, EndedStatus, StatusVocabulary
 from mulin.core.spreadsheet.column_owners import HANDLERS
 from mulin.core.spreadsheet.import_field import ImportField
 
-_CONTACTS = ("联系人", "联系人姓名", "留言用户", "用户", "姓名", "昵称", "怎么称呼", "user")
-_PLACES = ("具体位置", "具体地址", "详细地址", "地址", "地点", "位置", "在哪里", "where", "address")
+_CONTACTS = ("联系人", "联系人姓名", "留言用户", "用户", "姓名", "昵称", "user")
+_PLACES = ("具体位置", "具体地址", "详细地址", "地址", "地点", "位置", "where", "address")
 VOICES: tuple[ImportField, ...] = (
     ImportField(
         "words",
-        _("说了什么"),
-        (*hotline_headings.WORDS, "内容", "详情", "正文", "说了什么", "words", "detail"),
+        pgettext_lazy("import heading", "诉求内容"),
+        (*hotline_headings.WORDS, "内容", "详情", "正文", "words", "detail"),
         required=True,
         alone=True,
         free_text=True,
         others=HANDLERS,
+        former_labels=("说了什么", "What was said"),
     ),
     ImportField("title", _("标题"), ("诉求标题", "工单标题", "留言主题", "标题", "主题", "title")),
     ImportField(
         "day",
-        _("哪一天"),
-        (*hotline_headings.DAYS, "日期", "哪一天", "day"),
+        pgettext_lazy("import heading", "反映日期"),
+        (*hotline_headings.DAYS, "日期", "day"),
         others=HANDLERS,
         last_resort=tuple(f"{word}日期" for word in hotline_headings.PASSED_ON),
         instead="time",
+        former_labels=("哪一天", "Date"),
     ),
     ImportField(
         "time",
-        _("什么时候说的"),
-        (*hotline_headings.TIMES, "创建时间", "时间", "什么时候说的", "time", "heard_at"),
+        _("反映时间"),
+        (*hotline_headings.TIMES, "创建时间", "时间", "time", "heard_at"),
         others=HANDLERS,
         last_resort=tuple(f"{word}时间" for word in hotline_headings.PASSED_ON),
         instead="day",
+        former_labels=("什么时候说的", "When it was reported"),
     ),
-    ImportField("user", _("怎么称呼"), (*hotline_headings.CALLERS, *_CONTACTS), others=HANDLERS),
+    ImportField(
+        "user",
+        pgettext_lazy("import heading", "反映人"),
+        (*hotline_headings.CALLERS, *_CONTACTS),
+        others=HANDLERS,
+        former_labels=("怎么称呼", "Reported by"),
+    ),
     ImportField("phone", _("电话"), hotline_headings.NUMBERS, others=HANDLERS),
     ImportField(
         "community",
@@ -47,12 +57,15 @@ VOICES: tuple[ImportField, ...] = (
         ("所属社区", "社区", "村", "社区(村)", "社区名称", "所在社区", "社区或村", "社区代号", "community"),
         may_lack=False,
     ),
-    ImportField("where", _("在哪里"), (*hotline_headings.SPOTS, *_PLACES), numbered=True),
+    ImportField(
+        "where", _("事发地点"), (*hotline_headings.SPOTS, *_PLACES), numbered=True, former_labels=("在哪里", "Location")
+    ),
     ImportField(
         "door",
-        _("本人住哪里（没写在哪里时用）"),
-        ("门牌", "门牌号", "住址", "家庭住址", "来电人地址", "反映人地址", "联系地址", "本人住哪里", "door"),
+        _("反映人地址（未填事发地点时使用）"),
+        ("门牌", "门牌号", "住址", "家庭住址", "来电人地址", "反映人地址", "联系地址", "door"),
         numbered=True,
+        former_labels=("本人住哪里（没写在哪里时用）", "Caller's home (used if no location is given)"),
     ),
     ImportField(
         "id",

@@ -138,9 +138,13 @@ def get_own_upload_or_404(request: Request, uuid: UUID) -> tuple[staging.StagedU
     return upload, with_coordinate_system(IMPORT_TYPES[upload.kind], upload.coordinates)
 
 
-def _list_extra_columns_errors_request(kind: ImportType, problems: Sequence[RowProblem]) -> list[str]:
+def _list_extra_columns_errors_request(
+    kind: ImportType, head: Sequence[str], problems: Sequence[RowProblem]
+) -> list[str]:
     """List the columns, absent from the blank template, that the error messages ask the user to fill in."""
-    labels = (str(field.label) for field in kind.fields if not field.offered)
+    extra_fields = (field for field in kind.fields if not field.offered)
+    # A list that has the column under a former label does not get it a second time.
+    labels = (str(field.label) for field in extra_fields if set(field.former_labels).isdisjoint(head))
     return [label for label in labels if any(f"“{label}”" in problem.what for problem in problems)]
 
 
@@ -157,7 +161,7 @@ def download_rejected_rows(request: Request, uuid: UUID) -> HttpResponse:
         data,
         sheet,
         problems,
-        more=_list_extra_columns_errors_request(kind, problems),
+        more=_list_extra_columns_errors_request(kind, sheet.head, problems),
         choices=upload.choices,
         quantities=upload.quantities,
     )

@@ -56,7 +56,9 @@ PERSON_FIELDS: tuple[ImportField, ...] = (
         others=RELATIVES,
         personal=True,
     ),
-    ImportField("same", _("同一位"), ("同一位", "是不是同一位", "同一人"), offered=False),
+    ImportField(
+        "same", _("同一人"), ("是不是同一位", "同一人"), offered=False, former_labels=("同一位", "Same person")
+    ),
 )
 PEOPLE: tuple[ImportField, ...] = (
     *PERSON_FIELDS,

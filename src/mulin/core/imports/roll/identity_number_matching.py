@@ -52,7 +52,7 @@ def match_resident_by_identity_number(
         is_from_earlier_row = match.person.pk < 0  # people whom this import will register have negative keys
         if listed_person.is_same_person is False or is_from_earlier_row:
             return MatchResult()
-        text = _("与%(name)s已登记的身份证号不一致。如为另一人，请在“同一位”列填“不是”；如登记有误，请在其档案中更正。")
+        text = _("与%(name)s已登记的身份证号不一致。如为另一人，请在“同一人”列填“不是”；如登记有误，请在其档案中更正。")
         raise Wrong("id_card", text % {"name": residents.get_display_name(match.person)})
 
     candidates = tuple(candidate for candidate in match.ask if not stored_details.has_another_number(row, candidate.pk))
@@ -73,7 +73,7 @@ def _confirm_identity_number_match(
     """
     has_unconfirmed_other_name = holder.name != listed_person.name and not listed_person.is_same_person
     if listed_person.is_same_person is False or has_unconfirmed_other_name:
-        text = _("该身份证号已登记在%(name)s名下。如为同一人，请在“同一位”列填“是”，将按名单更新；否则请核对号码。")
+        text = _("该身份证号已登记在%(name)s名下。如为同一人，请在“同一人”列填“是”，将按名单更新；否则请核对号码。")
         raise Wrong("id_card", text % {"name": name})
 
     if listed_person.is_same_person or has_left:

@@ -216,7 +216,7 @@ class _RowPlanner:
         # repeats one of those rows.
         repeats_new_person = match.why is MatchDoubt.SEVERAL and all(candidate.pk < 0 for candidate in match.ask)
         if is_resident_listed_already or repeats_new_person:
-            raise Wrong("name", _("与前面的行重复。如为另一人，请填写出生年份或电话，并在“同一位”列填“不是”。"))
+            raise Wrong("name", _("与前面的行重复。如为另一人，请填写出生年份或电话，并在“同一人”列填“不是”。"))
         if match.ask:
             raise Wrong("name", self._index.format_match_question(match, name, self._parser))
         return resident

@@ -165,7 +165,7 @@ class ResidentIndex:
         if len(answer.ask) > 1:
             text = _(
                 "无法确定是哪位%(name)s，已登记的有：%(who)s。请填写出生年份、门牌或电话；如都不是，"
-                "请在“同一位”列填“不是”。"
+                "请在“同一人”列填“不是”。"
             )
             return text % params
 
@@ -175,7 +175,7 @@ class ResidentIndex:
         deaths = Departure.objects.filter(person=candidate.pk, died=True)
         if answer.why is MatchDoubt.LEFT and may_edit_candidate and deaths.exists():
             text = _(
-                "%(who)s已登记为去世，请删除此行。如为另一人，请在“同一位”列填“不是”；如登记有误，请在档案中撤销。"
+                "%(who)s已登记为去世，请删除此行。如为另一人，请在“同一人”列填“不是”；如登记有误，请在档案中撤销。"
             )
             return text % params
 
@@ -194,7 +194,7 @@ class ResidentIndex:
         if is_from_earlier_row:
             doubt_text = _("前面的行中已有%(who)s。")
 
-        advice = _("%(asked)s如为同一人，请在“同一位”列填“是”，将按名单更新；如为另一人，请填“不是”。")
+        advice = _("%(asked)s如为同一人，请在“同一人”列填“是”，将按名单更新；如为另一人，请填“不是”。")
         return advice % {"asked": doubt_text % params}
 
     def _describe_candidate(self, person: RegisteredPerson, reader: PersonRowParser) -> str:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from django.utils.translation import gettext_lazy as _
+from django.utils.translation import pgettext_lazy
 
 from mulin.core.imports.coordinates import LATITUDE, LONGITUDE
 from mulin.core.imports.steps.state_words import CLOSED, DEAD, HOURS, OPEN
@@ -14,7 +15,12 @@ PLACES: tuple[ImportField, ...] = (
     ImportField("code", _("代号"), ("代号", "代码", "编码", "楼号", "门牌号", "code"), required=True, numbered=True),
     ImportField("name", _("名称"), ("名称", "名字", "地名", "name"), required=True),
     ImportField(
-        "parent", _("在哪里下面"), ("上级", "上级代号", "所属", "在哪里下面", "parent"), numbered=True, may_lack=False
+        "parent",
+        _("上级地点"),
+        ("上级", "上级代号", "所属", "parent"),
+        numbered=True,
+        may_lack=False,
+        former_labels=("在哪里下面", "Part of"),
     ),
     ImportField("name_en", _("英文名"), ("英文名", "英文名称", "name_en")),
     ImportField("phone", _("电话"), ("电话", "值班电话", "联系电话", "phone"), identifier=True),
@@ -26,9 +32,10 @@ UNITS: tuple[ImportField, ...] = (
     ImportField("kind", _("类别"), ("类别", "类型", "种类", "单位类别", "kind"), required=True),
     ImportField(
         "community",
-        _("在哪里"),
-        ("社区", "所属社区", "在哪里", "社区代号", "范围", "community", "where"),
+        _("所属社区"),
+        ("社区", "所属社区", "社区代号", "范围", "community", "where"),
         may_lack=False,
+        former_labels=("在哪里", "Location"),
     ),
     ImportField("key", _("代号"), ("代号", "代码", "编码", "key", "code"), identifier=True, numbered=True),
     ImportField("phone", _("电话"), ("电话", "值班电话", "联系电话", "手机", "phone"), identifier=True),
@@ -40,9 +47,14 @@ _WORKS_AT = ("社区", "村", "所属社区", "所在社区", "工作社区", "�
 LOGINS: tuple[ImportField, ...] = (
     ImportField("name", _("姓名"), ("姓名", "名字", "人员姓名", "工作人员", "name"), required=True, person=True),
     ImportField("role", _("角色"), ("角色", "岗位", "职务", "职位", "role"), required=True),
-    ImportField("community", _("在哪里工作"), _WORKS_AT, may_lack=False),
+    ImportField("community", _("所属社区"), _WORKS_AT, may_lack=False, former_labels=("在哪里工作", "Where they work")),
     ImportField("username", _("登录名"), ("登录名", "用户名", "登录账号", "账号", "username", "login"), numbered=True),
-    ImportField("group", _("哪个单位"), ("单位", "单位名称", "工作单位", "所在单位", "所属单位")),
+    ImportField(
+        "group",
+        pgettext_lazy("import heading", "所属单位"),
+        ("单位", "单位名称", "工作单位", "所在单位", "所属单位"),
+        former_labels=("哪个单位", "Which organisation"),
+    ),
 )
 
 PLACE_STATUSES = StatusVocabulary(
