@@ -6,7 +6,7 @@ in the time bank once they are approved.
 
 from __future__ import annotations
 
-from datetime import date
+from datetime import date, timedelta
 
 import pytest
 
@@ -15,8 +15,10 @@ from mulin.apps.care.actions.wrong_person import reassign_visit
 from mulin.apps.care.models import Pair, Visit
 from mulin.apps.timebank.actions import accounts, claims, corrections, objections
 from mulin.apps.timebank.models import Help, Holder
+from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.records import checks
+from mulin.core.records.day_corrections import correct_record_dates
 from mulin.core.refusals import Refusal
 from tests.apps.care.town import add_neighbour, build_card_viewer, complete_visit, list_tasks_of_kind, record_need
 from tests.portal.test_wrong_person_corrections import list_corrections
@@ -83,3 +85,43 @@ def test_a_credited_visit_can_be_denied(world: World, visit: Visit, *, counts: b
     assert Visit.objects.get().state == state
     assert get_saved_minutes(world.li) == minutes
     assert not list(checks.run_integrity_checks())
+
+
+@pytest.mark.parametrize("what", ["times", "people"])
+def test_only_an_impartial_worker_ends_an_objection_by_correcting_the_visit(
+    world: World, pair: Pair, what: str
+) -> None:
+    visit = complete_visit(pair, world.worker)
+    visits.confirm_or_deny_visit(visit=visit, happened=True, by=world.colleague, now=NOW)
+    objections.object_to_help(row=Help.objects.get(), objection="other", by=build_card_viewer(world.wang), now=NOW)
+    right_person = add_neighbour(world, "王桂英")
+    record_need(right_person, world.worker)
+
+    def correct(by: Viewer) -> None:
+        if what == "times":
+            correct_record_dates(row=visit, days={"ended_at": visit.starts_at + timedelta(minutes=50)}, by=by, now=NOW)
+        else:
+            reassign_visit(visit=visit, helper=world.li, person=right_person, by=by, now=NOW)
+
+    with pytest.raises(Refusal, match="您参与过该服务"):
+        correct(world.colleague)
+    assert Help.objects.get().objected_at == NOW
+
+    correct(world.worker)
+    assert Help.objects.get().objected_at is None
+
+
+@pytest.mark.parametrize("who", ["resident", "clerk"])
+def test_the_first_confirmer_does_not_end_an_objection_by_confirming_again(
+    world: World, visit: Visit, who: str
+) -> None:
+    resident = build_card_viewer(world.wang)
+    visits.confirm_or_deny_visit(visit=visit, happened=False, by=resident, now=NOW)
+    visits.undo_visit_denial(visit=visit, by=world.colleague, now=NOW)
+
+    with pytest.raises(Refusal, match="您参与过该服务"):
+        visits.confirm_or_deny_visit(visit=visit, happened=True, by=world.callback, now=NOW)
+    assert Help.objects.get().objected_at == NOW
+
+    visits.confirm_or_deny_visit(visit=visit, happened=True, by=resident if who == "resident" else world.clerk, now=NOW)
+    assert Help.objects.get().objected_at is None

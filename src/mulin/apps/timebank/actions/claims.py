@@ -19,7 +19,7 @@ from mulin.apps.timebank.actions.accounts import (
     post_ledger_commands,
     require_uninvolved_worker,
 )
-from mulin.apps.timebank.actions.corrections import correct_help_people, correct_help_times
+from mulin.apps.timebank.actions.corrections import correct_help_people, correct_help_times, require_may_end_objection
 from mulin.apps.timebank.actions.helping import lock_help_session, require_no_objection
 from mulin.apps.timebank.models import Help, Service
 from mulin.apps.timebank.models.helps import ENTERED_AFTERWARDS
@@ -95,12 +95,18 @@ def _reconfirm_stored_help(visits_by_uuid: dict[str, HelpGiven], person_ids: dic
 
     Help that is DROPPED or GIVEN (done, but unconfirmed) is queued for approval again. Help with an objection from its
     recipient loses the objection, and is queued again if it was REFUSED. All other help is left as it is.
+    Only the recipient or an impartial worker may end an unanswered objection in this way.
     """
     unconfirmed_states = [State.DROPPED, State.GIVEN]
     has_objection = ~Q(objection="")
     for help_session in Help.objects.filter(Q(state__in=unconfirmed_states) | has_objection, uuid__in=visits_by_uuid):
+        visit = visits_by_uuid[str(help_session.uuid)]
+        has_recipient = bool(visit.served)  # a shift at an activity has none
+        if has_recipient and visit.confirmer != visit.served:
+            require_may_end_objection(help_session, Viewer(ref=visit.confirmer))
+
         if help_session.state in unconfirmed_states or help_session.state == State.REFUSED:
-            _requeue_help(help_session, visits_by_uuid[str(help_session.uuid)], person_ids)
+            _requeue_help(help_session, visit, person_ids)
 
         help_session.objection = ""
         help_session.objection_words = ""

@@ -85,8 +85,7 @@ def _reopen_help_for_correction(help_session: Help, by: Viewer, now: datetime) -
     """Reverse a session's hours and put it back to "given", recorded by the actor. The caller saves the row."""
     require(help_session.state in RECORDED, _("该记录目前不能更正。"))
     require_uninvolved_worker(by, help_session.helper, help_session.served)
-    if help_session.objected_at is not None:
-        require_impartial_worker(help_session, by)
+    require_may_end_objection(help_session, by)
 
     reverse_help_credit(help_session, by, now)
     notices.notify_help_parties(help_session, notices.CORRECTED, now)
@@ -112,6 +111,12 @@ def may_answer_objection(help_session: Help, by: Viewer) -> bool:
 def require_impartial_worker(help_session: Help, by: Viewer) -> None:
     """Refuse an actor who may not settle an objection to a session of help."""
     require(may_answer_objection(help_session, by), _("您参与过该服务，请交由其他同事复核。"))
+
+
+def require_may_end_objection(help_session: Help, by: Viewer) -> None:
+    """Refuse a change that would end an unanswered objection, unless an impartial worker makes it."""
+    if help_session.objected_at is not None:
+        require_impartial_worker(help_session, by)
 
 
 def reverse_help_credit(help_session: Help, by: Viewer, now: datetime) -> None:
@@ -165,7 +170,10 @@ def on_visit_moved(event: VisitMoved) -> None:
     """
     help_session = Help.objects.select_for_update().filter(uuid=event.help).first()
     if help_session is not None:
-        reverse_help_credit(help_session, Viewer(ref=event.by, person=event.person), event.at)
+        corrector = Viewer(ref=event.by, person=event.person)
+        require_may_end_objection(help_session, corrector)
+
+        reverse_help_credit(help_session, corrector, event.at)
         help_session.state = State.DROPPED
         help_session.decided_at = event.at
         help_session.served = None
