@@ -13,6 +13,7 @@ from typing import Any
 import pytest
 from openpyxl.comments import Comment
 from openpyxl.styles import PatternFill
+from PIL import Image
 
 from mulin.engines.workbook import CellRefusedError, ListUpdate, fill_sheet
 from tests.engines.workbook.forms import (
@@ -92,6 +93,24 @@ def test_a_word_table_closes_up_with_its_merged_cells():
 
     _title, _heads, *rows = read_document_lines(filled)
     assert rows[:3] == ["1|周建华|300", "2|沈桂英|100", "3|陆阿根|"]
+
+
+def test_no_entry_of_a_word_table_moves_away_from_its_photo():
+    def add_photo_to_second_entry(document):
+        photo = io.BytesIO()
+        Image.new("RGB", (4, 4)).save(photo, "PNG")
+        document.tables[0].cell(2, 2).paragraphs[0].add_run().add_picture(photo)
+
+    lines = ("名册", "#序号|姓名|照片", "#1|周德明|", "#2|吴月娥|", "#3|沈桂英|")
+    form_file = draw_document(*lines, then=add_photo_to_second_entry)
+
+    for row_number in (3, 4):  # the entry above the photo, and the photo's own
+        with pytest.raises(CellRefusedError) as refusal:
+            remove_rows(form_file, row_number)
+        assert (refusal.value.reason, refusal.value.cell) == ("picture", "C4")
+
+    _title, _heads, *rows = read_document_lines(remove_rows(form_file, 5))
+    assert rows[:2] == ["1|周德明|", "2|吴月娥|"]
 
 
 def test_the_title_and_single_cells_are_written_over():

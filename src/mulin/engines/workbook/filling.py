@@ -71,7 +71,13 @@ def fill_sheet(
     """
     update = update or ListUpdate()
     if layout.extension == "docx":  # its tables are filled as a workbook, and then copied back
-        workbook = build_workbook_of_tables(list_word_sheets(OfficePackage(data)))
+        word_sheets = list_word_sheets(OfficePackage(data))
+        if update.removed and not replace:
+            first_removed_row = min(update.removed)
+            moving_rows = {row.number for row in layout.rows if row.number >= first_removed_row}
+            word_sheets[layout.sheet].require_rows_without_pictures(moving_rows)
+
+        workbook = build_workbook_of_tables(word_sheets)
         sheet_layout = dataclasses.replace(layout, extension="xlsx")
         filled = fill_sheet(
             workbook, sheet_layout, rows=rows, parts=parts, cells=cells, blanks=blanks, replace=replace, update=update

@@ -9,7 +9,7 @@ from __future__ import annotations
 import io
 import re
 import zipfile
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from copy import deepcopy
 from decimal import Decimal
 from difflib import SequenceMatcher
@@ -33,6 +33,7 @@ ORIGIN = "origin"  # an attribute of each row of a sheet, which inserted rows in
 # A table's title: 二、收支情况 or 附表2, or a name that ends like 人员名册 or 统计表（三月）.
 _TITLE = re.compile(r"(?:[一二三四五六七八九十]、|附[件表]).{0,30}|[^:：。]{2,40}[表册单账](?:[(（].*[)）])?")
 _FIGURE = re.compile(r"(?:0|[1-9][0-9]{0,8})(?:\.[0-9]{1,4})?")  # 1250.5, but not 007 or a telephone number
+_PICTURE_TAGS = ("{*}pic", "{*}imagedata")  # in DrawingML, and in the older VML
 _MAIN_NAMESPACE = MAIN.strip("{}")
 _RELATIONSHIPS = RELATIONSHIP_ID.removeprefix("{").removesuffix("}id")  # the namespace alone
 _SIDES = "".join(f'<{side} style="thin"/>' for side in ("left", "right", "top", "bottom"))
@@ -51,6 +52,14 @@ class WordSheet:
         self.table = table
         self.table_top = len(above) + 1
         self.lines: list[Line] = [*above, *table.rows]
+
+    def require_rows_without_pictures(self, rows: Collection[int]) -> None:
+        """Refuse to move these rows if one holds a picture, as only texts move and it would stay by somebody else."""
+        for number, line in enumerate(self.lines, 1):
+            if number in rows and isinstance(line, WordRow):
+                for cell in line.cells:
+                    if list(cell.element.iter(*_PICTURE_TAGS)):
+                        raise CellRefusedError("picture", format_cell_reference(number, cell.left))
 
     def serialize(self) -> str:
         """Return the sheet's XML."""
