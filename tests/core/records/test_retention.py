@@ -24,6 +24,7 @@ from mulin.core.jobs.models import Job
 from mulin.core.jobs.running import run_next_job
 from mulin.core.people import actions as people
 from mulin.core.people.models import Consent, DataRequest, Delegation, Person
+from mulin.core.people.queries import get_phone_for_calls
 from mulin.core.records import appendonly, checks, retention
 from mulin.core.records.days import record_daily_checksum
 from mulin.core.records.models import Chain, Entry, Once, RetentionRule
@@ -110,6 +111,21 @@ def test_consents_and_delegations_go_exactly_when_they_are_due(town, ages):
     assert sorted((NOW - row.withdrawn_at).days for row in Consent.objects.filter(purpose="news")) == remaining_ages
     assert sorted((TODAY - row.ends_on).days for row in Delegation.objects.all()) == remaining_ages
     assert Consent.objects.filter(purpose="words").count() == len(ages), "a yes that stands never goes"
+
+
+def test_a_refusal_of_calls_stays_until_the_resident_agrees_again(town):
+    wang = people.add_person(name="王桂芳", phone="13800001234", place=town.door, by=SYSTEM, now=NOW)
+    calls = {"person": wang, "purpose": "contact", "by": SYSTEM}
+    people.record_consent(wording="可以打电话", now=NOW, **calls)
+    people.withdraw_consent(now=later(days=1), **calls)
+    people.record_consent(wording="这次活动可以打电话", subject="GH-1", now=later(days=2), **calls)
+
+    retention.delete_expired_batch(get_category("people.consents"), now=later(days=1100))
+    assert get_phone_for_calls(wang, now=later(days=1100)) == ""
+
+    people.record_consent(wording="又可以打电话了", now=later(days=1101), **calls)
+    retention.delete_expired_batch(get_category("people.consents"), now=later(days=1102))
+    assert [consent.wording for consent in wang.consents.order_by("pk")] == ["这次活动可以打电话", "又可以打电话了"]
 
 
 def test_many_expired_rows_are_deleted_in_batches(town):

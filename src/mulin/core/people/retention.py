@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from django.db.models import Q, QuerySet
+from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.people import guests, personal_data
 from mulin.core.people.erasure import erase_person
-from mulin.core.people.models import Consent, DataRequest, Delegation, Handover, Mark, Person
+from mulin.core.people.models import Consent, DataRequest, Delegation, Handover, Mark, Person, Purpose
 from mulin.core.people.own_personal_data import erase_data_request_texts
 from mulin.core.records import retention
 from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
@@ -24,7 +24,18 @@ _PROOF_OF_CONSENT_GROUND = _("用于证明授权和委托情况，保存三年�
 
 
 def _list_expired_consents(now: datetime, days: int) -> QuerySet[Consent]:
-    return Consent.objects.filter(withdrawn_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
+    """Return the consents withdrawn before the cutoff, except refusals of calls that no later consent replaces.
+
+    Calls need no consent, so deleting such a refusal would allow them again.
+    """
+    later_consents = Consent.objects.filter(
+        Q(subject="") | Q(subject=OuterRef("subject")),
+        person=OuterRef("person"),
+        purpose=Purpose.CONTACT,
+        given_at__gt=OuterRef("withdrawn_at"),
+    )
+    long_withdrawn = Consent.objects.filter(withdrawn_at__lt=compute_retention_cutoff(now, days))
+    return long_withdrawn.filter(~Q(purpose=Purpose.CONTACT) | Exists(later_consents)).order_by("pk")
 
 
 def _list_expired_delegations(now: datetime, days: int) -> QuerySet[Delegation]:
