@@ -243,6 +243,17 @@ def test_a_long_piece_runs_on_where_it_has_to_and_is_refused_where_not():
     assert [dropped.key for dropped in layout.dropped] == ["p0"]
 
 
+def test_no_continuation_is_printed_of_a_piece_whose_beginning_found_no_room():
+    long_text = [Paragraph("这件事从提出来到办成，一共用了二十六天。" * 15) for _ in range(18)]  # 5,400 characters
+    stories = [replace(story, text=long_text, must=True) for story in ISSUE[:3]]
+
+    layout = fit_stories_to_pages(stories, pages=4, node_budget=1)
+
+    assert_layout_is_valid(layout, stories)
+    assert [dropped.key for dropped in layout.dropped] == ["p2", "p1"]
+    assert "必登稿无法排入" in layout.dropped[1].reason
+
+
 def test_too_many_pieces_leave_the_lightest_out():
     stories = generate_articles(20)
     layout = fit_stories_to_pages(stories, pages=2, node_budget=3000, fillers=FILLERS)

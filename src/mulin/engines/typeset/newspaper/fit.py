@@ -62,19 +62,18 @@ class _IssueFitter:
         """Return the final attempt to place the stories, and those that are not printed.
 
         A long story is split into parts for consecutive pages: part 0 is its beginning, and the others continue it. If
-        a continuation finds no place, the whole story is dropped and the issue is fitted again without it.
+        any part finds no place, the whole story is dropped and the issue is fitted again without it.
         """
         dropped: list[DroppedStory] = []
         while True:
             attempt = self._attempt_fit(stories)
-            incomplete_keys = {part.story.key for part in attempt.unplaced_parts.values() if part.part > 0}
-            if not incomplete_keys:
+            # Dropping a story that cannot be continued may make room for the beginning of another, so it goes first.
+            incomplete_stories = _list_stories_without_continuation(attempt) or _list_stories_without_beginning(attempt)
+            if not incomplete_stories:
                 return attempt, dropped + _list_stories_left_out(attempt)
 
-            dropped += [
-                DroppedStory(key, "稿件过长，需转版接排，但后续版面不足。请删减、加版或分期刊登。")
-                for key in sorted(incomplete_keys)
-            ]
+            dropped += incomplete_stories
+            incomplete_keys = {story.key for story in incomplete_stories}
             stories = [(story, blocks) for story, blocks in stories if story.key not in incomplete_keys]
 
     def _attempt_fit(self, stories: Sequence[_StoryWithLines]) -> _FitAttempt:
@@ -190,6 +189,18 @@ def fit_stories_to_pages(
         room=sum(rows_by_page) * COLUMNS,
         nodes=attempt.solver.nodes,
     )
+
+
+def _list_stories_without_continuation(attempt: _FitAttempt) -> list[DroppedStory]:
+    """Return the long stories of which a later part found no room."""
+    keys = {story_part.story.key for story_part in attempt.unplaced_parts.values() if story_part.part > 0}
+    return [DroppedStory(key, "稿件过长，需转版接排，但后续版面不足。请删减、加版或分期刊登。") for key in sorted(keys)]
+
+
+def _list_stories_without_beginning(attempt: _FitAttempt) -> list[DroppedStory]:
+    """Return the stories that are left out although a continuation of theirs stands on a page."""
+    continued_keys = {frame.story.key for frames in attempt.frames_by_page for frame in frames if frame.part > 0}
+    return [story for story in _list_stories_left_out(attempt) if story.key in continued_keys]
 
 
 def _list_stories_left_out(attempt: _FitAttempt) -> list[DroppedStory]:
