@@ -8,6 +8,7 @@ A `Class` is an activity that is announced today and first meets on day 3. Its `
 from __future__ import annotations
 
 import pytest
+from django.urls import reverse
 from django.utils import timezone
 
 from mulin.apps.culture.actions import attendance, dates, sign_ups
@@ -24,6 +25,7 @@ from mulin.operations.tick import run_minute_tick
 from tests.apps.culture.activity_setup import Class, add_neighbours, at_day_hour
 from tests.apps.sharing.station_setup import sign_in_with_card
 from tests.browsers import signed_in
+from tests.engines.typeset.pdf_text import extract_pdf_text
 
 PHONE = "13800001234"
 
@@ -141,6 +143,28 @@ def test_resident_named_by_a_neighbour_is_signed_up_and_notified(world, desk, co
 
     repeated_response = post_sign_up(desk, course, who=neighbour.name)
     assert "已在名单中" in repeated_response.text
+
+
+@pytest.mark.parametrize("phone", ["", PHONE])
+def test_companions_are_shown_as_typed_whether_or_not_they_are_residents(world, desk, course, phone):
+    neighbour = add_person(name="陈秀英", phone=PHONE, place=world.gh, by=SYSTEM, now=at_day_hour(-9))
+
+    page = post_sign_up(sign_in_with_card(world.wang), course, others=f"陈.秀英 {phone}\n马.兰 {phone}").text
+
+    _wang, companion, _guest = course.list_sign_ups("in")
+    assert companion.person == neighbour
+    assert "王桂芳、陈.秀英、马.兰" in page
+    assert "陈秀英" not in page
+    assert "王桂芳、陈秀英、马.兰" in desk.get(f"/activities/{course.number}/", {"code": companion.code}).text
+
+
+def test_the_printed_slip_names_a_companion_as_typed(world, course):
+    add_person(name="陈秀英", place=world.gh, by=SYSTEM, now=at_day_hour(-9))
+    (code,) = course.sign_up([world.wang, "陈.秀英"])
+
+    slip = sign_in_with_card(world.wang).get(reverse("culture:paper", args=[course.number, "slip"]), {"code": code})
+
+    assert "王桂芳、陈.秀英" in extract_pdf_text(slip.content)
 
 
 def add_two_namesakes(world):

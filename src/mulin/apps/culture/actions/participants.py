@@ -21,6 +21,7 @@ from mulin.core.people import guests
 from mulin.core.people import queries as people
 from mulin.core.people.guests import GuestDetails
 from mulin.core.people.models import Person
+from mulin.core.places.actions import clean_place_name
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import get_community_path
 from mulin.core.records.references import find_referenced_rows
@@ -42,9 +43,9 @@ def get_or_create_participant(participant: Participant, place_path: str, now: da
 def resolve_sign_up_companion(companion: Participant, first: Person, now: datetime) -> tuple[Person, str]:
     """Return the person record of somebody who comes with `first`, and the value for `SignUp.name`.
 
-    That value is "" if a `Person` was passed, and the record's name otherwise. A typed name that fits exactly one
-    resident of `first`'s community means that resident. Any other name is taken as a guest rather than refused,
-    because a refusal would tell the neighbour who typed it who lives there.
+    That value is "" if a `Person` was passed, and the name as it was typed otherwise. A typed name that fits exactly
+    one resident of `first`'s community means that resident. Any other name is taken as a guest rather than refused.
+    A refusal, or the record's spelling of the name, would tell the neighbour who typed it who lives there.
     """
     if isinstance(companion, Person):
         return companion, ""
@@ -53,11 +54,11 @@ def resolve_sign_up_companion(companion: Participant, first: Person, now: dateti
         community_path = get_community_path(first.place_path) or first.place_path
         name, resident = guests.find_named_resident(companion, community_path)
         if resident is not None:
-            return resident, resident.name
+            return resident, clean_place_name(name, guests.LONGEST_NAME)
         companion = GuestDetails(name)
 
-    guest = get_or_create_participant(companion, first.place_path, now)
-    return guest, guest.name
+    person = get_or_create_participant(companion, first.place_path, now)
+    return person, clean_place_name(companion.name, guests.LONGEST_NAME)
 
 
 def link_sign_up_to_resident(locked: ActivityTransaction, person: Person, *, same: bool) -> str:

@@ -54,7 +54,7 @@ def build_sign_up_receipt(print_context: ActivityPrintContext, party: SignUpPart
     named_members = party.visible_sign_ups
     if party.active:  # those who have left are named only if all have
         named_members = [sign_up for sign_up in party.visible_sign_ups if sign_up in party.active]
-    names = _("、").join(sign_up.who for sign_up in named_members)
+    names = _("、").join(party.shown_names[sign_up] for sign_up in named_members)
     blocks: list[Block] = [
         Facts([(_("活动名称"), activity.title), (_("姓名"), names)]),
         build_dates_block(open_slots or own_slots),

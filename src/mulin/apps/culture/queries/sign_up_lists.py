@@ -135,6 +135,18 @@ class SignUpParty(NamedTuple):
         return [sign_up for sign_up in self.rows if sign_up.state in ACTIVE]
 
     @property
+    def shown_names(self) -> dict[SignUp, str]:
+        """Return the name to show for each visible sign-up.
+
+        A viewer who may not read the sign-up itself gets the name as it was typed, because the record's spelling
+        would reveal that the person is a resident.
+        """
+        return {
+            sign_up: sign_up.name if sign_up.name and not _is_readable(sign_up) else sign_up.who
+            for sign_up in self.visible_sign_ups
+        }
+
+    @property
     def head(self) -> SignUp:
         """Return the sign-up whose state stands for all the people who signed up together."""
         offered = [sign_up for sign_up in self.rows if sign_up.state == State.OFFERED]
