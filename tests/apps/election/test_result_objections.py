@@ -14,7 +14,7 @@ from datetime import date, timedelta
 import pytest
 from django.test import Client
 
-from mulin.apps.election.actions import ballot_boxes, result_objections, results
+from mulin.apps.election.actions import ballot_boxes, candidates, result_objections, results
 from mulin.apps.election.paper import notices
 from mulin.apps.election.paper.page_layout import ElectionLetterhead
 from mulin.core.access.actions.cards import get_or_create_resident_login
@@ -26,6 +26,7 @@ from mulin.core.people import personal_data
 from mulin.core.records import checks
 from mulin.core.records.writing import RegisterWriter
 from mulin.core.refusals import Refusal
+from mulin.engines.tally import Reading
 from tests.apps.election.election_setup import FOUR_WIN, Poll
 from tests.browsers import signed_in
 from tests.staff_pages import read_filled_button
@@ -37,6 +38,26 @@ WANG_WINS = ["o-oooo-"] * 20 + ["-ooooo-"] * 21
 
 def list_holder_titles(world, day):
     return [str(office) for office in list_office_holders(world.committee, day)]
+
+
+def test_the_winner_of_a_recount_whose_check_has_lapsed_is_checked_again(hall, world):
+    hall.nominate("丁一", "head").nominate("王二", "head", checker="周审")
+    for name in ("冯三", "刘四", "李五", "陈六", "黄七"):
+        hall.nominate(name)
+
+    # 周审 is written in on one ballot and becomes the eighth candidate, so her check of 王二 lapses.
+    hall.vote([*DING_WINS[:-1], Reading("-oooo--", (("member", "周审"),))])
+    candidates.confirm_candidate_eligible(order=8, checker="选举委员会", **hall.how)
+    secretary = signed_in("gh-colleague", "secretary", world.gh)
+    secretary.post(f"/desk/elections/{hall.number}/", {"do": "recount", "vote": 1, "reason": "唱票可能有误"})
+    hall.count(WANG_WINS)
+    results.announce_vote_result(**hall.how)
+
+    with pytest.raises(Refusal, match="王二 任职前须更换审查人重新审查资格"):
+        hall.conclude()
+
+    candidates.confirm_candidate_eligible(order=2, checker="选举委员会", **hall.how)
+    hall.conclude()
 
 
 def test_a_recount_changes_the_winner_and_both_counts_stay_public(hall, world):

@@ -185,6 +185,23 @@ def test_somebody_outside_the_branch_takes_no_office_in_it(world, branch):
         poll.conclude(approved_by="街道党工委")
 
 
+def test_a_nominee_who_was_not_approved_and_wins_as_a_write_in_is_checked_first(world, branch):
+    poll = Poll(branch, "party", members=2)
+    poll.nominate("李五", "head", checker="")
+    poll.vote([build_write_in_ballot("-", head="丁一", member="冯三 刘四"), build_write_in_ballot("-", head="王二")])
+    # 李五, the first candidate, is not approved. He is left off the ballot, and all five voters write him in.
+    candidates.confirm_several_candidates(orders=[2, 3, 4, 5], checker="街道党工委", **poll.how)
+    poll.vote([build_write_in_ballot("--oo", head="李五")] * 5)
+
+    with pytest.raises(Refusal, match="李五 是另选人，任职前须审查资格"):
+        poll.conclude(approved_by="街道党工委")
+
+    office = signed_in("office-1", "office", world.street)
+    office.post(f"/desk/elections/{poll.number}/candidates/1/", {"do": "check", "checker": "街道党工委"})
+    poll.conclude(approved_by="街道党工委")
+    assert Office.objects.get(holder_name="李五").title == "书记"
+
+
 @pytest.fixture
 def nominating(world, monkeypatch):
     """Give a function that opens an election by 41 representatives with this way of nomination."""

@@ -32,11 +32,14 @@ def list_obstacles_to_taking_office(file: ElectionFile, today: date) -> Iterator
 
     for winner in winners:
         message_values = {"name": str(winner)}
+        winner_state = state.candidates[str(winner.order)]
         if ineligibility := describe_ineligibility_for_office(winner.person, today):
             yield ineligibility
         elif state.rules.party and not is_party_branch_member(file, winner):
             yield _("%(name)s 不在本支部的党员名单上，不能任职。") % message_values
-        elif not winner.stands:  # a write-in `stands` only once their eligibility has been checked
+        elif winner_state.needs_recheck:
+            yield _("%(name)s 任职前须更换审查人重新审查资格。请在“候选人”中点击姓名办理。") % message_values
+        elif not winner_state.checked:  # an unchecked nominee is not on the ballot, and so was written in too
             yield _("%(name)s 是另选人，任职前须审查资格。请在“候选人”中点击姓名办理。") % message_values
 
     related_pairs = {frozenset(pair) for pair in state.relatives}
