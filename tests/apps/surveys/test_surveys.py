@@ -255,6 +255,18 @@ def test_paper_answer_that_wants_a_reply_becomes_a_voice(world: World, survey: S
     assert f"/desk/voice/{Voice.objects.get().thread.number}/" in worker.get(address).content.decode()
 
 
+def test_the_typist_is_warned_of_a_danger_in_a_paper_answer_that_wants_no_reply(world: World, survey: Survey) -> None:
+    Survey.objects.update(closes_on=to_local_date(timezone.now()) + timedelta(days=3))
+    code = list_codes_in_place(survey, "BG/GH/")[0]
+    worker = signed_in("gh-worker", "worker", world.gh)
+    address = f"/desk/survey/{survey.thread.number}/stack/{uuid4()}/"
+    fields = {"door": "paper", "code": code, "age": "2", "q1": "1", "q7": "楼道里煤气味很重", "key": "k"}
+
+    page = worker.post(address, fields, follow=True).text
+
+    assert "此内容未登记为诉求，不会向任何人发送提醒。闻到燃气味，先到室外" in page
+
+
 def test_the_list_of_a_whole_street_says_where_each_door_is(world: World, survey: Survey) -> None:
     address = f"/desk/survey/{survey.thread.number}/doors/"
     street_page = signed_in("office-1", "office", world.street).get(address).content.decode()

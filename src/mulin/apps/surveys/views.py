@@ -19,7 +19,6 @@ from mulin.apps.surveys.paper import render_results_poster
 from mulin.apps.surveys.queries import results as result_queries
 from mulin.apps.surveys.queries import surveys as survey_queries
 from mulin.apps.surveys.rules import budget_results
-from mulin.apps.voice.queries.emergency_phones import describe_unreported_danger
 from mulin.apps.voice.views.receipt_session import remember_receipt_in_session
 from mulin.core import gate
 from mulin.core.access import rate_limits
@@ -107,13 +106,6 @@ def _release_code_rate_limit(request: Request, *, is_sent_again: bool) -> None:
         rate_limits.reset_rate_limit(limit_key)
 
 
-def _warn_of_danger_in_answer(request: Request, answer: SurveyAnswer) -> None:
-    """Say whom to ring if an answer that makes no report speaks of a danger."""
-    free_words = "\n".join(answer.words.values_list("text", flat=True))
-    if warning := describe_unreported_danger(free_words, answer.place_path):
-        messages.warning(request, warning)
-
-
 def _redirect_after_answer(request: Request, number: str, answer: SurveyAnswer | None, form_key: str) -> HttpResponse:
     """Thank the respondent, and lead to the receipt if the answer made a report, otherwise back to the survey."""
     messages.success(request, _("已收到，谢谢您。"), extra_tags=f"draft-survey-{number}")
@@ -122,8 +114,8 @@ def _redirect_after_answer(request: Request, number: str, answer: SurveyAnswer |
         remember_receipt_in_session(request, voice_number, key=answers.build_receipt_token(form_key))
         return redirect("voice:said", number=voice_number)
 
-    if answer:
-        _warn_of_danger_in_answer(request, answer)
+    if warning := survey_queries.describe_danger_in_answer(answer):
+        messages.warning(request, warning)
     return redirect("surveys:survey", number=number)
 
 

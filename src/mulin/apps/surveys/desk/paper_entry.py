@@ -67,6 +67,8 @@ def _report_saved_answer(request: Request, number: str, answer: SurveyAnswer | N
     messages.success(request, message, extra_tags=f"draft-survey-stack-{number}")
     if voice_number:
         warn_of_new_danger(request, voice_number)
+    elif warning := survey_queries.describe_danger_in_answer(answer):
+        messages.warning(request, warning)
 
 
 def _record_typed_answer(request: Request, number: str, stack: uuid.UUID, form: AnswerForm) -> SurveyAnswer | None:

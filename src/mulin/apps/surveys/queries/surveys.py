@@ -23,6 +23,7 @@ from mulin.apps.surveys.rules import codes
 from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules import results as survey_results
 from mulin.apps.surveys.rules.results import CountedAnswer, PopulationTotals
+from mulin.apps.voice.queries.emergency_phones import describe_unreported_danger
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.questions import TEXT, Question, parse_stored_question
@@ -264,6 +265,14 @@ def get_answer_voice_number(answer: SurveyAnswer | None) -> str:
     if not answer:
         return ""
     return answer.words.exclude(voice="").values_list("voice", flat=True).first() or ""
+
+
+def describe_danger_in_answer(answer: SurveyAnswer | None) -> str:
+    """Say whom to ring if an answer that made no report speaks of a danger; else return ""."""
+    if not answer:
+        return ""
+    free_words = "\n".join(answer.words.values_list("text", flat=True))
+    return describe_unreported_danger(free_words, answer.place_path)
 
 
 def list_readable_comments(viewer: Viewer, survey: Survey) -> QuerySet[SurveyWords]:
