@@ -116,7 +116,7 @@ def render_team_roster(team: Group, people: Sequence[Person], *, today: date) ->
             typeset.Column(_("服务对象签名"), share=4),
         ],
         rows=[(person.name, "", "", "") for person in people],
-        intro=[_("事先约定的服务才能计入时长。填好后请交至社区窗口，由未参与服务的工作人员审核。")],
+        intro=[_("填好后请交至社区窗口，由未参与服务的工作人员审核。")],
         blank_rows=max(2, LINES - len(people)),
         row_mm=WRITE_MM,
         **build_letterhead(team.place.path),
