@@ -375,6 +375,17 @@ def test_only_ticked_messages_are_stored_with_speaker_time_and_screenshot(world:
     assert Voice.objects.latest("pk").speaker.name == "何秀英"
 
 
+def test_every_joined_message_shows_its_number_when_pasted_again(world: World, worker: Client) -> None:
+    text = "何秀英：楼道灯坏了\n何秀英：三天了\n何秀英：在吗\n何秀英：灯坏了\n老张：三天了"
+    Preview(worker, "/desk/say/chat/", text, community=world.gh.path).send(take0="on", join1="on")
+    mark = f"已登记：{Voice.objects.get().thread.number}"
+
+    second_preview = Preview(worker, "/desk/say/chat/", text, community=world.gh.path)
+
+    legends = second_preview.form.xpath(".//ol[@class='pasted']//legend")
+    assert [mark in legend.text_content() for legend in legends] == [True, True, False, False, False]
+
+
 def test_a_chats_screenshot_is_shown_to_workers_and_not_to_the_unit(world: World, worker: Client) -> None:
     now = timezone.now()
     screenshot = io.BytesIO(build_jpeg())

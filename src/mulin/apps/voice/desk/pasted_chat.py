@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from datetime import datetime
+from itertools import groupby
 from typing import Any
 
 from django import forms
@@ -63,6 +64,29 @@ def _build_chat_message_dedup_key(message: ChatMessage) -> str:
     return PASTED_KEY_PREFIX + digest[:_DIGEST_LENGTH]
 
 
+def _is_part_of_voice(message: ChatMessage, voice: Voice) -> bool:
+    """Return whether a message stands in a voice's words as whole lines."""
+    return f"\n{message.words}\n" in f"\n{voice.shown_words}\n"
+
+
+def _mark_recorded_messages(rows: list[ChatMessageRow], viewer: Viewer) -> None:
+    """Set `recorded_as` on the messages that an earlier paste recorded.
+
+    A voice stores only the key of its first message, so the messages joined to that one are found by their words.
+    """
+    voices = Voice.objects.filter(source_key__in=[row.source_key for row in rows]).select_related("thread", "words")
+    voices_by_key = {voice.source_key: voice for voice in gate.filter_visible(voices, viewer, "read").order_by("pk")}
+
+    for _sender, consecutive_rows in groupby(rows, key=lambda row: row.message.name):
+        voice = None
+        for row in consecutive_rows:
+            if row.source_key in voices_by_key:
+                voice = voices_by_key[row.source_key]
+                row.recorded_as = voice.thread.number
+            elif voice and _is_part_of_voice(row.message, voice):
+                row.recorded_as = voice.thread.number
+
+
 class ChatForm(PasteForm):
     """A form for pasted chat messages, each with a checkbox, its speaker and its time."""
 
@@ -102,13 +126,12 @@ class ChatForm(PasteForm):
             nicknames = [parse_sign_up_line(message.name) for message in chat_messages]
             matches = match_signups_to_residents(nicknames, community_path, viewer)
 
-        keys = [_build_chat_message_dedup_key(message) for message in chat_messages]
-        earlier_voices = gate.filter_visible(Voice.objects.filter(source_key__in=keys), viewer, "read")
-        numbers_by_key = dict(earlier_voices.order_by("pk").values_list("source_key", "thread__number"))
-        return [
-            ChatMessageRow(message, key, match.candidates, fields={}, recorded_as=numbers_by_key.get(key, ""))
-            for message, key, match in zip(chat_messages, keys, matches, strict=True)
+        rows = [
+            ChatMessageRow(message, _build_chat_message_dedup_key(message), match.candidates, fields={})
+            for message, match in zip(chat_messages, matches, strict=True)
         ]
+        _mark_recorded_messages(rows, viewer)
+        return rows
 
     @staticmethod
     def _build_fields(row: ChatMessageRow, above: ChatMessageRow | None) -> Iterator[tuple[str, forms.Field]]:
