@@ -37,6 +37,11 @@ def get_placing_url(row: Place | Facility) -> str:
     return f"{reverse('nearby:place')}?row={row.uuid}"
 
 
+def test_a_clickable_map_credits_its_source_once(worker: Client) -> None:
+    for url in (reverse("nearby:place"), reverse("nearby:mark", args=["gate"])):
+        assert worker.get(url).text.count("© 试一试") == 1, url
+
+
 def test_buildings_and_facilities_are_placed_one_after_another_by_pointing(worker: Client) -> None:
     home = Place.objects.get(path="BG/GH/3/")
     library = Facility.objects.get()

@@ -282,5 +282,6 @@ def test_the_map_is_a_button_that_moves_a_site(world: World) -> None:
     url = reverse("nearby:study_try", args=[study.thread.number, 1])
 
     assert "所选位置" in client.get(url, {"spot560.x": "280", "spot560.y": "280"}).content.decode()
+    assert "© 试一试" in client.get(url).text
     assert "无路可达" in client.get(url, {"points": "130.0000000,30.0000000"}).content.decode()
     assert client.get(reverse("nearby:study_try", args=[study.thread.number, 2])).status_code == 404

@@ -184,6 +184,5 @@ def edit_map_position(request: Request) -> HttpResponse:
         "waiting": len(unplaced_rows),
         "skip": skip_url,
         "neighbours": neighbours,
-        "credit": walking_map.credit,
     }
     return render(request, "nearby/place.html", context, status=INVALID_FORM_STATUS if attempt.refusal else 200)
