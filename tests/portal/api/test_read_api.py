@@ -18,10 +18,13 @@ from django.db import connection
 from django.test import Client
 from django.test.utils import CaptureQueriesContext
 
+from mulin.apps.culture.actions.dates import cancel_activity_occasion
+from mulin.apps.culture.models import Activity
 from mulin.apps.voice.actions import matter_merging
 from mulin.core.records.models import Entry
 from mulin.portal.api import endpoints
 from mulin.portal.api.endpoints import list_endpoints
+from tests.apps.culture.activity_setup import Class, build_card_viewer
 from tests.browsers import signed_in
 from tests.portal.api.sample_data import NAME, PHONE, WORDS, create_matter, create_sample_matters
 from tests.world import NOON, World, build_world
@@ -94,6 +97,15 @@ def test_each_register_entry_names_the_previous_hash(world: World) -> None:
     create_sample_matters(world)
     entries = fetch_json("register?limit=100")["items"]
     assert all(later["previous"] == earlier["hash"] for later, earlier in pairwise(entries))
+
+
+def test_a_resident_who_organises_an_activity_is_not_called_a_reporter(world: World) -> None:
+    course = Class(world.gh)
+    Activity.objects.update(leader=world.wang)
+    as_leader = course.build_arguments(by=build_card_viewer(world.wang))
+    cancel_activity_occasion(order=1, why="下雨", **as_leader)
+
+    assert fetch_json("register?limit=1")["items"][0]["who"] == "组织活动的居民"
 
 
 def test_rates_give_no_share_for_too_few_matters(world: World) -> None:

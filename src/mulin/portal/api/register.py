@@ -52,7 +52,7 @@ def list_register_entries_json(params: Mapping[str, Any], now: datetime) -> ApiR
                 "number": entry.thread.number,
                 "kind": entry.thread.kind,
                 "verb": entry.verb,
-                "who": actor_names.get(line.actor) or get_resident_label(line),
+                "who": actor_names.get(line.actor) or get_resident_label(line, entry.thread.kind),
                 "what": headline,
                 "previous": entry.previous,
                 "hash": entry.hash,
