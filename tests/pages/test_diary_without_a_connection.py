@@ -175,6 +175,33 @@ def test_signing_out_asks_before_it_leaves_entries_behind(phone: Phone) -> None:
 
 @pytest.mark.browser
 @pytest.mark.django_db(transaction=True)
+@pytest.mark.parametrize("part", ["main", "footer"])
+def test_signing_out_on_the_account_page_asks_and_leaves_nothing_to_read(phone: Phone, part: str) -> None:
+    phone.sign_in("gh-worker")
+    page = phone.open()
+    page.route("**/desk/diary/send/", lambda route: route.abort())
+    write_online(page, "还没送出")
+    page.evaluate("localStorage.setItem('draft:half', '{}')")
+    questions: list[str] = []
+
+    def note_and_accept(dialog: Dialog) -> None:
+        questions.append(dialog.message)
+        dialog.accept()
+
+    page.on("dialog", note_and_accept)
+    page.goto(phone.url + "/in/")
+    with page.expect_navigation():
+        page.click(f"{part} form[action='/in/out/'] button")
+
+    assert [question.partition("。")[0] for question in questions] == ["还有 1 条记录未上传"]
+
+    page.goto(phone.url + "/desk/diary/offline/")
+    assert page.evaluate("kept.noted('who')") is None
+    assert page.evaluate("localStorage.getItem('draft:half')") is None
+
+
+@pytest.mark.browser
+@pytest.mark.django_db(transaction=True)
 def test_two_keys_create_a_voice_from_the_selected_words(phone: Phone) -> None:
     phone.sign_in("gh-worker")
     page = phone.open()

@@ -120,9 +120,8 @@
   try { resume(); } catch { /* storage is forbidden: the page showed the words to copy */ }
 
   // signing out on a shared machine takes the drafts along
-  const out = document.querySelector("form[data-drafts-forget]");
-  if (out) out.addEventListener("submit", () => {
+  document.querySelectorAll("form[data-drafts-forget]").forEach((form) => form.addEventListener("submit", () => {
     Object.keys(localStorage).filter((k) => k.startsWith(PREFIX)).forEach((k) => localStorage.removeItem(k));
     clearTab();
-  });
+  }));
 })();

@@ -91,7 +91,7 @@ window.kept = (() => {
 
 // Signing out: what has not been sent is never thrown away without a word, and nobody else sees it.
 (async () => {
-  const forms = [...document.querySelectorAll("form[data-kept-owner]")], store = window.kept; // the menu page has two
+  const forms = [...document.querySelectorAll("form[data-kept-owner]")], store = window.kept; // a page can have two
   if (!forms.length || !window.indexedDB) return;
   const owner = forms[0].dataset.keptOwner, PAGES = ["who", "room", "doors"]; // what opens without a connection, each with its owner
   let settled = false;
