@@ -10,6 +10,7 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import Client
 from django.utils import timezone
+from time_machine import TimeMachineFixture
 
 from mulin.apps.voice.actions import intake
 from mulin.apps.voice.models import Commitment, Matter, Voice
@@ -358,3 +359,20 @@ def test_the_intake_form_takes_nothing_from_a_request_recorded_on_another_page(w
     for url in ("/desk/say/", url_after_saving):
         form = worker.get(url).context["form"]
         assert (form["heard_on"].value().isoformat(), form["channel"].value()) == (format_day_from_today(0), "counter")
+
+
+def test_a_danger_saved_under_an_old_day_says_that_nobody_was_alerted(
+    world: World, time_machine: TimeMachineFixture
+) -> None:
+    time_machine.move_to("2027-03-18T10:00+08:00")
+    worker = signed_in("gh-worker", "worker", world.gh)
+    gas_leak = build_intake_fields(world, words="家里正在漏燃气，味道很大")
+
+    page = worker.post("/desk/say/", gas_leak | {"heard_on": "2027-03-10"}, follow=True).text
+    number = Voice.objects.get().thread.number
+    assert f"已登记，编号 {number}，反映日期 3月10日。" in page
+    assert "反映日期为 3月10日，因此未提醒值班人员。" in page
+
+    page = worker.post(f"/desk/say/?anew={number}", gas_leak | {"key": "k2"}, follow=True).text
+    assert "未提醒值班人员" not in page
+    assert Voice.objects.latest("pk").escalates_at is not None

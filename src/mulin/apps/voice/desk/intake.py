@@ -38,6 +38,7 @@ from mulin.core.dates import ZONE, to_local_date
 from mulin.core.exports.disclosure import render_printout
 from mulin.core.forms.fields import TokenForm
 from mulin.core.gate import Viewer
+from mulin.core.i18n.language import format_short_date
 from mulin.core.people.models import Person
 from mulin.core.places.actions import get_or_create_door
 from mulin.core.places.models import Place
@@ -248,11 +249,20 @@ def _find_items_similar_to_voice(voice: Voice, viewer: Viewer, now: datetime) ->
     )
 
 
-def _confirm_voice_recorded(request: Request, voice: Voice, draft_name: str) -> None:
-    message = _("已登记，编号 %(number)s。") % {"number": voice.thread.number}
+def _confirm_voice_recorded(request: Request, voice: Voice, draft_name: str, now: datetime) -> None:
+    """Confirm the saved voice, and name a past day, which the form may have carried over unnoticed."""
+    today = to_local_date(now)
+    heard_on = to_local_date(voice.heard_at)
+    details = {"number": voice.thread.number, "day": format_short_date(heard_on, today)}
+
+    message = _("已登记，编号 %(number)s。") if heard_on == today else _("已登记，编号 %(number)s，反映日期 %(day)s。")
     # The tag tells `draft.js` that the form was saved, so that it deletes the browser's draft.
-    messages.success(request, message, extra_tags=f"draft-{draft_name}")
+    messages.success(request, message % details, extra_tags=f"draft-{draft_name}")
+
     warn_of_new_danger(request, voice.thread.number)
+    if voice.danger and voice.escalates_at is None:
+        warning = _("反映日期为 %(day)s，因此未提醒值班人员。如果日期有误，请点击下方的“重新录入”修改。")
+        messages.warning(request, warning % details)
 
 
 def _serve_intake_form(request: Request, stack: uuid.UUID | None) -> HttpResponse:
@@ -281,7 +291,7 @@ def _serve_intake_form(request: Request, stack: uuid.UUID | None) -> HttpRespons
     if request.method == "POST":
         voice = _try_saving_intake_form(form, viewer, stack, now, mistyped)
         if voice is not None:
-            _confirm_voice_recorded(request, voice, draft_name)
+            _confirm_voice_recorded(request, voice, draft_name, now)
             if stack or mistyped:
                 return redirect(request.path)
             return redirect(reverse("voice:intake", query={"after": voice.thread.number}))
