@@ -13,7 +13,7 @@ from django.utils import timezone
 
 from mulin import canon
 from mulin.apps.timebank.actions.past_help import PastHelp, record_past_help
-from mulin.apps.timebank.models import Account, Clearing, Help, Holder
+from mulin.apps.timebank.models import Account, Clearing, Help, Holder, Proof
 from mulin.core.gate import SYSTEM
 from mulin.core.groups import actions as groups
 from mulin.core.groups.models import Membership
@@ -100,6 +100,19 @@ def test_a_donation_is_reversed_and_a_lost_card_replaced_once(world: World, card
         response = worker.post(address, {"lost": card.number})
         assert response.status_code == 302
     assert [lost.number for lost in card.lost.all()] == [card.number]
+
+
+def test_the_counter_certifies_last_years_hours(world: World, card: Holder, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(timezone, "now", lambda: later(days=310))  # 6 January 2027
+    worker = signed_in("gh-worker", "worker", world.gh)
+    address = reverse("timebank:account", args=[world.li.uuid])
+
+    assert "2027 年暂无已入账的时长" in worker.post(address, {"do": "certify"}).text
+    assert 'value="2026"' in worker.get(address, {"do": "certify"}).text
+
+    worker.post(address, {"do": "certify", "year": "2026"})
+    proof = Proof.objects.get()
+    assert (str(proof.first_on), str(proof.last_on), proof.minutes) == ("2026-01-01", "2026-12-31", 120)
 
 
 def test_a_member_joins_and_leaves_a_team(world: World) -> None:

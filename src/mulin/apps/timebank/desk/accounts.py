@@ -20,6 +20,7 @@ from mulin.apps.timebank import paper
 from mulin.apps.timebank.actions import accounts, applications, certificates, redemptions, transfers
 from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION
 from mulin.apps.timebank.desk.labels import CARD_STATES, CARD_USE_LABELS, build_state_label_cell, with_staff_labels
+from mulin.apps.timebank.forms.administration import CertificateYearForm
 from mulin.apps.timebank.forms.card_uses import CARD_USES, SELF_SERVICE_USES, CardUseForm, LostCardForm, ReversalForm
 from mulin.apps.timebank.models import Account, Application, Holder, Proof
 from mulin.apps.timebank.queries.person_lookup import require_card_not_lost, resolve_card_holder, select_cards_to_close
@@ -198,9 +199,10 @@ def _build_card_actions(request: Request, holder: Holder, account: Account) -> d
     has_debt_and_balance = bool(account.owed and account.posted)
     is_resident = holder.person.left_on is None
     group = _("卡片管理")
+    this_year = timezone.localdate().year
 
-    def issue_certificate(_form: object) -> None:
-        year = to_local_date(action_kwargs["now"]).year
+    def issue_certificate(form: CertificateYearForm) -> None:
+        year = form.cleaned_data["year"] or this_year  # older pages post no year
         proof = certificates.issue_hours_certificate(person=holder.person, year=year, **action_kwargs)
         messages.success(request, _("证明已开具，编号 %(number)s。") % {"number": proof.number})
 
@@ -215,10 +217,11 @@ def _build_card_actions(request: Request, holder: Holder, account: Account) -> d
         "certify": Action(
             _("开具时长证明"),
             issue_certificate,
+            partial(CertificateYearForm, this_year=this_year),
             success="",
             icon="file-text",
             group=_("打印与证明"),
-            note=_("证明今年已入账的时长，任何人均可凭编号查验。"),
+            note=_("证明所选年份已入账的时长，任何人均可凭编号查验。"),
         ),
         "freeze": Action(
             _("冻结"),

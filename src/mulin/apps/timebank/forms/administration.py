@@ -1,8 +1,8 @@
-"""Forms for checking a certificate, joining a team, marking hours as reported, and choosing rules."""
+"""Forms for certificates, joining a team, marking hours as reported, and choosing rules."""
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, cast
 
 from django import forms
 from django.utils.translation import gettext_lazy as _
@@ -29,6 +29,17 @@ class CertificateNumberForm(forms.Form):
         max_length=40,
         widget=forms.TextInput(attrs={"autocomplete": "off", "autocapitalize": "characters"}),
     )
+
+
+class CertificateYearForm(forms.Form):
+    """A form for the year that a certificate covers: this year or the last."""
+
+    year = forms.TypedChoiceField(label=_("年份"), coerce=int, required=False)
+
+    def __init__(self, *args: Any, this_year: int) -> None:
+        super().__init__(*args)
+        year_field = cast("forms.TypedChoiceField", self.fields["year"])
+        year_field.choices = [(year, str(year)) for year in (this_year, this_year - 1)]
 
 
 class TeamMemberForm(forms.Form):
