@@ -12,6 +12,7 @@ from django.urls import reverse
 from django.utils import timezone
 
 from mulin import canon
+from mulin.apps.timebank.actions.corrections import correct_help_times
 from mulin.apps.timebank.actions.past_help import PastHelp, record_past_help
 from mulin.apps.timebank.models import Account, Clearing, Help, Holder, Proof
 from mulin.core.gate import SYSTEM
@@ -113,6 +114,22 @@ def test_the_counter_certifies_last_years_hours(world: World, card: Holder, monk
     worker.post(address, {"do": "certify", "year": "2026"})
     proof = Proof.objects.get()
     assert (str(proof.first_on), str(proof.last_on), proof.minutes) == ("2026-01-01", "2026-12-31", 120)
+
+
+def test_a_certificate_of_reversed_hours_is_marked_and_not_printed(world: World, card: Holder) -> None:
+    worker = signed_in("gh-worker", "worker", world.gh)
+    address = reverse("timebank:account", args=[world.li.uuid])
+    worker.post(address, {"do": "certify"})
+    pdf_address = reverse("timebank:proof_pdf", args=[Proof.objects.get().uuid])
+
+    assert "已作废" not in worker.get(address).text
+    assert worker.get(pdf_address)["Content-Type"] == "application/pdf"
+
+    visit = Help.objects.get()
+    correct_help_times(row=visit, began=visit.began, ended=later(days=1, hours=1), by=world.worker, now=later(days=3))
+
+    assert "已作废" in worker.get(address).text
+    assert "记录此后有更正" in worker.get(pdf_address, follow=True).text
 
 
 def test_a_member_joins_and_leaves_a_team(world: World) -> None:

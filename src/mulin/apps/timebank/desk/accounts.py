@@ -23,6 +23,7 @@ from mulin.apps.timebank.desk.labels import CARD_STATES, CARD_USE_LABELS, build_
 from mulin.apps.timebank.forms.administration import CertificateYearForm
 from mulin.apps.timebank.forms.card_uses import CARD_USES, SELF_SERVICE_USES, CardUseForm, LostCardForm, ReversalForm
 from mulin.apps.timebank.models import Account, Application, Holder, Proof
+from mulin.apps.timebank.queries.certificates import recount_hours_certificates
 from mulin.apps.timebank.queries.person_lookup import require_card_not_lost, resolve_card_holder, select_cards_to_close
 from mulin.apps.timebank.queries.statement import build_card_statement, compute_expired_minutes
 from mulin.apps.timebank.table import export_card_rows
@@ -172,6 +173,7 @@ def _build_card_staff_page(request: Request, person: Person, holder: Holder | No
 
         lines = card.lines if card else ()
         open_applications = Application.objects.filter(person=person, state=Application.State.ASKED)
+        proofs = list(Proof.objects.filter(person=person, thread=None).order_by("-pk")[:_PROOFS_SHOWN])
         return {
             "person": person,
             "holder": holder,
@@ -180,7 +182,7 @@ def _build_card_staff_page(request: Request, person: Person, holder: Holder | No
             "page": Paginator(lines, ROWS).get_page(request.GET.get("page")),
             "waiting": [(application, CARD_USE_LABELS[application.kind]) for application in open_applications],
             "expired": compute_expired_minutes(holder.account, now) if holder else 0,
-            "proofs": Proof.objects.filter(person=person, thread=None).order_by("-pk")[:_PROOFS_SHOWN],
+            "proofs": recount_hours_certificates(person, proofs),
         }
 
     return Record(

@@ -5,15 +5,17 @@ from __future__ import annotations
 from uuid import UUID
 
 from django.http import HttpResponse
-from django.shortcuts import render
+from django.shortcuts import redirect, render
+from django.urls import reverse
 from django.utils import timezone
 
 from mulin import canon
-from mulin.apps.timebank import group_paper, ledger_store, paper
+from mulin.apps.timebank import group_paper, paper
 from mulin.apps.timebank.forms.administration import CertificateNumberForm
 from mulin.apps.timebank.models import Head, Proof, RuleSet
 from mulin.apps.timebank.queries import totals
 from mulin.apps.timebank.queries.anchored_head import find_ledger_row_hash
+from mulin.apps.timebank.queries.certificates import recount_hours_certificate
 from mulin.apps.timebank.queries.helps import parse_year
 from mulin.apps.timebank.queries.rules import summarise_rule_set
 from mulin.apps.timebank.rules.laws import list_legal_requirements
@@ -73,12 +75,8 @@ def _recount_certificate(proof: Proof) -> tuple[int | None, bool]:
     if is_learning_certificate:
         return certificates.recount_certificate_minutes(proof), False
 
-    postings = totals.select_credited_postings(proof.first_on, proof.last_on, str(proof.person.uuid))
-    current_minutes = sum(posting.minutes for posting in postings)
-    issued_at = ledger_store.to_ledger_timestamp(proof.issued_at)
-    # Hours credited after the issue must not hide that some of the certified ones were reversed.
-    minutes_at_issue = sum(posting.minutes for posting in postings if posting.at <= issued_at)
-    return current_minutes, minutes_at_issue >= proof.minutes
+    recount = recount_hours_certificate(proof)
+    return recount.minutes, not recount.is_superseded
 
 
 @declare_page_access(everybody=True)
@@ -115,7 +113,13 @@ def check_printed_certificate(request: Request) -> HttpResponse:
 
 @declare_page_access(signed_in=True)
 def download_hours_certificate(request: Request, uuid: UUID) -> HttpResponse:
-    """Return the PDF of a certificate of hours, with the full name, to its holder or a worker."""
+    """Return the PDF of a certificate of hours, with the full name, to its holder or a worker.
+
+    A superseded certificate is not printed. It leads to the page that checks it, which gives the corrected hours.
+    """
     viewer = request.viewer
     proof = gate.get_visible_or_404(Proof.objects.select_related("person"), viewer, "read", uuid=uuid, thread=None)
+    if recount_hours_certificate(proof).is_superseded:
+        return redirect(reverse("timebank:proof", query={"number": proof.number}))
+
     return paper.render_hours_certificate(request, proof)
