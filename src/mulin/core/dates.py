@@ -25,6 +25,12 @@ def to_local_time(at: datetime) -> datetime:
     return at.astimezone(ZONE)
 
 
+def drop_unknown_time(at: datetime) -> date:
+    """Return a moment as it is, or only its day at midnight, which is stored when just the day was entered."""
+    day = to_local_date(at)
+    return day if at == start_of_day(day) else at
+
+
 def start_of_day(day: date) -> datetime:
     """Return the local midnight at which a day begins."""
     return datetime.combine(day, time(), tzinfo=ZONE)

@@ -172,3 +172,25 @@ def test_a_day_of_service_keeps_its_helpers_hours_in_step(street: NewStreet) -> 
     deletion_page = page.follow("删除").send()
     assert "贺敏的时长已审核入账" in deletion_page.text
     assert "1名志愿者经审核计入服务时长2小时。" in street.open("/desk/worklog/summary/").text
+
+
+@pytest.mark.parametrize(("clock", "shown"), [("", "12月2日"), ("14:00", "12月2日 14:00")])
+def test_visit_shows_only_as_much_of_its_time_as_was_entered(street: NewStreet, clock: str, shown: str) -> None:
+    enter_pair(street)
+    enter_visits(street, {"person": "钱美芳", "helper": "高立群", "day": "2026-12-02", "clock": clock})
+
+    pair_url = f"/desk/care/pairs/{Pair.objects.get().uuid}/"
+    for url in ("/desk/care/visits/", "/desk/care/confirm/", pair_url):
+        text = street.open(url, "colleague").text
+        assert shown in text, url
+        assert "00:00" not in text, url
+        assert "–14:00" not in text, url
+
+
+def test_page_of_a_pair_leads_to_entering_its_visits_afterwards(street: NewStreet) -> None:
+    enter_pair(street)
+
+    form = street.open(f"/desk/care/pairs/{Pair.objects.get().uuid}/", "worker").follow("补记走访")
+    form.submit(**{"person-0": "钱美芳", "helper-0": "高立群", "day-0": "2026-12-02"})
+
+    assert Visit.objects.get().pair == Pair.objects.get()

@@ -11,7 +11,7 @@ from django.utils.translation import gettext_noop
 
 from mulin.apps.diary.models import DiaryEntry, DiaryThing, Way
 from mulin.apps.diary.personal_data import REDACTED_NAME
-from mulin.core.dates import ZONE, to_local_date
+from mulin.core.dates import ZONE, drop_unknown_time, to_local_date
 from mulin.core.exports.disclosure import Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.i18n.language import format_short_date, is_english_active
@@ -121,6 +121,7 @@ def _format_full_date(day: date) -> str:
 
 def _build_printed_diary_entry(entry: DiaryEntry) -> typeset.Noted:
     heard_at = entry.heard_at.astimezone(ZONE)
+    has_time = isinstance(drop_unknown_time(heard_at), datetime)
     names = _("、").join(person.name for person in entry.people.all())
     issue_lines = [_describe_diary_issue_resolution(issue) for issue in entry.things.all()]
     # `drawn` links the entry to the residents' reports (voices) that were filed from it.
@@ -133,7 +134,7 @@ def _build_printed_diary_entry(entry: DiaryEntry) -> typeset.Noted:
 
     return typeset.Noted(
         day=heard_at.date(),
-        time=f"{heard_at:%H:%M}",
+        time=f"{heard_at:%H:%M}" if has_time else "",
         place=_format_diary_entry_place(entry),
         text=entry.text,
         margin=[line for line in margin if line],

@@ -18,7 +18,7 @@ from django.utils.safestring import SafeString, mark_safe
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from mulin.core.dates import to_local_time
+from mulin.core.dates import drop_unknown_time, to_local_time
 from mulin.core.forms.concurrent_edits import list_text_differences
 from mulin.core.forms.fields import PlannedDateMixin
 from mulin.core.forms.readback import only_awaits_confirmation
@@ -156,6 +156,13 @@ def weekday(value: date | datetime | None) -> str:
 def moment(value: datetime | None, when: str = "") -> str:
     """Format a date and time in the active language, such as 11月24日 14:05."""
     return f"{day(value, when)} {_get_displayed_time(value):%H:%M}" if value else ""
+
+
+@register.filter
+def day_or_moment(value: datetime | None, when: str = "") -> str:
+    """Format a moment that may have been entered without its time; then only the day is shown."""
+    has_time = value is not None and isinstance(drop_unknown_time(value), datetime)
+    return moment(value, when) if has_time else day(value, when)
 
 
 @register.filter

@@ -21,7 +21,7 @@ from mulin.apps.care.queries import pairs
 from mulin.apps.care.rules.codes import OUTCOMES
 from mulin.apps.care.table import export_helper_rows, export_visit_rows
 from mulin.core import gate
-from mulin.core.dates import to_local_date, to_local_time
+from mulin.core.dates import drop_unknown_time, to_local_date, to_local_time
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
@@ -166,7 +166,7 @@ def list_visits(request: Request) -> HttpResponse:
         columns=[
             Column(_("走访对象"), build_name_cell, sort="pair__person__name"),
             Column(_("帮扶人"), "pair__helper__person__name", sort="pair__helper__person__name"),
-            Column(_("时间"), "starts_at", sort="starts_at"),
+            Column(_("时间"), lambda visit: drop_unknown_time(visit.starts_at), sort="starts_at"),
             Column(_("服务项目"), lambda visit: visit.get_service_display()),
             Column(_("状态"), lambda visit: Cell(describe_visit_state(visit), note=visit.get_outcome_display())),
         ],
@@ -182,7 +182,13 @@ def list_visits(request: Request) -> HttpResponse:
 def _build_visit_times_cell(visit: Visit) -> Cell:
     began = to_local_time(visit.began_at or visit.starts_at)
     ended = to_local_time(visit.ended_at or visit.ends_at)
-    return Cell(f"{format_short_date(began.date())} {began:%H:%M}–{ended:%H:%M}", note=visit.pair.helper.person.name)
+    if began == ended:  # the visit was entered without its length
+        return Cell(drop_unknown_time(began))
+    return Cell(f"{format_short_date(began.date())} {began:%H:%M}–{ended:%H:%M}")
+
+
+def _build_visit_outcome_cell(visit: Visit) -> Cell:
+    return Cell(visit.get_service_display(), note=visit.get_outcome_display())
 
 
 def _save_visit_confirmation(request: Request, now: datetime) -> None:
@@ -222,8 +228,9 @@ def list_visits_to_confirm(request: Request) -> HttpResponse:
         columns=[
             Column(_("走访对象"), lambda visit: Cell(visit.pair.person.name, note=visit.pair.person.place)),
             Column(_("电话"), lambda visit: build_phone_cell(visit.pair.person)),
-            Column(_("时间 / 帮扶人"), _build_visit_times_cell, sort="ended_at"),
-            Column(_("走访结果"), lambda visit: Cell(visit.get_service_display(), note=visit.get_outcome_display())),
+            Column(_("时间"), _build_visit_times_cell, sort="ended_at"),
+            Column(_("帮扶人"), "pair__helper__person__name"),
+            Column(_("走访结果"), _build_visit_outcome_cell, wraps=True),
             build_answer_column(_("属实"), "yes"),
             build_answer_column(_("未上门"), "no"),
         ],

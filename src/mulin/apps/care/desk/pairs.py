@@ -34,7 +34,7 @@ from mulin.apps.care.views.pair_buttons import (
     serve_pair_button,
 )
 from mulin.core import gate
-from mulin.core.dates import to_local_date
+from mulin.core.dates import drop_unknown_time, to_local_date
 from mulin.core.records import undo_window
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, TimelineItem, build_due_cell, serve_record
@@ -97,7 +97,10 @@ def _list_pair_history(pair: Pair, past_visits: Iterable[Visit], follow_ups: Ite
 
     timeline += [TimelineItem(at, title, icon="handshake") for at, title in steps if at]
     # Every item has a time here; the fallback is for the type, in which `at` is optional.
-    return sorted(timeline, key=lambda item: item.at or pair.made_at, reverse=True)
+    timeline.sort(key=lambda item: item.at or pair.made_at, reverse=True)
+    return [
+        replace(item, at=drop_unknown_time(item.at)) if isinstance(item.at, datetime) else item for item in timeline
+    ]
 
 
 def _build_pair_actions(
@@ -181,6 +184,8 @@ def _list_pair_links(pair: Pair, *, needs_stand_in: bool) -> Iterator[Link]:
 
     if needs_stand_in:
         yield Link(_("安排替班"), build_url("stand_in"))
+    if pair.state == Pair.State.ACTIVE:
+        yield Link(_("补记走访"), reverse("care:visits", query={"do": "past"}))
     if pair.state != Pair.State.ENDED:
         yield Link(_("设置回避"), build_url("apart"))
         yield Link(_("打印征求意见信"), build_url("letters"), icon="printer", group=_("打印"))

@@ -30,7 +30,7 @@ from mulin.apps.diary.queries import entries as queries
 from mulin.apps.diary.queries.volumes import list_diary_volumes
 from mulin.apps.voice.desk.intake import get_default_community_path, list_communities_allowed_for_intake
 from mulin.apps.voice.queries.emergency_phones import describe_unreported_danger
-from mulin.core.dates import to_local_date
+from mulin.core.dates import drop_unknown_time, to_local_date
 from mulin.core.i18n.language import format_short_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_form_error
@@ -108,7 +108,7 @@ def build_diary_list_columns(today: date) -> list[Column]:
     return [
         Column(_("情况记录"), _build_diary_entry_link_cell),
         Column(_("地点 / 居民"), build_place_cell),
-        Column(_("时间"), "heard_at", sort="heard_at"),
+        Column(_("时间"), lambda entry: drop_unknown_time(entry.heard_at), sort="heard_at"),
         Column(_("处理情况"), partial(_build_issue_resolution_cell, today)),
     ]
 
