@@ -222,6 +222,18 @@ def test_late_list_leaves_out_the_number_of_a_borrower_who_withdrew_consent_to_c
     assert wang.phone in extract_pdf_text(worker.get(path).content)
 
 
+def test_late_list_says_that_a_borrower_died_and_leaves_out_the_number(town: Town) -> None:
+    wang = town.world.wang
+    town.lend(town.add_item("老街", town.village), wang)
+    record_departure(person=wang, died=True, **town.how)
+    worker = signed_in("yx-worker", "worker", town.world.yx)
+
+    sheet = extract_pdf_text(worker.get(reverse("sharing:sheet", args=[town.village.uuid, "late"])).content)
+
+    assert "已去世" in "".join(sheet.split())
+    assert wang.phone not in sheet
+
+
 def test_borrower_who_moved_away_is_on_the_late_list_and_hidden_from_neighbours(town: Town, desk: Desk) -> None:
     wang = town.world.wang
     book = town.add_item("老街", town.village)

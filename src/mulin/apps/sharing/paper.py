@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime, timedelta
 from typing import Any
 
+from django.db.models import Prefetch
 from django.http import HttpResponse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
@@ -19,6 +20,7 @@ from mulin.core.exports.disclosure import NOBODY, Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date, is_english_active
+from mulin.core.people.departures import annotate_deaths
 from mulin.core.people.models import Person
 from mulin.core.people.queries import get_phone_for_calls
 from mulin.core.places import opening_hours
@@ -60,7 +62,8 @@ def render_overdue_list(station: Station, viewer: Viewer, now: datetime) -> Http
     """Render the PDF of overdue loans, one row per borrower; only a worker's copy has telephone numbers."""
     is_overdue = loans.build_overdue_filter(to_local_date(now))
     overdue_loans = gate.filter_visible(Loan.objects.filter(is_overdue, station=station), viewer, "desk")
-    overdue_loans = overdue_loans.select_related("item", "person").prefetch_related("person__consents")
+    borrowers = annotate_deaths(Person.records.prefetch_related("consents"))
+    overdue_loans = overdue_loans.select_related("item").prefetch_related(Prefetch("person", borrowers))
     loans_by_person: dict[Person, list[Loan]] = {}
     for loan in overdue_loans.order_by("due_on", "pk")[:MOST_ROWS]:
         if loan.person:
@@ -70,9 +73,8 @@ def render_overdue_list(station: Station, viewer: Viewer, now: datetime) -> Http
     shows_phones = viewer.can(stations.LEND_PERMISSION, station.place_path)
     table = []
     for person, person_loans in loans_by_person.items():
-        left_remark = _("（已不在本地居住）") if person.left_on else ""
-        borrower = " ".join([person.name, get_community_title(person.place_path), left_remark])
-        phone = _describe_borrower_phone(person, now) if shows_phones else ""
+        borrower = " ".join([person.name, get_community_title(person.place_path), person.departure_label])
+        phone = _describe_borrower_phone(person, now) if shows_phones and not person.died else ""
         titles = " ".join(str(loan.item) for loan in person_loans)[:_LONGEST_TITLES_CELL]
         earliest_due_day = format_short_date(person_loans[0].due_on)
         table.append((borrower, phone, titles, earliest_due_day, ""))  # the last column is filled in by hand
