@@ -8,9 +8,13 @@ from __future__ import annotations
 from datetime import date, timedelta
 
 import pytest
+from django.http import HttpResponse
 from django.test import Client
 from django.urls import reverse
+from django.utils import timezone
 
+from mulin.apps.care import paper
+from mulin.apps.care.actions.visits import plan_visit
 from mulin.apps.care.models import Pair
 from mulin.apps.care.queries.my_care import derive_door_code
 from mulin.core.access.models import Look
@@ -32,6 +36,11 @@ def read_page(client: Client, path: str) -> str:
     response = client.get(path)
     assert response.status_code == 200, path
     return response.content.decode()
+
+
+def plan_visit_for_tomorrow(pair: Pair, world: World) -> None:
+    now = timezone.now()
+    plan_visit(pair=pair, starts_at=now + timedelta(days=1), minutes=60, service="company", by=world.worker, now=now)
 
 
 def test_assessment_enlisting_and_pairing_work_through_the_pages(world: World) -> None:
@@ -62,7 +71,7 @@ def test_assessment_enlisting_and_pairing_work_through_the_pages(world: World) -
     run_response = desk.post(reverse("care:runs"), {"place": "GH"})
     page = read_page(desk, run_response.url)
     assert "王桂芳" in page
-    assert "可提供：有人说说话；暂不能提供：买菜买药" in page
+    assert "可满足的需求：有人说说话；暂不能满足：买菜买药" in page
 
     response = desk.post(run_response.url, {"do": "adopt"})
     assert response.url.endswith("?show=asked")
@@ -153,3 +162,33 @@ def test_helper_no_longer_sees_a_resident_who_has_moved_away_or_died(world: Worl
     pair.refresh_from_db()
     assert pair.state == "ended"
     assert world.wang.name not in helper_client.get("/help/").content.decode()
+
+
+@pytest.mark.parametrize(("private_hosts", "has_code"), [([], True), (["testserver"], False)])
+def test_helper_is_told_to_scan_the_door_card_only_if_it_has_a_code(
+    world: World, pair: Pair, settings, monkeypatch, private_hosts: list[str], *, has_code: bool
+) -> None:
+    settings.MULIN_PRIVATE_HOSTS = private_hosts
+    settings.MULIN_PUBLIC_ORIGIN = ""
+    monkeypatch.setattr(paper, "render_pdf_response", lambda *parts, **_options: HttpResponse(repr(parts)))
+    plan_visit_for_tomorrow(pair, world)
+
+    card = read_page(signed_in("gh-worker", "worker", world.gh), reverse("care:door", args=[world.wang.uuid]))
+    helper_page = read_page(sign_in_by_card(world.li), "/help/")
+
+    assert ("请各扫一次下方二维码" in card) is has_code
+    assert ("请扫门卡上的二维码" in helper_page) is has_code
+    assert ("到达和离开时，请打电话告知社区" in card) is not has_code
+    assert ("到达和离开时，请打电话告知社区" in helper_page) is not has_code
+
+
+def test_week_page_asks_for_a_tick_and_offers_slips_once_a_visit_is_planned(world: World, pair: Pair) -> None:
+    desk = signed_in("gh-worker", "worker", world.gh)
+    week_url = reverse("care:week")
+
+    unticked_page = desk.post(week_url, follow=True).text
+    assert "请先勾选记录" in unticked_page
+    assert "打印走访回条" not in unticked_page
+
+    plan_visit_for_tomorrow(pair, world)
+    assert "打印走访回条" in read_page(desk, week_url)

@@ -27,6 +27,7 @@ from mulin.core.people.queries import get_phone_for_calls
 from mulin.core.places.models import Place
 from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict, format_full_address
 from mulin.core.records.models import Attachment
+from mulin.core.web.public_links import to_public_url
 from mulin.engines import typeset
 
 PORTRAIT_PIXELS = 300  # pixels of a face on paper
@@ -92,18 +93,18 @@ def _build_letters_for_pair(pair: Pair, assessment: Assessment | None, today: da
 
     if pair.state == Pair.State.ACTIVE:
         resident_paragraphs = [
-            _("%(name)s将为您提供以下帮助：%(what)s。联系电话：%(phone)s。")
+            _("%(name)s将上门帮助您，联系电话：%(phone)s。您登记的需求：%(what)s。")
             % _get_letter_placeholders(helper, needs_text)
         ]
         helper_paragraphs = [
-            _("感谢您为%(name)s提供以下帮助：%(what)s。联系电话：%(phone)s。")
+            _("感谢您帮助%(name)s。对方的需求：%(what)s。联系电话：%(phone)s。")
             % _get_letter_placeholders(resident, needs_text),
             _("住址：%(door)s。") % {"door": format_full_address(resident.place)},
             *(str(tip) for tip in list_code_labels(tip_codes, TIPS)),
         ]
     else:
         resident_paragraphs = [
-            _("%(name)s愿意为您提供以下帮助：%(what)s。请告知社区您是否同意。")
+            _("%(name)s愿意上门帮助您。您登记的需求：%(what)s。请告知社区您是否同意。")
             % _get_letter_placeholders(helper, needs_text)
         ]
         helper_paragraphs = [
@@ -182,6 +183,12 @@ def render_door_card(
         lines = [_format_phone(helper.person), _("、").join(map(str, helper.when))]
         faces.append(typeset.Face(helper.person.name, _("您的帮扶人"), lines, _crop_portrait(helper)))
 
+    link = to_public_url(request.build_absolute_uri(reverse("care:here", args=[derive_door_code(person)])))
+    if link:
+        check_in_text = _("帮扶人到达和离开时请各扫一次下方二维码。其他人扫码看不到任何信息。")
+    else:
+        check_in_text = _("帮扶人到达和离开时，请打电话告知社区。")
+
     face_blocks = [typeset.Faces(faces)] if faces else []
     card = typeset.Poster(
         community=community,
@@ -190,11 +197,11 @@ def render_door_card(
         blocks=[
             *face_blocks,
             typeset.Facts([(_("社区值班"), phone)], large=True),
-            typeset.Paragraph(_("帮扶人到达和离开时请各扫一次下方二维码。其他人扫码看不到任何信息。")),
+            typeset.Paragraph(check_in_text),
         ],
         phone=phone,
         day=today,
-        link=request.build_absolute_uri(reverse("care:here", args=[derive_door_code(person)])),
+        link=link,
         scan=_("帮扶人扫码签到"),
         english=is_english_active(),
     )

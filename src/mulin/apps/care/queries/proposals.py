@@ -126,9 +126,9 @@ def _describe_why_helper_suits(line: ProposedPair, assessment: Assessment, helpe
 
     reasons = [_describe_walking_time(line)]
     if met_needs:
-        reasons.append(_("可提供：%(what)s") % {"what": _("、").join(met_needs)})
+        reasons.append(_("可满足的需求：%(what)s") % {"what": _("、").join(met_needs)})
     if unmet_needs:
-        reasons.append(_("暂不能提供：%(what)s") % {"what": _("、").join(unmet_needs)})
+        reasons.append(_("暂不能满足：%(what)s") % {"what": _("、").join(unmet_needs)})
     if assessment.dialect and assessment.dialect in split_codes(helper.dialects):
         reasons.append(_("会说%(what)s") % {"what": DIALECTS[assessment.dialect]})
 

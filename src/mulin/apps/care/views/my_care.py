@@ -25,6 +25,7 @@ from mulin.core.access.actions.access_log import log_access
 from mulin.core.dates import to_local_date
 from mulin.core.people.models import Person
 from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.public_links import to_public_url
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error, refusal_as_message
 
 ACCESS_PURPOSE = gettext_noop("上门帮扶")
@@ -52,6 +53,7 @@ def show_own_care(request: Request) -> HttpResponse:
             "now": now,
             **queries.group_own_visits_by_state(viewer, now),
             "outcomes": OUTCOMES,
+            "door_card_has_code": bool(to_public_url(request.build_absolute_uri())),
         }
         return render(request, "care/mine.html", context)
 
