@@ -97,6 +97,7 @@ def test_a_class_from_the_counter_to_the_certificate(world):
         assert f'name="m-{world.wang.uuid.hex}" value="2"' in roll_page
         assert f'name="m-{world.li.uuid.hex}" value="0"' in roll_page
         assert f'name="m-{world.li.uuid.hex}" value="2"' not in roll_page
+        assert "2 请假（未报名者记为未到）" in roll_page
 
         # A roll has been saved now, so a form that is still based on "new" is out of date.
         stale_page = desk.post(roll_url, roll_data | {"others": ""}).text

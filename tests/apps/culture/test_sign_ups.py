@@ -418,10 +418,12 @@ def test_paper_sign_up_entered_after_the_shift_counts_the_whole_shift(world: Wor
     client = signed_in("gh-worker", "worker", world.gh)
     url = reverse("culture:occasion", args=[stall.number, 1])
     form_values = {"do": "help", "who": world.wang.name}
+    assert "证明志愿者的到场情况属实" not in client.get(url, {"do": "roll"}).text  # there is no helper yet
     undated_response = client.post(url, form_values)
     dated_response = client.post(url, form_values | {"signed_on": "2027-03-10"})
     assert undated_response.status_code == 422
     assert dated_response.status_code == 302
+    assert "证明志愿者的到场情况属实" in client.get(url, {"do": "roll"}).text
 
     # The leader signed the paper roll and the shift has ended, so the hours need no further confirming.
     attendance.record_attendance(order=1, came=[world.wang], signed=True, **afterwards)

@@ -224,9 +224,10 @@ class AttendanceForm(ActivityActionForm):
 
         # At some kinds of activity, helpers earn hours in the time bank. Those must be confirmed by somebody other than
         # the person who records attendance, so the leader's signature counts only if the viewer is not the leader.
-        credits_helpers = activity.traits.earns and self.occasion.helpers_wanted
+        has_helpers = any(line.sign_up and line.sign_up.occasion_id for line in self.lines)
+        credits_helpers = activity.traits.earns and has_helpers
         if credits_helpers and activity.leader and str(activity.leader.uuid) != self.viewer.person:
-            template = _("%(name)s已在纸质点名册上签名，证明志愿者均已到场")
+            template = _("%(name)s已在纸质点名册上签名，证明志愿者的到场情况属实")
             self.fields["signed"].label = template % {"name": activity.leader.name}
         else:
             del self.fields["signed"]
