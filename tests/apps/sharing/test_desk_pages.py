@@ -10,6 +10,7 @@ from django.urls import reverse
 
 from mulin.apps.sharing.models import Box, Copy, Loan, Stocktake
 from mulin.core.access.models import Look
+from mulin.core.people.actions import record_departure
 from tests.apps.sharing.station_setup import DAY, Town, is_register_consistent, sign_in_with_card
 from tests.browsers import signed_in
 from tests.queries import no_query_per_row
@@ -57,6 +58,18 @@ def test_several_loans_are_renewed_at_once_and_a_refusal_names_its_book(town: To
     assert list(Loan.objects.order_by("pk").values_list("renewals", flat=True)) == [1, 9]
     assert "《老街》已续借至" in page
     assert "《新街》：" in page
+
+
+def test_a_loan_to_somebody_who_has_died_is_not_renewed_with_the_others(town: Town) -> None:
+    loan = town.lend(town.add_item("老街", town.village), town.world.wang).loan
+    Loan.objects.update(due_on=town.now.date(), out_at=town.now - 9 * DAY)
+    record_departure(person=town.world.wang, died=True, **town.how)
+    address = reverse("sharing:loans", args=[town.village.uuid])
+
+    page = sign_in_with_card(town.keeper).post(address, {"do": "renew", "id": [loan.uuid]}, follow=True).text
+
+    assert "《老街》：档案显示王桂芳已去世。" in page
+    assert Loan.objects.get().renewals == 0
 
 
 def test_a_box_is_packed_sent_and_taken_in_from_its_record(town: Town) -> None:

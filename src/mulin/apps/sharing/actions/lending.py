@@ -256,6 +256,11 @@ def _handle_simultaneous_scan(
     return LendResult(loan)
 
 
+def _describe_departure_objection(person: Person) -> str:
+    message = _("档案显示%(name)s已去世。") if person.died else _("档案显示%(name)s已不在本地居住。")
+    return message % {"name": person.name}
+
+
 def _list_reasons_against_lending(
     copy: Copy, person: Person, terms: LendingTerms, open_loans: list[Loan], *, has_reservation: bool
 ) -> list[str]:
@@ -276,7 +281,7 @@ def _list_reasons_against_lending(
     if not has_reservation:
         reasons.append(terms.describe_quantity_objection(borrowed_count))
     if person.left_on:
-        reasons.append(_("档案显示%(name)s已不在本地居住。") % {"name": person.name})
+        reasons.append(_describe_departure_objection(person))
     if held_for_another:
         reasons.append(_("此书已为排队在前的读者预留。"))
     if copy.state == Copy.State.BROKEN:
@@ -449,6 +454,9 @@ def _try_loan_renewal(loan: Loan, now: datetime, *, override: bool) -> list[str]
 
     other_loans = [other for other in loans.list_open_loans(item) if other.pk != loan.pk]
     objections = []
+    if loan.person and loan.person.left_on:
+        objections.append(_describe_departure_objection(loan.person))
+
     if loan.renewals >= terms.renewals:
         objections.append(_("最多续借 %(most)s 次（%(why)s）。") % {"most": terms.renewals, "why": terms.source_label})
 
