@@ -76,6 +76,35 @@ def test_help_entered_afterwards_shows_no_offer_in_its_history(world: World) -> 
     assert "志愿报名" not in page
 
 
+def test_help_entered_afterwards_leads_to_the_tab_that_lists_it(world: World) -> None:
+    worker = signed_in("gh-worker", "worker", world.gh)
+    times = {"day": "2026-03-03", "began": "09:00", "ended": "10:00"}
+    fields = {"do": "past", "key": "k", "helpers": "李志强", "service": "activity", **times}
+
+    response = worker.post("/desk/hours/", fields, follow=True)
+
+    assert len(response.context["page"]) == 1
+
+
+def test_corrections_are_not_offered_to_the_approver(world: World, card: Holder) -> None:
+    address = reverse("timebank:help", args=[Help.objects.get().uuid])
+    approver_page = signed_in("gh-colleague", "worker", world.gh).get(address).text
+    recorder_page = signed_in("gh-worker", "worker", world.gh).get(address).text
+
+    for link in ("?do=correct", "?do=people"):
+        assert link not in approver_page
+        assert link in recorder_page
+
+
+def test_a_reversed_approval_leaves_the_history(world: World, card: Holder) -> None:
+    visit = Help.objects.get()
+    correct_help_times(row=visit, began=visit.began, ended=later(days=1, hours=1), by=world.worker, now=later(days=3))
+
+    response = signed_in("gh-worker", "worker", world.gh).get(reverse("timebank:help", args=[visit.uuid]))
+
+    assert [item.title for item in response.context["history"]()] == ["服务结束", "安排服务"]
+
+
 def test_the_list_follows_its_search(world: World) -> None:
     create_confirmed_help(world)
     worker = signed_in("gh-worker", "worker", world.gh)

@@ -101,6 +101,17 @@ def _reopen_help_for_correction(help_session: Help, by: Viewer, now: datetime) -
     help_session.answer = ""
 
 
+def may_correct_help(help_session: Help, by: Viewer) -> bool:
+    """Return whether the actor may correct recorded help: neither a party nor the one who approved its hours."""
+    if help_session.state not in RECORDED:
+        return False
+    if help_session.objected_at is not None:
+        return may_answer_objection(help_session, by)
+
+    parties = {str(person.uuid) for person in (help_session.helper, help_session.served) if person}
+    return not is_viewer_among_participants(by, parties | {help_session.approver})
+
+
 def may_answer_objection(help_session: Help, by: Viewer) -> bool:
     """Return whether the actor may settle an objection: neither a party nor one who vouched for the record."""
     parties = {str(person.uuid) for person in (help_session.helper, help_session.served) if person}

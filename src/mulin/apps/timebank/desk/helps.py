@@ -110,7 +110,9 @@ def _list_help_timeline(help_session: Help) -> list[TimelineItem]:
     if help_session.confirmer:  # the moments of confirmation and answer are not kept
         items.append(TimelineItem(None, _("对方确认"), names.get(help_session.confirmer, "")))
 
-    if help_session.decided_at:
+    # Help that is reopened keeps the time of the approval that was reversed.
+    is_undecided = help_session.state in {State.GIVEN, State.CONFIRMED}
+    if help_session.decided_at and not is_undecided:
         state_label, _style = HELP_STATES[help_session.state]
         approver = names.get(help_session.approver, "")
         # An ASCII reason is the ledger's review code, not a text for readers.
@@ -280,7 +282,7 @@ def _build_help_workflow_actions(request: Request, help_session: Help, now: date
 
 def _build_help_correction_actions(viewer: Viewer, help_session: Help, now: datetime) -> dict[str, Action]:
     action_kwargs: dict[str, Any] = {"row": help_session, "by": viewer, "now": now}
-    is_recorded = help_session.state in corrections.RECORDED
+    may_correct = corrections.may_correct_help(help_session, viewer)
     group = _("异议与更正")
     names = {
         "helper": help_session.helper.name if help_session.helper else "",
@@ -322,7 +324,7 @@ def _build_help_correction_actions(viewer: Viewer, help_session: Help, now: date
             _("更正时间"),
             save_corrected_help_times,
             with_staff_labels(partial(HelpTimesForm.for_help, help_session)),
-            offered=is_recorded,
+            offered=may_correct,
             icon="pencil-line",
             group=group,
             note=_("已入账的时长将全额冲回，更正后重新确认、审核。"),
@@ -332,7 +334,7 @@ def _build_help_correction_actions(viewer: Viewer, help_session: Help, now: date
             _("更正人员"),
             correct_helper_and_recipient,
             with_staff_labels(partial(HelpPeopleForm, initial=names)),
-            offered=is_recorded,
+            offered=may_correct,
             icon="user-round",
             group=group,
             note=_("已入账的时长将全额冲回，更正后重新确认、审核。公开台账将记录本次更正，不显示姓名。"),

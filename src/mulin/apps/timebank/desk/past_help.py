@@ -7,12 +7,13 @@ from functools import partial
 from typing import Any
 
 from django import forms
+from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, pgettext_lazy
 
 from mulin.apps.timebank.actions.past_help import PastHelp, record_past_help
-from mulin.apps.timebank.models import Service
+from mulin.apps.timebank.models import Help, Service
 from mulin.core.access.person_lookup import resolve_person_field
 from mulin.core.dates import ZONE
 from mulin.core.forms.fields import ClockField, DayField, TokenForm, read_sent_day
@@ -76,7 +77,7 @@ def build_past_help_action(request: Request) -> Action:
     """Return the action that enters hours afterwards."""
     viewer = request.viewer
 
-    def save_past_help(form: PastHelpForm) -> None:
+    def save_past_help(form: PastHelpForm) -> str:
         cleaned = form.cleaned_data
         helpers = [person for _entry, person in form.questions.list_people() if person]
         require(helpers, _("请填写志愿者姓名。"))
@@ -92,6 +93,7 @@ def build_past_help_action(request: Request) -> Action:
             recipient=recipient,
         )
         record_past_help(past=past, by=viewer, now=timezone.now(), key=cleaned["key"])
+        return reverse("timebank:desk", query={"state": Help.State.GIVEN})
 
     return Action(
         _("补记时长"),
