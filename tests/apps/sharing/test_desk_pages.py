@@ -72,6 +72,15 @@ def test_a_loan_to_somebody_who_has_died_is_not_renewed_with_the_others(town: To
     assert Loan.objects.get().renewals == 0
 
 
+def test_the_form_for_a_new_station_leads_to_registering_its_group(town: Town) -> None:
+    worker_page = signed_in("gh-worker", "worker", town.world.gh).get(reverse("sharing:open")).text
+    office_page = signed_in("office-1", "office", town.world.street).get(reverse("sharing:open")).text
+
+    assert "请社区书记在“单位与组织”中登记" in worker_page
+    assert "/desk/groups/new/" not in worker_page
+    assert '<a href="/desk/groups/new/">新增单位</a>' in office_page
+
+
 def test_a_box_is_packed_sent_and_taken_in_from_its_record(town: Town) -> None:
     book = town.add_item("老街")
     unpacked_book = town.add_item("新街")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import datetime, timedelta
 from functools import partial
 from typing import Any
@@ -82,7 +83,9 @@ def set_up_lending_station(request: Request) -> HttpResponse:
         subject = ActionSubject(title=_("借还登记"), url=reverse("sharing:line"))
     else:
         subject = ActionSubject(title=_("待办"), url=reverse("desk"))
-    return serve_action(request, subject, action)
+
+    context = {"may_add_group": viewer.can_somewhere("places.edit")}
+    return serve_action(request, replace(subject, context=lambda: context), action)
 
 
 def _build_set_lending_rule_action(viewer: Viewer, station: Station, now: datetime) -> Action:
