@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import pytest
 from django.http import Http404
+from django.urls import reverse
 
 from mulin.apps.culture.actions import attendance, dates, planning, sign_ups
 from mulin.apps.culture.actions.planning import ActivityDescription, OccasionPlan
@@ -29,6 +30,7 @@ from mulin.core.publications import news
 from mulin.core.records import checks, figures
 from mulin.core.refusals import Refusal
 from tests.apps.culture.activity_setup import Class, add_neighbours, at_day_hour, build_card_viewer, get_or_create_room
+from tests.browsers import signed_in
 from tests.open_tasks import list_tasks_starting_with
 from tests.world import build_world
 
@@ -79,6 +81,20 @@ def test_helper_on_the_attendance_list_is_credited_two_hours(world):
 
     course.record_attendance([pupil])  # corrected attendance: the helper was not there after all
     assert Help.objects.get().objected_at
+
+
+def test_corrected_attendance_is_not_shown_as_a_recipients_objection(world):
+    course = Class(world.gh, by=world.worker, helpers=1, leader=world.wang)
+    sign_ups.sign_up_helpers(order=1, people=[world.li], **course.build_arguments())
+    course.record_attendance([world.wang, world.li], signed=True)
+    course.record_attendance([world.wang])
+    shift = Help.objects.get()
+
+    page = signed_in("gh-worker", "worker", world.gh).get(reverse("timebank:help", args=[shift.uuid])).text
+
+    assert "点名册已更正" in page
+    assert "服务对象提出异议" not in page
+    assert shift.status_label == "点名册已更正，核查中"
 
 
 def test_hours_are_confirmed_by_neither_the_helper_nor_the_attendance_taker(world):

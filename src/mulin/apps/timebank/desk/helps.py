@@ -123,7 +123,7 @@ def _list_help_timeline(help_session: Help) -> list[TimelineItem]:
         items.append(
             TimelineItem(
                 help_session.objected_at,
-                _("服务对象提出异议"),
+                _("点名册已更正") if help_session.is_denied_by_attendance else _("服务对象提出异议"),
                 text=help_session.get_objection_display(),
                 quote=help_session.objection_words,
                 icon="triangle-alert",

@@ -128,9 +128,16 @@ class Help(models.Model):
         indexes = [models.Index(fields=["state", "place_path"], name="help_state")]
 
     @property
+    def is_denied_by_attendance(self) -> bool:
+        """Return whether the objection comes from corrected attendance; a shift has no recipient who could object."""
+        return bool(self.objection) and self.service == Service.ACTIVITY and self.served_id is None
+
+    @property
     def status_label(self) -> str:
         """Return the label of the help's state, or of its open objection."""
-        return str(_("服务对象有异议，核查中") if self.objected_at else self.get_state_display())
+        if not self.objected_at:
+            return str(self.get_state_display())
+        return str(_("点名册已更正，核查中") if self.is_denied_by_attendance else _("服务对象有异议，核查中"))
 
     def remember_participants(self, *refs: str) -> None:
         """Keep the help record's earlier participants before they are overwritten, so that they cannot approve it."""
