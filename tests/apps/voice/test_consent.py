@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 from django.test import Client
+from django.urls import reverse
 from django.utils import timezone
 
 from mulin.apps.voice.actions import intake, matters
@@ -18,6 +19,7 @@ from mulin.core.people.models import Person
 from mulin.core.records import checks, fragment_cache
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
+from tests.apps.reports.briefs import create_matter, deliver_matter
 from tests.browsers import signed_in
 from tests.world import World, build_world
 
@@ -219,3 +221,37 @@ def test_history_on_the_slip_addresses_the_speaker_as_you(world: World) -> None:
     assert story_lines[-2] == "您：补充了说明"
     assert story_lines[-1].startswith("您（")
     assert story_lines[-1].endswith("代办）：补充了说明")
+
+
+def test_correction_page_hides_the_number_after_contact_consent_is_withdrawn(world: World) -> None:
+    voice = record_voice(world, world.wang, public=False)
+    worker = signed_in("gh-worker", "worker", world.gh)
+    url = f"/desk/voice/{voice.thread.number}/?do=correct&part=phone"
+    assert world.wang.phone in worker.get(url).text
+
+    people.withdraw_consent(person=world.wang, purpose="contact", by=world.worker, now=timezone.now())
+
+    assert world.wang.phone not in worker.get(url).text
+
+
+def test_pages_show_a_withdrawn_contact_consent_instead_of_the_call_button(world: World) -> None:
+    waiting = record_voice(world, world.wang, public=False).thread.number
+    number = create_matter(world, "灯不亮", Speaker(person=world.wang))
+    deliver_matter(world, number)
+    worker = signed_in("gh-colleague", "worker", world.gh)
+    urls = [
+        reverse("voice:voice_desk", args=[waiting]),
+        reverse("voice:matter_desk", args=[number]),
+        reverse("voice:judge_desk", args=[number]),
+        reverse("voice:calls"),
+    ]
+    for url in urls:
+        assert ">拨打<" in worker.get(url).text, url
+
+    people.withdraw_consent(person=world.wang, purpose="contact", by=world.worker, now=timezone.now())
+
+    for url in urls:
+        page = worker.get(url).text
+        assert "已撤回电话授权" in page, url
+        assert ">拨打<" not in page, url
+        assert "请改时间再拨打" not in page, url

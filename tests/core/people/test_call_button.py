@@ -115,3 +115,13 @@ def test_record_shows_no_consent_that_was_never_given(town, wang):
 
     assert "日撤回" in page
     assert "日同意" not in page
+
+
+def test_the_record_shows_a_withdrawal_instead_of_the_call_button(town, wang):
+    actions.withdraw_consent(person=wang, purpose="contact", by=SYSTEM, now=NOW)
+    url = f"/desk/people/{wang.uuid}/"
+
+    page = sign_in_with_role("worker", town.gh).get(url).text
+
+    assert "已撤回电话授权" in page
+    assert f'action="{url}call/"' not in page

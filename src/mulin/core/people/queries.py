@@ -368,15 +368,21 @@ def has_withdrawn_consent(person: Person, purpose: str, *, now: datetime, subjec
     return consent.is_consent_withdrawn(load_person_consent_data(person), purpose, subject, now)
 
 
-def get_phone_for_calls(person: Person, *, now: datetime) -> str:
-    """Return a person's telephone number, or "" if the person has withdrawn consent to calls.
+def has_refused_calls(person: Person, *, now: datetime, subject: str = "") -> bool:
+    """Return whether a person has withdrawn consent to calls, in general or about this subject.
 
     Prefetch `consents` for a list of people. Then only those who have ever withdrawn it cost further queries.
     """
     has_ever_withdrawn = any(given.purpose == Purpose.CONTACT and given.withdrawn_at for given in person.consents.all())
-    if has_ever_withdrawn and has_withdrawn_consent(person, Purpose.CONTACT, now=now):
-        return ""
-    return person.phone
+    return has_ever_withdrawn and has_withdrawn_consent(person, Purpose.CONTACT, now=now, subject=subject)
+
+
+def get_phone_for_calls(person: Person, *, now: datetime) -> str:
+    """Return a person's telephone number, or "" if the person has withdrawn consent to calls.
+
+    Prefetch `consents` for a list of people.
+    """
+    return "" if has_refused_calls(person, now=now) else person.phone
 
 
 def needs_guardian_consent(person: Person, *, now: datetime) -> bool:

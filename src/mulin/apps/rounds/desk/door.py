@@ -46,6 +46,7 @@ from mulin.core.parsing import parse_uuid
 from mulin.core.people.call_button import may_call_person, reveal_phone
 from mulin.core.people.cells import describe_age
 from mulin.core.people.models import Person
+from mulin.core.people.queries import has_refused_calls
 from mulin.core.places.naming import name_place
 from mulin.core.refusals import Refusal, catch_refusal
 from mulin.core.web.pages import Request, declare_page_access
@@ -189,10 +190,13 @@ class DoorPage:
 
         today = to_local_date(self.now)
         previous = parse_uuid(self.request.GET.get("previous", ""))
+        people_with_phones = [person for person in self.people if person.phone and not person.left_on]
+        refusing_calls = [person for person in people_with_phones if has_refused_calls(person, now=self.now)]
         context = {
             "door": name_place(self.stop.home),
             "people": [(person, describe_age(person, today)) for person in self.people],
-            "callable_people": [person for person in self.people if person.phone and not person.left_on],
+            "callable_people": [person for person in people_with_phones if person not in refusing_calls],
+            "people_refusing_calls": refusing_calls,
             "sections": sections,
             "names_sections": len({section.stop.person_id for section in sections}) > 1,
             "visit_form": visit_form,

@@ -28,8 +28,6 @@ from mulin.apps.voice.queries.voices import build_speaker_page
 from mulin.apps.voice.rules.matter import JUDGING
 from mulin.core import gate
 from mulin.core.access.actions import log_access
-from mulin.core.people import queries as people
-from mulin.core.people.models import Purpose
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 from mulin.core.workbench import Action, ActionSubject, serve_action
@@ -39,17 +37,11 @@ BACK_TO_NEXT = "next"  # as `back`: the worker rings one speaker after the other
 
 def _find_reason_not_to_call(voice: Voice) -> str:
     """Return why a speaker's phone number is withheld, or "" if the speaker may be called."""
-    number = voice.thread.number
-    now = timezone.now()
-    if voice.speaker and people.has_withdrawn_consent(voice.speaker, Purpose.CONTACT, now=now, subject=number):
-        return _("本人已撤回电话联系的授权，请上门或等本人来访时回访。")
-
-    # A speaker without a number is called through the person who spoke for them.
-    has_own_number = bool(voice.speaker_phone or (voice.speaker and voice.speaker.phone))
-    representative = None if has_own_number else voice.spoken_by
-    if representative and people.has_withdrawn_consent(representative, Purpose.CONTACT, now=now, subject=number):
+    if refusing_person := voices.find_person_refusing_calls(voice, now=timezone.now()):
+        if refusing_person == voice.speaker:
+            return _("本人已撤回电话联系的授权，请上门或等本人来访时回访。")
         message = _("%(name)s已撤回电话联系授权，号码不再显示。如本人重新同意，请先登记授权。")
-        return message % {"name": representative.name}
+        return message % {"name": refusing_person.name}
 
     speakers = map_voices_to_people([voice])[voice.pk]
     if speakers and all(person.left_on for person in speakers):
@@ -173,6 +165,7 @@ def _build_follow_up_context(
         "asks": asks_for_evaluation,
         "work": history.sort_newest_first(history.build_entry_timeline(work_lines)),
         "rings": has_phone_number,
+        "refuses_calls": voices.find_person_refusing_calls(voice, now=timezone.now()) is not None,
         "form": form,
         "rung": attempt_form,
         "in_turn": request.POST.get("back") == BACK_TO_NEXT,

@@ -7,6 +7,7 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Any, NamedTuple
 
+from django.db.models import prefetch_related_objects
 from django.http import Http404, HttpResponse
 from django.urls import reverse
 from django.utils import timezone
@@ -154,7 +155,10 @@ def _list_distinct_speakers(voices: Sequence[Voice]) -> list[Voice]:
             # `list_linked_voices` annotates `same_as`: the voice through which a speaker with several is asked.
             speaker_key = getattr(voice, "same_as", None) or voice.pk
             first_by_speaker.setdefault(speaker_key, voice)
-    return list(first_by_speaker.values())
+
+    speakers = list(first_by_speaker.values())
+    prefetch_related_objects(speakers, "speaker__consents", "spoken_by__consents")  # for each speaker's call button
+    return speakers
 
 
 def _list_follow_up_links(matter: Matter, viewer: Viewer) -> list[Link]:

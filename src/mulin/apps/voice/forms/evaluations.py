@@ -103,7 +103,7 @@ class StaffEvaluationForm(EvaluationForm):
 
     how = forms.ChoiceField(
         label=_("回访方式"),
-        choices=[(Evaluation.How.PHONE, _("电话回访")), (Evaluation.How.COUNTER, _("窗口当面"))],
+        choices=[(Evaluation.How.PHONE, _("电话回访")), (Evaluation.How.COUNTER, _("窗口或上门当面"))],
         widget=forms.RadioSelect,
     )
 

@@ -29,6 +29,7 @@ from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.people import phone
 from mulin.core.people.models import Person
+from mulin.core.people.queries import has_refused_calls
 from mulin.core.places.models import Kind
 from mulin.core.places.queries import find_place_by_address, get_community_path
 from mulin.core.records.models import Entry
@@ -526,3 +527,20 @@ def list_unit_voices(unit: Group) -> QuerySet[Voice]:
     """Return the voices that a unit submitted itself, latest first."""
     voices = Voice.objects.filter(speaker_group=unit).exclude(state__in=Voice.GONE)
     return voices.select_related("thread", "words").order_by("-recorded_at", "-pk")
+
+
+def find_person_refusing_calls(voice: Voice, *, now: datetime) -> Person | None:
+    """Return the speaker or representative whose withdrawn consent to calls withholds a voice's number, if any.
+
+    For a list of voices, prefetch `speaker__consents` and `spoken_by__consents`.
+    """
+    number = voice.thread.number
+    if voice.speaker and has_refused_calls(voice.speaker, now=now, subject=number):
+        return voice.speaker
+
+    # A speaker without a number is called through the person who spoke for them.
+    has_own_number = bool(voice.speaker_phone or (voice.speaker and voice.speaker.phone))
+    representative = None if has_own_number else voice.spoken_by
+    if representative and has_refused_calls(representative, now=now, subject=number):
+        return representative
+    return None

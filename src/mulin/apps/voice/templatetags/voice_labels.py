@@ -3,8 +3,12 @@
 from __future__ import annotations
 
 from django import template
+from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
+
+from mulin.apps.voice.models import Voice
+from mulin.apps.voice.queries.voices import find_person_refusing_calls
 
 register = template.Library()
 _OWN_ACTIONS = {
@@ -118,3 +122,9 @@ def confirmation_status(*, confirmed_day: str, by_another_hand: bool) -> str:
     if by_another_hand:
         return _("还没有")
     return _("本人自行提交")
+
+
+@register.filter
+def refuses_calls(voice: Voice) -> bool:
+    """Return whether a voice's number is withheld because consent to calls was withdrawn."""
+    return find_person_refusing_calls(voice, now=timezone.now()) is not None
