@@ -24,7 +24,7 @@ from tests.browsing import Page
 from tests.grids import add_grid
 from tests.new_street import NOW, NewStreet, street
 from tests.roll_pages import get_person, import_list, read_columns
-from tests.round_pages import answer_door, list_walk, open_stop_door, start_round, type_cell
+from tests.round_pages import answer_door, get_stop, list_walk, open_stop_door, start_round, type_cell
 
 __all__ = ["street"]
 
@@ -203,3 +203,28 @@ def test_an_earlier_deadline_does_not_take_the_file_from_another_round(street: N
 
     second_table.follow("编辑任务").submit(due_on=str(today + timedelta(days=6)))
     assert Fill.objects.get().kept_until == today + timedelta(days=91)
+
+
+def test_a_withheld_number_is_neither_reported_missing_nor_asked_for(street: NewStreet) -> None:
+    import_roll(street)
+    people.withdraw_consent(person=get_person("周德明"), purpose="contact", by=SYSTEM, now=timezone.now())
+
+    form = upload_form(street, "序号 姓名 联系电话 助餐需求")
+    assert "联系电话：1 行在档案中未登记" in form.text
+    assert "联系电话：1 行因本人已撤回电话授权而留空。" in form.text
+
+    form.follow("上门补齐").submit()
+    # The first question, c1, asks for the telephone number.
+    assert get_stop("周德明").prefilled == "c1"
+    assert get_stop("蒋宝林").prefilled == ""
+
+
+def test_the_door_shows_a_withdrawal_instead_of_the_call_button(street: NewStreet) -> None:
+    import_roll(street)
+    people.withdraw_consent(person=get_person("周德明"), purpose="contact", by=SYSTEM, now=timezone.now())
+    start_round(street, "welfare", "周德明")
+
+    door = open_stop_door(street, "周德明")
+
+    assert "已撤回电话授权" in door.text
+    assert door.main.xpath('.//button[@name="call"]') == []

@@ -123,6 +123,8 @@ def _is_cell_unanswered(
     person = planned_row.subject.person
     if not person or person.left_on is not None or slot.key in answers.get(person.pk, {}):
         return False
+    if source in planned_row.subject.refused_sources:  # the roll has the number, so there is nothing to ask
+        return False
     return planned_row.subject.values.get(source) is None and not planned_row.is_filled(slot)
 
 

@@ -39,6 +39,7 @@ from mulin.core.exports.row_sources import RowQuery
 from mulin.core.people import facts
 from mulin.core.people.facts import Fact, FactType
 from mulin.core.people.models import Person
+from mulin.core.people.queries import has_refused_calls
 from mulin.core.places.queries import get_community_path
 
 PURPOSE = gettext_noop("填写上级的表格")
@@ -65,6 +66,7 @@ class RowSubject:
     values: dict[str, Value] = field(default_factory=dict)
     people: tuple[UUID, ...] = ()
     person: Person | None = None
+    refused_sources: set[str] = field(default_factory=set)  # empty because consent to calls was withdrawn
 
 
 def build_empty_row_for_person(person: Person) -> RowSubject:
@@ -183,6 +185,13 @@ def _load_facts(
     )
 
 
+def _note_refused_phone(opened: OpenForm, subject: RowSubject, source: str, owner: Person) -> None:
+    """Note in a row that the telephone number of `owner`, which `source` asks for, is withheld rather than missing."""
+    is_empty = source in subject.values and subject.values[source] is None
+    if is_empty and owner.phone and has_refused_calls(owner, now=opened.now):
+        subject.refused_sources.add(source)
+
+
 def load_person_rows(opened: OpenForm, people: Sequence[Person], *, log: bool) -> list[RowSubject]:
     """Return each person's values for a form's row. With `log`, access to sensitive values is logged."""
     sources = _list_sources(opened)
@@ -190,6 +199,7 @@ def load_person_rows(opened: OpenForm, people: Sequence[Person], *, log: bool) -
     subjects = [build_empty_row_for_person(person) for person in people]
     for person, subject in zip(people, subjects, strict=True):
         subject.values = _map_sources_to_values(opened, sources, own_values[person.pk])
+        _note_refused_phone(opened, subject, FACT + "phone", person)
 
     if head_sources := [source for source in sources if source.startswith(HEAD)]:
         _add_values_of_heads(opened, people, subjects, head_sources, log=log)
@@ -219,6 +229,7 @@ def _add_values_of_heads(
             for source in head_sources:
                 fact = opened.catalogue[source.removeprefix(HEAD)]
                 subject.values[source] = _convert_resident_value_for_form(fact, head_values[head.pk])
+            _note_refused_phone(opened, subject, HEAD + "phone", head)
 
 
 def load_member_rows(opened: OpenForm, members: Sequence[Person], *, log: bool) -> list[RowSubject]:
@@ -231,6 +242,7 @@ def load_member_rows(opened: OpenForm, members: Sequence[Person], *, log: bool) 
     subjects = [build_empty_row_for_person(member) for member in members]
     for member, subject in zip(members, subjects, strict=True):
         subject.values = _read_values_as_own(opened, own_sources, roll_values[member.pk])
+        _note_refused_phone(opened, subject, MEMBER + "phone", member)
     return subjects
 
 
@@ -269,6 +281,9 @@ def load_household_rows(opened: OpenForm, people: Sequence[Person], *, log: bool
 
         subject = build_empty_row_for_person(household.head)
         subject.values = _read_values_as_own(opened, own_sources, household_values)
+        if household.has_head:
+            _note_refused_phone(opened, subject, FACT + "phone", household.head)
+            _note_refused_phone(opened, subject, HEAD + "phone", household.head)
         subject.values[HOUSEHOLD_SERIAL] = number
         subject.people = tuple(member.uuid for member in household.members)
         subjects.append(subject)

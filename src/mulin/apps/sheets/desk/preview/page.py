@@ -86,7 +86,9 @@ class FillPreview:
         """Return, for each slot of the form, the residents whose value is missing from the resident roll."""
         gaps = []
         for slot in self.opened.slots_by_key.values():
-            subjects = self.plan.missing.get(slot.key)
+            source = self.opened.setup.get(slot).source
+            without_value = self.plan.missing.get(slot.key, ())
+            subjects = [subject for subject in without_value if source not in subject.refused_sources]
             if subjects:
                 gaps.append(
                     {

@@ -34,6 +34,7 @@ def list_remarks(opened: OpenForm, plan: FillPlan, filled: Filled | None) -> lis
         *_explain_empty_counts(opened, plan),
         *_explain_unrecorded_tags(opened, plan),
         *_explain_withheld_slots(opened),
+        *_explain_refused_phones(opened, plan),
     ]
     if opened.setup.wall and opened.has_rows:  # a list that came with people in it will be posted publicly
         remarks.append(_("表中原有内容不会修改或隐去，张贴前请自行检查。"))
@@ -90,6 +91,14 @@ def _explain_withheld_slots(opened: OpenForm) -> Iterator[str]:
     else:
         message = _("%(columns)s：您没有权限或本地未设此项，已留空。")
     yield message % {"columns": _("、").join(withheld_labels)}
+
+
+def _explain_refused_phones(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
+    for slot in opened.slots:
+        source = opened.setup.get(slot).source
+        count = sum(source in subject.refused_sources for subject in plan.missing.get(slot.key, ()))
+        if count:
+            yield _("%(column)s：%(n)s 行因本人已撤回电话授权而留空。") % {"column": slot.label, "n": count}
 
 
 def _has_unreadable_id_numbers(opened: OpenForm) -> bool:
