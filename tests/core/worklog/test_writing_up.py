@@ -354,3 +354,17 @@ def test_a_photo_that_is_sent_again_is_held_once(street: NewStreet) -> None:
     form_sent_again = form.send(photo=build_photo())
 
     assert "已上传 1 个" in form_sent_again.text
+
+
+def test_a_point_that_becomes_an_urgent_report_is_warned_of(street: NewStreet) -> None:
+    points = {"note-0": "5幢楼道闻到燃气味，可能漏气", "report-0": "on", "note-1": "灯坏了", "report-1": "on"}
+
+    page = street.write_up(**points)
+
+    number = Voice.objects.exclude(danger="").get().thread.number
+    assert f"{number} 已列为紧急。本系统不能代替报警" in page.text
+    assert page.text.count("已列为紧急") == 1
+
+    report_page = street.open(f"/desk/voice/{number}/")
+    assert "反映人未留电话，请立即到现场查看" in report_page.text
+    assert "请立即联系反映人" not in report_page.text

@@ -12,7 +12,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import attention, reopening
 from mulin.apps.voice.models import Voice
-from mulin.apps.voice.queries.emergency_phones import build_danger_advice
+from mulin.apps.voice.queries.emergency_phones import list_danger_warnings
 from mulin.core import gate
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, serve_button
@@ -30,11 +30,8 @@ def read_seen_additions(request: HttpRequest) -> int | None:
 
 def warn_of_new_danger(request: HttpRequest, *numbers: str) -> None:
     """Tell whoever has just typed words of danger for a request what to say to the requester, and whom to ring."""
-    urgent_voices = Voice.objects.filter(thread__number__in=numbers, danger_since__isnull=False).exclude(danger="")
-    for voice in urgent_voices.select_related("thread").order_by("pk"):
-        advice = build_danger_advice(voice.danger, voice.place_path)
-        warning = _("%(number)s 已列为紧急。本系统不能代替报警，请立即告知：%(advice)s")
-        messages.warning(request, warning % {"number": voice.thread.number, "advice": advice.sentence})
+    for warning in list_danger_warnings(numbers):
+        messages.warning(request, warning)
 
 
 def _build_attention_buttons(request: Request, number: str) -> dict[str, Action]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date, datetime, timedelta
 from typing import NamedTuple
@@ -133,6 +134,18 @@ def build_danger_advice(kind: str, path: str) -> DangerAdvice:
     if duty_phone := _find_duty_phone(places):
         calls.append(Call(_("社区值班"), duty_phone))
     return DangerAdvice(advice.headline, advice.advice, tuple(calls))
+
+
+def list_danger_warnings(numbers: Sequence[str]) -> list[str]:
+    """Return a warning for staff about each of these reports that is urgent and that nobody has taken yet."""
+    urgent_voices = Voice.objects.filter(thread__number__in=numbers, danger_since__isnull=False).exclude(danger="")
+
+    warnings = []
+    for voice in urgent_voices.select_related("thread").order_by("pk"):
+        advice = build_danger_advice(voice.danger, voice.place_path)
+        warning = gettext("%(number)s 已列为紧急。本系统不能代替报警，请立即告知：%(advice)s")
+        warnings.append(warning % {"number": voice.thread.number, "advice": advice.sentence})
+    return warnings
 
 
 def find_current_danger_advice(voice: Voice, now: datetime) -> DangerAdvice | None:

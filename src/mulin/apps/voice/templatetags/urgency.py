@@ -22,3 +22,9 @@ def danger_advice(voice: Voice) -> DangerAdvice | None:
 def alarm_status(voice: Voice) -> str:
     """Return, for staff, who has been sent a message about an urgent report."""
     return emergency_phones.describe_alarm_status(voice, timezone.now())
+
+
+@register.filter
+def danger_warnings(numbers: list[str]) -> list[str]:
+    """Return the warnings about those of the reports with these numbers that are urgent and not taken yet."""
+    return emergency_phones.list_danger_warnings(numbers)

@@ -41,10 +41,12 @@ def _list_notes_with_reports(event: Event) -> list[tuple[Note, Thread | None]]:
 def _build_event_context(event: Event, viewer: Viewer) -> dict[str, Any]:
     details = queries.load_event_details(event)
     members = queries.list_event_members(event.group, event.day, viewer)
+    notes = _list_notes_with_reports(event)
     return {
         "event": event,
         "details": details,
-        "notes": _list_notes_with_reports(event),
+        "notes": notes,
+        "report_numbers": [report.number for _note, report in notes if report],
         "absentees": queries.list_absentees(event, details, members),
         "unnamed": event.headcount - len(details.attendees),
         "recorder": queries.get_recorder_name(event),
