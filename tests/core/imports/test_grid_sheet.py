@@ -231,3 +231,16 @@ def test_a_grid_column_after_the_owner_is_read_without_a_question(street):
 
     assert "第2网格" in preview.text
     assert "“网格”是否为" not in preview.text
+
+
+def test_the_preview_shows_deaths_as_a_state_and_blames_no_name_for_a_wrong_date(street):
+    import_list(street, "姓名,门牌\n甄一心,3-901\n")
+    rows = "甄一心,3-901,2025-03-01\n禹二喜,3-902,2099-03-01\n冉来顺,3-903,2024-05-06\n"
+    preview = preview_list(street, f"姓名,门牌,死亡日期\n{rows}")
+
+    preview = preview.submit(**preview.choose("导入，并登记为已迁出或去世"), do="check")
+
+    assert preview.main.xpath('.//td[@data-label="所在列"]/text()') == ["—"]
+    assert "禹二喜 → ?" not in preview.text
+    assert "状态 在住 已去世（2025-03-01）" in preview.text
+    assert "冉来顺 → 冉来顺 · 已去世（2024-05-06）" in preview.text

@@ -16,6 +16,7 @@ from mulin.core.imports.plan import ImportPlan, ImportRow
 from mulin.core.imports.quantities import get_quantity_fields
 from mulin.core.imports.questions import ImportDraft
 from mulin.core.imports.registry import IMPORT_TYPES, ImportType
+from mulin.core.imports.steps.states import ENDED
 from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
 from mulin.core.places import geometry, opening_hours
 from mulin.core.spreadsheet import SheetRow
@@ -189,6 +190,9 @@ def _build_parsed_cell_previews(
         # the identity number, the preview shows that date and not only its year.
         if field.code == "birth_year" and row.text("birth_date"):
             value = row.text("birth_date")
+        # Nor has a resident's departure or death, which is shown beside the name.
+        if field.code == "name" and ENDED in values:
+            value = f"{value or row.text('name')} · {values[ENDED]}"
 
         shown_value = _format_parsed_cell_value(row, field.code, text, value)
         yield CellReading(

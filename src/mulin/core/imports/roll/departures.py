@@ -9,7 +9,7 @@ from datetime import date
 from django.utils.translation import gettext as _
 
 from mulin.core import parsing
-from mulin.core.imports.plan import ImportRow, Wrong
+from mulin.core.imports.plan import ImportRow
 from mulin.core.imports.steps.state_words import DEAD, MISSING, MOVED, is_death_remark
 from mulin.core.imports.steps.states import ENDED, ENDED_HEADING, ENDED_ON, ENDED_WORDS, NO, YES
 from mulin.core.places.normalization import build_name_key
@@ -33,6 +33,13 @@ class Departure:
     day_unknown: bool
     died: bool
 
+    def describe(self) -> str:
+        """Return the state that the resident will have, with the day if the list states one."""
+        state = _("已去世") if self.died else _("已迁出或去世")
+        if self.day_unknown:
+            return state
+        return _("%(name)s（%(title)s）") % {"name": state, "title": self.day.isoformat()}
+
 
 def read_departure(row: ImportRow, *, today: date) -> Departure | None:
     """Read whether and when a row says that the resident left or died."""
@@ -48,7 +55,7 @@ def read_departure(row: ImportRow, *, today: date) -> Departure | None:
 
     if not _EARLIEST_DEPARTURE <= day <= today:
         quoted_text = row.text(ENDED_ON)[:_MAX_QUOTED_LENGTH]
-        raise Wrong("name", _("迁出或去世日期“%(text)s”有误，请核对。") % {"text": quoted_text})
+        raise Refusal(_("迁出或去世日期“%(text)s”有误，请核对。") % {"text": quoted_text})
 
     return Departure(day, day_unknown=False, died=died)
 

@@ -169,6 +169,8 @@ class _RowPlanner:
         self._require_told_from_namesakes(normalized, listed.name)
 
         departure = read_departure(row, today=self._today)
+        if departure:
+            row.values[ENDED] = departure.describe()  # for the preview
         if departure and departure.day_unknown:
             self._undated_count += 1
 

@@ -51,8 +51,7 @@ class ResidentUpdatePlanner:
             return "same"
 
         self._parser.require_edit_at(record.path)
-        door = self._parser.place_index.by_path[record.path].title
-        row.note_change(name, _("门牌"), door, _("已去世") if departure.died else _("已迁出或去世"))
+        row.note_change(name, _("状态"), _("在住"), departure.describe())
         self._changes.departures[record.pk] = departure
         return "changed"
 
