@@ -96,7 +96,7 @@ def register_backup_jobs() -> None:
         "files": _("附件数"),
         "missing": _("缺失附件数"),
         "bytes": _("字节"),
-        "milliseconds": _("毫秒"),
+        "milliseconds": _("用时（毫秒）"),
         "checked": _("已检查项"),
         "wrong": _("异常数"),
     }

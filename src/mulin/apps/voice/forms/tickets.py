@@ -27,7 +27,7 @@ class TicketForm(TokenForm):
     confidential = forms.BooleanField(
         label=_("来电人要求保密"),
         required=False,
-        help_text=_("不关联居民档案和门牌；姓名和电话仅在拨打时显示，单位看不到详细位置。"),
+        help_text=_("不关联居民档案；姓名和电话仅在拨打时显示。详细位置社区可见，单位看不到。"),
     )
 
     def clean(self) -> dict[str, Any]:
