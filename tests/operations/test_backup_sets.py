@@ -23,6 +23,7 @@ from django.utils import timezone
 
 from mulin.core.records.models import Chain, Entry, Sealed, SealKey
 from mulin.core.records.writing import write_to_register
+from mulin.engines.text.tokens import index_terms
 from mulin.operations.backup import creation, manifest, status
 from mulin.operations.backup.backup_folder import (
     BackupFolder,
@@ -88,6 +89,17 @@ def test_a_set_holds_neither_keys_nor_words_nor_sessions(town: Town, shelf: Back
     keys_content = gzip.decompress(backup.keys.read_bytes())
     assert secrets[0] not in keys_content
     assert json.loads(keys_content.splitlines()[-1])["end"]
+
+
+def test_a_set_holds_no_search_terms_from_which_words_could_be_rebuilt(town: Town, shelf: BackupFolder) -> None:
+    backup = creation.create_backup_set(shelf, RULE, now=timezone.now())
+    content = read_set_as_plain_bytes(backup)
+
+    # A text's last term is for one character, and so short that other bytes could spell it.
+    terms = [term for text in (SAID, SECOND) for term in index_terms(text).split()[:-1]]
+    assert len(terms) > 30
+    assert [term for term in terms if term.encode() in content] == []
+    assert [table for table in backup.manifest.counts if table.startswith(("records_findable", "records_found"))] == []
 
 
 def test_manifest_counts_what_was_there(town: Town, shelf: BackupFolder) -> None:

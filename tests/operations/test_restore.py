@@ -32,11 +32,14 @@ from mulin.core.records.models import *
 from mulin.core.people.models import Person
 from mulin.apps.voice.models import Voice
 from django.contrib.sessions.models import Session
-from mulin.core.records import checks
+from mulin.core.records import checks, search
 import json
+def find_reports(words):
+    return [voice.thread.number for voice in search.filter_by_search(Voice.objects.all(), "voice", words)]
 print(json.dumps({
     "findings": [str(one) for one in checks.run_integrity_checks()],
     "texts": sorted(row.text for row in Sealed.objects.all()),
+    "found": {words: find_reports(words) for words in ("楼道灯", "垃圾")},
     "keys": SealKey.objects.count(),
     "people": sorted(Person.objects.values_list("name", flat=True)),
     "files": Attachment.objects.count(),
@@ -117,6 +120,7 @@ def test_an_old_set_with_the_newest_keys_gives_back_only_what_was_not_erased(
         restored = json.loads(home.ask(LOOK))
         assert SAID in restored["texts"]
         assert SECOND not in restored["texts"]
+        assert restored["found"] == {"楼道灯": [town.first], "垃圾": []}
         assert restored["people"] == ["王桂芳"]
         assert restored["files"] == restored["sessions"] == 0
         assert not [path for path in (home.folder / "files").rglob("*") if path.is_file()]

@@ -26,6 +26,7 @@ from django.conf import settings
 
 from mulin import __version__
 from mulin.core import storage
+from mulin.core.records.search import index_schema
 from mulin.operating_system import replace_path, sync_to_disk
 from mulin.operations import server_reports
 from mulin.operations.backup import encryption, keys_file, manifest, recovery_key
@@ -74,10 +75,12 @@ def read_hash_chain_heads(snapshot: Snapshot) -> dict[str, list[object]]:
 
 
 def count_table_rows(snapshot: Snapshot, tables: Sequence[str]) -> dict[str, int]:
-    """Count the rows of each table except encryption keys and sessions, which a backup set does not restore."""
+    """Count the rows of each table except encryption keys, sessions and the search index, which a set leaves out."""
     counts = {}
     for table in sorted(tables):
-        if table not in {KEYS, SESSIONS}:
+        # SQLite keeps the full-text table in several tables whose names begin with its name.
+        is_search_index = table == index_schema.ROWS or table.startswith(index_schema.FTS_TABLE)
+        if table not in {KEYS, SESSIONS} and not is_search_index:
             rows = snapshot.rows(f'SELECT COUNT(*) FROM "{table}"')  # noqa: S608 - names from the database
             (count,) = next(iter(rows))
             counts[table] = int(count)

@@ -37,12 +37,11 @@ def reapply_erasures_after_restore(keys: KeysFile, *, now: datetime, wrong: list
     count = _erase_people(keys, now, wrong)
     count += _reapply_personal_text_erasures(keys, now)
     count += _erase_attachments(keys, now)
-    deleted_row_count = _delete_rows_erased_since_backup(keys, wrong)
-    count += deleted_row_count
+    count += _delete_rows_erased_since_backup(keys, wrong)
     count += _clear_fields_emptied_since_backup(keys)
-    if deleted_row_count:  # the index does not follow deleted rows by itself
-        search.rebuild_search_index()
 
+    # A set holds no search index, or an outdated one, and the index does not follow deleted rows by itself.
+    search.rebuild_search_index()
     vacuum.optimize_fts_tables()
     vacuum.checkpoint_database_wal()
     return count

@@ -1,7 +1,7 @@
 """Consistent snapshots of a live database: a copy on SQLite, an exported snapshot on PostgreSQL.
 
-Three tables never go into a set's data dump: sealed texts (stored encrypted), their keys (in the keys
-file) and sessions.
+Four things never go into a set's data dump: sealed texts (stored encrypted), their keys (in the keys
+file), sessions, and the search index, whose terms spell the texts (a restore rebuilds it).
 """
 
 from __future__ import annotations
@@ -26,7 +26,8 @@ from mulin.operations.moving import schemas
 SEALED = "records_sealed"
 KEYS = "records_sealkey"
 SESSIONS = "django_session"
-EXCLUDED_TABLES = (SEALED, KEYS, SESSIONS)
+SEARCH_INDEX = "records_findable"
+EXCLUDED_TABLES = (SEALED, KEYS, SESSIONS, SEARCH_INDEX)
 VERSIONS = Path("/usr/lib/postgresql")  # Debian keeps a folder for each version there
 
 
@@ -80,11 +81,17 @@ class SqliteSnapshot:
 
     def data(self) -> Iterator[bytes]:
         """Yield the gzipped database copy, after securely deleting the excluded tables' rows."""
+        from mulin.core.records.search import index_schema  # it loads models, so Django must be set up first
+
         tables = set(self.tables())
         self.connection.execute("PRAGMA journal_mode = OFF")
         # Without this, deleted texts and keys would stay readable in the file's free pages.
         self.connection.execute("PRAGMA secure_delete = ON")
         self.connection.execute("PRAGMA foreign_keys = OFF")
+
+        # The full-text table keeps the terms of deleted rows, so it is dropped. `migrate` creates it again.
+        for statement in index_schema.REMOVAL:
+            self.connection.execute(statement)
         for table in EXCLUDED_TABLES:
             if table in tables:
                 self.connection.execute(f"DELETE FROM {table}")  # noqa: S608 - own names
