@@ -13,6 +13,8 @@ import psycopg
 import pytest
 
 from tests import schema_dump
+from tests.operations.test_move import build_move_script
+from tests.project.homes import Home
 
 pytestmark = pytest.mark.once  # they bring their own PostgreSQL
 
@@ -72,6 +74,23 @@ def test_the_application_writes_rows_and_can_do_nothing_else(two_roles: tuple[st
         ):
             with pytest.raises(psycopg.errors.InsufficientPrivilege):
                 connection.execute(statement)
+
+
+@pytest.mark.django_db  # for the cached tables of the SQLite target
+def test_a_move_needs_no_change_to_the_settings_of_two_roles(two_roles: tuple[str, str], tmp_path: Path) -> None:
+    owner, app = two_roles
+    source = Home(tmp_path / "source", app, extra={"MULIN_MIGRATE_URL": owner})
+    schema_dump.create_home_tables(source.folder, owner)
+    source.succeeds("migrate")
+    source.succeeds("steward", "周敏", "--street", "百果街道", "--code", "BG")
+    target = Home(tmp_path / "target")
+
+    # `Home.script` would set Django up before the command has chosen its role.
+    command = [sys.executable, "-c", build_move_script(f"sqlite:///{target.folder}/mulin.sqlite3")]
+    move_run = subprocess.run(command, env=source.env(), capture_output=True, text=True, check=False)
+
+    assert move_run.returncode == 0, move_run.stderr
+    assert target.ask("from mulin.core.records.models import Entry; print(Entry.objects.count())") == "4"
 
 
 def test_the_owners_url_alone_is_a_mistake(tmp_path: Path) -> None:

@@ -79,6 +79,10 @@ def main(argv: Sequence[str] | None = None) -> int:
     try:
         if args.command not in {"bench", "demo", "init", "start"}:  # these read no settings file, or their own way
             args.settings_path = settings_file.load_settings_file()
+        if args.command == "move":
+            # A move locks the append-only tables, which the application's role may not do. The role must be chosen
+            # before the check of the database loads Django's settings.
+            migrating.switch_to_owner_role()
         only_makes_key = bool(getattr(args, "new_key", None))  # `mulin backup --new-key`
         if args.command in COMMANDS_NEEDING_DATABASE and not only_makes_key:
             _require_compatible_database()

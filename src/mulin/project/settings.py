@@ -15,7 +15,7 @@ MULIN_FILMS       the folder from which the proxy serves /films/; empty (default
 MULIN_S3_*        an S3-compatible store for the files, in place of MULIN_HOME/files; see docs/storage.md
 MULIN_NIGHT_MINUTE  minutes after their hours at which nightly jobs begin; default: another for each street
 MULIN_DISTRICT    1 for a district's installation, which reads its streets; see docs/district.md
-MULIN_MIGRATE_URL the same database for the role that owns the tables; only `migrate` and `restore` use it
+MULIN_MIGRATE_URL the same database for the role that owns the tables; only `migrate`, `restore` and `move` use it
 DATABASE_URL      postgresql://user:password@host:port/name?schema=...&sslmode=...; default SQLite in MULIN_HOME
 """
 
