@@ -63,6 +63,14 @@ def test_drafted_minutes_have_the_customary_form(story: Story) -> None:
     assert "".join(rewritten_text.split()) == "".join(text.split()), "what is read is what was written"
 
 
+@pytest.mark.parametrize(("title", "heading"), [("车棚议事会", "车棚议事会纪要"), ("车棚选址", "车棚选址会议纪要")])
+def test_title_of_drafted_minutes_says_meeting_once(story: Story, title: str, heading: str) -> None:
+    Meeting.objects.filter(thread__number=story.council).update(title=title)
+    record = load_meeting_record(Meeting.objects.get(thread__number=story.council))
+
+    assert draft_minutes(record, now=timezone.now()).splitlines()[0] == heading
+
+
 def test_minutes_that_two_corrected_show_the_differences_and_count_once(story: Story, keeper: Client) -> None:
     """A `Page` keeps its form as it was opened. `send` posts the form; `submit` also asserts that it is accepted."""
     address = f"/desk/meetings/{story.council}/"

@@ -245,7 +245,7 @@ def _find_next_resolution_step(
 def _build_resolution_context(page: ResolutionPage, turn: MeetingNextStep | None) -> dict[str, Any]:
     resolution = page.resolution
     today = timezone.localdate()
-    step_names = (_("通过"), _("公示"), _("办理"), pgettext("history", "办结"), _("评议"))
+    step_names = (pgettext("history", "通过"), _("公示"), _("办理"), pgettext("history", "办结"), _("评议"))
     return {
         "page": page,
         "turn": turn,

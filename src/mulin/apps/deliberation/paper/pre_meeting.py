@@ -51,7 +51,7 @@ def describe_speaking_rules(procedure: Procedure | None) -> str:
         sentences.append(
             _("每人每次发言 %(minutes)s 分钟，未发言者优先。") % {"minutes": format_speaking_time(procedure)}
         )
-    return "".join([*sentences, _("如您不能到会，可拨打值班电话，我们代为转达意见。")])
+    return "".join([*sentences, _("如您不能到会，可事先告诉社区，我们代为转达意见。")])
 
 
 def _describe_agenda_item_purpose(item: AgendaItemState) -> str:

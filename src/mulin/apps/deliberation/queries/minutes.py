@@ -157,6 +157,8 @@ def _compose_minutes_text(record: MeetingRecord, now: datetime) -> str:
     if ratings := list_rating_sentences(record.meeting):
         sections.append(MinutesSection(f"{format_chinese_numeral(len(sections) + 1)}、评议情况", ratings))
 
-    title = _("%(title)s会议纪要") % {"title": record.meeting.title}
+    is_named_as_meeting = record.meeting.title.endswith(("会", "会议"))
+    title_pattern = _("%(title)s纪要") if is_named_as_meeting else _("%(title)s会议纪要")
+    title = title_pattern % {"title": record.meeting.title}
     header_lines = tuple(_list_minutes_header_lines(record, page))
     return format_minutes_text(ParsedMinutes(title, header_lines, sections))

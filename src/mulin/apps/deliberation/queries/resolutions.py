@@ -9,6 +9,7 @@ from typing import NamedTuple
 
 from django.db.models import F, Q, QuerySet, Sum
 from django.utils.translation import gettext as _
+from django.utils.translation import pgettext
 
 from mulin.apps.deliberation.entry_text import describe_deliberation_entry
 from mulin.apps.deliberation.models import Duty, Resolution, ResolutionObjection, ResolvedMatter
@@ -98,7 +99,10 @@ def list_resolution_steps(resolution: Resolution, *, undone: bool = False) -> li
 
     passed_note = _format_optional_day(resolution.passed_at)
     if resolution.state == State.REVOKED:
-        return [ResolutionStep(_("通过"), passed_note, "done"), ResolutionStep(_("已撤销"), "", "now")]
+        return [
+            ResolutionStep(pgettext("history", "通过"), passed_note, "done"),
+            ResolutionStep(_("已撤销"), "", "now"),
+        ]
 
     if resolution.state == State.POSTED:
         last_posting_day = format_short_date(resolution.posted_until) if resolution.posted_until else ""
@@ -107,7 +111,7 @@ def list_resolution_steps(resolution: Resolution, *, undone: bool = False) -> li
         posting_note = _format_optional_day(resolution.posted_at)
 
     labels_and_notes = [
-        (_("通过"), passed_note),
+        (pgettext("history", "通过"), passed_note),
         (_("张贴公示"), posting_note),
         (_("生效办理"), _format_optional_day(resolution.in_force_at)),
         (delivery_label, ""),

@@ -40,7 +40,7 @@
   grid(
     columns: if it.qr == none { (1fr, auto) } else { (1fr, auto, 20mm) }, column-gutter: 8mm,
     align: (left + bottom, right + bottom, right + top),
-    title((20pt, 18pt, 16pt, 14pt), lines: 2, it.title),
+    title((20pt, 18pt, 16pt, 14pt), lines: 2, balanced: true, it.title),
     block(width: 62mm, align(right, {
       set text(fill: soft, cjk-latin-spacing: none)
       set block(spacing: 1.4mm)
