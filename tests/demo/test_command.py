@@ -126,5 +126,5 @@ def test_database_with_other_data_is_left_alone() -> None:
     assert command._describe_database_problem(demo_info=None, rebuild=False, sqlite=True) == ""
 
     Place.objects.create(kind="street", code="XX", path="XX/", name="真的街道", name_key="真的街道")
-    assert "holds something else" in command._describe_database_problem(demo_info=None, rebuild=False, sqlite=True)
-    assert "holds something else" in command._describe_database_problem(demo_info=None, rebuild=True, sqlite=True)
+    assert "contains other data" in command._describe_database_problem(demo_info=None, rebuild=False, sqlite=True)
+    assert "contains other data" in command._describe_database_problem(demo_info=None, rebuild=True, sqlite=True)

@@ -331,7 +331,7 @@ def test_a_file_name_that_leads_out_of_the_set_is_refused(made: creation.BackupR
     ]
     parts.append({"name": "files.jsonl", "size": len(content), "sha256": hashlib.sha256(content).hexdigest()})
     write_manifest(made.folder, parts=parts)
-    with pytest.raises(Unusable, match="leads out") as error:
+    with pytest.raises(Unusable, match="invalid file name") as error:
         open_backup(made.folder, tmp_path)
 
     assert_bilingual(error)

@@ -205,7 +205,7 @@ def test_a_backup_comes_back_into_an_unused_prefix_without_what_was_erased_since
         home.extra = store  # further environment variables of its commands
         refused_run = home.run(*arguments)
         assert refused_run.returncode == 2
-        assert "name a new MULIN_S3_PREFIX" in refused_run.stderr
+        assert "Set a different MULIN_S3_PREFIX" in refused_run.stderr
 
         home.extra = store | {"MULIN_S3_PREFIX": "again"}
         home.succeeds(*arguments)
@@ -235,9 +235,9 @@ def test_files_move_into_the_store_and_back_and_erased_ones_stay_away(store: dic
         kept_photo = attachments.create_attachment(
             town.photo.thread, build_jpeg("navy"), role="photo", now=timezone.now()
         )
-        with pytest.raises(NotMoved, match="No object store is set"):
+        with pytest.raises(NotMoved, match="No object store is configured"):
             move_files(into_store=True)
-    assert "names files that are not in" in peer_checks.check_storage_matches_database()
+    assert "refers to files that are not in" in peer_checks.check_storage_matches_database()
 
     first_move_count = move_files(into_store=True)
     assert first_move_count == 2
@@ -263,9 +263,9 @@ def test_the_prefix_of_another_street_is_refused(town: Town) -> None:
     # An installation claims its prefix by writing its own id into the file `OWNER`.
     other_installations_id = b"0" * 64
     storage.save_file(peer_checks.OWNER, other_installations_id)
-    assert "files of another street" in peer_checks.check_storage_matches_database()
+    assert "another sub-district's files" in peer_checks.check_storage_matches_database()
 
-    with pytest.raises(NotMoved, match="files of another street"):
+    with pytest.raises(NotMoved, match="another sub-district's files"):
         move_files(into_store=True)
 
 

@@ -46,9 +46,9 @@ def own_connection(transactional_db: None) -> Iterator[None]:
     [
         ({"MULIN_S3_BUCKET": ""}, "also needs MULIN_S3_BUCKET"),
         ({"MULIN_S3_BUKET": "mulin"}, "Unknown setting MULIN_S3_BUKET"),
-        ({"MULIN_S3_ENDPOINT": "store.example.cn"}, "MULIN_S3_ENDPOINT cannot be used"),
-        ({"MULIN_S3_PREFIX": "../other"}, "MULIN_S3_PREFIX cannot be used"),
-        ({"MULIN_S3_SECRET_KEY": "ａｂ"}, "MULIN_S3_SECRET_KEY holds a space"),
+        ({"MULIN_S3_ENDPOINT": "store.example.cn"}, "MULIN_S3_ENDPOINT is not valid"),
+        ({"MULIN_S3_PREFIX": "../other"}, "MULIN_S3_PREFIX is not valid"),
+        ({"MULIN_S3_SECRET_KEY": "ａｂ"}, "MULIN_S3_SECRET_KEY contains a space"),
     ],
 )
 def test_a_wrong_setting_of_the_store_is_named(change: dict[str, str], named: str) -> None:
@@ -107,7 +107,7 @@ def test_a_second_server_needs_the_folder_and_the_key_of_the_first(settings: Any
 
     settings.SECRET_KEY = "another"
     complaint = join_as_another_server()
-    assert "another MULIN_SECRET_KEY" in complaint
+    assert "a different MULIN_SECRET_KEY" in complaint
 
     settings.SECRET_KEY = key
     settings.MEDIA_ROOT = tmp_path / "own"

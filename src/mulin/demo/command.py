@@ -33,7 +33,7 @@ class ProgressLines:
 def run_demo_command(args: argparse.Namespace) -> int:
     """Build the demo if needed, then serve it; return the exit status."""
     if os.environ.setdefault("MULIN_MODE", "demo") != "demo":
-        return _print_error("mulin demo 只在演示模式运行。 MULIN_MODE is not demo.")
+        return _print_error("mulin demo 只在演示模式运行。 mulin demo runs only when MULIN_MODE is demo.")
 
     prepare()
     # Imported here because Django can only be set up after MULIN_MODE is set.
@@ -53,7 +53,7 @@ def run_demo_command(args: argparse.Namespace) -> int:
         try:
             _build_demo_and_print_summary(args)
         except build.DemoIsWrong as error:
-            return _print_error(f"演示数据未通过核对。 The demo does not verify.\n{error}")
+            return _print_error(f"演示数据未通过核对。 The demo data failed verification.\n{error}")
 
     if args.newspapers:
         print_line(newspaper_issues.print_year_of_issues(f"http://127.0.0.1:{args.port}"))
@@ -78,9 +78,9 @@ def _describe_database_problem(demo_info: DemoInfo | None, *, rebuild: bool, sql
     if demo_info is None:
         if build.is_database_empty():
             return ""
-        return "数据库中已有其他数据，未作改动。 The database holds something else; the demo leaves it alone."
+        return "数据库中已有其他数据，未作改动。 The database already contains other data. Nothing was changed."
     if rebuild:
-        return "" if sqlite else "请先清空这个数据库，再用 --fresh。 Empty the database first."
+        return "" if sqlite else "请先清空这个数据库，再用 --fresh。 Empty the database before you use --fresh."
     return check_unknown_migrations()
 
 
@@ -95,7 +95,7 @@ def _migrate_old_demo() -> None:
     from mulin.operations.serving.preflight import count_pending_migrations
 
     if count_pending_migrations():
-        print_line("正在升级旧版本生成的演示数据。 Upgrading the demo of an earlier version.")
+        print_line("正在升级旧版本生成的演示数据。 Upgrading demo data from an earlier version.")
         call_command("migrate", verbosity=0, interactive=False)
 
 
@@ -149,13 +149,13 @@ def _describe_existing_demo(demo_info: DemoInfo, args: argparse.Namespace) -> st
 
     line = f"演示数据生成于 {demo_info.today}。 Built on {demo_info.today}."
     if demo_info.today < to_local_date(compute_demo_end_time(timezone.now())):
-        line += "\n更新到今天：mulin demo --fresh builds the year up to today."
+        line += "\n更新到今天：mulin demo --fresh brings the demo up to date."
 
     requested_options = (args.seed, args.residents)
     default_options = (SEED, RESIDENTS)
     built_options = (demo_info.seed, demo_info.residents)
     if requested_options not in {default_options, built_options}:
-        line += "\n--seed 和 --residents 仅在重新生成时有效。 --seed and --residents need --fresh."
+        line += "\n--seed 和 --residents 仅在重新生成时有效。 --seed and --residents apply only with --fresh."
     return line
 
 

@@ -48,8 +48,8 @@ def print_quarterly_issues(site: str, quarters: int) -> bool:
 def print_year_of_issues(site: str) -> str:
     """Print all four quarterly issues and return a message saying where to read them."""
     if not print_quarterly_issues(site, QUARTERS):
-        return "还没有可以登的事。 There is nothing to tell yet."
-    return f"印好了四期{DEFAULT_NAME}： {site}/newspaper/  Four issues are printed."
+        return "还没有可以登的事。 There is nothing to report yet."
+    return f"印好了四期{DEFAULT_NAME}： {site}/newspaper/  Four issues have been printed."
 
 
 def enqueue_latest_issue(port: int) -> None:

@@ -14,20 +14,26 @@ RETRY_SECONDS = 2  # seconds between two tries of `add --wait`
 
 
 def add_district_parser(commands: Any) -> None:
-    district_parser = commands.add_parser("district", help="a district's view over streets")
+    district_parser = commands.add_parser("district", help="connect sub-districts to a district overview")
     steps = district_parser.add_subparsers(dest="what", required=True)
 
-    token_parser = steps.add_parser("token", help="on a street: print a new key for the district")
-    token_parser.add_argument("--name", default="区级汇总", help="whose key it is")
+    token_parser = steps.add_parser("token", help="on a sub-district server: print a new key for the district")
+    token_parser.add_argument("--name", default="区级汇总", help="name of the key's holder")
     token_parser.set_defaults(run=run_district_command, step=_issue_district_api_key)
 
-    revoke_parser = steps.add_parser("revoke", help="on a street: revoke every district key")
+    revoke_parser = steps.add_parser("revoke", help="on a sub-district server: revoke all district keys")
     revoke_parser.set_defaults(run=run_district_command, step=_revoke_district_api_keys)
 
-    add_parser = steps.add_parser("add", help="on the district: add a street; its key is read from standard input")
+    add_parser = steps.add_parser(
+        "add", help="on the district server: add a sub-district, reading its key from standard input"
+    )
     add_parser.add_argument("address", metavar="URL")
     add_parser.add_argument(
-        "--wait", type=int, default=0, metavar="SECONDS", help="keep trying while the street starts"
+        "--wait",
+        type=int,
+        default=0,
+        metavar="SECONDS",
+        help="how long to keep trying while the sub-district server starts",
     )
     add_parser.set_defaults(run=run_district_command, step=_connect_street_with_retry)
 

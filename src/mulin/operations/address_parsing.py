@@ -80,7 +80,7 @@ def _normalize_host(typed: str) -> str:
     _credentials, _at, address = typed.rpartition("@")
     raise ImproperlyConfigured(
         f"MULIN_HOSTS 里的“{address}”不是有效网址，格式如 mulin.example.cn。\n"
-        "This MULIN_HOSTS entry is not an address; write it like mulin.example.cn."
+        "This MULIN_HOSTS entry is not a valid address. Use the form mulin.example.cn."
     )
 
 
@@ -106,7 +106,7 @@ def parse_database_url(url: str) -> DatabaseAddress:
     raise ImproperlyConfigured(
         "DATABASE_URL 格式有误，应为： postgresql://user:…@host:port/name ；“…”是密码，"
         "里面的 # / ? 要写成 %23 %2F %3F。\n"
-        "DATABASE_URL cannot be read; write it like the line above, with special characters of the password encoded."
+        "DATABASE_URL is not valid. Use the form above, and percent-encode special characters in the password."
     )
 
 

@@ -17,25 +17,27 @@ from mulin.operations.backup.refusals import ERRNO_MESSAGES, Unusable
 from mulin.operations.django_setup import NotReady
 
 UNREACHABLE = """无法连接数据库。请检查 DATABASE_URL 及数据库服务是否在运行。
-The database does not answer. Look at DATABASE_URL and whether the server is running."""
+Cannot connect to the database. Check DATABASE_URL and make sure that the database server is running."""
 DISK_FULL = """磁盘已满或无法写入，请清理空间。
-The disk is full or cannot be written. Make room."""
+The disk is full or not writable. Free up some space."""
 DATABASE_BUSY = """数据库繁忙，或连接数已用尽。
-The database is busy or has no connection left."""
+The database is busy or has run out of connections."""
 STORE_UNREACHABLE = """无法连接对象存储。请检查存储服务是否在运行，并核对 MULIN_S3_ENDPOINT 和 MULIN_S3_CA_FILE。
-The object store does not answer. Look at MULIN_S3_ENDPOINT, whether it is running, and MULIN_S3_CA_FILE."""
+Cannot connect to the object store. Make sure that it is running, and check MULIN_S3_ENDPOINT and MULIN_S3_CA_FILE."""
 STORE_REJECTS = """对象存储拒绝了该存储桶或密钥（{said}）。请先创建存储桶，再核对 MULIN_S3_* 各项。
-The object store rejects the bucket or the keys. Create the bucket; check MULIN_S3_BUCKET, the keys and the region."""
+The object store rejected the bucket or the keys.
+Create the bucket, then check MULIN_S3_BUCKET, the keys and the region."""
 # These can end without a change of settings, so the service waits.
 TRANSIENT_ERRORS = (UNREACHABLE, DISK_FULL, DATABASE_BUSY, STORE_UNREACHABLE)
 REJECTED = """数据库账号、密码或库名不正确。请检查 DATABASE_URL（及 MULIN_MIGRATE_URL）。
-The database rejects the role, the password or the name. Correct DATABASE_URL, and MULIN_MIGRATE_URL if it is set."""
+The database role, password or name is incorrect. Check DATABASE_URL, and MULIN_MIGRATE_URL if it is set."""
 FORBIDDEN = """数据库账号权限不足。请在 MULIN_MIGRATE_URL 中填写数据库所有者，再运行 mulin migrate。
-The database role lacks a right. Name the database's owner in MULIN_MIGRATE_URL, then run `mulin migrate`."""
+The database role has insufficient privileges.
+Specify the database owner in MULIN_MIGRATE_URL, then run `mulin migrate`."""
 DAMAGED = """数据库文件已损坏。请保留该文件，用 mulin restore 把备份恢复到新的文件夹。
-The database file is damaged. Leave it as it is, and bring a backup into a new folder with `mulin restore`."""
+The database file is damaged. Keep the file, and restore a backup into a new folder with `mulin restore`."""
 CANNOT_OPEN = """数据库文件无法打开或为只读。请将 MULIN_HOME 及其中的文件授权给运行睦邻的账号。
-The database file cannot be opened or written. Give MULIN_HOME and its files to the user who runs Mulin."""
+The database file cannot be opened or is read-only. Give the user who runs Mulin access to MULIN_HOME and its files."""
 
 NO_PRIVILEGE = "42501"
 MESSAGES_BY_CODE = {  # names of SQLite's errors, and PostgreSQL's SQLSTATE
@@ -95,7 +97,7 @@ def explain_known_error(fault: Exception) -> str:
         return DISK_FULL
     if isinstance(fault, OSError) and fault.filename:
         cause = ERRNO_MESSAGES.get(fault.errno or 0, fault.strerror)
-        return f"无法使用 {fault.filename}：{cause}。 Cannot use it: {fault.strerror}."
+        return f"无法使用 {fault.filename}：{cause}。 Cannot use this path: {fault.strerror}."
     return ""
 
 
@@ -109,7 +111,7 @@ def describe_unexpected_error(fault: Exception) -> str:
     location = f"{type(fault).__name__}, {file_name}:{last_own_frame.lineno}"
     return (
         f"发生意外错误（{location}），命令未完成。请运行 mulin check，并将此信息告知运维人员。\n"
-        "The command stopped on an unexpected error. Run `mulin check`; MULIN_TRACEBACK=1 shows the details."
+        "An unexpected error stopped the command. Run `mulin check`, or set MULIN_TRACEBACK=1 to see the details."
     )
 
 

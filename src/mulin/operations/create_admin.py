@@ -19,14 +19,19 @@ ROLE = "steward"
 
 
 def add_create_admin_parser(commands: Any) -> None:
-    parser: argparse.ArgumentParser = commands.add_parser("steward", help="a one-time first password for a steward")
-    parser.add_argument("name", help="her name, as colleagues see it")
-    parser.add_argument("--login", default=LOGIN, metavar="LOGIN", help=f"her login name, without it: {LOGIN}")
+    parser: argparse.ArgumentParser = commands.add_parser(
+        "steward", help="issue a one-time password for an administrator"
+    )
+    parser.add_argument("name", help="the administrator's name, as shown to colleagues")
+    parser.add_argument("--login", default=LOGIN, metavar="LOGIN", help=f"login name (default: {LOGIN})")
     parser.add_argument(
-        "--street", default="", metavar="NAME", help="name of the sub-district, on an empty installation"
+        "--street", default="", metavar="NAME", help="name of the sub-district (empty installations only)"
     )
     parser.add_argument(
-        "--code", default="", metavar="CODE", help="its code of 2 to 8 capital letters, on an empty one"
+        "--code",
+        default="",
+        metavar="CODE",
+        help="sub-district code, 2 to 8 capital letters (empty installations only)",
     )
     parser.set_defaults(run=run_create_admin_command)
 
@@ -55,7 +60,8 @@ def run_create_admin_command(args: argparse.Namespace) -> int:
     sys.stdout.write(
         f"登录名 login     {login}\n初始密码 first password  {password}\n"
         f"请在七天内打开 {origin}/in/staff/ ，修改密码并设置两步验证。该密码仅显示一次。\n"
-        "Open it within seven days, choose a password of your own, then set up two-step verification. Shown once.\n"
+        "Sign in at this address within seven days, choose your own password, then set up two-step verification. "
+        "This password is shown only once.\n"
     )
     return 0
 

@@ -45,7 +45,7 @@ def prepare() -> None:
     except OSError as error:
         raise NotReady(
             f"数据文件夹无法使用（{error.strerror}）：{error.filename}。请改 MULIN_HOME，或将其授权给运行睦邻的账号。\n"
-            "The home folder cannot be used. Change MULIN_HOME, or give the folder to the user who runs this."
+            "The data folder cannot be used. Change MULIN_HOME, or give the user who runs Mulin access to it."
         ) from error
 
 

@@ -23,8 +23,8 @@ FORMS = ("news", "date", "moved", "cancelled", "answer", "due", "alarm")
 def add_send_test_parser(commands: Any) -> None:
     parser: argparse.ArgumentParser = commands.add_parser("send-test", help="send a test message through a gateway")
     parser.add_argument("to", help=f"a mobile number, an e-mail address, a WeChat openid, or {ROBOT}")
-    parser.add_argument("--way", choices=CHANNELS, help="without it, as the address suggests")
-    parser.add_argument("--form", choices=FORMS, default="news", help="the kind of event whose template is tried")
+    parser.add_argument("--way", choices=CHANNELS, help="channel to use (default: inferred from the recipient)")
+    parser.add_argument("--form", choices=FORMS, default="news", help="message template to test")
     parser.set_defaults(run=run_send_test_command)
 
 
@@ -63,7 +63,7 @@ def _send_test_to_robot() -> int:
         sys.stderr.write(f"发送失败：{error}\nNot sent. See docs/gateways.md.\n")
         return 1
 
-    sys.stdout.write("已发送到群，请确认是否收到。 Sent to the group; see whether it arrives.\n")
+    sys.stdout.write("已发送到群，请确认是否收到。 Sent to the group. Check that it arrives.\n")
     return 0
 
 
@@ -104,7 +104,12 @@ def run_send_test_command(args: argparse.Namespace) -> int:
         return 1
 
     backend_name = backends.get_backend_setting(channel)
-    sys.stdout.write(f"已提交给 {setting}={backend_name}，请确认是否收到。 Handed over; see whether it arrives.\n")
+    sys.stdout.write(
+        f"已提交给 {setting}={backend_name}，请确认是否收到。 Submitted to the gateway. Check that it arrives.\n"
+    )
     if not message.whole:
-        sys.stdout.write("模板无法容纳消息内容，仍需社工电话通知。 The template cannot carry the content.\n")
+        sys.stdout.write(
+            "模板无法容纳消息内容，仍需社工电话通知。 "
+            "The message does not fit the template, so a worker will still need to phone.\n"
+        )
     return 0

@@ -28,7 +28,7 @@ def run_migrate_command(args: argparse.Namespace) -> int:
     app_url = os.environ.get("DATABASE_URL", "")
     owner_url = os.environ.get(OWNER_URL, "")
     if owner_url and not app_url:
-        sys.stderr.write(f"{OWNER_URL} 须与 DATABASE_URL 同时设置。 {OWNER_URL} also needs DATABASE_URL.\n")
+        sys.stderr.write(f"{OWNER_URL} 须与 DATABASE_URL 同时设置。 {OWNER_URL} requires DATABASE_URL to be set too.\n")
         return 2
     if owner_url:
         os.environ["DATABASE_URL"] = owner_url

@@ -9,7 +9,7 @@ from mulin.operations.django_setup import prepare
 
 
 def add_reindex_parser(commands: Any) -> None:
-    parser = commands.add_parser("reindex", help="build the search index anew")
+    parser = commands.add_parser("reindex", help="rebuild the search index")
     parser.set_defaults(run=run_reindex_command)
 
 

@@ -42,7 +42,7 @@ def build_storage_settings(environ: Mapping[str, str]) -> dict[str, Any]:
     if unknown_names := ", ".join(sorted(set(given_values) - set(S3_VARIABLES))):
         _raise_config_error(
             f"设置项 {unknown_names} 不存在。",
-            f"Unknown setting {unknown_names}. There are: {', '.join(S3_VARIABLES)}.",
+            f"Unknown setting {unknown_names}. Valid settings are: {', '.join(S3_VARIABLES)}.",
         )
 
     if missing_names := ", ".join(name for name in REQUIRED if name not in given_values):
@@ -56,7 +56,7 @@ def build_storage_settings(environ: Mapping[str, str]) -> dict[str, Any]:
     if not (find_spec("storages") and find_spec("boto3")):
         _raise_config_error(
             "已配置对象存储，但未安装所需的库。请运行：pip install 'mulin[s3]'",
-            "An object store is set, but its libraries are missing. Run: pip install 'mulin[s3]'",
+            "An object store is configured, but its libraries are missing. Run: pip install 'mulin[s3]'",
         )
 
     return {
@@ -85,16 +85,18 @@ def _validate_s3_values(values: Mapping[str, str]) -> None:
 
     if invalid_settings:
         name, example = invalid_settings[0]
-        _raise_config_error(f"{name} 格式有误，应如 {example}。", f"{name} cannot be used; write it like {example}.")
+        _raise_config_error(f"{name} 格式有误，应如 {example}。", f"{name} is not valid. Use the form {example}.")
 
     for name in ("MULIN_S3_ACCESS_KEY", "MULIN_S3_SECRET_KEY"):
         if not re.fullmatch(r"[!-~]+", values[name]):  # printable ASCII without spaces
             _raise_config_error(
-                f"{name} 中含有空格或全角字符，请重新填写。", f"{name} holds a space or a non-ASCII character."
+                f"{name} 中含有空格或全角字符，请重新填写。", f"{name} contains a space or a non-ASCII character."
             )
 
     if values["MULIN_S3_CA_FILE"] and not Path(values["MULIN_S3_CA_FILE"]).is_file():
-        _raise_config_error("MULIN_S3_CA_FILE 指定的文件不存在。", "MULIN_S3_CA_FILE names no file.")
+        _raise_config_error(
+            "MULIN_S3_CA_FILE 指定的文件不存在。", "The file specified in MULIN_S3_CA_FILE does not exist."
+        )
 
 
 def _is_valid_endpoint(text: str) -> bool:

@@ -57,7 +57,7 @@ def run_register_verification(code: str = "") -> int:
             print(f"✓ {day.date} 的校验码 {day.code} 核验通过")  # noqa: T201
 
     summary = (
-        f"✗ {problem_count} 处异常 · {problem_count} findings" if problem_count else "✓ 未发现问题 · nothing wrong"
+        f"✗ {problem_count} 处异常 · {problem_count} findings" if problem_count else "✓ 未发现问题 · no problems found"
     )
     print(summary)  # noqa: T201
     return 1 if problem_count else 0

@@ -57,8 +57,10 @@ def parser() -> argparse.ArgumentParser:
     checking.add_check_parser(commands)
     gateway_check.add_send_test_parser(commands)
 
-    verify_parser = commands.add_parser("verify", help="compute the whole register again")
-    verify_parser.add_argument("--head", default="", metavar="CODE", help="a day's code as printed on paper")
+    verify_parser = commands.add_parser("verify", help="verify the entire register")
+    verify_parser.add_argument(
+        "--head", default="", metavar="CODE", help="a printed daily code to check against the register"
+    )
     verify_parser.set_defaults(run=_run_verify_command)
 
     reindexing.add_reindex_parser(commands)

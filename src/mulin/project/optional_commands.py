@@ -9,14 +9,16 @@ from typing import Any
 
 def add_demo_parser(commands: Any) -> None:
     """Add the `demo` subcommand to the argument parser."""
-    parser = commands.add_parser("demo", help="an invented sub-district to walk about in")
-    parser.add_argument("--port", type=int, default=8000, help="the next free one is taken when it is in use")
+    parser = commands.add_parser("demo", help="run a demo with a fictional sub-district")
+    parser.add_argument(
+        "--port", type=int, default=8000, help="port to listen on; if it is in use, the next free one is used"
+    )
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--residents", type=int, default=5000, metavar="N")
-    parser.add_argument("--fresh", action="store_true", help="build it anew, up to today")
-    parser.add_argument("--no-serve", action="store_true", help="only build")
+    parser.add_argument("--fresh", action="store_true", help="rebuild the demo data up to today")
+    parser.add_argument("--no-serve", action="store_true", help="build the demo without starting the server")
     parser.add_argument(
-        "--newspapers", action="store_true", help="print four issues of its newspaper at once, one a quarter"
+        "--newspapers", action="store_true", help="print four issues of the demo's newspaper, one for each quarter"
     )
     parser.set_defaults(run=_run_demo)
 
@@ -29,15 +31,24 @@ def _run_demo(args: argparse.Namespace) -> int:
 
 def add_bench_parser(commands: Any) -> None:
     """Add the `bench` subcommand to the argument parser."""
-    parser = commands.add_parser("bench", help="measure, beside peers")
+    parser = commands.add_parser("bench", help="run benchmarks and compare with similar software")
     parser.add_argument("name", nargs="?", default="")
     parser.add_argument("--list", action="store_true")
     parser.add_argument("--all", action="store_true")
-    parser.add_argument("--quick", action="store_true", help="within 50 s, for a look")
-    parser.add_argument("--million", action="store_true", help="voice: twenty years of a city district too")
+    parser.add_argument("--quick", action="store_true", help="do a quick run of up to 50 seconds")
+    parser.add_argument(
+        "--million",
+        action="store_true",
+        help="for the voice benchmark: also test twenty years of a city district's data",
+    )
     parser.add_argument("--database", choices=["sqlite", "postgresql"], default="sqlite")
-    parser.add_argument("--json", type=Path, metavar="FILE", help="the figures; with --all a list of them")
-    parser.add_argument("--markdown", type=Path, metavar="FILE", help="write them into the page docs/benchmarks.md")
+    parser.add_argument("--json", type=Path, metavar="FILE", help="write the results as JSON (a list, with --all)")
+    parser.add_argument(
+        "--markdown",
+        type=Path,
+        metavar="FILE",
+        help="write the results into a Markdown page, such as docs/benchmarks.md",
+    )
     for name in ("data", "train", "test", "topics", "pbf", "pmed"):
         parser.add_argument(f"--{name}", type=Path)
 

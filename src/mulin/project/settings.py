@@ -33,7 +33,7 @@ from mulin.operations import address_parsing, database_settings, settings_file, 
 MULIN_MODE = os.environ.get("MULIN_MODE", "demo")
 if MULIN_MODE not in {"demo", "production", "test"}:
     raise ImproperlyConfigured(
-        f"MULIN_MODE 只能是 demo、production 或 test，不是 {MULIN_MODE}。 MULIN_MODE is demo, production or test."
+        f"MULIN_MODE 只能是 demo、production 或 test，不是 {MULIN_MODE}。 MULIN_MODE must be demo, production or test."
     )
 PRODUCTION = MULIN_MODE == "production"
 PACKAGE = Path(__file__).resolve().parent.parent
@@ -45,7 +45,7 @@ if not SECRET_KEY:
         raise ImproperlyConfigured(
             "未设置 MULIN_SECRET_KEY。请生成密钥并写入设置："
             "python3 -c 'import secrets; print(secrets.token_urlsafe(64))'\n"
-            "MULIN_SECRET_KEY is missing. Make one with the command above and put it into the settings."
+            "MULIN_SECRET_KEY is missing. Generate one with the command above and add it to the settings."
         )
     SECRET_KEY = settings_file.DEMO_SECRET_KEY
 SECRET_KEY_FALLBACKS = [key for key in os.environ.get("MULIN_SECRET_KEY_FALLBACKS", "").split(",") if key]
@@ -275,7 +275,9 @@ MEDIA_ROOT = HOME / "files"
 MULIN_FILMS = os.environ.get("MULIN_FILMS", "").strip()
 _minute = os.environ.get("MULIN_NIGHT_MINUTE", "").strip()
 if _minute and not (_minute.isdecimal() and int(_minute) < 60):
-    raise ImproperlyConfigured("MULIN_NIGHT_MINUTE 须为 0 至 59 的整数。 MULIN_NIGHT_MINUTE is a number from 0 to 59.")
+    raise ImproperlyConfigured(
+        "MULIN_NIGHT_MINUTE 须为 0 至 59 的整数。 MULIN_NIGHT_MINUTE must be a whole number from 0 to 59."
+    )
 MULIN_NIGHT_MINUTE = int(_minute) if _minute else None
 WHITENOISE_USE_FINDERS = not PRODUCTION
 if PRODUCTION:

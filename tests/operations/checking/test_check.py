@@ -243,7 +243,7 @@ def test_the_status_is_the_worst_level(
 ) -> None:
     exit_code = main(["check"])
     assert exit_code == 0
-    assert "all is well" in capsys.readouterr().out
+    assert "all checks passed" in capsys.readouterr().out
 
     settings.HTTPS = False
     exit_code = main(["check"])
@@ -254,7 +254,7 @@ def test_the_status_is_the_worst_level(
     assert exit_code == UNSAFE
     output = capsys.readouterr().out
     assert "太短" in output
-    assert "is short" in output
+    assert "is too short" in output
 
     def raise_missing_setting() -> None:
         raise ImproperlyConfigured("MULIN_SECRET_KEY is missing")

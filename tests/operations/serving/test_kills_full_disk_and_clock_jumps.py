@@ -66,7 +66,7 @@ class Street:
 
 def wait_until_server_waits(server: Server) -> None:
     deadline = time.monotonic() + PATIENCE
-    while "Mulin waits" not in server.log.read_text(encoding="utf-8"):
+    while "Mulin is waiting" not in server.log.read_text(encoding="utf-8"):
         assert server.process.poll() is None
         assert time.monotonic() < deadline
         time.sleep(0.1)

@@ -131,6 +131,6 @@ def test_a_late_database_and_a_full_disk_are_waited_for(pauses: Mock, monkeypatc
 def test_a_wrong_password_is_not_waited_for(pauses: Mock, monkeypatch: pytest.MonkeyPatch) -> None:
     wrong_password = OperationalError("password authentication failed")
     monkeypatch.setattr(demo_marker, "find_demo_marker", Mock(side_effect=wrong_password))
-    with pytest.raises(NotReady, match="rejects the role"):
+    with pytest.raises(NotReady, match="role, password or name is incorrect"):
         startup.wait_until_ready(static=False)
     assert not pauses.called

@@ -47,7 +47,8 @@ class BackupRetention:
         parts = re.fullmatch(r"\s*([1-9]\d{0,3})\s*,\s*(\d{1,3})\s*,\s*([1-9]\d{0,2})\s*", text)
         if parts is None:
             raise Unusable(
-                f"MULIN_BACKUP_KEEP={text!r}：应为三个数，如 14,8,3。 Three numbers: days, weeks, days of keys."
+                f"MULIN_BACKUP_KEEP={text!r}：应为三个数，如 14,8,3。 "
+                "Enter three numbers: daily backups, weekly backups and days to keep keys."
             )
         daily, weekly, keys = map(int, parts.groups())
         return cls(daily, weekly, keys)
@@ -190,7 +191,7 @@ class BackupFolder:
             except OSError as error:
                 raise Unusable(
                     f"无法写入备份位置 {self.root}：{describe_system_error(error)}。 "
-                    f"The backup folder cannot be written ({error.strerror})."
+                    f"Cannot write to the backup folder ({error.strerror})."
                 ) from error
 
             self.delete_partial_files()

@@ -18,34 +18,38 @@ if TYPE_CHECKING:
 
 def add_backup_parsers(commands: Any) -> None:
     """Add the `backup`, `restore` and `drill` subcommands."""
-    parser = commands.add_parser("backup", help="keep everything as of now; the server may go on running")
-    parser.add_argument("--to", type=Path, metavar="DIR", help="another folder than MULIN_BACKUP_DIR")
-    parser.add_argument("--keep", type=int, metavar="N", help="keep the last set of each of N days")
-    parser.add_argument("--new-key", type=Path, metavar="FILE", help="only make an age key; its public half is printed")
-    parser.add_argument("--recovery-key", action="store_true", help="only print the recovery key, to keep on paper")
+    parser = commands.add_parser("backup", help="make a full backup; the server can keep running")
+    parser.add_argument("--to", type=Path, metavar="DIR", help="folder to back up to (default: MULIN_BACKUP_DIR)")
+    parser.add_argument("--keep", type=int, metavar="N", help="number of daily backups to keep")
+    parser.add_argument(
+        "--new-key", type=Path, metavar="FILE", help="create an age key in FILE, print its public key and exit"
+    )
+    parser.add_argument(
+        "--recovery-key", action="store_true", help="print the recovery key, to be kept on paper, and exit"
+    )
     parser.set_defaults(run=run_backup_command)
 
-    parser = commands.add_parser("restore", help="bring a backup back into a new home or an empty database")
-    parser.add_argument("source", type=Path, metavar="SET", help="folder of the set, a tar of it, or the backup folder")
-    parser.add_argument("--keys", type=Path, metavar="FILE", help="a keys file or its folder; else beside the set")
-    parser.add_argument("--identity", type=Path, metavar="FILE", help="the age key of an encrypted backup")
+    parser = commands.add_parser("restore", help="restore a backup into a new data folder or an empty database")
     parser.add_argument(
-        "--to-home", type=Path, metavar="DIR", help="the new MULIN_HOME; else the one of the environment"
+        "source", type=Path, metavar="SET", help="one backup (a folder or tar archive), or the folder of all backups"
     )
     parser.add_argument(
-        "--without-films", action="store_true", help="check the films of lessons but do not unpack them"
+        "--keys", type=Path, metavar="FILE", help="keys file or its folder (default: look next to the backup)"
     )
+    parser.add_argument("--identity", type=Path, metavar="FILE", help="private age key for an encrypted backup")
+    parser.add_argument("--to-home", type=Path, metavar="DIR", help="data folder to restore into (default: MULIN_HOME)")
+    parser.add_argument("--without-films", action="store_true", help="check lesson videos but do not unpack them")
     parser.add_argument(
         "--recovery-key",
         default="",
         metavar="KEY",
-        help="as on the paper; or a file with it, the former mulin.env, or -",
+        help="the recovery key, a file containing it, the original mulin.env, or - for standard input",
     )
     parser.set_defaults(run=_run_restore_command)
 
-    parser = commands.add_parser("drill", help="restore the last backup somewhere else and look whether it lives")
-    parser.add_argument("--identity", type=Path, metavar="FILE", help="the age key of an encrypted backup")
-    parser.add_argument("--set", default="", metavar="NAME", help="another set than the newest")
+    parser = commands.add_parser("drill", help="test the latest backup by restoring it to a temporary location")
+    parser.add_argument("--identity", type=Path, metavar="FILE", help="private age key for an encrypted backup")
+    parser.add_argument("--set", default="", metavar="NAME", help="backup to test (default: the latest)")
     parser.set_defaults(run=run_restore_drill_command)
 
 
@@ -59,7 +63,7 @@ def _print_recovery_key() -> int:
     from django.conf import settings
 
     print_line(recovery_key.derive_recovery_key(settings.SECRET_KEY))
-    print_line("请抄写在纸上，与备份分开保管。 Keep it on paper, apart from the backups.")
+    print_line("请抄写在纸上，与备份分开保管。 Write it down and store it separately from the backups.")
     print_line(recovery_key.LOST_WITHOUT_KEY)
     return DONE
 
@@ -76,10 +80,11 @@ def create_backup_key(path: Path) -> int:
             file.write(f"# public key: {identity.to_public()}\n{identity}\n".encode())
     except OSError as error:
         return print_error(
-            f"私钥无法写入 {path}：{describe_system_error(error)}。 The key cannot be written there ({error.strerror})."
+            f"私钥无法写入 {path}：{describe_system_error(error)}。 "
+            f"Cannot write the private key to this file ({error.strerror})."
         )
     print_line(f"MULIN_BACKUP_RECIPIENT={identity.to_public()}")
-    print_line(f"私钥在 {path}，请转移到本机以外保管。 Keep the private key away from this machine.")
+    print_line(f"私钥在 {path}，请转移到本机以外保管。 Move the private key off this machine and keep it safe.")
     return DONE
 
 
@@ -131,21 +136,24 @@ def _print_backup_summary(backup: BackupResult, backup_folder: BackupFolder) -> 
     row_count = sum(manifest.counts.values())
     print_line(
         f"✓ {backup.folder}\n  {row_count} 行 rows · {manifest.files} 个附件 files · {manifest.size / 1e6:.1f} MB · "
-        f"{manifest.seconds_ms / 1000:.1f} s\n  密钥另存 keys apart: {backup.keys}"
+        f"{manifest.seconds_ms / 1000:.1f} s\n  密钥另存 keys stored separately: {backup.keys}"
     )
     if not manifest.recipient:
         print_line("  未加密。 Not encrypted: see mulin backup --new-key.")
     if backup.pruned:
         print_line(f"  已清理过期备份 removed: {' '.join(backup.pruned)}")
     for name in manifest.missing:
-        print_line(f"! 附件 {name} 不在磁盘上，本次未备份。 This attachment is not on the disk, so not in the set.")
+        print_line(
+            f"! 附件 {name} 不在磁盘上，本次未备份。 This attachment is missing from the disk and was not backed up."
+        )
 
     default_set = backup_folder.list_complete_sets()[-1]  # the one that `mulin restore` would take
     if default_set != backup.folder:
         print_line(
             f"! 备份 {default_set.name} 的台账记录多于本次备份，恢复时将默认使用该备份；"
             "如属有意回退，请移走该备份及其密钥文件。\n"
-            "  That set has a longer register and is restored by default; if you went back on purpose, move it away."
+            "  That backup has more register entries than this one, so it will be restored by default. "
+            "If you rolled back on purpose, move it and its keys file elsewhere."
         )
 
 
@@ -172,7 +180,7 @@ def run_restore_drill_command(args: argparse.Namespace) -> int:
     if drill.checked == (restore_drill.PARTS,) and drill.passed:
         print_line(
             "加密备份仅校验了文件完整性；完整演练需提供 --identity。 "
-            "Only bytes were checked; give --identity for the rest."
+            "The backup is encrypted, so only file integrity was checked. Use --identity for a full drill."
         )
     for problem in drill.wrong:
         print_error(problem)

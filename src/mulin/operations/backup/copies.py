@@ -44,7 +44,10 @@ def copy_backup_to_mirrors(backup: BackupResult, plan: BackupSettings, *, now: d
                 mirror.prune_expired(plan.rule, now, spare=backup.folder.name)
         except (OSError, Unusable) as error:
             cause = describe_system_error(error) or error
-            failures.append(f"备份已完成，但未能复制到 {root}：{cause} The backup was made, but not copied there.")
+            failures.append(
+                f"备份已完成，但未能复制到 {root}：{cause} "
+                "The backup was made, but could not be copied to this location."
+            )
 
     if failures:
         raise Unusable("\n".join(dict.fromkeys(failures)))
@@ -75,16 +78,23 @@ def copy_keys_file_to_mirror(keys: Path, plan: BackupSettings, *, now: datetime)
 
 def _require_usable_backup_mirror(mirror: BackupFolder, backup: BackupResult) -> None:
     if not mirror.root.is_dir():
-        raise Unusable("文件夹不存在，请检查 U 盘或硬盘是否已连接。 No such folder: is the disk mounted?")
+        raise Unusable(
+            "文件夹不存在，请检查 U 盘或硬盘是否已连接。 The folder does not exist. Check that the disk is mounted."
+        )
     if mirror.sets == backup.folder.parent:
-        raise Unusable("不能使用备份文件夹本身，请另选位置。 This is the backup folder itself.")
+        raise Unusable(
+            "不能使用备份文件夹本身，请另选位置。 This is the backup folder itself. Choose another location."
+        )
 
     sort_keys = [order.read_sort_key_from_manifest(folder / MANIFEST) for folder in mirror.list_complete_sets()]
     installations = {installation for installation, _rank in sort_keys}
     # The first entry's hash identifies an installation; "" stands for an unreadable manifest.
     other_installations = installations - {"", backup.manifest.first}
     if other_installations:
-        raise Unusable("该位置已有其他街道的备份，请另选文件夹。 It holds the backups of another installation.")
+        raise Unusable(
+            "该位置已有其他街道的备份，请另选文件夹。 "
+            "This folder contains backups of another installation. Choose a different folder."
+        )
 
 
 def _copy_keys_file(keys: Path, mirror: BackupFolder) -> Path:

@@ -109,7 +109,7 @@ def create_backup_set(
     name = format_backup_set_name(now)
     with shelf.lock_folder(), open_scratch_folder(settings.HOME) as scratch_folder:
         if (shelf.sets / name).exists():
-            raise Unusable("同一秒内已有一份备份。 A backup was already made this second.")
+            raise Unusable("同一秒内已有一份备份。 Another backup was made in the same second. Try again.")
 
         partial_folder = shelf.sets / f".making-{name}"
         try:

@@ -54,7 +54,8 @@ def decrypt_sealed_text(data: bytes, *, key: bytes, salt: bytes, name: UUID) -> 
         return _build_cipher(key, salt, name).decrypt(data[:NONCE_BYTES], data[NONCE_BYTES:], None)
     except (InvalidTag, ValueError) as error:
         raise Unusable(
-            f"备份里的原话 {name} 已被改动，请改用其他备份。 A sealed text in this set was changed: use another set."
+            f"备份里的原话 {name} 已被改动，请改用其他备份。 "
+            "A sealed text in this backup has been altered. Use another backup."
         ) from error
 
 

@@ -69,7 +69,10 @@ def _erase_people(keys: KeysFile, now: datetime, wrong: list[str]) -> int:
         try:
             erase_person(person=person, by=SYSTEM_VIEWER, now=now)
         except Refusal as refusal:
-            wrong.append(f"居民登记 {person.uuid}:{refusal} Erased since, could not be erased again.")
+            wrong.append(
+                f"居民登记 {person.uuid}:{refusal} "
+                "This person was erased after the backup, but could not be erased again."
+            )
     return len(erased_uuids)
 
 

@@ -135,9 +135,9 @@ def read_keys_file(path: Path, identity: pyrage.x25519.Identity | None, out: IO[
         No keys file of this program, cut off, changed, or sealed for another key.
     """
     if not path.is_file():
-        raise Unusable(f"找不到密钥文件 {path}。 There is no such keys file; name one with --keys FILE.")
+        raise Unusable(f"找不到密钥文件 {path}。 The keys file was not found. Specify one with --keys FILE.")
 
-    broken_error = Unusable(f"密钥文件 {path.name} 不完整或已被改动。 The keys file is incomplete or was changed.")
+    broken_error = Unusable(f"密钥文件 {path.name} 不完整或已被改动。 The keys file is incomplete or has been altered.")
     gunzip_writer = GunzipWriter(out)
     try:
         read_backup_part(path, gunzip_writer, identity)
@@ -181,7 +181,9 @@ def _parse_keys_file_header(path: Path, header: dict[str, Any]) -> KeysFile:
     if header.get("app") != "mulin":
         raise Unusable(f"{path.name} 不是睦邻的密钥文件。 This is not a Mulin keys file.")
     if header["format"] > FORMAT:
-        raise Unusable(f"{path.name} 由更新的版本生成，请先升级睦邻。 Made by a newer version: upgrade.")
+        raise Unusable(
+            f"{path.name} 由更新的版本生成，请先升级睦邻。 This file was made by a newer version. Upgrade Mulin first."
+        )
 
     return KeysFile(
         moment=datetime.fromisoformat(header["made_at"]),

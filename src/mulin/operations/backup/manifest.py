@@ -96,21 +96,23 @@ def read_manifest(folder: Path) -> Manifest:
     path = folder / MANIFEST
     if not path.is_file():
         raise Unusable(
-            f"{folder.name} 缺少 {MANIFEST}，备份未完成，无法使用。 No manifest: the set was never finished."
+            f"{folder.name} 缺少 {MANIFEST}，备份未完成，无法使用。 "
+            "The backup has no manifest, so it is incomplete and cannot be used."
         )
 
-    changed_error = Unusable(f"{folder.name} 的清单已被改动或损坏。 The manifest was changed or is broken.")
+    changed_error = Unusable(f"{folder.name} 的清单已被改动或损坏。 The manifest has been altered or is damaged.")
     try:
         body = json.loads(path.read_bytes())
     except ValueError as error:
         raise changed_error from error
 
     if not isinstance(body, dict) or body.get("app") != "mulin":
-        raise Unusable(f"{folder.name} 不是睦邻的备份。 This is not a backup of Mulin.")
+        raise Unusable(f"{folder.name} 不是睦邻的备份。 This is not a Mulin backup.")
 
     if not isinstance(body.get("format"), int) or body["format"] > FORMAT:
         raise Unusable(
-            f"该备份由更新的版本（{body.get('version')}）生成，请先升级睦邻。 Made by a newer version: upgrade first."
+            f"该备份由更新的版本（{body.get('version')}）生成，请先升级睦邻。 "
+            "This backup was made by a newer version. Upgrade Mulin first."
         )
 
     try:
@@ -134,7 +136,7 @@ def require_intact_backup_file(path: Path, size: int, sha256: str) -> None:
         Missing, cut off or changed.
     """
     if not path.is_file():
-        raise Unusable(f"备份中缺少 {path.name}。 A part is missing.")
+        raise Unusable(f"备份中缺少 {path.name}。 This file is missing from the backup.")
 
     actual_size = path.stat().st_size
     if actual_size < size:
@@ -145,7 +147,7 @@ def require_intact_backup_file(path: Path, size: int, sha256: str) -> None:
         digest.update(chunk)
 
     if digest.hexdigest() != sha256:
-        raise Unusable(f"{path.name} 已被改动或损坏。 The file was changed or is broken.")
+        raise Unusable(f"{path.name} 已被改动或损坏。 The file has been altered or is damaged.")
 
 
 def try_link_intact_file(source: Path, target: Path, size: int, sha256: str) -> bool:

@@ -44,7 +44,7 @@ def require_empty_object_store(entry: dict[str, Any] | None) -> None:
     if store.list_files():
         raise Unusable(
             f"{store.describe()} 中已有文件，不会覆盖。请另设 MULIN_S3_PREFIX。 "
-            "The object store holds files there; name a new MULIN_S3_PREFIX."
+            "This location in the object store already contains files. Set a different MULIN_S3_PREFIX."
         )
 
 

@@ -50,9 +50,12 @@ def opened(source: Path, identity: Path | None, scratch: Path) -> Iterator[Opene
     private_key = read_age_encryption_private_key(identity) if identity else None
     if set_manifest.recipient:
         if private_key is None:
-            raise Unusable("备份已加密，请提供私钥：--identity FILE。 The backup is encrypted: give --identity FILE.")
+            raise Unusable(
+                "备份已加密，请提供私钥：--identity FILE。 "
+                "The backup is encrypted. Specify the private key with --identity FILE."
+            )
         if str(private_key.to_public()) != set_manifest.recipient:
-            raise Unusable("该私钥无法解密此备份。 This identity does not open this backup.")
+            raise Unusable("该私钥无法解密此备份。 This private key cannot decrypt the backup.")
 
     files, damaged = check_backup_set_integrity(folder, set_manifest)
     yield OpenedBackup(folder, set_manifest, files, private_key, damaged)
@@ -90,7 +93,7 @@ def list_backup_set_attachments(folder: Path) -> Iterator[tuple[str, int, str]]:
         name, size, sha = json.loads(line)
         relative_path = PurePosixPath(name)
         if relative_path.is_absolute() or ".." in relative_path.parts:
-            raise Unusable(f"备份中的文件名无效：{name}。 A file name in the backup leads out of it.")
+            raise Unusable(f"备份中的文件名无效：{name}。 The backup contains an invalid file name.")
         yield name, size, sha
 
 
@@ -112,7 +115,9 @@ def get_newest_backup_set(sets: list[Path]) -> Path:
             try:
                 manifest.read_manifest(folder)
             except Unusable as error:
-                raise Unusable(f"{error}\n如需使用其他备份，请指定 to use another, name it: {newest_set}") from error
+                raise Unusable(
+                    f"{error}\n如需使用其他备份，请指定 To use another backup, specify it: {newest_set}"
+                ) from error
     return newest_set
 
 
@@ -132,7 +137,10 @@ def _find_backup_folder_on_disk(source: Path) -> Path:
     folders = list_backup_folders(source)
     if len(folders) > 1:
         names = "、".join(folder.name for folder in folders)
-        raise Unusable(f"该位置有多套睦邻的备份，请指定一个：{names}。 Name one of these folders.")
+        raise Unusable(
+            f"该位置有多套睦邻的备份，请指定一个：{names}。 "
+            "There are backups of several installations here. Specify one of these folders."
+        )
     return folders[0] if folders else source
 
 
@@ -148,7 +156,7 @@ def locate_backup_set_folder(source: Path, scratch: Path, only: Container[str] |
             return source
         return get_newest_backup_set(sets)
     if not source.is_file():
-        raise Unusable(f"备份不存在：{source}。 There is no such backup.")
+        raise Unusable(f"备份不存在：{source}。 The backup was not found.")
     return _unpack_newest_set(source, scratch, only)
 
 
@@ -166,7 +174,7 @@ def _unpack_newest_set(source: Path, scratch: Path, only: Container[str] | None)
 
     set_folders = [path.parent for path in sorted(target.rglob(MANIFEST))]
     if not set_folders:
-        raise Unusable(f"{source.name} 中没有备份。 There is no finished backup in this archive.")
+        raise Unusable(f"{source.name} 中没有备份。 This archive contains no complete backup.")
 
     def get_rank(folder: Path) -> order.BackupRank:
         _installation, rank = order.read_sort_key_from_manifest(folder / MANIFEST)
@@ -192,7 +200,8 @@ def keys_files(folder: Path, named: Path | None) -> list[Path]:
         if paths := BackupFolder(root).list_keys_files():
             return paths
     raise Unusable(
-        "找不到密钥文件，请用 --keys 指明文件或文件夹。 No keys file found: name it or its folder with --keys."
+        "找不到密钥文件，请用 --keys 指明文件或文件夹。 "
+        "No keys file was found. Specify the file or its folder with --keys."
     )
 
 

@@ -23,11 +23,12 @@ LENGTH = 24  # characters of five bits each
 GROUP = 4
 NONCE_BYTES = 12
 WRONG_KEY = """恢复密钥不正确，无法打开此备份。请重新核对，并确认密钥属于这套睦邻。
-The recovery key is wrong for this backup. Compare it with the paper, and check that it belongs to this installation."""
+The recovery key is wrong for this backup.
+Check it against your paper copy, and make sure that it belongs to this installation."""
 LOST_WITHOUT_KEY = """缺少原密钥：已发放的回执查询码、邻里卡、微信绑定、接口密钥和所有人的两步验证均将失效，\
 身份证号和社区报送的表格无法读取。其他资料和照片不受影响。
-Without the former key, receipts, cards, WeChat links, API keys and second factors no longer work, \
-and identity numbers and submitted forms cannot be read. All other data and the photos are there."""
+Without the original key, receipts, cards, WeChat links, API keys and two-step verification no longer work, \
+and identity numbers and submitted forms cannot be read. Photos and all other data are unaffected."""
 
 
 def derive_recovery_key(secret_key: str) -> str:

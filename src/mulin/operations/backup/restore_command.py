@@ -21,13 +21,21 @@ from mulin.operations.backup.restore_plan import BackupKeys, RestorePlan
 from mulin.operations.django_setup import NotReady, prepare
 from mulin.operations.installing import empty_home
 
-HOLDS_DATA = "{home} 中已安装睦邻，不会覆盖。请另设 --to-home。 Mulin is already installed here; name a new --to-home."
+HOLDS_DATA = (
+    "{home} 中已安装睦邻，不会覆盖。请另设 --to-home。 "
+    "Mulin is already installed here. Choose another folder with --to-home."
+)
 IN_USE = "睦邻正在运行，请先停止再恢复。 Mulin is running here; stop it first."
-KEYS_ADDED = "✓ 数据未改动，原密钥已恢复，请重启睦邻。 The data is untouched and the former key is back; restart."
+KEYS_ADDED = (
+    "✓ 数据未改动，原密钥已恢复，请重启睦邻。 "
+    "The original key has been restored and the data is unchanged. Restart Mulin."
+)
 KEY_OVERRIDDEN = """! 当前设置使用了不同的 MULIN_SECRET_KEY。启动前，请将上述文件中的密钥复制过去。
-  The settings in use have another MULIN_SECRET_KEY. Copy the keys of the file above into them before you start."""
+  The current settings have a different MULIN_SECRET_KEY.
+  Copy the keys from the file above into them before you start Mulin."""
 FACTORS_RESET = (
-    "  工作人员请用原密码登录，并重新设置两步验证。 Staff sign in by password and set up a new second factor."
+    "  工作人员请用原密码登录，并重新设置两步验证。 "
+    "Staff must sign in with their existing passwords and set up two-step verification again."
 )
 
 
@@ -102,7 +110,7 @@ def _prepare_home(plan: RestorePlan, backup: BackupKeys) -> None:
         work_folder.mkdir(mode=0o700)
     except OSError as error:
         raise Unusable(
-            f"无法写入 {home}：{describe_system_error(error)}。 The home cannot be written ({error.strerror})."
+            f"无法写入 {home}：{describe_system_error(error)}。 Cannot write to the data folder ({error.strerror})."
         ) from error
 
 
@@ -127,7 +135,10 @@ def _restore_into_home(
         cause = describe_system_error(error)
         if not cause:
             raise
-        return print_error(f"恢复失败：{cause}。未留下任何数据，可以重试。 Nothing was restored, try again ({error}).")
+        return print_error(
+            f"恢复失败：{cause}。未留下任何数据，可以重试。 "
+            f"The restore failed ({error}). Nothing was restored, so you can try again."
+        )
 
     from mulin.operations.backup import unpack  # Django is set up by now
 
@@ -136,7 +147,8 @@ def _restore_into_home(
         _print_result(plan)
     else:
         print_error(
-            f"恢复的内容与备份不一致，未启用，已移至 {plan.home}/faulty。 It differs from the backup: put aside."
+            f"恢复的内容与备份不一致，未启用，已移至 {plan.home}/faulty。 "
+            "The restored data does not match the backup. It has been moved to this folder and is not in use."
         )
     return status
 
@@ -209,5 +221,5 @@ def _resume_restore(work: Path, home: Path, store: dict[str, Any] | None) -> int
     prepare()
     object_store_restore.upload_restored_files(store, work)
     restore_marker.move_restored_files_into_place(work, home)
-    print_line(f"✓ 上次中断的恢复已通过校验，现已完成 the interrupted restore is finished: {home}")
+    print_line(f"✓ 上次中断的恢复已通过校验，现已完成 the interrupted restore is now complete: {home}")
     return DONE

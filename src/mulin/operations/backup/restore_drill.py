@@ -56,7 +56,7 @@ def run_restore_drill(
     if name:
         sets = [folder for folder in sets if folder.name == name]
     if name and not sets:
-        raise Unusable(f"{shelf.sets} 中没有名为 {name} 的备份。 There is no set of that name.")
+        raise Unusable(f"{shelf.sets} 中没有名为 {name} 的备份。 There is no backup with that name.")
     if not sets:
         raise Unusable("暂无备份，请先运行 mulin backup。 There is no backup yet: run mulin backup first.")
 

@@ -27,7 +27,7 @@ from mulin.operations.installing.address import THIS_COMPUTER
 
 CONFIGURING_VARIABLES = ("MULIN_HOME", "MULIN_MODE", "MULIN_SECRET_KEY", "DATABASE_URL")
 NO_RECOVERY_PART = """该备份由旧版本生成，不支持恢复密钥。请改用原来的 mulin.env 文件。
-This backup is older than recovery keys. Give the former mulin.env in the key's place."""
+This backup was made by a version without recovery keys. Specify the original mulin.env instead of the key."""
 
 
 @dataclass

@@ -41,7 +41,8 @@ from mulin.operations.moving import schemas
 BATCH = 500
 OTHER_KEY = (
     "MULIN_SECRET_KEY 与原密钥不一致。找到恢复密钥后，请加上 --recovery-key 重新运行本命令。 "
-    "MULIN_SECRET_KEY is not the former one. Once you have the recovery key, run this again with --recovery-key."
+    "MULIN_SECRET_KEY does not match the original key. "
+    "Once you have the recovery key, run this again with --recovery-key."
 )
 
 ProgressCallback = Callable[[str], None]
@@ -124,7 +125,7 @@ def fit(found: OpenedBackup, keys: KeysFile) -> None:
     if not _is_keys_file_recent_enough(keys, manifest):
         raise Unusable(
             "密钥文件早于备份，此后的原话会被视为已删除。请使用最新的密钥文件。 "
-            "The keys are older than the set: use the newest."
+            "The keys file is older than the backup. Use the latest keys file."
         )
 
 
@@ -140,13 +141,13 @@ def _require_compatible_backup_set(backup: OpenedBackup) -> None:
     if unknown_migrations:
         raise Unusable(
             f"该备份由更新的版本（{backup.manifest.version}，{unknown_migrations[0]}）生成，请先升级睦邻。 "
-            "Made by a newer version: upgrade Mulin first."
+            "This backup was made by a newer version. Upgrade Mulin first."
         )
 
     if backup.manifest.engine != connection.vendor:
         raise Unusable(
             f"该备份来自 {backup.manifest.engine}，须恢复到同类数据库，之后可用 mulin move 迁移。 "
-            "Restore into the same kind of database; mulin move carries it to the other kind."
+            "Restore the backup into the same kind of database. You can then switch with mulin move."
         )
 
 
@@ -186,7 +187,7 @@ def restore_backup_set(
         (migration_count,) = cursor.fetchone()
         outcome.migrated = migration_count - migrations_in_backup
 
-    step("重新执行删除 · erasing again")
+    step("重新执行删除 · reapplying erasures")
     outcome.erased = erasure_replay.reapply_erasures_after_restore(keys, now=now, wrong=outcome.problems)
     outcome.warnings += [*backup.damaged, *_check_attachment_hashes()]
 
@@ -330,7 +331,7 @@ def _compare_restore_with_manifest(backup: OpenedBackup) -> Iterator[str]:
         cursor.execute("SELECT name, seq, head FROM records_chain")
         heads = {name: [sequence, head] for name, sequence, head in cursor.fetchall()}
         if heads != backup.manifest.heads:
-            yield "台账末条记录与清单不一致。 The heads of the chains are not those of the manifest."
+            yield "台账末条记录与清单不一致。 The last register entries do not match the manifest."
 
         cursor.execute(f"DELETE FROM {SESSIONS}")  # noqa: S608 - nobody stays signed in
 
@@ -364,4 +365,7 @@ def _check_attachment_hashes() -> Iterator[str]:
                     digest.update(chunk)
             hashes_by_path[name] = digest.hexdigest()
         if hashes_by_path[name] != expected_hash:
-            yield f"{number} 的附件 {name} 缺失或已被改动，其余照常恢复。 An attachment is missing or changed."
+            yield (
+                f"{number} 的附件 {name} 缺失或已被改动，其余照常恢复。 "
+                "This attachment is missing or has been altered. The rest are restored as usual."
+            )

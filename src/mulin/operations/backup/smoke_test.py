@@ -70,7 +70,7 @@ def _open_one_page_per_app(client: Any) -> tuple[dict[str, str], list[str]]:
         if status == 200:
             opened_pages[owner] = address
         elif status >= 500:
-            problems.append(f"{address} 出错（{status}）。 The page fails.")
+            problems.append(f"{address} 出错（{status}）。 The page returned an error.")
 
     return opened_pages, problems
 
@@ -90,12 +90,12 @@ def run_smoke_test() -> dict[str, Any]:
 
     problems: list[str] = []
     if client.get("/").status_code != 200:
-        problems.append("首页无法打开。 The home page does not open.")
+        problems.append("首页无法打开。 The home page could not be opened.")
 
     login_uuid = _sign_in_as_staff(client)
     staff_with_roles = Login.objects.filter(kind=Login.Kind.STAFF, is_active=True, role_grants__isnull=False)
     if not login_uuid and staff_with_roles.exists():
-        problems.append("工作人员无法登录。 No worker can sign in.")
+        problems.append("工作人员无法登录。 Staff cannot sign in.")
 
     opened_pages, page_problems = _open_one_page_per_app(client)
     return {"signed_in": bool(login_uuid), "pages": opened_pages, "wrong": problems + page_problems}

@@ -152,7 +152,7 @@ class PostgresSnapshot:
             env=build_pgpassword_environment(self.own_connection.settings_dict),
         ) as dump:
             if dump.stdout is None or dump.stderr is None:
-                raise Unusable("pg_dump 没有输出。 pg_dump gave nothing.")
+                raise Unusable("pg_dump 没有输出。 pg_dump produced no output.")
             while chunk := dump.stdout.read(CHUNK):
                 yield chunk
             error_text = dump.stderr.read().decode(errors="replace").strip()

@@ -129,7 +129,8 @@ def parse_age_encryption_public_key(text: str) -> pyrage.x25519.Recipient | None
         return pyrage.x25519.Recipient.from_str(text.strip())
     except pyrage.RecipientError as error:
         raise Unusable(
-            "MULIN_BACKUP_RECIPIENT 不是 age 公钥（age1…）。 No age public key; make one: mulin backup --new-key FILE"
+            "MULIN_BACKUP_RECIPIENT 不是 age 公钥（age1…）。 "
+            "This is not an age public key. Create one with: mulin backup --new-key FILE"
         ) from error
 
 
@@ -146,7 +147,7 @@ def read_age_encryption_private_key(path: Path) -> pyrage.x25519.Identity:
         key_line = next(line.strip() for line in lines if line.startswith("AGE-SECRET-KEY"))
         return pyrage.x25519.Identity.from_str(key_line)
     except (OSError, UnicodeDecodeError, StopIteration, pyrage.IdentityError) as error:
-        raise Unusable(f"{path} 中没有 age 私钥。 No age identity in this file.") from error
+        raise Unusable(f"{path} 中没有 age 私钥。 This file contains no private age key.") from error
 
 
 def write_backup_part(path: Path, plain: Iterable[bytes], recipient: pyrage.x25519.Recipient | None) -> tuple[int, str]:
@@ -178,14 +179,19 @@ def read_backup_part(path: Path, out: Sink, identity: pyrage.x25519.Identity | N
         return
 
     if identity is None:
-        raise Unusable("备份已加密，请提供私钥：--identity FILE。 The backup is encrypted: give --identity FILE.")
+        raise Unusable(
+            "备份已加密，请提供私钥：--identity FILE。 "
+            "The backup is encrypted. Specify the private key with --identity FILE."
+        )
 
     try:
         with path.open("rb") as file:
             pyrage.decrypt_io(file, out, [identity])
     except pyrage.DecryptError as error:
-        raise Unusable("该私钥无法解密此备份。 This identity does not open this backup.") from error
+        raise Unusable("该私钥无法解密此备份。 This private key cannot decrypt the backup.") from error
     except OSError as error:
         if error.errno:  # a real system error, such as a full disk
             raise
-        raise Unusable(f"{path.name} 已被改动或损坏，无法解密。 It was changed or is broken.") from error
+        raise Unusable(
+            f"{path.name} 已被改动或损坏，无法解密。 The file has been altered or is damaged, and cannot be decrypted."
+        ) from error

@@ -43,7 +43,7 @@ def unpack_backup(
     _require_empty_schema()
     now = timezone.now()
     with open_scratch_folder(settings.HOME) as scratch_folder:
-        step("检查备份 · checking the set")
+        step("检查备份 · checking the backup")
         with opening.opened(source, identity, scratch_folder) as backup:
             step(f"  {backup.folder.name}")
             keys_file = newest_keys(backup, opening.keys_files(backup.folder, keys), scratch_folder / "keys")
@@ -55,7 +55,10 @@ def unpack_backup(
     if outcome.migrated:
         step(f"  已执行 {outcome.migrated} 步升级 · {outcome.migrated} migrations applied")
     if outcome.erased:
-        step(f"  备份后删除的 {outcome.erased} 处已再次删除 · {outcome.erased} erased since the backup, erased again")
+        step(
+            f"  备份后删除的 {outcome.erased} 处已再次删除 · "
+            f"{outcome.erased} items erased since the backup were erased again"
+        )
 
     for line in outcome.problems[:MAX_ERRORS_SHOWN]:
         refuse(line)
@@ -95,7 +98,7 @@ def _require_empty_schema() -> None:
         if not schemas.is_schema_empty(cursor, name):
             raise Unusable(
                 f"这个数据库的 schema {name} 中已安装睦邻，不会覆盖。 "
-                f"Mulin is already installed in schema {name}; it is never overwritten."
+                f"Mulin is already installed in schema {name} and will not be overwritten."
             )
 
 

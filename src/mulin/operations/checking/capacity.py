@@ -49,7 +49,7 @@ def check_free_memory(meminfo: str) -> Iterator[Finding]:
     free_mb = int(match[1]) // 1024
     if free_mb < SPARE_MB:
         yield Finding(
-            WARNING, "memory", f"内存只剩 {free_mb} MB。", f"Only {free_mb} MB of memory are available.",
+            WARNING, "memory", f"内存只剩 {free_mb} MB。", f"Only {free_mb} MB of memory is available.",
             "请调低 MULIN_WORKERS，或增加内存。", "Lower MULIN_WORKERS or add memory.",
         )  # fmt: skip
 
@@ -58,7 +58,8 @@ def check_clock_sync(timedatectl: str) -> Iterator[Finding]:
     """Yield a warning if the output of timedatectl shows that the clock follows no time server."""
     if "NTPSynchronized=no" in timedatectl:
         yield Finding(
-            WARNING, "clock-sync", "系统时间未自动同步，会影响时限计算。", "The clock follows no time server.",
+            WARNING, "clock-sync", "系统时间未自动同步，会影响时限计算。",
+            "The clock is not synchronised with a time server.",
             "请运行 timedatectl set-ntp true。", "Run `timedatectl set-ntp true`.",
         )  # fmt: skip
 
@@ -78,7 +79,7 @@ def check_postgres_capacity() -> Iterator[Finding]:
         if needed > available:
             yield Finding(
                 WARNING, "connections", f"本系统最多需要 {needed} 个数据库连接，只剩 {available} 个。",
-                f"This street needs up to {needed} database connections; {available} are left.",
+                f"This installation needs up to {needed} database connections; only {available} are available.",
                 "请调低 MULIN_WORKERS、MULIN_THREADS，或调高 max_connections。",
                 "Lower MULIN_WORKERS and MULIN_THREADS, or raise max_connections.",
             )  # fmt: skip

@@ -18,7 +18,7 @@ UNSAFE = 2
 
 def add_check_parser(commands: Any) -> None:
     parser: argparse.ArgumentParser = commands.add_parser(
-        "check", help="name what is unsafe or missing here; status 0 fine, 1 wants care, 2 unsafe"
+        "check", help="check this installation for problems (exit status: 0 OK, 1 warnings, 2 unsafe)"
     )
     parser.set_defaults(run=run_check_command)
 
@@ -38,7 +38,7 @@ def run_check_command(args: argparse.Namespace) -> int:
 
     worst_level = max((finding.level for finding in findings), default=0)
     if not worst_level:
-        sys.stdout.write("✓ 检查通过 · all is well\n")
+        sys.stdout.write("✓ 检查通过 · all checks passed\n")
     return worst_level
 
 

@@ -47,7 +47,7 @@ def check_database(now: datetime) -> Iterator[Finding]:
     if pending_count:
         yield Finding(
             UNSAFE, "migrations", f"数据库还有 {pending_count} 步升级未执行。",
-            f"The database lacks {pending_count} migrations.",
+            f"The database has {pending_count} unapplied migrations.",
             "请先备份，再运行 mulin migrate。", "Back it up, then run `mulin migrate`.",
         )  # fmt: skip
         return
@@ -70,8 +70,8 @@ def _build_missing_database_finding() -> Finding:
 
 def _build_partial_restore_finding() -> Finding:
     return Finding(
-        UNSAFE, "restoring", "上次恢复未完成，数据不完整。", "A restore was cut off: this is half of one.",
-        "请重新运行 mulin restore。", "Run `mulin restore` once more.",
+        UNSAFE, "restoring", "上次恢复未完成，数据不完整。", "A restore was interrupted, so the data is incomplete.",
+        "请重新运行 mulin restore。", "Run `mulin restore` again.",
     )  # fmt: skip
 
 
@@ -79,25 +79,25 @@ def _check_identity_number_keys() -> Iterator[Finding]:
     if lost_count := list_undecryptable_numbers().count():
         yield Finding(
             WARNING, "identity-key", f"{lost_count} 个身份证号无法读取：设置中缺少对应的密钥。",
-            f"{lost_count} identity numbers cannot be read: the key they were encrypted under is not in the settings.",
+            f"{lost_count} identity numbers cannot be read: their encryption key is not in the settings.",
             "请将原 MULIN_SECRET_KEY 填入 MULIN_SECRET_KEY_FALLBACKS；如无法找回，请社区重新导入号码。",
-            "Put the former MULIN_SECRET_KEY into MULIN_SECRET_KEY_FALLBACKS; if it is lost, import the numbers again.",
+            "Add the old MULIN_SECRET_KEY to MULIN_SECRET_KEY_FALLBACKS. If it is lost, import the numbers again.",
         )  # fmt: skip
 
     if old_key_count := list_numbers_under_old_keys().count():
         yield Finding(
             WARNING, "identity-renewal", f"{old_key_count} 个身份证号仍使用旧密钥加密。",
-            f"{old_key_count} identity numbers are still encrypted under a former key.",
+            f"{old_key_count} identity numbers are still encrypted with an old key.",
             "服务运行时会自动更换。完成前请勿移除 MULIN_SECRET_KEY_FALLBACKS。",
-            "The running service renews them. Keep MULIN_SECRET_KEY_FALLBACKS until it has.",
+            "Mulin re-encrypts them while it is running. Keep MULIN_SECRET_KEY_FALLBACKS until it has finished.",
         )  # fmt: skip
 
 
 def _check_no_demo_data() -> Iterator[Finding]:
     if settings.PRODUCTION and demo_marker.find_demo_marker():
         yield Finding(
-            UNSAFE, "demo", "正式环境的数据库中存放的是演示数据。", "The database holds the demo.",
-            "请另建空数据库。", "Begin with an empty one.",
+            UNSAFE, "demo", "正式环境的数据库中存放的是演示数据。", "The database contains demo data.",
+            "请另建空数据库。", "Use a new, empty database.",
         )  # fmt: skip
 
 
@@ -106,9 +106,9 @@ def _check_append_only_triggers() -> Iterator[Finding]:
     if missing:
         names = "、".join(missing)
         yield Finding(
-            UNSAFE, "locks", f"台账的保护锁缺失：{names}。", f"Locks of the register are gone: {', '.join(missing)}.",
+            UNSAFE, "locks", f"台账的保护锁缺失：{names}。", f"Register locks are missing: {', '.join(missing)}.",
             "请运行 mulin migrate 恢复，再运行 mulin verify 检查是否被改动。",
-            "Run `mulin migrate` to put them back, then `mulin verify` to see whether anything was touched.",
+            "Run `mulin migrate` to restore them, then `mulin verify` to check whether anything was altered.",
         )  # fmt: skip
 
 
@@ -120,9 +120,10 @@ def _check_table_ownership() -> Iterator[Finding]:
     if owned and settings.PRODUCTION:
         yield Finding(
             UNSAFE, "owner", f"程序使用的数据库账号是 {len(owned)} 张表的所有者，可解除台账的保护锁。",
-            f"The application's role owns {len(owned)} tables and could take the locks away.",
+            f"The application's role owns {len(owned)} tables and could remove the register locks.",
             "请将表的所有者改为其他账号，并填入 MULIN_MIGRATE_URL，再运行 mulin migrate；见 docs/guide/operator.md。",
-            "Give them to another role, name it in MULIN_MIGRATE_URL, run `mulin migrate`; see docs/guide/operator.md.",
+            "Transfer the tables to another role, specify it in MULIN_MIGRATE_URL, then run `mulin migrate`. "
+            "See docs/guide/operator.md.",
         )  # fmt: skip
 
 
@@ -131,8 +132,8 @@ def _check_clock_against_latest_entry(now: datetime) -> Iterator[Finding]:
     if last_entry_time is not None and last_entry_time - now > CLOCK_TOLERANCE:
         yield Finding(
             UNSAFE, "clock", f"本机时间（{now:%Y-%m-%d %H:%M} UTC）早于台账最后一条记录。",
-            f"This machine's clock ({now:%Y-%m-%d %H:%M} UTC) is behind the last entry of the register.",
-            "请先校准时间（timedatectl set-ntp true），再启动服务。", "Set the clock right before anything is written.",
+            f"This machine's clock ({now:%Y-%m-%d %H:%M} UTC) is behind the last entry in the register.",
+            "请先校准时间（timedatectl set-ntp true），再启动服务。", "Correct the clock before you start Mulin.",
         )  # fmt: skip
         return
 
@@ -141,7 +142,7 @@ def _check_clock_against_latest_entry(now: datetime) -> Iterator[Finding]:
         yield Finding(
             WARNING, "clock-was-ahead", f"系统时间曾经超前，截至 {day.date} 的校验码已提前封存。",
             f"The clock was ahead: the daily codes up to {day.date} were sealed early.",
-            "其间的记录将由该日之后的校验码覆盖。", "Only the codes after that day cover what is written now.",
+            "其间的记录将由该日之后的校验码覆盖。", "Entries made until then will be covered only by later codes.",
         )  # fmt: skip
 
 
@@ -150,6 +151,6 @@ def _check_overdue_jobs(now: datetime) -> Iterator[Finding]:
     if overdue_count:
         yield Finding(
             WARNING, "worker", f"有 {overdue_count} 个后台任务已等待超过十分钟，后台服务可能未运行。",
-            f"{overdue_count} jobs have waited for more than ten minutes; no worker seems to run.",
-            "请检查 mulin serve（或 mulin work）是否在运行。", "See whether `mulin serve` (or `mulin work`) runs.",
+            f"{overdue_count} jobs have waited for more than ten minutes; the worker may not be running.",
+            "请检查 mulin serve（或 mulin work）是否在运行。", "Check that `mulin serve` (or `mulin work`) is running.",
         )  # fmt: skip

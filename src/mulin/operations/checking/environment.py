@@ -110,14 +110,14 @@ def _check_production_mode() -> Iterator[Finding]:
     if settings.DEBUG:
         yield Finding(
             UNSAFE, "debug", "DEBUG 已开启，错误页面会泄露内部信息。",
-            "DEBUG is on: error pages show the inside.",
+            "DEBUG is on: error pages reveal internal details.",
             "请在 settings 中关闭。", "Turn it off in the settings.",
         )  # fmt: skip
 
     if not settings.PRODUCTION:
         yield Finding(
             UNSAFE, "mode", f"当前为 {settings.MULIN_MODE} 模式，非正式运行。", f"The mode is {settings.MULIN_MODE}.",
-            "正式运行请设 MULIN_MODE=production。", "For real work set MULIN_MODE=production.",
+            "正式运行请设 MULIN_MODE=production。", "For live use, set MULIN_MODE=production.",
         )  # fmt: skip
 
 
@@ -128,9 +128,10 @@ def _check_secret_key(key: str, name: str) -> Iterator[Finding]:
         command = "python3 -c 'import secrets; print(secrets.token_urlsafe(64))'"
         yield Finding(
             UNSAFE, "key", f"{name} 太短或太简单，会危及回执和登录的安全。",
-            f"{name} is short or simple; slips and sessions rest on it.",
+            f"{name} is too short or too simple, which puts receipts and sessions at risk.",
             f"请改用随机密钥：{command}；将旧密钥填入 MULIN_SECRET_KEY_FALLBACKS，已发的回执仍可使用。",
-            f"Make a random one: {command}; name the old one in MULIN_SECRET_KEY_FALLBACKS, so that slips stay good.",
+            f"Generate a random key: {command}; "
+            "add the old key to MULIN_SECRET_KEY_FALLBACKS so that existing receipts remain valid.",
         )  # fmt: skip
 
 
@@ -139,15 +140,15 @@ def _check_hosts_and_https() -> Iterator[Finding]:
         yield Finding(
             UNSAFE, "hosts", "未设置网址（MULIN_HOSTS 为空或为 *）。", "MULIN_HOSTS is empty or *.",
             "请填写访问网址，如 mulin.example.cn，多个用逗号分隔。",
-            "Name the hosts people use, comma-separated.",
+            "List the host names that people use, separated by commas.",
         )  # fmt: skip
 
     if not settings.HTTPS:
         yield Finding(
             WARNING, "https", "未启用 HTTPS，密码和反映内容可能被同一网络内的人截获。",
-            "No HTTPS: whoever shares the network reads along.",
+            "HTTPS is off: anyone on the same network can read the traffic.",
             "仅适用于封闭的局域网。请用 deploy/Caddyfile 启用 HTTPS，并删除 MULIN_HTTPS=0。",
-            "Right on a closed network only. Put deploy/Caddyfile in front and remove MULIN_HTTPS=0.",
+            "This is safe only on a closed network. Set up Caddy with deploy/Caddyfile and remove MULIN_HTTPS=0.",
         )  # fmt: skip
 
 
@@ -168,7 +169,7 @@ def _check_public_video_folder() -> Iterator[Finding]:
             WARNING,
             "films",
             f"无法写入 {folder}，空中课堂无法存放视频。",
-            f"{folder} cannot be written: no film is shown.",
+            f"{folder} is not writable, so videos cannot be shown.",
             f"请创建：install -d -m 0755 -o mulin {folder}",
             f"Create it: install -d -m 0755 -o mulin {folder}",
         )
@@ -180,10 +181,10 @@ def check_unknown_variables(environ: Mapping[str, str]) -> Iterator[Finding]:
         if name.startswith("MULIN") and name not in KNOWN_VARIABLES:
             similar_names = difflib.get_close_matches(name, KNOWN_VARIABLES, n=1)
             guess_zh = f"是不是 {similar_names[0]}？" if similar_names else ""
-            guess_en = f"Is it {similar_names[0]}?" if similar_names else ""
+            guess_en = f"Did you mean {similar_names[0]}?" if similar_names else ""
             yield Finding(
-                WARNING, "unknown", f"设置项 {name} 不存在。{guess_zh}", f"Nobody reads {name}. {guess_en}".strip(),
-                "请修改或删除。", "Correct it or take it away.",
+                WARNING, "unknown", f"设置项 {name} 不存在。{guess_zh}", f"Unknown setting {name}. {guess_en}".strip(),
+                "请修改或删除。", "Correct or remove it.",
             )  # fmt: skip
 
 
@@ -199,9 +200,9 @@ def _check_notification_gateways() -> Iterator[Finding]:
         elif name and backends.load_backend(channel) is None:
             yield Finding(
                 UNSAFE, "port", f"{setting}={name} 不可用，{channel.label}无法发送。",
-                f"{setting}={name} names no port.",
+                f"{setting}={name} is not an available gateway.",
                 "请填写 file、console、aliyun（短信）、official（微信）、smtp（邮件）或自定义的 package.module:Class。",
-                "Write file, console, aliyun (SMS), official (WeChat), smtp (e-mail) or package.module:Class.",
+                "Use file, console, aliyun (SMS), official (WeChat), smtp (e-mail) or package.module:Class.",
             )  # fmt: skip
 
 
@@ -252,5 +253,10 @@ def _run_django_checks() -> Iterator[Finding]:
         if message.id not in IGNORED_DJANGO_CHECKS and not message.is_silenced():
             level = UNSAFE if message.level >= checks.ERROR else WARNING
             yield Finding(
-                level, str(message.id), f"Django 提示：{message.msg}", "Django says so.", str(message.hint or ""), ""
+                level,
+                str(message.id),
+                f"Django 提示：{message.msg}",
+                "This was reported by Django's own checks.",
+                str(message.hint or ""),
+                "",
             )

@@ -46,7 +46,7 @@ def check_data_folder_permissions(folder: Path) -> Iterator[Finding]:
     if operating_system.is_open_to_other_users(folder):
         yield Finding(
             WARNING, "home", f"数据文件夹 {folder} 可被其他账号读取（{mode:o}）。",
-            f"Others may look into {folder} ({mode:o}).",
+            f"Other users can access {folder} ({mode:o}).",
             f"请运行 chmod 700 {folder}", f"Run: chmod 700 {folder}",
         )  # fmt: skip
 
@@ -56,8 +56,9 @@ def check_disk_space(free: int) -> Iterator[Finding]:
     if free < LOW_DISK_BYTES:
         level = UNSAFE if free < VERY_LOW_DISK_BYTES else WARNING
         yield Finding(
-            level, "disk", f"磁盘只剩 {free // 2**20} MB。", f"Only {free // 2**20} MB are free.",
-            "请清理空间或更换更大的磁盘；备份也会占用空间。", "Make room or use a larger disk; backups need some too.",
+            level, "disk", f"磁盘只剩 {free // 2**20} MB。", f"Only {free // 2**20} MB of disk space is free.",
+            "请清理空间或更换更大的磁盘；备份也会占用空间。",
+            "Free up space or use a larger disk. Backups also need space.",
         )  # fmt: skip
 
 
@@ -67,7 +68,7 @@ def check_backups(now: datetime) -> Iterator[Finding]:
         backup_settings = status.read_backup_settings()
     except Unusable as error:
         yield Finding(
-            UNSAFE, "backup", f"备份设置有误：{error}", "The settings of backups cannot be read.", do_zh="", do_en=""
+            UNSAFE, "backup", f"备份设置有误：{error}", "The backup settings are not valid.", do_zh="", do_en=""
         )
         return
 
@@ -80,7 +81,7 @@ def check_backups(now: datetime) -> Iterator[Finding]:
     if backup_settings.root.is_relative_to(Path(settings.HOME)) and not backup_settings.sets_copy:
         yield Finding(
             WARNING, "backup-place", "备份与数据存放在一起，磁盘损坏时会同时丢失。",
-            "Backups lie beside the data: one disk, one loss.",
+            "Backups are stored with the data. If the disk fails, both will be lost.",
             "请用 MULIN_BACKUP_DIR 指定另一块磁盘或另一台机器。", "Point MULIN_BACKUP_DIR to another disk or machine.",
         )  # fmt: skip
 
@@ -88,14 +89,16 @@ def check_backups(now: datetime) -> Iterator[Finding]:
     if last_backup is None or abs(now - last_backup.at) > OLD_BACKUP:
         last_date_note = f"（上一次 {last_backup.at:%Y-%m-%d}）" if last_backup else ""
         yield Finding(
-            WARNING, "backup-old", f"近两天没有备份{last_date_note}。", "There is no backup of the last two days.",
-            "请运行 mulin backup，并检查后台服务是否在运行。", "Run `mulin backup`, then see whether the worker runs.",
+            WARNING, "backup-old", f"近两天没有备份{last_date_note}。", "No backup has been made in the last two days.",
+            "请运行 mulin backup，并检查后台服务是否在运行。",
+            "Run `mulin backup`, then check that the worker is running.",
         )  # fmt: skip
 
     if last_backup and not status.is_backup_mirrored(backup_settings, last_backup):
         yield Finding(
-            WARNING, "backup-copy", "最近的备份未复制到第二备份位置。", "The last backup is not in the second place.",
-            "请检查磁盘是否已挂载，再运行 mulin backup。", "See that it is mounted, then run `mulin backup`.",
+            WARNING, "backup-copy", "最近的备份未复制到第二备份位置。",
+            "The latest backup was not copied to the second backup location.",
+            "请检查磁盘是否已挂载，再运行 mulin backup。", "Check that the disk is mounted, then run `mulin backup`.",
         )  # fmt: skip
 
     if last_backup and last_backup.missing:
@@ -105,13 +108,13 @@ def check_backups(now: datetime) -> Iterator[Finding]:
             f"有 {last_backup.missing} 个附件不在磁盘上。",
             f"{last_backup.missing} attachments are missing.",
             "mulin backup 会列出这些附件，请从旧备份中找回。",
-            "`mulin backup` names them; look in older sets.",
+            "Run `mulin backup` to list them, then recover them from older backups.",
         )
 
     drill = status.find_latest_restore_drill()
     if drill is None or not drill.passed or now - drill.at > OLD_DRILL:
         yield Finding(
-            WARNING, "drill", "近一周未进行恢复演练。", "No backup was tried out this week.",
+            WARNING, "drill", "近一周未进行恢复演练。", "No restore drill has been run in the past week.",
             "请运行 mulin drill。", "Run `mulin drill`.",
         )  # fmt: skip
 
@@ -144,8 +147,9 @@ def _check_postgres_tools() -> Iterator[Finding]:
     if connection.vendor == "postgresql" and missing_tools:
         yield Finding(
             UNSAFE, "pg-tools", f"缺少 {'、'.join(missing_tools)}，无法备份。",
-            f"{' and '.join(missing_tools)} missing: no backups.",
-            "请安装 postgresql-client（主版本须与数据库一致）。", "Install postgresql-client of the server's version.",
+            f"Backups cannot be made without {' and '.join(missing_tools)}.",
+            "请安装 postgresql-client（主版本须与数据库一致）。",
+            "Install postgresql-client with the same major version as the database server.",
         )  # fmt: skip
 
 
@@ -154,7 +158,8 @@ def _check_chinese_fonts() -> Iterator[Finding]:
         FontBook()
     except NoFont:
         yield Finding(
-            WARNING, "fonts", "缺少中文字体，回执和公告无法生成 PDF。", "No Chinese font for receipt and notice PDFs.",
+            WARNING, "fonts", "缺少中文字体，回执和公告无法生成 PDF。",
+            "No Chinese font is installed, so receipts and notices cannot be saved as PDFs.",
             "请安装 fonts-noto-cjk。", "Install fonts-noto-cjk.",
         )  # fmt: skip
 
@@ -164,6 +169,6 @@ def check_libreoffice() -> Iterator[Finding]:
     if find_libreoffice() is None:
         yield Finding(
             ADVICE, "libreoffice", "未安装 LibreOffice，.xls、.doc、.et、.wps 表格须先另存为新格式才能填写。",
-            "No LibreOffice: forms in .xls, .doc, .et or .wps must first be saved in a new format.",
+            "LibreOffice is not installed, so .xls, .doc, .et and .wps forms must first be saved in a newer format.",
             "请安装 libreoffice-calc 和 libreoffice-writer。", "Install libreoffice-calc and libreoffice-writer.",
         )  # fmt: skip

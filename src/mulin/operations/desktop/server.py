@@ -18,9 +18,10 @@ from mulin.operations.serving import command, ports, startup
 
 ALREADY_RUNNING = "睦邻已通过其他方式启动，请先停止。 Mulin is already running here; stop it first."
 NO_BACKUP = """升级前的备份失败，未执行升级，数据未改动。原版本仍可使用。
-The backup before the upgrade failed, so nothing was changed. The former version still works."""
+The backup before the upgrade failed, so nothing was changed. The previous version still works."""
 NO_UPGRADE = """升级未完成，请重新启动；如仍失败，请将以上信息告知运维人员。升级前的备份已完成。
-The upgrade did not finish. Start again; if that fails, report the lines above. The backup before it is complete."""
+The upgrade did not finish. Restart Mulin; if it fails again, report the messages above.
+A full backup was made before the upgrade."""
 
 
 def _run_command(name: str) -> int:
@@ -60,10 +61,12 @@ def _upgrade_database() -> None:
         return
     connections.close_all()
 
-    print_line("检测到新版本，正在备份…… A new version: backing up first.")
+    print_line("检测到新版本，正在备份…… New version detected. Backing up first.")
     _require_new_backup()
 
-    print_line("正在升级数据，可能要几分钟，请勿关闭窗口…… Upgrading; this may take minutes.")
+    print_line(
+        "正在升级数据，可能要几分钟，请勿关闭窗口…… Upgrading. This may take a few minutes; keep this window open."
+    )
     if _run_command("migrate"):
         raise NotReady(NO_UPGRADE)
 

@@ -25,7 +25,7 @@ from mulin.operations.django_setup import NotReady
 LOCK = ".start.lock"
 STARTING = "睦邻正在启动，请稍等。使用期间请勿关闭本窗口。\nMulin is starting. Keep this window open while you use it."
 RUNNING = """睦邻已经在运行。如需更换版本，请先关闭原窗口。
-Mulin is already running. To change to a new version, close its window first."""
+Mulin is already running. To switch to a new version, close its window first."""
 
 
 def _open_browser(address: str) -> None:

@@ -35,44 +35,49 @@ def add_list_import_parsers(commands: Any) -> None:
     descriptions = {
         "places": "places",
         "people": "residents",
-        "units": "units, committees, bureaus",
+        "units": "units, committees and bureaus",
         "logins": "workers and their roles",
         "assets": "collective assets",
         "contracts": "earlier contracts",
         "stakes": "members and their stakes",
-        "facilities": "shops, clinics, canteens ...",
+        "facilities": "shops, clinics, canteens and other facilities",
         "books": "books",
     }
     for kind, description in descriptions.items():
         parser: argparse.ArgumentParser = commands.add_parser(
-            kind, help=f"a list of {description}: Excel, CSV, Word or PDF"
+            kind, help=f"import {description} from Excel, CSV, Word or PDF"
         )
         parser.add_argument("file", type=Path)
-        parser.add_argument("--community", default="", metavar="CODE", help="whose they are when the list does not say")
-        parser.add_argument("--map", action="append", default=[], metavar="WHAT=COLUMN", help="which column holds what")
+        parser.add_argument(
+            "--community", default="", metavar="CODE", help="community to use where the list does not give one"
+        )
+        parser.add_argument("--map", action="append", default=[], metavar="WHAT=COLUMN", help="map a field to a column")
         add_answer_options(parser)
         add_sheet_options(parser, run_list_import_command)
         if kind in {"places", "facilities"}:
             systems = "wgs84 (GPS, Tianditu, OpenStreetMap), gcj02 (Amap, Tencent) or bd09 (Baidu)"
             parser.add_argument(
-                "--coordinates", choices=["wgs84", "gcj02", "bd09"], help=f"whose points they are: {systems}"
+                "--coordinates", choices=["wgs84", "gcj02", "bd09"], help=f"coordinate system: {systems}"
             )
 
         if kind in {"assets", "contracts"}:
             units = ["元", "千元", "万元", "亿元", "平方米", "亩", "公顷"]
             parser.add_argument(
-                "--unit", action="append", choices=units, help="what bare figures count; once for money, once for area"
+                "--unit",
+                action="append",
+                choices=units,
+                help="unit for figures that have none; use once for money and once for area",
             )
 
-        parser.add_argument("--dry-run", action="store_true", help="check only")
-        parser.add_argument("--good-rows", action="store_true", help="bring the good rows in though others are wrong")
+        parser.add_argument("--dry-run", action="store_true", help="check the file without importing it")
+        parser.add_argument("--good-rows", action="store_true", help="import the valid rows even if others have errors")
         parser.add_argument(
-            "--errors", type=Path, help="where to write the mistakes, as CSV; with --good-rows the rows to be mended"
+            "--errors", type=Path, help="CSV file for the errors or, with --good-rows, for the rows to be corrected"
         )
         parser.set_defaults(kind=kind, unit=[])
 
-    undo_parser: argparse.ArgumentParser = commands.add_parser("undo", help="take back what a list brought in")
-    undo_parser.add_argument("which", type=UUID, nargs="?", help="its number; without it the last ones are listed")
+    undo_parser: argparse.ArgumentParser = commands.add_parser("undo", help="undo an import")
+    undo_parser.add_argument("which", type=UUID, nargs="?", help="ID of the import; omit it to list recent imports")
     undo_parser.set_defaults(run=run_undo_import_command)
 
 
@@ -82,7 +87,9 @@ def add_answer_options(parser: argparse.ArgumentParser) -> None:
         "--answer", action="append", default=[], metavar="KEY=VALUE", help="answer a question that the command printed"
     )
     parser.add_argument(
-        "--afresh", action="store_true", help="ignore the columns and answers of the last list with these headings"
+        "--afresh",
+        action="store_true",
+        help="ignore the column mapping and answers saved from the last list with these headings",
     )
 
 

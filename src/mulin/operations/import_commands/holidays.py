@@ -13,9 +13,11 @@ ADDRESS = "https://raw.githubusercontent.com/NateScarlet/holiday-cn/master/YEAR.
 
 
 def add_holidays_parser(commands: Any) -> None:
-    parser: argparse.ArgumentParser = commands.add_parser("holidays", help="a year's days off (JSON of holiday-cn)")
+    parser: argparse.ArgumentParser = commands.add_parser(
+        "holidays", help="import a year's public holidays from a holiday-cn JSON file"
+    )
     parser.add_argument("file", help=f"a copy of {ADDRESS}, or - for standard input")
-    parser.add_argument("--dry-run", action="store_true", help="read only")
+    parser.add_argument("--dry-run", action="store_true", help="check the file without importing it")
     parser.set_defaults(run=run_import_holidays_command)
 
 

@@ -16,7 +16,7 @@ MAX_PRINTED_REJECTS = 20
 
 def add_import_parser(commands: Any) -> None:
     """Add `mulin import` with all its subcommands."""
-    imports = commands.add_parser("import", help="bring in real data").add_subparsers(dest="what", required=True)
+    imports = commands.add_parser("import", help="import data from files").add_subparsers(dest="what", required=True)
     list_imports.add_list_import_parsers(imports)
     streets.add_streets_parser(imports)
     holidays.add_holidays_parser(imports)
@@ -24,19 +24,24 @@ def add_import_parser(commands: Any) -> None:
 
 
 def _add_messages_parser(imports: Any) -> None:
-    parser = imports.add_parser("messages", help="messages people wrote, XLSX, XLS or CSV, into voices")
+    parser = imports.add_parser("messages", help="import residents' messages from XLSX, XLS or CSV")
     parser.add_argument("file", type=Path)
-    parser.add_argument("--community", default="", metavar="CODE", help="whose they are; without it the street's")
+    parser.add_argument(
+        "--community",
+        default="",
+        metavar="CODE",
+        help="community that the messages belong to (default: the sub-district)",
+    )
     parser.add_argument(
         "--map",
         action="append",
         default=[],
         metavar="WHAT=COLUMN",
-        help="words, title, day, time, user, phone, where, id ...",
+        help="map a field (words, title, day, time, user, phone, where, id ...) to a column",
     )
     sheet_options.add_sheet_options(parser, run_import_messages_command)
     parser.add_argument("--dry-run", action="store_true")
-    parser.add_argument("--rejects", type=Path, help="where the rows that did not come in are written")
+    parser.add_argument("--rejects", type=Path, help="file to write rejected rows to")
     parser.add_argument("--limit", type=int, default=0)
     list_imports.add_answer_options(parser)
 

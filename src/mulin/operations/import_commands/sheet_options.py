@@ -19,10 +19,12 @@ def add_sheet_options(parser: argparse.ArgumentParser, run: CommandHandler) -> N
     """Add the sheet options to a command, and have `run` called once for each chosen sheet."""
     group = parser.add_mutually_exclusive_group()
     group.add_argument(
-        "--sheet", default="", metavar="NAME", help="which sheet of a workbook; needed when several hold a list"
+        "--sheet", default="", metavar="NAME", help="sheet to import; required if several sheets contain a list"
     )
     group.add_argument(
-        "--all-sheets", action="store_true", help="each sheet that holds a list, for the community it is named after"
+        "--all-sheets",
+        action="store_true",
+        help="import every sheet that contains a list into the community it is named after",
     )
     parser.set_defaults(run=partial(_import_chosen_sheets, run))
 

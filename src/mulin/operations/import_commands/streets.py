@@ -21,11 +21,13 @@ HOUSES = ("building",)
 
 
 def add_streets_parser(commands: Any) -> None:
-    parser: argparse.ArgumentParser = commands.add_parser("streets", help="ways, shops, buildings of a map (.osm.pbf)")
+    parser: argparse.ArgumentParser = commands.add_parser(
+        "streets", help="import roads, shops and buildings from a map (.osm.pbf)"
+    )
     parser.add_argument("file", type=Path)
-    parser.add_argument("--name", default="", help="of the street, where none is registered yet")
-    parser.add_argument("--code", default="JD", help="of that street: capital letters")
-    parser.add_argument("--dry-run", action="store_true", help="read only")
+    parser.add_argument("--name", default="", help="name of the sub-district, if none is registered yet")
+    parser.add_argument("--code", default="JD", help="code of that sub-district, in capital letters")
+    parser.add_argument("--dry-run", action="store_true", help="check the file without importing it")
     parser.set_defaults(run=run_import_streets_command)
 
 

@@ -86,5 +86,5 @@ def _choose_listen_host(host: str, ip: IPv4Address | IPv6Address | None) -> str:
 def _build_address_error(typed: str) -> NotReady:
     return NotReady(
         f"网址“{typed}”格式有误，应如 mulin.example.cn 或 192.168.1.20:8000。\n"
-        "Write the address like mulin.example.cn or 192.168.1.20:8000."
+        "Enter an address such as mulin.example.cn or 192.168.1.20:8000."
     )

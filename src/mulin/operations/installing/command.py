@@ -21,21 +21,29 @@ if TYPE_CHECKING:
 
 UNSAVED_VARIABLES = ("MULIN_SETTINGS", "MULIN_TRACEBACK", "MULIN_SOAK", "MULIN_TEST", "MULIN_DESKTOP")
 NO_NAME = """请填写街道或社区的名称：mulin init --street 百果街道 --address mulin.example.cn
-Name the sub-district or community with --street, as above."""
+Specify the name of the sub-district or community with --street, as shown above."""
 NO_KEY = """此处已安装睦邻，但找不到密钥。请放回原来的 mulin.env，或设置 MULIN_SECRET_KEY。
 Mulin is installed here, but its key is missing. Put its mulin.env back, or set MULIN_SECRET_KEY."""
 
 
 def add_init_parser(commands: Any) -> None:
-    parser: argparse.ArgumentParser = commands.add_parser("init", help="set up a real, empty installation")
+    parser: argparse.ArgumentParser = commands.add_parser("init", help="set up a new installation for live use")
     parser.add_argument(
-        "--street", default="", metavar="NAME", help="name of the sub-district, or of a community alone"
+        "--street", default="", metavar="NAME", help="name of the sub-district, or of a standalone community"
     )
-    parser.add_argument("--address", default="", metavar="URL", help=f"what people open; else {THIS_COMPUTER}")
-    parser.add_argument("--code", default="", help="2 to 8 capital letters; else the initials of the name")
-    parser.add_argument("--home", type=Path, metavar="DIR", help="folder of the data; else the user's data folder")
-    parser.add_argument("--settings", type=Path, metavar="FILE", help="else mulin.env in the user's settings folder")
-    parser.add_argument("--bind", default="", metavar="HOST:PORT", help="where to listen; else taken from the address")
+    parser.add_argument(
+        "--address", default="", metavar="URL", help=f"web address of the site (default: {THIS_COMPUTER})"
+    )
+    parser.add_argument("--code", default="", help="2 to 8 capital letters (default: the initials of the name)")
+    parser.add_argument(
+        "--home", type=Path, metavar="DIR", help="where to store the data (default: the user's data folder)"
+    )
+    parser.add_argument(
+        "--settings", type=Path, metavar="FILE", help="settings file (default: mulin.env in the user's settings folder)"
+    )
+    parser.add_argument(
+        "--bind", default="", metavar="HOST:PORT", help="address to listen on (default: derived from --address)"
+    )
     parser.add_argument("--service", action="store_true", help="also write the files for systemd and Caddy")
     parser.set_defaults(run=run_init_command)
 
@@ -113,7 +121,7 @@ def _merge_settings(args: argparse.Namespace, path: Path, stored_settings: dict[
     if stored_home and Path(stored_home).resolve() != home.resolve():
         raise NotReady(
             f"{path} 是 {stored_home} 的设置文件。如需另行安装，请用 --settings 指定新文件。\n"
-            "These settings belong to another folder. For a second installation name a new file with --settings."
+            "These settings belong to another folder. For a second installation, specify a new file with --settings."
         )
 
     values["MULIN_HOME"] = str(home.resolve())
@@ -138,7 +146,10 @@ def _refuse_other_street(typed_street: str, existing_name: str) -> None:
     typed_name = clean_place_name(typed_street)
     community_name, _kind = parse_community_name(typed_name)
     if existing_name not in {typed_name, community_name}:
-        raise NotReady(f"此处已安装{existing_name}，未作改动。 Another sub-district is installed here.")
+        raise NotReady(
+            f"此处已安装{existing_name}，未作改动。 "
+            "Another sub-district is already installed here. Nothing was changed."
+        )
 
 
 def _check_database(args: argparse.Namespace, *, had_key: bool) -> tuple[str, str]:
@@ -198,7 +209,10 @@ def _create_tables() -> None:
     # `mulin migrate` switches to that role before it sets up Django, so it needs a process of its own.
     migration = subprocess.run([sys.executable, "-m", "mulin", "migrate"], check=False)
     if migration.returncode:
-        raise NotReady("建表失败，请排除问题后重新运行 mulin init。 The tables were not made; run `mulin init` again.")
+        raise NotReady(
+            "建表失败，请排除问题后重新运行 mulin init。 "
+            "The tables could not be created. Fix the problem, then run `mulin init` again."
+        )
 
 
 def _get_or_create_site(name: str, code: str) -> Place:
@@ -229,9 +243,11 @@ def _finish_installation(args: argparse.Namespace, path: Path, name: str, code: 
 
     origin = settings.MULIN_ORIGIN
     lines = [f"{street.name}（{street.code}）", f"数据 data      {settings.HOME}", f"设置 settings  {path}"]
-    lines.append("请按开通清单保存恢复密钥。 Keep the recovery key, as the checklist says.")
+    lines.append("请按开通清单保存恢复密钥。 Save the recovery key as described in the checklist.")
     if not settings.HTTPS:
-        lines.append("未启用 HTTPS，仅适用于本机或封闭内网。 No HTTPS: for this computer or a closed network only.")
+        lines.append(
+            "未启用 HTTPS，仅适用于本机或封闭内网。 HTTPS is off. Use Mulin only on this computer or a closed network."
+        )
 
     if args.service:
         bind = os.environ.get("MULIN_BIND", THIS_COMPUTER)
@@ -241,16 +257,19 @@ def _finish_installation(args: argparse.Namespace, path: Path, name: str, code: 
     else:
         if settings.HTTPS:
             lines.append(
-                "\nHTTPS 需由 Caddy 提供。 HTTPS needs Caddy in front; write its file with: mulin init --service"
+                "\nHTTPS 需由 Caddy 提供。 HTTPS requires Caddy. Generate its configuration with: mulin init --service"
             )
         settings_prefix = f"MULIN_SETTINGS={path} " if args.settings else ""
         lines.append(f"\n启动 Start:  {settings_prefix}mulin serve")
 
     if token:
         lines.append("\n请首位管理员在三天内打开此链接，仅可使用一次。如需新链接，请重新运行 mulin init。")
-        lines.append("The first administrator opens this once, within three days. `mulin init` replaces it.")
+        lines.append(
+            "The first administrator must open this single-use link within three days. "
+            "For a new link, run `mulin init` again."
+        )
         lines.append(f"  {origin}{reverse('first-steward')}?t={token}")
     else:
-        lines.append(f"\n已有管理员，请登录 An administrator exists; sign in: {origin}/in/staff/")
+        lines.append(f"\n已有管理员，请登录 An administrator already exists. Sign in at: {origin}/in/staff/")
         lines.append("无法登录 Locked out: mulin steward 姓名 --login 登录名")
     sys.stdout.write("\n".join(lines) + "\n")

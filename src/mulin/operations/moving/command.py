@@ -23,10 +23,10 @@ VERIFY = ("mulin", "verify")
 
 
 def add_move_parser(commands: Any) -> None:
-    parser = commands.add_parser("move", help="carry everything into another, empty database")
-    targets = "postgresql://… or sqlite:///path/mulin.sqlite3; for the files alone: store (MULIN_S3_*) or home"
+    parser = commands.add_parser("move", help="move all data to another, empty database")
+    targets = "postgresql://… or sqlite:///path/mulin.sqlite3; to move only the files: store (MULIN_S3_*) or home"
     parser.add_argument("--to", required=True, metavar="URL", help=targets)
-    parser.add_argument("--schema", default="", metavar="NAME", help="the PostgreSQL schema to live in")
+    parser.add_argument("--schema", default="", metavar="NAME", help="PostgreSQL schema to move the data into")
     parser.set_defaults(run=run_move_command)
 
 
@@ -83,7 +83,7 @@ def _run_file_move(*, into_store: bool) -> int:
     sys.stdout.write(
         f"\n✓ 迁移完成 · moved: {count} 个文件 files → {target}\n"
         f"  确认无误后请删除 {source}：今后的删除操作不会同步到该位置。\n"
-        "  Delete the old place once all is well: erasures no longer reach it.\n"
+        "  Once you have checked the move, delete the old location: erasures no longer apply to it.\n"
     )
     if not into_store:
         sys.stdout.write("  启动前请移除 MULIN_S3_* 设置。 Remove the MULIN_S3_* settings before you start.\n")
@@ -113,13 +113,15 @@ def move_database(url: str, schema: str, *, progress: MoveProgress) -> tuple[int
         destination.prepare()
         try:
             _run_command_on_target_database(
-                destination.working_url, MIGRATE, "目标数据库建表失败。 The tables of the target could not be made."
+                destination.working_url,
+                MIGRATE,
+                "目标数据库建表失败。 The tables could not be created in the target database.",
             )
             tables = destination.fill(progress)
             # A write to the source during the copy would be missing from the target.
             _require_unchanged_source_database(is_source_unchanged())
             _run_command_on_target_database(
-                destination.working_url, VERIFY, "目标数据库未通过校验。 The target does not verify."
+                destination.working_url, VERIFY, "目标数据库未通过校验。 The target database failed verification."
             )
             destination.finish()
         except BaseException:
@@ -131,7 +133,8 @@ def move_database(url: str, schema: str, *, progress: MoveProgress) -> tuple[int
 def _require_unchanged_source_database(is_unchanged: bool) -> None:  # noqa: FBT001 - one answer
     if not is_unchanged:
         raise NotMoved(
-            "迁移期间原数据库有写入，请停止服务后重试。 The source was written to meanwhile: stop the server."
+            "迁移期间原数据库有写入，请停止服务后重试。 "
+            "The source database changed during the move. Stop the server and try again."
         )
 
 

@@ -178,6 +178,6 @@ def compare_copied_tables(tables: Iterable[CopiedTable], target: str) -> Iterato
         table = tables_by_name[model._meta.db_table]
         count, sha = hash_table_rows(read_table_rows(model, target))
         if count != table.rows:
-            yield f"{table.name}：{table.rows} → {count} 行。 rows differ."
+            yield f"{table.name}：{table.rows} → {count} 行。 The row counts differ."
         elif sha != table.sha256:
             yield f"{table.name}：内容不一致。 The content differs."

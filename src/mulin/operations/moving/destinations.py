@@ -86,11 +86,14 @@ def _copy_and_verify(entry: dict[str, Any], progress: MoveProgress) -> list[copy
                 search.rebuild_search_index(using=TARGET, progress=report_progress)
         except (DatabaseError, ValueError) as error:  # a NUL, a number or a text the target has no room for
             raise NotMoved(
-                f"表 {current_table} 有一行无法写入目标数据库。 A row of {current_table} does not fit: {error}"
+                f"表 {current_table} 有一行无法写入目标数据库。 "
+                f"A row of {current_table} could not be written to the target database: {error}"
             ) from error
         differences = list(copying.compare_copied_tables(tables, TARGET))
     if differences:
-        raise NotMoved("迁移后的数据不一致。 The copied data differs.\n" + "\n".join(differences[:20]))
+        raise NotMoved(
+            "迁移后的数据不一致。 The copied data does not match the source.\n" + "\n".join(differences[:20])
+        )
     return tables
 
 
@@ -116,7 +119,7 @@ class PostgresDestination:
                 with transaction.atomic(using=TARGET), connections[TARGET].cursor() as cursor:
                     yield cursor
             except OperationalError as error:
-                raise NotMoved(f"无法连接目标数据库。 The target cannot be reached: {error}") from error
+                raise NotMoved(f"无法连接目标数据库。 Cannot connect to the target database: {error}") from error
             except ProgrammingError as error:
                 if getattr(error.__cause__, "sqlstate", "") != NO_PRIVILEGE:
                     raise
@@ -153,7 +156,7 @@ class SqliteDestination:
     def __init__(self, path: Path) -> None:
         if path.name != "mulin.sqlite3":
             raise NotMoved(
-                "SQLite 的地址须以 mulin.sqlite3 结尾。 The address of an SQLite target ends in mulin.sqlite3."
+                "SQLite 的地址须以 mulin.sqlite3 结尾。 The address of an SQLite target must end in mulin.sqlite3."
             )
         self.path = path
         self.working_folder = path.parent / ".moving"
@@ -164,7 +167,7 @@ class SqliteDestination:
     def prepare(self) -> None:
         """Create an empty working folder, refusing if the database file already exists."""
         if self.path.exists():
-            raise NotMoved(f"{self.path} 已存在，不会覆盖。 The target exists.")
+            raise NotMoved(f"{self.path} 已存在，不会覆盖。 The target already exists and will not be overwritten.")
         self.forget()
         self.working_folder.mkdir(mode=0o700, parents=True)
 
@@ -235,7 +238,7 @@ def _freeze_postgres_database() -> Iterator[Callable[[], bool]]:
             cursor.execute(f"LOCK TABLE {tables} IN SHARE MODE")
         except OperationalError as error:
             raise NotMoved(
-                "原数据库正在写入，请停止服务后再迁移。 The source is written to: stop the server."
+                "原数据库正在写入，请停止服务后再迁移。 The source database is being written to. Stop the server first."
             ) from error
 
         yield lambda: True  # the lock keeps every writer out

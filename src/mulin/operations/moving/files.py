@@ -30,7 +30,9 @@ def move_stored_files(*, into_store: bool, progress: MoveProgress) -> tuple[int,
         No store is set, it is another street's, or the server is running.
     """
     if storage.is_storage_local():
-        raise NotMoved("未配置对象存储，请先配置 MULIN_S3_*。 No object store is set: give the MULIN_S3_* settings.")
+        raise NotMoved(
+            "未配置对象存储，请先配置 MULIN_S3_*。 No object store is configured. Add the MULIN_S3_* settings first."
+        )
 
     store = storage.get_storage_backend()
     home = DurableFileSystemStorage()

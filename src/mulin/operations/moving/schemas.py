@@ -31,10 +31,10 @@ def validate_schema_name(name: str) -> str:
     'street_a'
     >>> validate_schema_name('a"; DROP SCHEMA b')
     Traceback (most recent call last):
-    mulin.operations.moving.schemas.BadSchema: schema 名称只能包含小写字母、数字和 _ ... only a-z, digits and _
+    mulin.operations.moving.schemas.BadSchema: schema 名称只能包含小写字母、数字和 _。 Use only a-z, digits and _.
     """
     if not NAME_PATTERN.fullmatch(name) or name.startswith("pg_") or name == "information_schema":
-        raise BadSchema("schema 名称只能包含小写字母、数字和 _ ... only a-z, digits and _")
+        raise BadSchema("schema 名称只能包含小写字母、数字和 _。 Use only a-z, digits and _.")
     return name
 
 

@@ -22,15 +22,20 @@ _HIGHEST_PORT = 65535
 
 def add_serving_parsers(commands: Any) -> None:
     """Add the `serve` and `work` subcommands."""
-    parser: argparse.ArgumentParser = commands.add_parser("serve", help="run it: the web server and the worker")
+    parser: argparse.ArgumentParser = commands.add_parser("serve", help="run the web server and the background worker")
     parser.add_argument(
-        "--bind", default="", metavar="HOST:PORT", help=f"or unix:/path; else MULIN_BIND, or {DEFAULT_BIND}"
+        "--bind",
+        default="",
+        metavar="HOST:PORT",
+        help=f"address or unix:/path to listen on (default: MULIN_BIND, or {DEFAULT_BIND})",
     )
-    parser.add_argument("--workers", type=int, default=0, metavar="N", help="web processes; else MULIN_WORKERS")
+    parser.add_argument(
+        "--workers", type=int, default=0, metavar="N", help="number of web processes (default: MULIN_WORKERS)"
+    )
     parser.add_argument("--web-of", type=int, default=0, help=argparse.SUPPRESS)  # the web child of that process
     parser.set_defaults(run=run_serve_command)
 
-    parser = commands.add_parser("work", help="only the worker: does the jobs, and what falls due each minute")
+    parser = commands.add_parser("work", help="run only the background worker, for queued jobs and scheduled tasks")
     parser.add_argument("--of", type=int, default=0, help=argparse.SUPPRESS)
     parser.set_defaults(run=run_work_command)
 
@@ -46,7 +51,9 @@ def _require_valid_port(bind: str) -> None:
         return
 
     if not port.isdecimal() or int(port) > _HIGHEST_PORT:
-        raise NotReady(f"--bind {bind} 格式有误，应如 {DEFAULT_BIND}。 Write --bind like {DEFAULT_BIND}.")
+        raise NotReady(
+            f"--bind {bind} 格式有误，应如 {DEFAULT_BIND}。 --bind must be an address such as {DEFAULT_BIND}."
+        )
 
 
 def _print_startup_warnings(bind: str) -> None:
@@ -60,7 +67,7 @@ def _print_startup_warnings(bind: str) -> None:
     if ports.is_port_in_use(bind):
         sys.stderr.write(
             f"{bind} 已被其他程序占用，正在等待释放。更换端口：--bind\n"
-            f"Another program listens on {bind}; waiting for it to go. Choose another with --bind.\n"
+            f"Another program is listening on {bind}. Waiting for the port to be free; use --bind to choose another.\n"
         )
 
 
@@ -71,7 +78,7 @@ def announce_ready(bind: str) -> None:
     with suppress(OSError):  # the log may lie on a disk that is full
         sys.stdout.write(
             f"睦邻已启动，请打开 {settings.MULIN_ORIGIN}/ ；按 Ctrl-C 停止。\n"
-            f"Mulin is ready at {settings.MULIN_ORIGIN}/ and listens on {bind}. Ctrl-C stops it.\n"
+            f"Mulin is ready at {settings.MULIN_ORIGIN}/ and is listening on {bind}. Press Ctrl-C to stop it.\n"
         )
         sys.stdout.flush()
 

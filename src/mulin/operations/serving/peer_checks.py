@@ -32,21 +32,23 @@ LEFT_BEHIND = timedelta(days=2)
 _LOCK_ID_RANGE = 2**30
 OTHER_FILES = """另一台服务器正在使用该数据库，但其文件不在 {where}，无法启动。
 请为两台服务器设置相同的 MULIN_S3_*，或将同一共享文件夹挂载到 MULIN_HOME/files。如只是更换了文件夹，请先停止原服务。
-Another server works on this database and does not share the files in {where}, so this one does not start.
+Another server is using this database but does not share the files in {where}, so this one cannot start.
 Give both the same MULIN_S3_*, or mount one shared folder at MULIN_HOME/files.
-After a change of home, stop the old server first."""
+If you have only changed the data folder, stop the old server first."""
 OTHER_KEY = """{server} 正在使用该数据库，其 MULIN_SECRET_KEY 与本机不一致，回执和登录会失效，无法启动。
 请设为相同的值；如需更换密钥，请先停止所有服务器。
-{server} works on this database with another MULIN_SECRET_KEY. Use the same; to change it, stop all servers first."""
+{server} is using this database with a different MULIN_SECRET_KEY. Use the same key on both.
+To change the key, stop all servers first."""
 OTHER_STREET = """{where} 中已有其他街道的文件。请给每个街道各设一个 MULIN_S3_PREFIX 或 MULIN_S3_BUCKET。
-{where} holds the files of another street. Give each street its own MULIN_S3_PREFIX or MULIN_S3_BUCKET."""
+{where} contains another sub-district's files. Give each one its own MULIN_S3_PREFIX or MULIN_S3_BUCKET."""
 EMPTY_STORE = """数据库中有照片和附件记录，但 {where} 中没有文件。
 请核对 MULIN_S3_PREFIX；如尚未迁移，请运行 mulin move --to store。
-The database names files that are not in {where}. Check MULIN_S3_PREFIX, or run `mulin move --to store`."""
+The database refers to files that are not in {where}. Check MULIN_S3_PREFIX, or run `mulin move --to store`."""
 NO_FOLDER = """数据库中有照片和附件记录，但 {where} 不存在。第二台服务器须与第一台共用文件（MULIN_S3_* 或共享文件夹）；
 如更换了 MULIN_HOME，请一并迁移 files；如文件确已丢失，新建空的 {where} 即可启动。
-The database names files, and there is no {where}. A second server must share the first one's files (MULIN_S3_* or a
-shared folder). After a change of home bring `files` along; if they are lost, create the folder empty."""
+The database refers to files, but {where} does not exist.
+A second server must share the first one's files (through MULIN_S3_* or a shared folder).
+If you have changed MULIN_HOME, move `files` too. If the files are lost, create an empty folder there."""
 
 
 def _get_installation_id() -> bytes:

@@ -13,19 +13,21 @@ from mulin.operations import command_errors, demo_marker
 from mulin.operations.backup import restore_marker
 
 NOT_PRODUCTION = """本命令仅用于正式安装：请先运行 mulin init，或设置 MULIN_MODE=production。演示请用 mulin demo。
-MULIN_MODE is not production. For a demo run `mulin demo`; for real work `mulin init`, or set MULIN_MODE=production."""
+MULIN_MODE is not production. For live use, run `mulin init` or set MULIN_MODE=production.
+For a demo, run `mulin demo`."""
 DEMO = """数据库中是演示数据，不能用于正式运行。请另设 MULIN_HOME 或 DATABASE_URL，再运行 mulin migrate。
-The database holds the demo. Name another MULIN_HOME or DATABASE_URL, then run `mulin migrate`."""
+The database contains demo data. Set a different MULIN_HOME or DATABASE_URL, then run `mulin migrate`."""
 EMPTY = """尚未创建数据库。请运行：mulin migrate
 There is no database here yet. Run: mulin migrate"""
 NO_HOSTS = """未设置网址，系统无法访问。请设 MULIN_HOSTS，如 mulin.example.cn，多个用逗号分隔。
-MULIN_HOSTS is empty: nobody could open a page. Name the hosts people use, comma-separated."""
+MULIN_HOSTS is empty, so the site cannot be reached. List the host names that people use, separated by commas."""
 MIGRATIONS_PENDING = """数据库尚未升级到当前版本（差 {n} 步）。请先备份，再运行：mulin migrate
 The database is behind this version ({n} migrations). Back it up, then run: mulin migrate"""
 RESTORING = """上次恢复未完成，数据不完整，无法使用。请重新运行：mulin restore
-A restore was cut off, so this installation is incomplete. Run `mulin restore` again."""
+A restore was interrupted, so this installation is incomplete. Run `mulin restore` again."""
 DATABASE_NEWER = """数据库已升级至更高版本（{step}），当前版本无法使用。请重新安装新版本，或恢复升级前的备份。
-A newer version has migrated this database ({step}). Install it again, or restore a backup from before the upgrade."""
+A newer version has migrated this database ({step}).
+Reinstall that version, or restore a backup from before the upgrade."""
 
 
 def check_unknown_migrations() -> str:

@@ -30,5 +30,5 @@ def compute_max_connections() -> int:
 def _read_positive_int_setting(name: str, default: int) -> int:
     text = os.environ.get(name, "").strip() or str(default)
     if not text.isdecimal() or int(text) < 1:
-        raise NotReady(f"{name} 应为不小于 1 的整数，不是“{text}”。\n{name} is a whole number, at least 1.")
+        raise NotReady(f"{name} 应为不小于 1 的整数，不是“{text}”。\n{name} must be a whole number of at least 1.")
     return int(text)

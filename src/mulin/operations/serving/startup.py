@@ -12,7 +12,7 @@ from mulin.operations.django_setup import NotReady, prepare
 
 RETRY_SECONDS = 2  # seconds between two tries
 REMINDER = 150  # tries after which the same cause is logged again
-WAITING = "睦邻正在等待，恢复后将自动启动。 Mulin waits, and starts by itself once this is over."
+WAITING = "睦邻正在等待，恢复后将自动启动。 Mulin is waiting and will start automatically once this is resolved."
 
 
 def wait_until_ready(*, static: bool) -> None:
