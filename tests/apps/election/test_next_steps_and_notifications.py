@@ -16,6 +16,7 @@ from datetime import timedelta
 
 import pytest
 from django.urls import reverse
+from django.utils import translation
 
 from mulin.apps.election.actions import ballot_boxes, candidates, results, scheduling, voters
 from mulin.apps.election.queries import schedule, voter_register
@@ -333,3 +334,15 @@ def test_elected_namesakes_are_told_apart_on_the_page_and_in_the_appraisal(hall,
     # Nobody may record the votes of their own appraisal. A login named just 李五, with no resident's record, could be
     # either of the two, so it has to match both.
     assert all(member.is_same_person(person=None, name="李五") for member in namesakes)
+
+
+def test_a_winner_reads_the_end_of_his_term_as_a_chinese_date(hall, world):
+    hall.nominate(world.li, "head")
+    for name in ("冯三", "刘四", "李五", "陈六", "黄七"):
+        hall.nominate(name)
+    hall.vote(["ooooo-"] * 41)
+
+    with translation.override("en"):
+        hall.conclude()
+
+    assert list_notices(world.li)[-1] == "您已当选主任，任期至2031年12月15日。"

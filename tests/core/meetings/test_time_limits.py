@@ -429,7 +429,7 @@ def test_minutes_are_late_from_the_day_after_their_last():
     assert list_meeting_action_violations(COUNCIL, state, "post_minutes", parse_local_time("12-01T23:59:59")) == []
 
     (violation,) = list_meeting_action_violations(COUNCIL, state, "post_minutes", parse_local_time("12-02T00:00"))
-    assert violation.words == "纪要已逾期 1 天，应于 2026-12-01 前公布。"
+    assert violation.words == "纪要已逾期 1 天，应于 12月1日 前公布。"
     assert projection._get_meeting_deadline(state) == parse_local_time("12-02T00:00")
 
 

@@ -38,6 +38,7 @@ from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.actions import add_group_member, appoint_to_office, end_group_membership, end_office_term
 from mulin.core.groups.eligibility import describe_ineligibility_for_office
 from mulin.core.groups.models import Office
+from mulin.core.i18n.language import format_short_date
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.actions.scheduling import clean_required_line
 from mulin.core.meetings.models import Meeting
@@ -238,6 +239,12 @@ def compute_last_day_in_office(day: date, years: int) -> date:
     return anniversary - ONE_DAY
 
 
+def _format_chinese_date(day: date) -> str:
+    """Format a date for a notification, which is in Chinese whatever language the acting user reads."""
+    with translation.override("zh-hans"):
+        return format_short_date(day)
+
+
 def _list_current_terms_of_office(locked: ElectionTransaction, today: date) -> list[Office]:
     offices = locked.row.group.offices.filter(Q(ends_on=None) | Q(ends_on__gte=today), starts_on__lte=today)
     return list(offices.select_related("group", "person").order_by("pk"))
@@ -250,7 +257,8 @@ def _end_previous_terms_of_office(locked: ElectionTransaction, today: date, now:
         last_day = max(today - ONE_DAY, office.starts_on + ONE_DAY)  # a term must end after the day it starts
         if office.ends_on is None or office.ends_on > last_day:
             end_office_term(office=office, on=last_day, by=SYSTEM, now=now)
-            locked.notify_people([office.person], f"新一届成员已就任，您的{office.title}任期至 {last_day} 结束。")
+            message = f"新一届成员已就任，您的{office.title}任期至{_format_chinese_date(last_day)}结束。"
+            locked.notify_people([office.person], message)
 
     if locked.state.rules.body == "committee":  # a branch keeps its members
         for membership in group.memberships.filter(ends_on=None).select_related("person"):
@@ -329,7 +337,7 @@ def _appoint_winners(locked: ElectionTransaction, today: date, by: Viewer, now: 
             )
             candidate.office = office
             candidate.save(update_fields=["office"])
-            locked.notify_people([candidate.person], f"您已当选{title}，任期至 {last_day}。")
+            locked.notify_people([candidate.person], f"您已当选{title}，任期至{_format_chinese_date(last_day)}。")
             _publish_dated_pledges(locked, candidate, f"{title}{office.holder_name}", by, now)
 
 

@@ -251,7 +251,7 @@ def _check_minutes_may_be_posted(
         yield ProcedureViolation("phase", _("会议尚未结束，不能公布纪要。"))
     elif meeting.minutes is None and meeting.minutes_by is not None and to_local_date(at) > meeting.minutes_by:
         days_late = (to_local_date(at) - meeting.minutes_by).days
-        placeholders = {"late": days_late, "by": meeting.minutes_by.isoformat()}
+        placeholders = {"late": days_late, "by": format_short_date(meeting.minutes_by)}
         yield ProcedureViolation("late", _("纪要已逾期 %(late)s 天，应于 %(by)s 前公布。") % placeholders, blocks=False)
 
 
