@@ -5,6 +5,7 @@ from io import BytesIO
 
 import pytest
 from django.test import Client
+from django.urls import reverse
 from django.utils import timezone
 
 from mulin.core.dates import to_local_date
@@ -88,6 +89,12 @@ def test_meeting_is_prepared_from_choosing_a_procedure_to_posting_the_notice(tow
     text = get_body(desk.get(meeting_url + "posted/"))
     assert "东门宣传栏" in text
     assert "/photo/" in text
+
+    text = get_body(desk.get(meeting_url))
+    assert "发送“北门装道闸”的材料，逾期将影响开会或表决。" in text
+    assert "会前准备已完成" not in text
+
+    desk.post(reverse("meetings:material", args=[Meeting.objects.get().thread.number, 1]), {"text": "两种报价"})
     assert "会前准备已完成" in get_body(desk.get(meeting_url))
     assert list(checks.run_integrity_checks()) == []
 
@@ -137,6 +144,18 @@ def test_late_notice_is_warned_about_and_refused(town, desk):
         meeting_url + "posted/", {"posted_at": format_time_in_days(-3), "where": "东门", "photo": BytesIO(b"no photo")}
     )
     assert bad_photo_response.status_code == 422
+
+
+def test_forum_whose_day_has_passed_leads_to_writing_it_up(town, desk, time_machine):
+    meeting_url = create_and_call_meeting(desk, town, way="talk", days=1)
+    desk.post(meeting_url + "item/", {"title": "北门装道闸"})
+
+    time_machine.move_to(timezone.now() + timedelta(days=3))
+    text = get_body(sign_in_with_role("secretary", town.gh, "later").get(meeting_url))
+
+    assert "会议日期已过。已召开的，请补记；未能召开的，请改期或取消。" in text
+    assert "通知期还差" not in text
+    assert "通知须提前" not in text
 
 
 def test_office_holder_is_invited_and_the_answer_recorded(town, desk):

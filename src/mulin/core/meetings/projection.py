@@ -14,10 +14,8 @@ from typing import Any
 from mulin.core.dates import end_of_day, to_local_date
 from mulin.core.meetings import rules
 from mulin.core.meetings.models import AgendaItem, Attendance, Listed, Meeting
+from mulin.core.meetings.rules.material import list_items_awaiting_material
 from mulin.core.records.writing import RegisterWriter
-
-# An agenda item that only informs the attendees or hears their opinions is never put to a vote.
-_PURPOSES_WITHOUT_VOTE = ("inform", "hear")
 
 
 def _build_meeting_columns(state: rules.MeetingState) -> dict[str, object]:
@@ -102,12 +100,7 @@ def _compute_preparation_deadline(state: rules.MeetingState) -> date | None:
         notice_days = 0 if state.urgent else procedure.notice_days
         deadlines.append(to_local_date(state.starts_at) - timedelta(days=notice_days))
 
-    # An item added after the notice was posted cannot be voted on anyway.
-    unsent_items = [item for item in state.items.values() if item.material_at is None and not item.unannounced]
-    meeting_takes_votes = procedure.majority is not None  # `majority` is the share of votes that a motion needs
-    is_vote_affected = meeting_takes_votes and any(item.purpose not in _PURPOSES_WITHOUT_VOTE for item in unsent_items)
-    is_opening_affected = procedure.material_first and unsent_items
-    if state.material_by and (is_vote_affected or is_opening_affected):
+    if state.material_by and list_items_awaiting_material(state):
         deadlines.append(state.material_by)
 
     return min(deadlines, default=None)

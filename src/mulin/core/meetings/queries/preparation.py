@@ -20,6 +20,7 @@ from mulin.core.meetings.rules import MeetingPhase, Procedure, ProcedureViolatio
 from mulin.core.meetings.rules.composition import list_representative_roll_violations
 from mulin.core.meetings.rules.powers import SUBJECTS, get_agenda_item_category, list_obstacles_to_vote
 from mulin.core.meetings.rules.procedure import ELIGIBLE
+from mulin.core.meetings.rules.recording import can_record_afterwards
 
 STEPS = ("call", "agenda", "roll", "posted", "room", "minutes")
 
@@ -29,6 +30,7 @@ class MeetingProgress:
     """A meeting's progress: `step` is the next step (empty when all are done), with its `obstacles`.
 
     `post_by` is the last day for posting the notice, and `steps` holds each step's label, day and status.
+    `awaits_write_up` means that the day has passed and the meeting may be written up without any preparation.
     """
 
     state: rules.MeetingState
@@ -36,6 +38,7 @@ class MeetingProgress:
     obstacles: tuple[ProcedureViolation, ...]
     post_by: date | None
     steps: tuple[tuple[str, str, str], ...]
+    awaits_write_up: bool
 
     @property
     def entitled(self) -> int:
@@ -158,19 +161,31 @@ def _list_obstacles_to_step(state: rules.MeetingState, step: str, now: datetime)
     return tuple(violation for violation in violations if violation.code not in {"quorum", "chair"})
 
 
+def _is_awaiting_write_up(state: rules.MeetingState, now: datetime) -> bool:
+    if state.phase is not MeetingPhase.NOTICED or state.starts_at is None or state.kind == Meeting.Kind.MEDIATION:
+        return False
+    return to_local_date(state.starts_at) < to_local_date(now) and can_record_afterwards(state)
+
+
 def build_meeting_progress(meeting: Meeting, *, now: datetime) -> MeetingProgress:
     """Build a meeting's progress, next step and obstacles from its entries."""
     state = load_meeting_state(meeting)
-    step = _get_next_preparation_step(state)
     procedure = state.procedure or rules.NO_PROCEDURE
-    obstacles = _list_obstacles_to_step(state, step, now)
+    awaits_write_up = _is_awaiting_write_up(state, now)
+    step = "room" if awaits_write_up else _get_next_preparation_step(state)
+    obstacles = () if awaits_write_up else _list_obstacles_to_step(state, step, now)
 
     post_by: date | None = None
     if state.starts_at and procedure.notice_days and not state.urgent:
         post_by = to_local_date(state.starts_at) - timedelta(days=procedure.notice_days)
 
     return MeetingProgress(
-        state=state, step=step, obstacles=obstacles, post_by=post_by, steps=_build_step_rows(state, procedure, step)
+        state=state,
+        step=step,
+        obstacles=obstacles,
+        post_by=post_by,
+        steps=_build_step_rows(state, procedure, step),
+        awaits_write_up=awaits_write_up,
     )
 
 
@@ -193,7 +208,9 @@ def _build_step_rows(
     }
     days = {code: format_short_date(to_local_date(moment)) for code, moment in moments.items() if moment}
 
-    is_needed = {"roll": is_voter_roll_needed(procedure), "posted": bool(procedure.notice_days or state.notices)}
+    # A meeting that went ahead without a notice must not show that step as done.
+    is_notice_ahead = procedure.notice_days and next_step in {"call", "agenda", "roll", "posted"}
+    is_needed = {"roll": is_voter_roll_needed(procedure), "posted": bool(is_notice_ahead or state.notices)}
     needed_steps = [code for code in STEPS if is_needed.get(code, True)]
     current_index = needed_steps.index(next_step) if next_step in needed_steps else len(needed_steps)
 

@@ -20,6 +20,7 @@ from mulin.core.i18n.language import format_short_date
 from mulin.core.i18n.stored_titles import translate_stored_text
 from mulin.core.meetings import pre_meeting_input, queries, rules
 from mulin.core.meetings.models import Meeting
+from mulin.core.meetings.rules.material import list_items_awaiting_material
 from mulin.core.meetings.rules.procedure_text import summarize_procedure
 from mulin.core.meetings.rules.recording import can_record_afterwards
 from mulin.core.meetings.views.history import MEETING_HEADINGS, Heading, build_thread_timeline
@@ -151,19 +152,26 @@ def _build_preparation_step_links(meeting: Meeting, progress: queries.MeetingPro
     }
 
 
+def _build_work_log_url(meeting: Meeting) -> str:
+    return reverse("worklog:event", kwargs={"number": meeting.thread.number, "order": _WORK_LOG_ORDER})
+
+
+def _build_write_up_link(meeting: Meeting) -> Link:
+    return Link(_("补记"), _build_work_log_url(meeting), "pencil-line", _("其他"), frequent=True)
+
+
 def _list_work_log_links(meeting: Meeting, state: rules.MeetingState, now: datetime) -> list[Link]:
     """Return the link that finishes a meeting in one form or, once it is over, to its photos and record."""
-    url = reverse("worklog:event", kwargs={"number": meeting.thread.number, "order": _WORK_LOG_ORDER})
     if meeting.kind == Meeting.Kind.MEDIATION:
         return []
     if state.phase in rules.HELD_PHASES:
-        return [Link(_("照片和台账"), url, "camera", _("其他"), frequent=True)]
+        return [Link(_("照片和台账"), _build_work_log_url(meeting), "camera", _("其他"), frequent=True)]
 
     has_begun = (
         meeting.state in {Meeting.State.NOTICED, Meeting.State.OPEN} and meeting.starts_at and meeting.starts_at <= now
     )
     if has_begun and can_record_afterwards(state):
-        return [Link(_("补记"), url, "pencil-line", _("其他"), frequent=True)]
+        return [_build_write_up_link(meeting)]
     return []
 
 
@@ -171,9 +179,23 @@ def _is_meeting_upcoming_or_open(progress: queries.MeetingProgress) -> bool:
     return progress.state.phase not in {*rules.HELD_PHASES, rules.MeetingPhase.CANCELLED}
 
 
+def _find_material_step(meeting: Meeting, state: rules.MeetingState) -> MeetingNextStep | None:
+    """Find the step that sends the material of the first agenda item that still needs it."""
+    orders = list_items_awaiting_material(state)
+    if not orders:
+        return None
+
+    link = Link(_("发送材料"), reverse("meetings:material", args=[meeting.thread.number, orders[0]]), "send")
+    title = translate_stored_text(state.items[orders[0]].title)
+    return MeetingNextStep(link, _("发送“%(title)s”的材料，逾期将影响开会或表决。") % {"title": title})
+
+
 def _find_next_meeting_step(
     meeting: Meeting, progress: queries.MeetingProgress, links: Mapping[str, Link], today: date
 ) -> MeetingNextStep | None:
+    if progress.awaits_write_up:
+        text = _("会议日期已过。已召开的，请补记；未能召开的，请改期或取消。")
+        return MeetingNextStep(_build_write_up_link(meeting), text)
     if progress.step not in links:
         return None
 
@@ -186,7 +208,7 @@ def _find_next_meeting_step(
         day = to_local_date(meeting.starts_at)
         if day > today:
             text = _("会前准备已完成，%(day)s开会。") % {"day": format_short_date(day)}
-            return MeetingNextStep(link, text, waits=True)
+            return _find_material_step(meeting, progress.state) or MeetingNextStep(link, text, waits=True)
 
     texts = {
         "call": _("确定会议的时间和地点。"),
@@ -203,7 +225,7 @@ def _list_meeting_deadlines(meeting: Meeting, progress: queries.MeetingProgress,
     state = progress.state
     deadlines: list[tuple[str, date | None]] = []
     if state.phase is rules.MeetingPhase.NOTICED:
-        if not state.notices:
+        if not state.notices and not progress.awaits_write_up:
             deadlines.append((_("张贴通知"), progress.post_by))
         # `meeting.prepare_by` is the earlier of the two deadlines, and is empty once nothing that is still unsent
         # would stop the meeting or a vote. So it only says whether to remind; the material's own day is `material_by`.
