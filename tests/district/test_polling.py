@@ -228,7 +228,7 @@ def test_the_token_does_not_follow_a_redirect(start):
         handler.end_headers()
 
     street.instead["status"] = redirect
-    with pytest.raises(Refusal, match="该地址已跳转"):
+    with pytest.raises(Refusal, match="该地址会跳转到其他地址，无法连接"):
         street.add()
 
     assert street.tokens == [f"Bearer {TOKEN}"]

@@ -24,7 +24,7 @@ class Problem(models.TextChoices):
     SLOW = "slow", _("连接超时，未收到完整响应。")
     CERTIFICATE = "certificate", _("对方的 HTTPS 证书验证失败，未发送密钥。")
     REFUSED = "refused", _("密钥无效或已被街道作废。请街道重新签发。")
-    REDIRECTED = "redirected", _("该地址已跳转，未发送密钥。请改用街道当前的地址。")
+    REDIRECTED = "redirected", _("该地址会跳转到其他地址，无法连接。请改用街道当前的地址。")
     WRONG_HOST = "wrong-host", _("街道不接受该地址。请使用其 MULIN_HOSTS 中配置的地址。")
     TOO_OLD = "too-old", _("该地址没有区级接口。对方不是睦邻，或版本过旧需要升级。")
     TOO_NEW = "too-new", _("街道的版本较新，无法解析响应。请先升级区级睦邻。")

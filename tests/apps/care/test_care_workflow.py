@@ -69,7 +69,7 @@ def test_from_the_need_to_confirmed_help_and_the_next_visit(world: World, confir
     (pair,) = pairing.adopt_pairing_run(run=run, by=world.worker, now=NOON)
     assert my_care.list_own_helping_pairs(li) == []
     awaited_needs = [[str(need) for need in words] for _pair, words in my_care.list_pairs_awaiting_helper(li)]
-    assert awaited_needs == [["有人说说话"]]
+    assert awaited_needs == [["陪伴聊天"]]
 
     pairing.answer_proposed_pair(pair=pair, side="helper", yes=True, by=li, now=NOON)
     assert my_care.list_own_helping_pairs(li) == []

@@ -71,7 +71,7 @@ def test_assessment_enlisting_and_pairing_work_through_the_pages(world: World) -
     run_response = desk.post(reverse("care:runs"), {"place": "GH"})
     page = read_page(desk, run_response.url)
     assert "王桂芳" in page
-    assert "可满足的需求：有人说说话；暂不能满足：买菜买药" in page
+    assert "可满足的需求：陪伴聊天；暂不能满足：买菜买药" in page
 
     response = desk.post(run_response.url, {"do": "adopt"})
     assert response.url.endswith("?show=asked")
@@ -82,7 +82,7 @@ def test_assessment_enlisting_and_pairing_work_through_the_pages(world: World) -
     home = sign_in_by_card(world.wang)
     page_before = read_page(helper, "/help/")
     assert "王桂芳" not in page_before
-    assert "有人说说话" in page_before
+    assert "陪伴聊天" in page_before
     for client in (helper, home):
         response = client.post(reverse("care:act", args=[pair.uuid]), {"do": "yes"})
         assert response.status_code == 302

@@ -367,7 +367,7 @@ def test_a_part_that_is_arranged_for_a_day_without_its_festival_is_left_alone(wo
     assert list_setback_tasks(world, at_day_hour(1, 9)) == []
 
 
-OUTSIDE_HOURS_TASK = "百家宴 · 所属活动已改期，本项不在其时间内"
+OUTSIDE_HOURS_TASK = "百家宴 · 所属活动已改期，本项时间需调整"
 
 
 def set_hours(activity, starts: float, ends: float, day: int = 3) -> None:

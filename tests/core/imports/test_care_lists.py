@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from mulin.apps.care.models import Assessment, Helper
+from mulin.apps.care.table import export_helper_rows
 from mulin.core.gate import Viewer
 from mulin.core.imports.lists import import_list
 from mulin.core.imports.plan import ImportPlan
@@ -122,3 +123,20 @@ def test_a_choice_with_a_comma_is_found_among_others(world: World) -> None:
 
     assert plan.problems == []
     assert len(Assessment.objects.get(person=world.wang).needs.split(",")) == 3
+
+
+@pytest.mark.parametrize(
+    "skills",
+    [
+        "陪伴聊天、陪同就医、读信、协助办手续、指导使用手机、打扫卫生",
+        "有人说说话、陪着看病、念信、办手续、教用手机、打扫",
+    ],
+)
+def test_skills_are_imported_in_either_wording_and_exported_in_the_former(world: World, skills: str) -> None:
+    plan = import_text("helpers", ROLL.replace("买菜买药、有人说说话", skills), world.worker)
+
+    assert plan.problems == []
+    assert Helper.objects.get().skills == "company,clinic,papers,phone,cleaning"
+
+    headings, cells = export_helper_rows(Helper.objects.all())
+    assert str(cells[headings.index("会帮什么")]) == "有人说说话；陪着看病；念信、办手续；教用手机；打扫"

@@ -9,7 +9,7 @@ from django.db.models import QuerySet
 
 from mulin.apps.care.models import Ask, Assessment, Contact, Helper, Pair, Visit
 from mulin.apps.care.queries.pairs import load_current_assessments
-from mulin.apps.care.rules.codes import DIALECTS, NEEDS, SLOTS, TIPS, VISIT_INTERVALS, Text, list_code_labels
+from mulin.apps.care.rules.codes import DIALECTS, EXPORTED_NEEDS, SLOTS, TIPS, VISIT_INTERVALS, Text, list_code_labels
 from mulin.core.people.models import Person
 from mulin.core.people.table import PERSON_HEADINGS, PersonColumns
 
@@ -53,7 +53,7 @@ def export_household_rows(rows: Iterable[Pair | Assessment]) -> Iterator[tuple[o
         assessment_cells: tuple[object, ...] = ("",) * 7  # from 需要帮什么 to 本人签了字
         if assessment:
             assessment_cells = (
-                _join_code_labels(assessment.needs, NEEDS),
+                _join_code_labels(assessment.needs, EXPORTED_NEEDS),
                 assessment.get_risk_display(),
                 VISIT_INTERVALS.get(assessment.every, assessment.every),
                 _join_code_labels(assessment.tips, TIPS),
@@ -71,7 +71,7 @@ def export_helper_rows(rows: QuerySet[Helper]) -> Iterator[tuple[object, ...]]:
     person_columns = PersonColumns()
     for helper in rows.select_related("person__place"):
         label_cells = (
-            _join_code_labels(helper.skills, NEEDS),
+            _join_code_labels(helper.skills, EXPORTED_NEEDS),
             _join_code_labels(helper.dialects, DIALECTS),
             _join_code_labels(helper.slots, SLOTS),
         )
@@ -93,7 +93,7 @@ def export_visit_rows(rows: QuerySet[Visit]) -> Iterator[tuple[object, ...]]:
     for visit in rows.iterator(chunk_size=500):
         visit_cells = (
             visit.pair.helper.person.name,
-            visit.get_service_display(),
+            str(EXPORTED_NEEDS.get(visit.service, visit.service)),
             visit.starts_at,
             visit.began_at,
             visit.ended_at,

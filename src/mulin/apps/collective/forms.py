@@ -74,7 +74,7 @@ class PostingIntervalForm(TokenForm):
     """A form to choose whether accounts are posted monthly or quarterly."""
 
     months = forms.TypedChoiceField(
-        label=_("公布周期"), coerce=int, choices=[(3, _("每季度")), (1, _("每月（收支多的）"))]
+        label=_("公布周期"), coerce=int, choices=[(3, _("每季度")), (1, _("每月（收支较多时）"))]
     )
 
 

@@ -51,7 +51,9 @@ def _list_draw_and_helper_paragraphs(details: ActivityDetails, held_slots: list[
     was_drawn = bool(activity.day_code)
     if was_drawn and held_slots[0] == first_slot_ever_held:
         entrant_count = sum(ticket.people for ticket in sign_up_lists.list_lottery_tickets(activity))
-        paragraphs.append(f"{entrant_count}人报名，{activity.drawn_for}个名额由抽签产生；未中签的居民下次可多得一支签")
+        paragraphs.append(
+            f"{entrant_count}人报名，{activity.drawn_for}个名额由抽签产生；未中签的居民下次可多一次抽签机会"
+        )
 
     if helper_count := sum(slot.helpers_present for slot in held_slots):
         minutes = sum(slot.helpers_present * slot.row.minutes for slot in held_slots)

@@ -219,7 +219,7 @@ def _find_elsewhere_obstacle(
         return None
 
     text = f"您预约的书目前不在{station_name}，社区会设法调回并为您预留。"
-    return Obstacle(Cause.ELSEWHERE, _build_obstacle_message(text, "您预约的书在别处，调回后预留", station_name))
+    return Obstacle(Cause.ELSEWHERE, _build_obstacle_message(text, "您预约的书待调回，到后为您预留", station_name))
 
 
 def _find_book_obstacle(stock: _ItemStock, loan: Loan, position: int, today: date) -> Obstacle | None:

@@ -141,7 +141,7 @@ class Loan(models.Model):
         EARLIER = "earlier", _("多人预约同一天，今年借用次数相同，先预约者优先")
         DECLINED = "declined", _("管理员未同意")
         LAPSED = "lapsed", _("已过期")
-        SILENT = "silent", _("一个季度未确认继续使用，场地已释放")
+        SILENT = "silent", _("未按季度确认续用，场地预约已取消")
         LEFT = "left", _("已不在本地居住")
 
     class Reminder(models.IntegerChoices):

@@ -146,7 +146,7 @@ class SurveyAnswer(models.Model):
     class Door(models.TextChoices):
         """The channel through which an answer arrived."""
 
-        WEB = "web", _("手机和网上")
+        WEB = "web", _("网上填写")
         PAPER = "paper", _("纸质表")
         COUNTER = "counter", _("窗口")
         PHONE = "phone", _("电话")

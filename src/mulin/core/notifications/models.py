@@ -126,7 +126,7 @@ class Setback(models.Model):
         ROOM_SMALL = "room_small", _("场地容量不足")
         SEATS = "seats", _("名额少于同行报名人数")
         FESTIVAL_DAY = "festival_day", _("所属活动当天已取消，本项尚未调整")
-        FESTIVAL_HOURS = "festival_hours", _("所属活动已改期，本项不在其时间内")
+        FESTIVAL_HOURS = "festival_hours", _("所属活动已改期，本项时间需调整")
         NO_LEADER = "no_leader", _("带队人已卸任或不在本地")
         STATION_CLOSED = "station_closed", _("借用点已停用")
         STATION_SHUT = "station_shut", _("交接当天借用点不开放")

@@ -201,11 +201,11 @@ class Different(models.Model):
 class Purpose(models.TextChoices):
     """The purposes to which a resident can consent."""
 
-    WORDS = "words", _("公开我说的原话")
+    WORDS = "words", _("公开我的原话")
     CONTACT = "contact", _("用电话联系我")
-    PHOTO = "photo", _("公开有我的照片")
-    CARE = "care", _("为了帮扶而登记我的情况")
-    NEWS = "news", _("在社区报上写到我")
+    PHOTO = "photo", _("公开我的照片")
+    CARE = "care", _("登记我的情况用于帮扶")
+    NEWS = "news", _("在社区报上报道我")
 
 
 class Consent(models.Model):

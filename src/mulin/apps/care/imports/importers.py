@@ -21,7 +21,7 @@ from mulin.apps.care.actions.assessments import AssessmentInput, HelperOffer
 from mulin.apps.care.forms.assessments import CONSENT_WORDING, HALF_YEAR
 from mulin.apps.care.imports.columns import HELPERS, HOMES
 from mulin.apps.care.models import OPEN, Assessment, Helper, Pair
-from mulin.apps.care.rules.codes import DIALECTS, NEEDS, RISKS, SLOTS, TIPS, VISIT_INTERVALS, join_codes
+from mulin.apps.care.rules.codes import DIALECTS, FORMER_NEEDS, NEEDS, RISKS, SLOTS, TIPS, VISIT_INTERVALS, join_codes
 from mulin.core import parsing
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
@@ -44,7 +44,7 @@ _SEPARATORS = re.compile(r"[,，、;；/ ]+")
 _YES = {"是", "是的", "同意", "已签", "已签字", "签了", "yes", "y", "√", "✓"}
 _SEX = {"f": "女", "m": "男"}
 _CAPACITIES = {1: "1", 2: "2", 3: "3"}
-_SYNONYMS = {"志愿者": "volunteer", "女性": "f", "男性": "m"}
+_SYNONYMS = {"志愿者": "volunteer", "女性": "f", "男性": "m"} | {label: code for code, label in FORMER_NEEDS.items()}
 _NUMBER_SUFFIX = re.compile(r"(?<=\d)(?:\.0|户)$")  # as in "2.0" and "2户"
 
 

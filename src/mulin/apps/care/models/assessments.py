@@ -25,7 +25,7 @@ class Assessment(models.Model):
     every = models.PositiveSmallIntegerField(choices=codes.VISIT_INTERVALS)  # days between two visits
     slots = models.CharField(max_length=60, blank=True)  # when visits suit (`codes.SLOTS`)
     dialect = models.CharField(max_length=10, choices=codes.DIALECTS, blank=True)
-    only_sex = models.CharField(max_length=1, choices=[("f", _("只要女的")), ("m", _("只要男的"))], blank=True)
+    only_sex = models.CharField(max_length=1, choices=[("f", _("仅限女性")), ("m", _("仅限男性"))], blank=True)
     assessed_on = models.DateField()
     expires_on = models.DateField()
     assessed_by = models.CharField(max_length=60)

@@ -6,20 +6,29 @@ from collections.abc import Iterable
 
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
+from django.utils.translation import gettext_noop
 
 Text = str | Promise
 
 NEEDS: dict[str, Text] = {  # a helper's skills are the same words
-    "company": _("有人说说话"),
+    "company": _("陪伴聊天"),
     "errands": _("买菜买药"),
-    "clinic": _("陪着看病"),
-    "papers": _("念信、办手续"),
-    "phone": _("教用手机"),
+    "clinic": _("陪同就医"),
+    "papers": _("读信、协助办手续"),
+    "phone": _("指导使用手机"),
     "repairs": _("小修小补"),
-    "cleaning": _("打扫"),
+    "cleaning": _("打扫卫生"),
     "washing": _("洗头洗澡"),
     "lessons": _("辅导功课"),
 }
+FORMER_NEEDS = {  # spreadsheets export these labels, and import both wordings
+    "company": gettext_noop("有人说说话"),
+    "clinic": gettext_noop("陪着看病"),
+    "papers": gettext_noop("念信、办手续"),
+    "phone": gettext_noop("教用手机"),
+    "cleaning": gettext_noop("打扫"),
+}
+EXPORTED_NEEDS: dict[str, Text] = NEEDS | {code: _(label) for code, label in FORMER_NEEDS.items()}
 TIPS: dict[str, Text] = {
     "slow": _("走得慢，按了铃多等一会儿"),
     "ears": _("耳朵背，说话慢一点、响一点"),

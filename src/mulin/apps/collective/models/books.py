@@ -72,7 +72,7 @@ class Books(Entered):
     group = models.OneToOneField("groups.Group", on_delete=models.PROTECT, related_name="books")
     place_path = models.CharField(max_length=120, db_index=True)
     # The length of a posting period.
-    months = models.PositiveSmallIntegerField(choices=[(3, _("每季度")), (1, _("每月（收支多的）"))], default=3)
+    months = models.PositiveSmallIntegerField(choices=[(3, _("每季度")), (1, _("每月（收支较多时）"))], default=3)
     opened_on = models.DateField()
     next_on = models.DateField()
 

@@ -56,7 +56,7 @@ class Contract(Decided):
         RESOLUTION = "resolution", _("决议")
         MINUTES = "minutes", _("理事会或业委会的纪要")
         BEFORE = "before", _("此前签订，无决议记录")
-        HOUSEHOLDS = "households", _("家庭承包，只登记")
+        HOUSEHOLDS = "households", _("家庭承包，仅登记")
 
     class Found(models.TextChoices):
         """How the tenant was found."""

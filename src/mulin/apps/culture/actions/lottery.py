@@ -100,7 +100,7 @@ def _draw_lots_for_seats(locked: ActivityTransaction, day: Day) -> None:
 
 def _notify_lottery_losers(locked: ActivityTransaction, losers: list[SignUp]) -> None:
     activity = locked.activity
-    lost_text = "本次未中签。如有名额空出会通知您；下次报名您可多得一支签。"
+    lost_text = "本次未中签。如有名额空出会通知您；下次报名您可多一次抽签机会。"
     short = ShortMessage("未中签，如有名额空出会通知您", title=activity.title)
     notes = [
         private_notices.PersonalNote(

@@ -26,14 +26,14 @@ def _build_admission_message(activity: Activity, sign_up: SignUp, next_occasion:
     news = f"报名号{sign_up.code}已中签。" if was_drawn else "名额充足，无需抽签，您已报名成功。"
     if next_occasion is None:
         return MessageWording(
-            f"“{activity.title}”：{news}目前暂无场次安排。", ShortMessage("有名额，暂无场次", title=activity.title)
+            f"“{activity.title}”：{news}目前暂无场次安排。", ShortMessage("报名成功，暂无场次", title=activity.title)
         )
 
     room_name = next_occasion.room.name if next_occasion.room else ""
     place = f"{room_name}{next_occasion.spot}"
     request = "如不能参加请告知社区。" if was_drawn else ""
     text = f"“{activity.title}”：{news}请{format_spoken_time(next_occasion.starts_at)}到{place}。{request}"
-    brief = f"有名额，{format_brief_time(next_occasion.starts_at)}到{place}"
+    brief = f"报名成功，请{format_brief_time(next_occasion.starts_at)}到{place}"
     short = ShortMessage(
         brief, form=TemplateKind.DATE, title=activity.title, event="报名成功", when=next_occasion.starts_at, place=place
     )

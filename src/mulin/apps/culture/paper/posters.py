@@ -150,7 +150,7 @@ def _build_draw_result_blocks(activity: Activity, tickets: list[Ticket]) -> list
         *_build_code_frames(placed_codes, tone="good"),
         Heading(_("候补名单（按顺序）")),
         *_build_code_frames(waiting_codes, tone="plain"),
-        Paragraph(_("如有名额空出，社区将通知候补人员。未中签的居民下次报名可多得一支签。")),
+        Paragraph(_("如有名额空出，社区将通知候补人员。未中签的居民下次报名可多一次抽签机会。")),
     ]
 
 

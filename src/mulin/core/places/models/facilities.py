@@ -40,7 +40,7 @@ class StepFree(models.TextChoices):
     """The wheelchair accessibility of a facility's entrance."""
 
     UNKNOWN = "", _("未核实")
-    YES = "yes", _("轮椅进得去")
+    YES = "yes", _("轮椅可通行")
     NO = "no", _("门口有台阶")
 
 
