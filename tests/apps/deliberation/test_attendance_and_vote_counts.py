@@ -30,6 +30,7 @@ from mulin.core.meetings.models import AgendaItem, Attendance, Listed
 from mulin.core.meetings.rules import ChannelCount
 from mulin.core.people.actions import add_person
 from mulin.core.people.actions.moves import record_departure
+from mulin.core.people.models import Person
 from tests.apps.deliberation import meeting_setup
 from tests.apps.deliberation.meeting_outcomes import (
     get_open_tasks_by_kind,
@@ -292,3 +293,50 @@ def test_namesakes_on_the_list_are_told_apart_by_their_doors(evening: Evening) -
 
     record_departure(person=namesake, by=SYSTEM, now=timezone.now())
     assert read_button_notes() == [doors[0], "居民档案显示已不在此居住"]
+
+
+def record_death_last_week(person: Person) -> None:
+    last_week = timezone.localdate() - timedelta(days=7)
+    record_departure(person=person, on=last_week, died=True, by=SYSTEM, now=timezone.now())
+
+
+def test_sheet_holds_back_a_dead_member_until_the_sign_in_is_confirmed(evening: Evening) -> None:
+    record_death_last_week(evening.people[0])
+
+    reply = evening.post_act("sheet", sheet="陆春梅\n王桂芳")
+    assert reply["error"] == "已签到 1 人。\n陆春梅：档案显示“陆春梅”已去世。如确已到会，请单独为其签到。"
+    assert reply["rest"] == {"sheet": "陆春梅"}
+
+    (choice,) = evening.post_act("come", who="陆春梅")["choices"]
+    assert evening.post_act("come", who="陆春梅", pick=choice["key"])["said"] == "陆春梅 签到成功。"
+    assert evening.post_act("sheet", sheet="陆春梅")["said"] == "已签到 0 人。"
+
+
+def test_click_on_a_dead_members_name_asks_first(evening: Evening) -> None:
+    record_death_last_week(evening.people[0])
+
+    reply = evening.post_act("come", pick=f"listed:{Listed.objects.get(name='陆春梅').uuid}")
+
+    assert reply["error"] == "档案显示“陆春梅”已去世。"
+    assert [(choice["name"], choice["note"]) for choice in reply["choices"]] == [("陆春梅", "仍然签到")]
+    assert not Attendance.objects.exists()
+
+
+def test_sign_in_days_after_a_vote_asks_about_the_time(evening: Evening, time_machine: Any) -> None:
+    evening.post_act("sheet", sheet="\n".join(person.name for person in evening.people[:5]))
+    evening.post_act("open")
+    evening.post_act("move", item=1, who="1", text="划线")
+    motion = Motion.objects.get().uuid
+    evening.post_act("second", item=1, motion=motion, who="2")
+    evening.post_act("vote", item=1, motion=motion)
+    assert "said" in evening.post_act("count", item=1, motion=motion, hand_yes=3, hand_no=2, hand_abstain=0)
+
+    time_machine.move_to(timezone.now() + timedelta(days=20))
+    keeper = signed_in("gh-colleague", "secretary", evening.town.gh)
+    reply = evening.post_act("come", keeper, who=evening.people[5].name)
+
+    assert "已完成的表决将重新核算。表决后才到场的，请在“批量录入签到表”中写明到场时间。" in reply["error"]
+    assert Attendance.objects.count() == 5
+
+    evening.post_act("come", keeper, who=evening.people[5].name, pick=reply["choices"][0]["key"])
+    assert Attendance.objects.count() == 6

@@ -218,7 +218,10 @@ def _run_meeting_room_form_handler(
     try:
         at = _get_action_time(meeting, device_time, now)
         submission_uuid = data["act"] or uuid4()  # by which a submission that is sent twice is recognised
-        submission = RoomSubmission(meeting, data, by=viewer, now=now, at=at, act=submission_uuid)
+        is_time_assumed = at != _cap_device_time_at_now(device_time, now)
+        submission = RoomSubmission(
+            meeting, data, by=viewer, now=now, at=at, act=submission_uuid, is_time_assumed=is_time_assumed
+        )
         return handler(submission)
     except AlreadyThere as duplicate:
         # Two recorders signed in the same person. The device is told the existing seat, and uses it from now on.

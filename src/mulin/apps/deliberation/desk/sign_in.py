@@ -14,10 +14,12 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from mulin.apps.deliberation.desk.submissions import Choices, Rest, RoomActionResult, RoomSubmission
+from mulin.apps.deliberation.models import Motion
 from mulin.apps.deliberation.queries.sign_in_search import SignInMatch, find_people_to_sign_in
 from mulin.apps.deliberation.rules import sign_in_sheet
 from mulin.apps.deliberation.rules.sign_in_sheet import ParsedSignInLine
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.groups.models import Group, Office
 from mulin.core.meetings import actions
 from mulin.core.meetings.actions import AlreadyThere, SignInLine
@@ -25,6 +27,7 @@ from mulin.core.meetings.actions.eligibility import AgeUnclear, NoVote
 from mulin.core.meetings.actions.seating import Namesake
 from mulin.core.meetings.models import Attendance, Capacity, Meeting
 from mulin.core.meetings.rules.procedure import ELIGIBLE
+from mulin.core.meetings.rules.time_formats import format_clock_time
 from mulin.core.people.disambiguation import MOST
 from mulin.core.people.models import Person
 from mulin.core.places.address import Address, parse_address
@@ -39,11 +42,12 @@ from mulin.core.refusals import Refusal
 #   "adult:<uuid>", "guest:<uuid>"                      how the resident with that uuid attends
 #   "name"                                              none of the known people
 #
-# Any of them may end in `ANOTHER`, as in "adult:<uuid>+".
+# Any of them may be followed by `CONFIRMED` and then by `ANOTHER`, as in "listed:<uuid>!+".
 NAME = "name"  # not a registered resident: signed in under the typed name
 # Answers to the question about a resident who may have no vote.
 ADULT = "adult"
 GUEST = "guest"
+CONFIRMED = "!"  # a suffix of an answer: sign in despite a recorded death or an assumed time
 ANOTHER = "+"  # a suffix of an answer: this is not the namesake who is already signed in
 CAPACITY_PRIORITY = (
     Capacity.RESIDENT,
@@ -93,14 +97,17 @@ def _choose_role_by_procedure(submission: RoomSubmission, match: SignInMatch) ->
 
 def _parse_picked_attendee(submission: RoomSubmission, key: str, typed: str) -> SignInMatch:
     """Return the attendee whom the form picked among several matches."""
-    kind, _colon, value = key.removesuffix(ANOTHER).partition(":")
+    kind, _colon, value = key.removesuffix(ANOTHER).removesuffix(CONFIRMED).partition(":")
     try:
         uuid = UUID(value) if value else None
     except ValueError as error:
         raise Refusal(_("请重新选择。")) from error
 
     if kind == "listed" and uuid:
-        return SignInMatch(typed, note="", listed=uuid)
+        line = submission.meeting.roll.select_related("person").filter(uuid=uuid).first()
+        if line is None:
+            raise Refusal(_("名单中没有此人。"))
+        return SignInMatch(line.name, note="", person=line.person, listed=uuid)
     if kind == "office" and uuid:
         office = Office.objects.select_related("person", "group").get(uuid=uuid)
         return SignInMatch(typed, note="", office=office)
@@ -169,9 +176,44 @@ def _build_voting_right_question(refusal: NoVote | AgeUnclear, person: Person, *
         notes_by_answer[ADULT] = _("生日已过，有表决权")
     notes_by_answer[GUEST] = _("列席")
 
-    suffix = ANOTHER if previous_pick.endswith(ANOTHER) else ""  # keep the answer to the question about a namesake
+    suffix = "".join(mark for mark in (CONFIRMED, ANOTHER) if mark in previous_pick)  # keeps the earlier answers
     choices = [(f"{answer}:{person.uuid}{suffix}", person.name, note) for answer, note in notes_by_answer.items()]
     return Choices(str(refusal), choices)
+
+
+def _describe_recorded_death(submission: RoomSubmission, person: Person | None) -> str:
+    """Return a warning if a person who is not yet signed in had died by the meeting's day, or ""."""
+    # Somebody who only moved away may well attend. `departure_died` is None if the records do not say which it was.
+    if person is None or person.left_on is None or person.departure_died is False:
+        return ""
+
+    meeting_day = to_local_date(submission.meeting.starts_at or submission.now)
+    if person.left_on > meeting_day or submission.meeting.attendance.filter(person=person).exists():
+        return ""
+    return _("档案显示“%(name)s”%(absence)s。") % {"name": person.name, "absence": person.departure_label}
+
+
+def _describe_assumed_arrival(submission: RoomSubmission) -> str:
+    """Return a warning if an assumed time of arrival would add somebody to a finished vote, or ""."""
+    if not submission.is_time_assumed:
+        return ""
+
+    later_votes = Motion.objects.filter(meeting=submission.meeting, counted_at__gte=submission.at)
+    if not later_votes.exists():
+        return ""
+
+    message = _("到场时间将记为 %(time)s，已完成的表决将重新核算。表决后才到场的，请在“批量录入签到表”中写明到场时间。")
+    return message % {"time": format_clock_time(submission.at)}
+
+
+def _require_doubts_confirmed(submission: RoomSubmission, name: str, person: Person | None, *, key: str) -> None:
+    """Raise `Choices` if a sign-in is doubtful and staff have not confirmed it; `key` identifies the attendee."""
+    if CONFIRMED in submission.data["pick"]:
+        return
+
+    doubts = [_describe_recorded_death(submission, person), _describe_assumed_arrival(submission)]
+    if any(doubts):
+        raise Choices("\n".join(filter(None, doubts)), [(key + CONFIRMED, name, _("仍然签到"))])
 
 
 def handle_sign_in(submission: RoomSubmission) -> RoomActionResult:
@@ -179,6 +221,7 @@ def handle_sign_in(submission: RoomSubmission) -> RoomActionResult:
     typed = submission.data["who"]
     pick = submission.data["pick"]
     match = _parse_picked_attendee(submission, pick, typed) if pick else _identify_attendee(submission, typed)
+    _require_doubts_confirmed(submission, match.name, match.person, key=pick or match.key)
 
     try:
         attendee = actions.sign_in_attendee(**_build_sign_in_arguments(submission, match), **submission.action_kwargs)
@@ -232,7 +275,9 @@ def handle_proxy_sign_in(submission: RoomSubmission) -> RoomActionResult:
     if len(candidates) != 1:
         raise Refusal(_("名单中没有“%(who)s”，或有多人同名。") % {"who": submission.data["absent"]})
 
-    absentee = actions.sign_in_attendee(listed=candidates[0].uuid, proxy=seat.uuid, **submission.action_kwargs)
+    absent_line = candidates[0]
+    _require_doubts_confirmed(submission, absent_line.name, absent_line.person, key=NAME)
+    absentee = actions.sign_in_attendee(listed=absent_line.uuid, proxy=seat.uuid, **submission.action_kwargs)
     return RoomActionResult(
         _("%(name)s 由 %(other)s 代为参加。") % {"name": absentee.name, "other": seat.name}, seat=str(absentee.uuid)
     )
@@ -353,6 +398,9 @@ def _resolve_sign_in_sheet_line(
         match = _identify_sheet_attendee(submission, line)
     except Refusal as refusal:
         return refusal
+
+    if doubt := _describe_recorded_death(submission, match.person):
+        return Refusal(_("%(doubt)s如确已到会，请单独为其签到。") % {"doubt": doubt})
 
     match = namesakes.distinguish_attendee(match, line.door)
     act = uuid5(submission.meeting.uuid, f"{line.who} {line.door} {came_at:%H:%M}")

@@ -46,7 +46,8 @@ class RoomSubmission:
     """A validated form of the meeting room page.
 
     `at` is when it happened in the room, which precedes `now` if the device was offline. `act` is the uuid that
-    the device gave the submission, so that sending it again changes nothing.
+    the device gave the submission, so that sending it again changes nothing. `is_time_assumed` means that it was typed
+    long after the meeting, so that `at` is only the last moment recorded in the room.
     """
 
     meeting: Meeting
@@ -55,6 +56,7 @@ class RoomSubmission:
     now: datetime
     at: datetime
     act: UUID
+    is_time_assumed: bool = False
 
     @property
     def number(self) -> str:

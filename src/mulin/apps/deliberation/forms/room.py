@@ -48,6 +48,7 @@ class ProxyForm(AttendeeForm):
     """The form that names an attendee and the absent person whom the attendee represents."""
 
     absent = forms.CharField(label=_("委托人"), max_length=120, error_messages={"required": _("请填写委托人。")})
+    pick = forms.CharField(required=False, max_length=60)
 
 
 class MeetingSignInForm(ActForm):
