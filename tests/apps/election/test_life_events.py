@@ -2,13 +2,18 @@
 
 from __future__ import annotations
 
+import pytest
+from django.urls import reverse
+
 from mulin.apps.election.actions import candidates
 from mulin.apps.election.models import Voter
 from mulin.core.notifications.models import Notification
 from mulin.core.people.actions import record_departure
 from mulin.core.people.models import Vacancy
+from mulin.core.refusals import Refusal
 from tests.apps.election.election_setup import Poll
-from tests.world import build_world
+from tests.browsers import signed_in
+from tests.world import World, build_world
 
 
 def test_dead_candidate_is_a_vacancy_until_withdrawn(db: None) -> None:
@@ -31,3 +36,32 @@ def test_proxy_giver_is_notified_when_the_holder_leaves(db: None) -> None:
     record_departure(person=holder, by=world.worker, now=poll.now)
 
     assert Notification.objects.filter(person=giver, text__contains="无法代您投票").count() == 1
+
+
+def test_no_ballot_is_printed_with_a_dead_candidate(hall: Poll, world: World) -> None:
+    hall.nominate_seven().nominate(world.li)
+    record_departure(person=world.li, died=True, by=world.worker, now=hall.now)
+    office = signed_in("office-1", "office", world.street)
+
+    for page in ("election:keep", "election:candidates"):
+        assert "候选人李志强已迁出或去世" in office.get(reverse(page, args=[hall.number])).text
+    with pytest.raises(Refusal, match="候选人李志强已迁出或去世"):
+        hall.print_ballots()
+
+    candidates.withdraw_candidate(order=8, reason="去世", **hall.how)
+    hall.print_ballots()
+    assert len(hall.state.running_vote.ballot.lines) == 7
+
+
+def test_staff_are_warned_of_a_candidate_who_died_after_printing(hall: Poll, world: World) -> None:
+    hall.nominate_seven().nominate(world.li).print_ballots()
+    record_departure(person=world.li, died=True, by=world.worker, now=hall.now)
+    office = signed_in("office-1", "office", world.street)
+    urls = [reverse(page, args=[hall.number]) for page in ("election:keep", "election:candidates")]
+
+    for url in urls:
+        assert "候选人李志强已迁出或去世" in office.get(url).text
+
+    candidates.withdraw_candidate(order=8, reason="去世", **hall.how)
+    for url in urls:
+        assert "候选人李志强已迁出或去世" not in office.get(url).text

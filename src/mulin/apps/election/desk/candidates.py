@@ -134,7 +134,11 @@ def _list_obstacles(election: ElectionFile) -> list[str]:
         ]
     if election.state.is_over:
         return []
-    return list(list_obstacles_to_taking_office(election, timezone.localdate()))
+
+    obstacles = list(list_obstacles_to_taking_office(election, timezone.localdate()))
+    if election.state.running_vote:
+        obstacles += schedule.describe_departed_candidates(election)
+    return obstacles
 
 
 def _format_nomination_note(election: ElectionFile) -> str:

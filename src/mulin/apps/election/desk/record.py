@@ -264,6 +264,8 @@ def _list_election_step_obstacles(file: ElectionFile, plan: schedule.ElectionPla
             obstacles += list_obstacles_to_taking_office(file, timezone.localdate())
         return obstacles
 
+    obstacles += schedule.describe_departed_candidates(file)
+
     all_boxes_open = vote.phase == "voting" and vote.boxes.keys() == state.boxes.keys()
     if all_boxes_open:
         entitled_count, signed_in_count = file.headcount  # the second is None unless the vote is held at a meeting

@@ -56,6 +56,17 @@ def describe_ambiguous_names(file: ElectionFile) -> list[str]:
     )
 
 
+def describe_departed_candidates(file: ElectionFile) -> list[str]:
+    """Return a warning for each candidate on the running vote's ballot, or else the next, who moved away or died."""
+    vote = file.state.running_vote
+    ballot = vote.ballot if vote else ballots.build_next_ballot(file.state)
+    ballot_keys = {key for _post, key in ballot.lines}
+    departed = file.row.candidates.filter(order__in=ballot_keys, withdrawn=False, person__left_on__isnull=False)
+
+    message = _("档案显示，候选人%(name)s已迁出或去世。请在“候选人”中点击姓名，登记退出。")
+    return [message % {"name": candidate} for candidate in departed]
+
+
 def list_ballot_candidate_name_problems(file: ElectionFile) -> list[str]:
     """Return the reasons why the names on the next ballot cannot be printed yet.
 
@@ -66,6 +77,7 @@ def list_ballot_candidate_name_problems(file: ElectionFile) -> list[str]:
     keys = dict.fromkeys(key for _post, key in ballots.build_next_ballot(file.state).lines)
     message = _("%(name)s 是另选人，将参加下一次投票。请先在“候选人”中点击姓名，登记资格审查或退出。")
     return [
+        *describe_departed_candidates(file),
         *describe_ambiguous_names(file),
         *(message % {"name": file.get_candidate_name(key)} for key in keys if not file.candidates[key].stands),
     ]
