@@ -447,3 +447,18 @@ def _build_old_write_in_resolver(file, _vote):
         return WRITE_IN_PREFIX + name
 
     return find_candidate_key
+
+
+def test_a_winner_who_withdraws_keeps_her_votes_and_is_no_longer_marked_as_elected(hall):
+    hall.nominate_seven().vote(FOUR_WIN)
+
+    candidates.withdraw_candidate(order=3, reason="本人退出", **hall.how)
+
+    _head, members = count.list_vote_reports(hall.file)[-1].posts
+    assert {row.name: (row.line.yes, row.elected, row.outcome_text) for row in members.rows} == {
+        "冯三": (30, False, "当选后退出"),
+        "刘四": (30, True, "当选"),
+        "李五": (30, True, "当选"),
+        "陈六": (20, False, "未当选：还差 1 票"),
+        "黄七": (10, False, "未当选：还差 11 票"),
+    }

@@ -278,6 +278,8 @@ def _build_withdraw_action(desk: ElectionDesk, candidate: CandidateRow) -> Actio
         candidate_actions.withdraw_candidate,
         about=candidate.record,
         offered=_is_standing(desk.file, candidate),
-        note=_("原因会公开，不能撤回。选票已印制的，该候选人的得票不再计入。"),
+        note=_(
+            "原因会公开，不能撤回。投票或计票期间退出的，得票不再计入；当选后退出的，已公布的票数不变，其名额成为缺额。"
+        ),
         icon="log-out",
     )

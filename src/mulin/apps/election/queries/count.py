@@ -286,25 +286,39 @@ def _compute_tally_mark_stack_height(total: tally.Sums) -> int:
     return height
 
 
+def _has_withdrawn_after_winning(file: ElectionFile, outcome: tally.Outcome) -> bool:
+    """Return whether a candidate who won this post, or another one, has withdrawn since."""
+    has_won = outcome.elected or outcome.reason == tally.Reason.HOLDS_POST
+    return has_won and bool(file.state.candidates[outcome.name].withdrawn)
+
+
 def build_vote_results_per_office(file: ElectionFile, vote: Vote, total: tally.Sums) -> list[PostResult]:
     """Group a vote's totals by post, in ballot order or, once there is a result, by votes."""
     outcomes = {(outcome.post, outcome.name): outcome for outcome in vote.result.outcomes} if vote.result else {}
     stack_height = _compute_tally_mark_stack_height(total)
 
+    def describe_outcome(outcome: tally.Outcome) -> str:
+        return result_text.describe_candidate_outcome(file.state, outcome, file.get_candidate_name)
+
     def build_row(line: tally.Line) -> CandidateResultRow:
         outcome = outcomes.get((line.post, line.name))
-        outcome_text = ""
-        if outcome:
-            outcome_text = result_text.describe_candidate_outcome(file.state, outcome, file.get_candidate_name)
-        if outcome_text and vote.set_aside:
-            outcome_text = _("原结果：%(outcome)s") % {"outcome": outcome_text}
+        is_elected = False
+        if outcome is None:
+            outcome_text = ""
+        elif vote.set_aside:
+            outcome_text = _("原结果：%(outcome)s") % {"outcome": describe_outcome(outcome)}
+        elif _has_withdrawn_after_winning(file, outcome):
+            outcome_text = _("当选后退出")
+        else:
+            outcome_text = describe_outcome(outcome)
+            is_elected = outcome.elected
 
         return CandidateResultRow(
             name=file.get_candidate_name(line.name),
             line=line,
             struck=line.name in vote.ballot.struck,
             piles=[_get_candidate_table_group_totals(pile.sums, line) for pile in vote.piles],
-            elected=bool(outcome and outcome.elected and not vote.set_aside),
+            elected=is_elected,
             outcome_text=outcome_text,
             stack_height=stack_height,
         )
