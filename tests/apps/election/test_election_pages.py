@@ -402,3 +402,17 @@ def test_the_register_names_door_ground_and_proxy(town, world):
     assert way_of_voting == "由选民01代投"
     assert "?do=notice" in page
     assert "共登记 14 人" in page
+
+
+def test_the_scrutineer_of_a_paper_table_lets_a_typist_change_phones(hall):
+    hall.nominate_seven().print_ballots().open(issued=41).create_table(on_paper=True)
+    open_seat(hall, "first")
+    scrutineer, scrutineer_url = open_seat(hall, "scrutineer")
+
+    assert "允许更换设备" in scrutineer.get(scrutineer_url).text
+
+    scrutineer.post(scrutineer_url, {"do": "free", "role": "first"})
+    new_phone, seat_url = open_seat(hall, "first")
+    typists_page = new_phone.get(seat_url).text
+    assert "提交合计" in typists_page
+    assert "允许更换设备" not in typists_page
