@@ -25,6 +25,8 @@ from mulin.core.people.actions import add_person
 from mulin.core.records import checks
 from mulin.core.refusals import Refusal
 from tests.apps.election.election_setup import Poll
+from tests.browsers import signed_in
+from tests.staff_pages import read_filled_button
 from tests.world import build_jpeg
 
 THREE_KEEPERS = "甲一、乙二、丙三"
@@ -238,3 +240,14 @@ def test_an_election_and_its_meeting_move_together(world):
     # Nobody opens a second election while this one runs.
     with pytest.raises(Refusal, match="正在进行中"):
         Poll(world.committee, by=replace(world.clerk, name="另一位"))
+
+
+def test_the_next_step_after_a_proxy_is_to_post_the_list_of_proxies(town, world):
+    town.nominate_seven()
+    voters.record_proxy(voter=town.lines[0], holder=town.lines[1], on=town.today - timedelta(days=2), **town.how)
+    election_url = f"/desk/elections/{town.number}/"
+
+    page = signed_in("office-1", "office", world.street).get(election_url).text
+
+    assert "打印并张贴委托投票名单。" in page
+    assert read_filled_button(page) == ("登记公告张贴", f"{election_url}?do=notice&kind=proxies")

@@ -14,6 +14,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.election.desk.step_actions import ElectionDesk
 from mulin.apps.election.policies import may_oversee_election
 from mulin.apps.election.queries.eligibility import list_obstacles_to_taking_office
+from mulin.apps.election.rules.preparation import NOTICES
 from mulin.apps.election.rules.state import ElectionState, Vote
 from mulin.core.workbench import Link
 
@@ -46,13 +47,16 @@ def _find_next_voter_list_step(desk: ElectionDesk) -> NextStep:
         is_elected_by_residents = not is_elected_by_representatives and not state.rules.party
         return _build_voter_registration_step(desk, page="many" if is_elected_by_residents else "register")
 
-    if is_elected_by_representatives:
-        # With nobody to register, posting the list is the only step offered, whatever the problem is.
-        return _build_voter_list_posting_step(desk, _("张贴选民名单。"))
-
     has_current_posting = state.find_first_posting_date("list") and "list" not in state.outdated_notices
+    for kind in ("rulings", "proxies"):  # these notices supplement the posted list
+        if has_current_posting and kind in state.outdated_notices:
+            return _build_posting_step(desk, kind, _("打印并张贴%(notice)s。") % {"notice": NOTICES[kind]})
+
+    if is_elected_by_representatives:
+        # With nobody to register, posting the list is the step offered for any other problem.
+        return _build_posting_step(desk, "list", _("张贴选民名单。"))
     if not has_current_posting:
-        return _build_voter_list_posting_step(desk, _("核对“选民名单”，登记完成后打印张贴。"))
+        return _build_posting_step(desk, "list", _("核对“选民名单”，登记完成后打印张贴。"))
 
     # The list is posted, but has another problem, such as having been posted too late. Such problems have no step of
     # their own, so the general step for the voter list is shown.
@@ -63,8 +67,8 @@ def _build_voter_registration_step(desk: ElectionDesk, page: str) -> NextStep:
     return NextStep(_("登记选民，公布选民名单。"), Link(_("编制选民名单"), desk.build_page_url(page), "clipboard-list"))
 
 
-def _build_voter_list_posting_step(desk: ElectionDesk, text: str) -> NextStep:
-    return NextStep(text, Link(_("登记公告张贴"), desk.build_page_url(_MAIN_PAGE, do="notice", kind="list")))
+def _build_posting_step(desk: ElectionDesk, kind: str, text: str) -> NextStep:
+    return NextStep(text, Link(_("登记公告张贴"), desk.build_page_url(_MAIN_PAGE, do="notice", kind=kind)))
 
 
 def _find_next_candidate_step(desk: ElectionDesk) -> NextStep:
