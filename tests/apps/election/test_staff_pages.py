@@ -13,6 +13,7 @@ from django.urls import reverse
 
 from mulin.apps.election.actions import ballot_boxes, results, scheduling, voters
 from mulin.core.access.models import Look
+from mulin.core.people.models import Person
 from tests.apps.election.election_setup import Poll
 from tests.browsers import signed_in
 from tests.staff_pages import read_filled_button, read_rows
@@ -147,3 +148,33 @@ def test_the_export_follows_the_filter_and_is_logged_for_giver_and_holder(town, 
     assert name == "选民00"
     assert way_of_voting == "由选民01代投"
     assert set(Look.objects.values_list("subject", flat=True)) == {person.uuid for person in town.people[:2]}
+
+
+def test_nominees_take_the_sex_on_their_records(hall, world):
+    Person.objects.filter(pk=world.wang.pk).update(sex="female")
+    Person.objects.filter(pk=world.li.pk).update(sex="male")
+    nominees = {"do": "several", "proposer": "party", "head1": "王桂芳", "head2": "李志强"}
+
+    signed_in("office-1", "office", world.street).post(f"/desk/elections/{hall.number}/candidates/", nominees)
+
+    assert [candidate.woman for candidate in hall.state.candidates.values()] == [True, False]
+
+
+@pytest.mark.parametrize(
+    ("nominee", "message"),
+    [
+        ({"do": "nominate", "who": "李志强", "posts": "head", "woman": "yes"}, "李志强的性别与居民档案不符"),
+        ({"do": "several", "head1": "李志强", "head1_woman": "yes"}, "李志强的性别与居民档案不符"),
+        ({"do": "several", "head1": "王桂芳"}, "请选择王桂芳的性别"),
+        ({"do": "several", "head1": "丁一 不在册"}, "请选择丁一的性别"),
+    ],
+    ids=["one_contradicted", "several_contradicted", "not_recorded", "no_record"],
+)
+def test_a_nominees_sex_must_be_known_and_agree_with_the_record(hall, world, nominee, message):
+    Person.objects.filter(pk=world.li.pk).update(sex="male")
+    office = signed_in("office-1", "office", world.street)
+
+    response = office.post(f"/desk/elections/{hall.number}/candidates/", nominee | {"proposer": "party"})
+
+    assert message in response.text
+    assert hall.state.candidates == {}

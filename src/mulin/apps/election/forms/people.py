@@ -22,6 +22,7 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.election.actions.candidates import MAX_PLEDGES, Nominee, list_allowed_nominator_types
+from mulin.apps.election.actions.election_transaction import PersonOrName
 from mulin.apps.election.actions.voters import GROUNDS
 from mulin.apps.election.forms.step_form import PERSON_HELP_TEXT, StepForm, build_multiline_field, build_yes_no_field
 from mulin.apps.election.models import Pledge
@@ -29,6 +30,7 @@ from mulin.apps.election.queries import schedule, voter_register
 from mulin.apps.election.rules import preparation, rules_text
 from mulin.core.forms.fields import DayField, WholeNumberField
 from mulin.core.i18n.language import format_short_date
+from mulin.core.people.choices import Sex
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal
 
@@ -187,6 +189,24 @@ class ListRulingForm(StepForm):
         self.set_choices("order", [(order, gettext("第 %(n)s 件") % {"n": order}) for order in pending_orders])
 
 
+def _resolve_is_woman(nominee: PersonOrName, *, chosen: bool | None) -> bool:
+    """Return whether a nominee is a woman, as chosen in the form or, if `chosen` is None, as the record says.
+
+    The seat reserved for a woman depends on it, so it must be known, and the form must agree with the record.
+    """
+    if isinstance(nominee, Person) and nominee.sex:
+        is_recorded_woman = nominee.sex == Sex.FEMALE
+        if chosen is not None and chosen != is_recorded_woman:
+            message = gettext("%(name)s的性别与居民档案不符，请核对。如档案有误，请先更正档案。")
+            raise Refusal(message % {"name": nominee.name})
+        return is_recorded_woman
+
+    if chosen is None:
+        name = nominee.name if isinstance(nominee, Person) else nominee
+        raise Refusal(gettext("请选择%(name)s的性别。") % {"name": name})
+    return chosen
+
+
 class _CandidateForm(StepForm):
     """The fields shared by nominating and editing a candidate: sex, distinguishing note and close relatives."""
 
@@ -236,6 +256,11 @@ class NominationForm(_CandidateForm):
         if rules.party:  # it has no joint nomination by voters
             del self.fields["proposers"]
 
+    def build_action_arguments(self) -> dict[str, Any]:
+        """Return the action's arguments, refusing a sex that contradicts the nominee's record."""
+        data = super().build_action_arguments()
+        return {**data, "woman": _resolve_is_woman(data["who"], chosen=data["woman"])}
+
 
 class NominationsForm(StepForm):
     """The form for nominating several candidates with one proposer; each post has two more lines than seats."""
@@ -270,7 +295,7 @@ class NominationsForm(StepForm):
         """Add the fields for one nominee's name and sex, such as `chair1` and `chair1_woman`."""
         name = f"{post}{line_number}"
         label = f"{rules_text.get_elected_office_title(self.file.state.rules, post)} {line_number}"
-        sexes = [("", _("请选择")), ("yes", _("女")), ("no", _("男"))]
+        sexes = [("", _("按居民档案")), ("yes", _("女")), ("no", _("男"))]
 
         self.lines[name] = post
         self.fields[name] = forms.CharField(label=label, max_length=120, required=False)
@@ -286,20 +311,15 @@ class NominationsForm(StepForm):
         """Return the form fields that apply to all nominees."""
         return [self[name] for name in self.common]
 
-    def clean(self) -> None:
-        """Require each nominee's sex, because the seat reserved for a woman depends on it."""
-        for name in self.lines:
-            if self.cleaned_data.get(name) and not self.cleaned_data.get(f"{name}_woman"):
-                self.add_error(f"{name}_woman", _("请选择性别。"))
+    def _build_nominee(self, name: str) -> Nominee:
+        who = self.resolve_person(name)
+        chosen = {"yes": True, "no": False, "": None}[self.cleaned_data[f"{name}_woman"]]
+        return Nominee(who=who, post=self.lines[name], woman=_resolve_is_woman(who, chosen=chosen))
 
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the action's arguments, with the completed lines as `nominees`."""
         data = self.cleaned_data
-        nominees = [
-            Nominee(who=self.resolve_person(name), post=post, woman=data[f"{name}_woman"] == "yes")
-            for name, post in self.lines.items()
-            if data[name]
-        ]
+        nominees = [self._build_nominee(name) for name in self.lines if data[name]]
         return {"nominees": nominees, **{name: data[name] for name in self.common}}
 
 
