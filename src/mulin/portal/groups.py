@@ -92,7 +92,7 @@ class GroupForm(forms.Form):
 class NewGroupForm(GroupForm):
     """Form for registering a new organisation."""
 
-    kind = forms.ChoiceField(label=gettext_lazy("类别"), choices=GroupKind.choices, initial=GroupKind.UNIT)
+    kind = forms.ChoiceField(label=gettext_lazy("类别"), choices=[("", gettext_lazy("请选择")), *GroupKind.choices])
     place = forms.ModelChoiceField(
         label=gettext_lazy("所在"),
         queryset=Place.objects.none(),

@@ -274,3 +274,10 @@ def test_the_office_sets_the_way_of_nomination_from_a_day_on(world):
         for asked_day in (day - timedelta(days=1), day)
     ]
     assert nomination_ways == ["named", "vote"]
+
+
+def test_a_new_unit_has_no_preset_kind_and_the_election_form_says_which_kinds_it_lists(world):
+    office = signed_in("office-1", "office", world.street)
+
+    assert 'value="unit" selected' not in office.get("/desk/groups/new/").text
+    assert "类别为“居（村）委会”或“党支部”" in office.get("/desk/elections/new/").text

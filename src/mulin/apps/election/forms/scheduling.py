@@ -32,7 +32,11 @@ class ElectionForm(TokenForm):
     """The form for opening a new election."""
 
     group = forms.ModelChoiceField(
-        Group.objects.none(), label=_("换届的组织"), to_field_name="uuid", empty_label=_("请选择")
+        Group.objects.none(),
+        label=_("换届的组织"),
+        to_field_name="uuid",
+        empty_label=_("请选择"),
+        help_text=_("仅列出类别为“居（村）委会”或“党支部”的组织；如未列出，请先在“单位与组织”中新增"),
     )
     code = forms.ChoiceField(label=_("选举方式"), choices=list(TITLES.items()), widget=forms.RadioSelect)
     starts_at = MomentField(label=_("投票时间"), planned=True, help_text=_("选民名单须提前 20 天公布，请预留时间"))
