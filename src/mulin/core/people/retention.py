@@ -97,7 +97,7 @@ def register_retention() -> None:
     retention.register(
         RetentionCategory(
             name="people.consents",
-            title=_("已撤回的授权"),
+            title=_("已撤回的授权（拒绝电话联系的记录在重新同意前不删除）"),
             days=THREE_YEARS,
             source=_PROOF_OF_CONSENT_GROUND,
             due=_list_expired_consents,
