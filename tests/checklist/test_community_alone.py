@@ -118,7 +118,7 @@ def test_unsolved_matter_comes_back_to_the_committee(secretary):
     )
 
     assert Matter.objects.get().holder.name == "稻香社区居委会"
-    assert "社区无法办理的，请转外部门" in secretary.get(f"/desk/matter/{number}/").text
+    assert "如社区无法办理，请转外部门" in secretary.get(f"/desk/matter/{number}/").text
 
 
 def test_a_late_matter_is_escalated_to_the_community_and_no_further(secretary):

@@ -135,7 +135,7 @@ def test_silent_street_is_stale_then_missing_but_never_zero(start, office, world
     poll_all_streets()
 
     assert read_totals(office).opened == 12
-    assert "数据截至其最近一次应答" in office.get(PAGE).text
+    assert "数据只更新到最近一次连接成功时" in office.get(PAGE).text
     assert download_rows(office)[-1]["数据情况"].startswith("旧数据：甲街道")
     assert Street.objects.get(name="甲街道").answered_at == answered_at
     assert "已被街道作废" in office.get(f"{PAGE}streets/").text
@@ -267,7 +267,7 @@ def test_a_street_is_listed_once_and_can_move_go_and_come_back(start, office):
     with serve_street(street) as second_address:
         with pytest.raises(Refusal, match="已接入"):
             actions.connect_street_server(address=second_address, token=TOKEN, **action_arguments)
-        with pytest.raises(Refusal, match="台账与当前街道的不一致"):
+        with pytest.raises(Refusal, match="台账与当前街道不一致"):
             actions.change_street_server_url(street=stored_street, address=other_street.address, **action_arguments)
         actions.change_street_server_url(street=stored_street, address=f"{second_address}/desk/", **action_arguments)
         assert Street.objects.get().address == second_address

@@ -64,6 +64,6 @@ def test_district_polls_two_real_streets_and_notices_a_revoked_token(tmp_path, s
     page = office.get("/desk/district/")
     first_total_cell = page.context["total"][0]
     assert first_total_cell.text == 5  # 2 + 3
-    assert "数据截至其最近一次应答" in page.text
+    assert "数据只更新到最近一次连接成功时" in page.text
     assert Alarm.objects.count() == 0
     assert office.get("/desk/").status_code == 200

@@ -121,10 +121,10 @@ TABLE = {
     ],
     # Of 48 owners of 3,000 square metres: (how many vote, the area that votes, the area that agrees).
     "by_area": [
-        (OWNERS, "按人数", CODE(278), (32, 2000, 1900), (31, 2000, 1900)),
-        (OWNERS, "按人数和面积", CODE(278), (32, 2000, 1900), (32, 1999, 1900)),
-        ("owners", "按人数和面积", CODE(278), (32, 2000, 1001), (32, 2000, 1000)),
-        ("owners_major", "按人数和面积", CODE(278), (32, 2000, 1500), (32, 2000, 1499)),
+        (OWNERS, "人数和面积都须达到", CODE(278), (32, 2000, 1900), (31, 2000, 1900)),
+        (OWNERS, "人数和面积都须达到", CODE(278), (32, 2000, 1900), (32, 1999, 1900)),
+        ("owners", "人数和面积都须达到", CODE(278), (32, 2000, 1001), (32, 2000, 1000)),
+        ("owners_major", "人数和面积都须达到", CODE(278), (32, 2000, 1500), (32, 2000, 1499)),
     ],
     # Representatives, beside 7 committee members.
     "representatives_share": [

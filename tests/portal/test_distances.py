@@ -289,7 +289,7 @@ def assert_survey_figure_says_who_answered(wall: str) -> None:
     assert "80 人作答，其中 50 人回答“是”。另有 32 户被抽中，但未访问到或未作答。" in respect_page
     assert "每 100 户有 29 户未访问到" in respect_page
     assert "每100户有29户未访问到" in wall
-    assert "50% 的回答由工作人员代填。有 40 份在一小时内" in respect_page
+    assert "50% 的回答由工作人员代填。有 40 份答卷来自同一工作人员或同一社区，且集中在一小时内" in respect_page
 
     # Two in three said that they have lived here for under five years, and get a figure of their own.
     assert "居住不满五年的居民" in respect_page
@@ -342,7 +342,7 @@ def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_w
     # spot and never became a matter, and the fixture's is still waiting. Each of these two is 6 in 100.
     wall_pdf = Client().get("/distances.pdf").content
     wall = "".join(extract_pdf_text(wall_pdf).split())
-    for words in (f"{all_matters}件中有{matters_in_time}件", "有6条当场答复", "有6条已超过一天", "共1页"):
+    for words in (f"{all_matters}件中有{matters_in_time}件", "有6条当场答复", "有6条登记已超过一天", "共1页"):
         assert words in wall
 
     assert_answered_share_is_quoted_with_its_caveat(round(100 * matters_in_time / all_matters))
@@ -531,7 +531,7 @@ def test_stored_figure_stays_and_a_correction_is_shown_beside_it(world: World, p
     store_month(days=3)
     store_month(days=4)
     assert set(Measured.objects.values_list("turn", flat=True)) == {0, 1}
-    for words in ("每百有 50。", "4月4日重新统计为 53%", "依法删除"):
+    for words in ("每百有 50。", "4月4日重新统计为 53%", "统计后有居民删除了个人信息"):
         assert words in fetch_page()
 
     # A stored figure cannot be changed, and a change behind the triggers is found.

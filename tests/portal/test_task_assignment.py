@@ -288,7 +288,7 @@ def test_tasks_pass_a_stand_in_who_is_away_herself(world: World, second_stand_in
 
     response = record_absence(world, absent=WORKER, stand_in=COLLEAGUE, march_days=(3, 9))
 
-    assert "在此期间也有请假" in response.text
+    assert "在此期间也要请假" in response.text
     assert list_assignees("voice.assign") == [expected]
 
 

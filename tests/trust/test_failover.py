@@ -269,7 +269,7 @@ def test_form_without_a_key_does_not_promise_to_be_stored_once(world: World) -> 
         page = client.post("/say/", form_values).text
 
     assert "不会重复记录" not in page
-    assert "确认是否已成功" in page
+    assert "查看刚才是否已提交成功" in page
 
 
 @pytest.mark.parametrize("signed_in", [False, True])

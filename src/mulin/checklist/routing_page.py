@@ -171,7 +171,7 @@ def _build_report_routing_preview(
         )
 
     if table.custom_routes:
-        note = _("另有 %(n)s 条单独设置的分工，均予保留。多条同时适用时，以范围最小的为准。")
+        note = _("另有 %(n)s 条单独设置的分工，不受影响。多条分工同时适用时，以范围最小的为准。")
         notes.append(note % {"n": len(table.custom_routes)})
 
     return PreviewTable(_("分工预览"), [_("适用范围"), _("承办单位"), _("类别")], rows, notes)

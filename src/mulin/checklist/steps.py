@@ -123,7 +123,7 @@ def _build_staff_setup_step(homes: list[Place], viewer: Viewer, today: date) -> 
     return SetupStep(
         "staff",
         _("工作人员"),
-        _("每人一个账号。诉求的登记人不能回访该诉求，因此除您之外至少还需一人。"),
+        _("每人一个账号。登记诉求和回访不能是同一个人，请至少添加一位同事。"),
         link,
         done=has_colleague or can_sign_in_count > 1,
         progress_note=_("可登记诉求：%(n)s 人") % {"n": len(logins)} if logins else "",
@@ -243,7 +243,7 @@ def _build_recovery_key_setup_step() -> SetupStep:
     return SetupStep(
         "recovery_key",
         _("恢复密钥"),
-        _("在其他电脑上恢复时需要。密钥丢失后，回执、邻里卡和两步验证将失效，身份证号无法读取。"),
+        _("在其他电脑上恢复备份时需要此密钥。如果没有密钥，恢复后回执、邻里卡和两步验证将失效，身份证号也无法读取。"),
         Link(_("保存恢复密钥"), reverse("checklist:recovery_key")),
         done=status.is_recovery_key_kept(),
     )

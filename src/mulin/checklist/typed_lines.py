@@ -147,7 +147,7 @@ class SetupLineParser:
             elif field_code not in cells:
                 cells[field_code] = word
             elif cells[field_code] != word:
-                raise Refusal(_("每行填写一人。兼管两个社区的请分两行填写，并使用相同的登录名。"))
+                raise Refusal(_("每行填写一人。如一人兼管两个社区，请分两行填写，并使用相同的登录名。"))
 
         has_unit = "group" in cells
         if not roles and not has_unit:

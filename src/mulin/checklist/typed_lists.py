@@ -82,7 +82,7 @@ def add_communities(request: Request) -> HttpResponse:
         title=_("社区和村"),
         hint=_("每行一个，可直接粘贴。名称后可加值班电话。"),
         example=("桂花社区 0571-88001234", "柳园社区 LYS", "荷塘村"),
-        note=_("代号用作编号前缀，保存后不可修改。如需自定义，请写在名称后。"),
+        note=_("代号是编号的前缀，保存后不能修改。如需自定义代号，请写在名称后面。"),
         columns=("name", "kind", "code", "phone"),
         read=parser.parse_community_line,
         edit_link=Link(_("楼栋房屋"), reverse("places:list")),
@@ -127,7 +127,9 @@ def add_units(request: Request) -> HttpResponse:
     page = TypedListPage(
         kind=IMPORT_TYPES["units"],
         title=_("承办单位"),
-        hint=_("每行一家：名称、电话。仅服务一个社区或小区的，请注明其名称。居（村）委会自动登记，无需填写。"),
+        hint=_(
+            "每行填写一家单位的名称和电话。如只服务一个社区或小区，请加上该社区或小区的名称。居（村）委会无需填写。"
+        ),
         example=("安和物业 0571-88005678 桂花园", "城市管理科 0571-88002000", "自来水公司"),
         note=_("名称和电话将对外公开。物业与小区的对应关系可在下一步调整。"),
         columns=("name", "kind", "community", "phone"),

@@ -165,7 +165,7 @@ def _require_valid_question_dependency(question: Question, earlier_questions: Se
 
     are_its_options = all(1 <= number <= earlier_question.top for number in question.among)
     if not question.among or not are_its_options:
-        raise Refusal(_("请填写关联题目选中哪些选项时显示本题。"))
+        raise Refusal(_("请填写触发选项：关联题目选了这些选项时，才显示本题。"))
 
 
 def format_condition_options(earlier: Question, among: Sequence[int]) -> str:

@@ -135,7 +135,7 @@ def change_street_server_url(*, street: Street, address: str, token: str = "", b
         street = _reload_active_street(street)
         require(
             status["identity"] == street.identity,
-            _("该地址对应%(name)s，其台账与当前街道的不一致。") % {"name": status["name"]},
+            _("该地址是%(name)s的，台账与当前街道不一致。请核对地址。") % {"name": status["name"]},
         )
         _require_unused_street_url(address, street)
 

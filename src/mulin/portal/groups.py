@@ -111,7 +111,7 @@ class NewGroupForm(GroupForm):
         queryset=Group.objects.none(),
         to_field_name="uuid",
         empty_label=gettext_lazy("无"),
-        help_text=gettext_lazy("如设在义工联合会的党支部，请选择义工联合会"),
+        help_text=gettext_lazy("例如，党支部设在义工联合会，就选择义工联合会"),
     )
     field_order = ["name", "name_en", "kind", "place", "parent", "key", "phone", "hours", "answers", "based_on"]
 
@@ -347,7 +347,7 @@ def dissolve_organisation(request: Request, group: UUID) -> HttpResponse:
     action = Action(
         _("撤销单位"),
         lambda _form: actions.dissolve_group(group=organisation, by=viewer, now=timezone.now()),
-        note=_("即日起不能再向该单位派单。在办事项不会自动转派，请先手动转派。"),
+        note=_("撤销后不能再向该单位派单。在办事项不会自动转派，请先手动转派。"),
         success=_("已撤销，不能再向该单位派单。"),
     )
     return serve_action(

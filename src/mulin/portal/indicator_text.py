@@ -36,7 +36,7 @@ def join_sentences(sentences: list[str]) -> str:
 
 def explain_why_figure_is_withheld() -> str:
     """Return the sentence explaining that a figure is withheld because it covers too few people."""
-    return _("涉及人数过少，或可据此推算出此类数据，为保护隐私不予显示。")
+    return _("该数据涉及人数过少，或可能推算出少数人的情况，为保护隐私不予显示。")
 
 
 def format_indicator_value(indicator: IndicatorDefinition, cell: IndicatorCell) -> str:
@@ -222,7 +222,9 @@ class IndicatorText:
         if cell.noted:
             sentences.append(_("%(n)s%% 的回答由工作人员代填。") % {"n": Rate(cell.noted, cell.n).percent})
         if cell.rushed:
-            sentences.append(_("有 %(n)s 份在一小时内集中提交，且来自同一工作人员或同一社区。") % {"n": cell.rushed})
+            sentences.append(
+                _("有 %(n)s 份答卷来自同一工作人员或同一社区，且集中在一小时内提交。") % {"n": cell.rushed}
+            )
         return join_sentences(sentences)
 
     @cached_property
@@ -273,7 +275,7 @@ class IndicatorText:
         else:
             yield _("相关记录现已不存在。")
         if recount.erased:
-            yield _("其间有居民依法删除了个人信息，已保存的统计结果不变。")
+            yield _("统计后有居民删除了个人信息，已保存的统计结果不变。")
 
 
 @dataclass(frozen=True)

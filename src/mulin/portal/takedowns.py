@@ -105,7 +105,7 @@ def edit_public_texts(request: Request, number: str) -> HttpResponse:
         hide,
         form=partial(TakedownForm, public_texts=public_texts, public_photos=public_photos, grounds=grounds),
         intro="portal/takedown_intro.html",
-        note=_("公开页面将注明隐去的单位和理由，误操作可恢复。评议结果、期限和票数不能隐去。"),
+        note=_("公开页面会注明由哪个单位隐去及隐去理由。如操作有误，可以恢复。评议结果、期限和票数不能隐去。"),
         button=_("隐去"),
         success=_("已隐去。已发到群里或已打印的内容，请另行撤回。"),
     )
@@ -156,7 +156,7 @@ def edit_directory_texts(request: Request) -> HttpResponse:
         _("隐去公开内容"),
         hide,
         form=partial(DirectoryTakedownForm, places=places, grounds=grounds),
-        note=_("设施、办事指南、上门服务、借阅目录、邻里技能和联系人中出现的该文字将全部隐去，误操作可恢复。"),
+        note=_("将在设施、办事指南、上门服务、借阅目录、邻里技能和联系人中隐去所填文字。如操作有误，可以恢复。"),
         button=_("隐去"),
         success=_("已隐去。已发到群里或已打印的内容，请另行撤回。"),
     )

@@ -123,7 +123,7 @@ def _handle_task_claim_button(request: Request, now: datetime) -> HttpResponse:
 def _build_bulk_claim_action(viewer: Viewer, now: datetime, items: list[TaskItem], *, taking: bool) -> Action:
     if taking:
         title = button = _("认领")
-        note = _("所选待办将由您经办，包括同事已认领的；已指定经办人的不变。")
+        note = _("所选待办将改由您经办，包括同事已认领的待办。已指定经办人的待办不能认领。")
     else:
         title = _("取消认领")
         button = _("确认")

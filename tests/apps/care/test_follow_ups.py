@@ -181,7 +181,7 @@ def test_one_side_of_a_proposal_enters_it_as_an_existing_pair_only_once_the_othe
     (proposal,) = pairing.adopt_pairing_run(run=run, by=world.colleague, now=NOON)
     same_people = existing_pairs.ExistingPair(helper=world.li, person=world.wang)
 
-    with pytest.raises(Refusal, match="另一方的意见须由同事征求"):
+    with pytest.raises(Refusal, match="请由同事征求另一方的意见"):
         existing_pairs.record_existing_pair(pair=same_people, by=involved_worker, now=NOON)
 
     if has_other_side_agreed:

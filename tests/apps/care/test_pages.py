@@ -187,7 +187,7 @@ def test_week_page_asks_for_a_tick_and_offers_slips_once_a_visit_is_planned(worl
     week_url = reverse("care:week")
 
     unticked_page = desk.post(week_url, follow=True).text
-    assert "请先勾选记录" in unticked_page
+    assert "未选择记录" in unticked_page
     assert "打印走访回条" not in unticked_page
 
     plan_visit_for_tomorrow(pair, world)

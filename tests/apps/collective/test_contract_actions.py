@@ -279,7 +279,7 @@ def end_contract_early(contract, last, today):
 def test_an_early_end_lies_within_the_term_and_at_most_a_month_back(coop):
     for accepted, refused, message in (
         ("2026-12-30", "2026-12-31", "须在租期内"),
-        ("2026-05-15", "2026-05-14", "最多可往前追溯一个月"),
+        ("2026-05-15", "2026-05-14", "不能早于一个月前"),
     ):
         contract = coop.create_lease()
         with pytest.raises(Refusal, match=message):

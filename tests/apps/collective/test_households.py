@@ -151,7 +151,7 @@ def test_two_accounts_of_one_household_go_back(village):
 
     assert imported.new == 0
     assert len(imported.problems) == 2
-    assert all("每户只能保留一个" in problem for problem in imported.problems)
+    assert all("每户只能有一个账号和一位领款人" in problem for problem in imported.problems)
 
 
 def create_payout(village):

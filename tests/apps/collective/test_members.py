@@ -176,7 +176,7 @@ def test_the_list_is_posted_and_nobody_on_it_is_struck_off_or_divorced_out(villa
 
     stake_url = f"{members_url}?stake={village.stakes['荷二'].uuid}"
     strike_response = keeper.post(stake_url, {"do": "strike"})
-    assert "该成员已公示" in strike_response.text
+    assert "该成员已列入公示名单" in strike_response.text
 
     divorce_response = keeper.post(stake_url, {"do": "end", "key": "k", "reason": "divorce", "on": day()})
     assert "第 8、18 条" in divorce_response.text

@@ -48,7 +48,7 @@ def test_another_motion_leaves_a_plan_undecided_and_says_so(village, keeper):
     assert Portion.objects.count() == 0
     for client in (Client(), keeper):
         page = client.get(f"/payouts/{payout.thread.number}/").text
-        assert f"决议 {opposing_resolution} 通过的不是本草案的表决案" in page
+        assert f"决议 {opposing_resolution} 表决通过的内容不是本草案" in page
 
     village.pass_resolution(payout)
     assert Payout.objects.get().state == "decided"
@@ -207,7 +207,7 @@ def test_a_vote_from_paper_must_add_up_and_a_lost_one_decides_nothing(village, t
     form = {"item": 1, "ticks": "present", "people": list(roll.values()), "key": "k", **vote}
 
     for wrong_values, message in (
-        ({"yes": 2, "no": 0}, "票数合计 2"),
+        ({"yes": 2, "no": 0}, "票数合计为 2"),
         ({"yes": 4, "no": 0}, "多于在场"),
         ({"yes": 1, "no": 0, "people": [roll["荷大"]]}, "均须到会"),
     ):

@@ -97,7 +97,7 @@ def test_receipt_from_the_public_page_opens_on_another_phone(world):
     other_phone = Client()
     page = phone.get(f"/activities/{course.number}/")
 
-    assert "未经核对的报名最多先计入 5 人" in page.text
+    assert "最多 5 人可以先报名、后核对" in page.text
 
     receipt = phone.post(f"/activities/{course.number}/join/", read_form(page, "join") | WANG, follow=True)
     sign_up = SignUp.objects.get()

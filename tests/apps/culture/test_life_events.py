@@ -110,7 +110,7 @@ def test_accepted_place_stays_given_and_the_returner_is_first_in_line(world, peo
 
     messages = undo_mark_departed(world, leaver_sign_up.person)
 
-    assert messages == ["“手机课”的名额已给他人。该居民现排在候补第一位，将收到通知；也可以增加名额。"]
+    assert messages == ["“手机课”的名额已转给他人。该居民现排在候补第一位，会收到通知。您也可以增加名额。"]
     assert "候补第一位" in read_pending_notices(leaver_sign_up.person)
     assert not list(checks.run_integrity_checks())
 

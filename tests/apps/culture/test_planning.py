@@ -21,7 +21,7 @@ from tests.world import World
 
 def test_which_dates_can_be_announced(world: World) -> None:
     past_refusal = "已过。已举办的活动请在“工作台账”中补记。"
-    too_far_refusal = "日期不能晚于一年半以后，请核对年份。"
+    too_far_refusal = "只能安排一年半以内的场次，请核对年份。"
     helpers_refusal = "每场最多招募 200 名志愿者。"
     closed_room_refusal = "礼堂当天不可用，请更换场地。"
     hall = add_room("礼堂", starts_on="2027-04-01", ends_on="2027-04-30")

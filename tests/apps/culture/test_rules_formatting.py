@@ -37,7 +37,7 @@ def test_announced_lottery_rules_match_the_applied_ones() -> None:
     order_rule, slips_rule, party_rule, answer_rule = formatting.describe_lottery_rules()
 
     assert "报名不分先后" in order_rule
-    assert "增加一支" in slips_rule
-    assert "第一位报名人" in party_rule
+    assert "每落选一次就多一支" in slips_rule
+    assert "按第一人的签数" in party_rule
     assert "一天内答复" in answer_rule
     assert "SHA-256" in formatting.describe_lottery_algorithm()

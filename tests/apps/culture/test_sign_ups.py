@@ -73,7 +73,7 @@ def test_a_party_has_at_most_eight_people_and_no_more_than_the_open_places(world
 
     outcome_for_nine = sign_up_new_party(large_course, size=9)
     outcome_for_eight = sign_up_new_party(large_course, size=8)
-    assert outcome_for_nine == "每次最多 8 人一起报名，请分开报名。"
+    assert outcome_for_nine == "一次最多可为 8 人报名，请分几次报名。"
     assert outcome_for_eight == "entered"
 
     # The small course has three open places.
@@ -236,7 +236,7 @@ def test_which_numbers_of_places_can_be_set(world: World) -> None:
     assert try_setting(places=3, kept=3) == "预留名额须少于总名额。"
     assert try_setting(places=4, kept=3) == ""
 
-    assert try_setting(places=6, kept=1) == "预留名额已使用 2 个，不能少于此数。"
+    assert try_setting(places=6, kept=1) == "已有 2 人使用预留名额，预留名额不能少于这个人数。"
     assert try_setting(places=6, kept=2) == ""
 
     assert try_setting(places=6, kept=3, now=CLOSES) == "报名已截止，已公布的 4 个名额只能增加，不能减少。"
@@ -409,7 +409,7 @@ def test_paper_sign_up_entered_after_the_shift_counts_the_whole_shift(world: Wor
     assert "报名日期须在" in try_typing_paper("2027-03-11")
 
     wang_as_worker = replace(world.worker, name=world.wang.name)
-    assert "须由同事补录" in try_typing_paper("2027-03-10", by=wang_as_worker)
+    assert "不能为自己或家人补录报名" in try_typing_paper("2027-03-10", by=wang_as_worker)
 
     own_card = Viewer(ref="card:wang", person=str(world.wang.uuid))
     assert "须由社区工作人员补录" in try_typing_paper("2027-03-10", by=own_card)

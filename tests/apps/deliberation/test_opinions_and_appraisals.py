@@ -59,7 +59,7 @@ def test_those_concerned_judge_once_and_never_their_own_work() -> None:
     appraise_duty(rules, seat_number=1, duty="other")
     for capacity in ("unit", "office", "worker"):
         rules.update_seat(2, capacity=capacity)
-        with expect_refusal("不参加评议"):
+        with expect_refusal("不能参加评议"):
             appraise_duty(rules, seat_number=2)
 
     with expect_refusal("1 至 5"):

@@ -84,7 +84,7 @@ def test_sheets_given_out_and_hands_together_are_no_more_than_those_with_a_vote(
     assert vote.passed is True
     assert vote_counts.count_non_voters(vote) == 2  # 7 with a vote, less 3 hands and 2 sheets that came back
 
-    with pytest.raises(Refusal, match="共 8 人，多于有表决权的 7 人"):
+    with pytest.raises(Refusal, match="共 8 人，但只有 7 人有表决权"):
         vote_counts.compute_motion_vote_result(meeting, 1, OPENED, (count_hands(4), paper))
 
 

@@ -256,7 +256,7 @@ def test_unchecked_candidates_hold_the_ballot_up_unless_they_withdrew():
     assert join_blocking_problems(withdraw_candidates(state, "EF")) == ""
 
     lapsed_state = apply_entry(state, "candidate_check_lapsed", key="C")
-    assert join_blocking_problems(lapsed_state).startswith("1 名候选人须更换审查人重新审查")
+    assert join_blocking_problems(lapsed_state).startswith("1 名候选人的审查人或其家庭成员已成为候选人，须换人重新审查")
     assert join_blocking_problems(withdraw_candidates(lapsed_state, "CEF")) == ""
 
 

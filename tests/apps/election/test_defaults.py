@@ -126,7 +126,7 @@ def test_rules_are_read_back_from_an_entry_with_their_sources(code):
         ("party", "list_days", None),
         ("party", "surplus", "比应选名额多至少 1/5"),
         ("party", "majority", "应到人员过半数赞成"),
-        ("party", "second", "得票较多者再次投票，当选票数要求不变"),
+        ("party", "second", "对得票较多者再次投票，当选票数不变"),
     ],
 )
 def test_each_figure_in_words(code, name, words):

@@ -217,7 +217,7 @@ def test_a_check_is_made_again_when_its_maker_or_her_household_is_nominated(hall
     candidate_rows = schedule.list_candidate_rows(hall.file)
     assert [candidate.record.name for candidate in candidate_rows if candidate.needs_recheck] == ["钱八"]
 
-    with pytest.raises(Refusal, match="1 名候选人须更换审查人重新审查"):
+    with pytest.raises(Refusal, match="1 名候选人的审查人或其家庭成员已成为候选人，须换人重新审查"):
         hall.print_ballots()
 
     candidates.confirm_candidate_eligible(order=8, checker="老严", **hall.how)

@@ -192,7 +192,7 @@ def test_a_village_of_200_elects_in_19_forms_by_following_the_filled_button(worl
         pytest.param({"void": 42}, "无效票多于本桌选票总数", id="more_void_than_papers"),
         pytest.param({"no": [11, 0, 0, 0, 0, 0, 0]}, "丁一的票数多于有效票 40 张", id="30_for_and_11_against"),
         pytest.param(
-            {"yes": [30, 11, 40, 30, 30, 20, 10]}, "40 张有效票不可能有 41 票赞成", id="41_votes_for_one_seat"
+            {"yes": [30, 11, 40, 30, 30, 20, 10]}, "有效票 40 张，赞成票却有 41 票", id="41_votes_for_one_seat"
         ),
         pytest.param({"written": {"member": {"冯三": 1}}}, "冯三的票数多于有效票", id="40_for_and_1_written_in"),
         pytest.param({"written": {"member": {"丁一": 11}}}, "丁一的票数多于有效票", id="30_as_head_and_11_as_member"),

@@ -114,7 +114,7 @@ def test_notice_period_that_only_the_community_sets_gives_a_warning(town, days_a
         page = desk.post(f"/desk/meetings/{meeting.thread.number}/call/", call_form, follow=True).text
 
     assert "已保存。" in page
-    assert ("如通知尚未张贴，需要改期" in page) is is_warned
+    assert ("如果通知还没有张贴，会议需要改期" in page) is is_warned
 
 
 def test_the_page_changes_new_meetings_and_shows_everybody_why(town):
@@ -140,7 +140,7 @@ def test_the_page_changes_new_meetings_and_shows_everybody_why(town):
         new_meeting = actions.create_meeting(procedure="assembly", title="新会", place=town.gh, **arguments)
         call_form = {"way": "assembly", "title": "新会", "room": "礼堂", "starts_at": f"{TODAY + timedelta(14)} 19:00"}
         response = desk.post(f"/desk/meetings/{new_meeting.thread.number}/call/", call_form)
-        assert "通知期还差 1 天" in response.text
+        assert "目前还差 1 天" in response.text
 
         general_page = Client().get("/procedures/assembly/").text
         assert SOURCE not in general_page

@@ -45,7 +45,7 @@ def test_a_mandate_has_to_cover_subject_place_and_day(town):
     own_resolution = sitting.resolve()
 
     # Only a resolution of the local assembly can give a mandate, and this one is the representatives' own.
-    with pytest.raises(Refusal, match="不是本地"):
+    with pytest.raises(Refusal, match="不能作为授权依据。请填写本地"):
         record_mandate(town.gh, record=f"见{own_resolution}号决议")
 
 

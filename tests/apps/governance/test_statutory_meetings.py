@@ -88,7 +88,7 @@ def test_short_notice_needs_a_reason(town):
     arguments = {"number": meeting.thread.number, **ACTING}
     actions.add_agenda_item(title="抢修", **arguments)
     actions.call_meeting(starts_at=later(days=9), room="礼堂", **arguments)
-    with pytest.raises(Refusal, match="通知期还差 1 天"):
+    with pytest.raises(Refusal, match="目前还差 1 天"):
         actions.record_notice_posted(posted_at=NOW, where="公开栏", **arguments)
 
     actions.call_meeting(starts_at=later(days=1), room="礼堂", particulars=CallDetails(urgent="围墙要倒"), **arguments)
@@ -115,11 +115,11 @@ def test_a_list_shorter_than_the_register_is_pointed_out(town):
     secretary = sign_in_with_role("secretary", town.gh)
     add_resident("王甲", town.door)
 
-    assert "按居民档案应到" not in secretary.get(manage_url).text
+    assert "按居民档案计算，应到数为" not in secretary.get(manage_url).text
 
     add_resident("王乙", town.door)
-    assert "按居民档案应到 2" in secretary.get(manage_url).text
-    assert "按居民档案应到 2" in secretary.get(f"{manage_url}room/").text
+    assert "按居民档案计算，应到数为 2" in secretary.get(manage_url).text
+    assert "按居民档案计算，应到数为 2" in secretary.get(f"{manage_url}room/").text
 
 
 def test_meetings_keep_their_rules_through_an_upgrade_and_a_local_change(town):

@@ -117,7 +117,7 @@ def test_who_rewrote_a_piece_does_not_print_it(world: World) -> None:
         uuid=article.uuid, said=corrected_content, correction="灭了", based_on=1, by=other_reviewer, now=NOON
     )
     paper.lay_out_issue(issue)  # also refreshes `issue`, whose own version rises with each edit too
-    with pytest.raises(Refusal, match="已有变化"):
+    with pytest.raises(Refusal, match="原稿内容有更新"):
         issue_publishing.publish_newspaper_issue(
             uuid=issue.uuid, version=issue.version, by=other_reviewer, now=tomorrow
         )

@@ -49,7 +49,7 @@ def test_praise_is_published_only_with_consent_to_this_article(world: World, dra
 
     # Only the kind "praise" needs consent, so changing the kind must not be a way round it.
     as_story = replace(PRAISE_CONTENT, kind="story")
-    with pytest.raises(Refusal, match="不能与其他类别互相转换"):
+    with pytest.raises(Refusal, match="不能改为其他类别，其他文章也不能改为"):
         articles.update_article_draft(uuid=draft.uuid, said=as_story, based_on=1, by=world.worker, now=NOON)
     assert has_consent_task(world)
 

@@ -150,7 +150,7 @@ def test_photo_of_a_matter_names_who_is_on_it_and_is_removed_when_consent_is_wit
     Issue.objects.update(site="https://mulin.example")
     issue = lay_out_issue(issue)
 
-    assert any("尚未登记人物" in remark for remark in issue.noted)
+    assert any("尚未登记其中的人物" in remark for remark in issue.noted)
 
     # The editor says who is on the photo.
     slot = issue.slots.get(key=f"matter:{number}")
@@ -165,7 +165,7 @@ def test_photo_of_a_matter_names_who_is_on_it_and_is_removed_when_consent_is_wit
 
     issue.refresh_from_db()
     issue = lay_out_issue(issue)
-    assert not any("尚未登记人物" in remark for remark in issue.noted)
+    assert not any("尚未登记其中的人物" in remark for remark in issue.noted)
 
     issue_publishing.publish_newspaper_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
     paper_text, _large_print_text = read_printed_texts(issue)

@@ -221,7 +221,7 @@ def test_an_answer_does_not_replace_a_newer_value(street: NewStreet, button: str
 
     saved_page = answer_door(stale_door, {"电话": "13800138000", "独居": "是"})
 
-    assert "“电话”在档案中已有更新，未覆盖" in saved_page.text
+    assert "档案中的“电话”已被修改过，本次回答未写入档案" in saved_page.text
     assert read_phone(street, "高立群") == "13900139000"
     assert list(read_columns("高立群")) == ["alone"]
     assert "核实上门记录" in street.open("/desk/", "worker").text

@@ -84,7 +84,7 @@ def test_lost_and_withdrawn_copies_come_in_as_such_once_and_are_taken_back(town:
     assert (new, changed, unchanged) == (2, 1, 0)
     assert "该册已借出" in lent_problem
     assert "哪一册" in ambiguous_problem
-    assert "仅涉及部分册数" in partial_problem
+    assert "只涉及其中几册" in partial_problem
     assert list(ended_copies.all()) == [("老街", "lost"), ("河边", "withdrawn"), ("河边", "withdrawn")]
 
     new, changed, unchanged, *_problems = import_runner.import_rows("books", head + rows, answers, by=by)

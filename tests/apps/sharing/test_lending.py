@@ -240,7 +240,7 @@ def test_a_promised_thing_is_handed_over_from_the_day_before_until_its_end(town:
     for when in ("2027-03-08 23:59", "2027-03-12 00:00"):
         town.set_clock(when)
         refusal = refusal_of(lending.hand_over_reservation, loan=loan, copy=ladder, **town.how)
-        assert "最早可提前一天" in refusal
+        assert "最早可在借用前一天" in refusal
 
     town.set_clock("2027-03-09 00:00")
     lending.hand_over_reservation(loan=loan, copy=ladder, **town.how)

@@ -72,8 +72,8 @@ def test_what_was_given_to_another_meanwhile_stays_given(town: Town) -> None:
     messages = undo_and_verify(town, wang)
 
     assert messages == [
-        "原预留的图书期间已借给他人。该居民按原顺序继续排队，将通知本人。",
-        "2027年3月6日的“梯子”期间已被他人预约，未能恢复，将通知本人。",
+        "原先预留的图书已借给他人。该居民将按原顺序继续排队，并会收到通知。",
+        "2027年3月6日的“梯子”已被他人预约，原预约无法恢复，将通知该居民。",
     ]
     assert reload_loan(book_request).state == "asked"
     assert reload_loan(ladder_reservation).state == "missed"

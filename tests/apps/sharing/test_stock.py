@@ -161,7 +161,7 @@ def test_no_more_is_written_off_than_was_seen(town: Town) -> None:
     stocktaking.record_stocktake_scans(station=town.city, scans=[first_barcode], **town.how)
 
     refusal = refusal_of(stocktaking.finish_stocktake, station=town.city, write_off=True, **town.how)
-    assert "未盘数量多于已盘数量" in refusal
+    assert "未找到的件数多于已盘件数" in refusal
 
     # A fourth copy makes it two seen and two missing, which is just allowed. The clock has not moved, so that copy
     # does not count as shelved after the stocktake began.

@@ -180,7 +180,7 @@ def test_child_cannot_borrow_a_vehicle_and_keeper_cannot_decide_own_request(town
     with pytest.raises(Refusal, match="您本人的申请"):
         reservations.approve_reservation(loan=keeper_loans[0], **as_keeper)
 
-    with pytest.raises(Refusal, match="您也申请了同一天"):
+    with pytest.raises(Refusal, match="您本人也申请了同一天"):
         reservations.decline_reservation(loan=wang_loans[0], answer="不行", **as_keeper)
 
 
@@ -270,7 +270,7 @@ def test_keeper_cannot_cancel_a_competing_request_and_cancelling_notifies_the_bo
     (keeper_loan,) = request_reservation(town, ladder, town.keeper, days=2)
     as_keeper = {"by": as_resident(town.keeper), "now": town.now}
 
-    with pytest.raises(Refusal, match="您也申请了同一天"):
+    with pytest.raises(Refusal, match="您本人也申请了同一天"):
         waiting_list.cancel_loan_request(loan=wang_loan, **as_keeper)
 
     for loan in (keeper_loan, wang_loan):
@@ -302,5 +302,5 @@ def test_marking_a_reserved_tool_broken_shows_who_reserved_it(town: Town) -> Non
     desk = signed_in("gh-worker", "worker", town.world.gh)
     page = desk.post(reverse("sharing:edit", args=[ladder.item.uuid]), fields, follow=True).text
 
-    assert "后续仍有预约" in page
+    assert "还有已同意的预约" in page
     assert "王桂芳" in page

@@ -99,7 +99,7 @@ def test_refilling_next_month_lists_who_was_added_and_removed(worker, roll):
     Person.objects.filter(pk=roll["zhou"].pk).update(left_on=date(2026, 7, 2))
     page = worker.follow(worker.press("再次填写", "/desk/sheets/"))
 
-    assert "表上的统计日期为 2026年6月30日，当前按 2026年7月31日 统计" in page
+    assert "表上的统计日期是 2026年6月30日，但当前数据按 2026年7月31日 统计" in page
     assert "新增 共 1 人 顾秀珍 减少 共 1 人 周德明 (已迁出或去世)" in page
 
     rows = read_rows(worker.press("下载填好的表").content)
@@ -171,7 +171,7 @@ def test_unknown_value_stays_empty_unless_the_worker_chooses_no(worker):
     form = build_sheet("退役军人名册", "姓名 政治面貌 是否低保", lists={"B": "中共党员,群众", "C": "是,否"})
     page = worker.upload(form)
 
-    assert "是否低保：2 行未登记，已留空" in page
+    assert "是否低保：有 2 行在档案中未登记，已留空" in page
     assert read_rows(worker.download()) == ["陆阿根 中共党员 _", "龙志强 _ _"]
 
     # The source "or-no:mark.dibao" fills the column from the 低保 mark, and writes 否 (no) where none is recorded.

@@ -144,7 +144,7 @@ def test_an_update_that_removes_most_rows_is_asked_about(worker):
 
     page = worker.do("who", age_from=90)
 
-    assert "表中 4 行将删除 4 行" in page
+    assert "表中共 4 行，将删除其中 4 行" in page
 
 
 def test_person_entering_another_age_band_moves_with_the_bank_account(worker):

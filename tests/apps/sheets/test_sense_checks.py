@@ -115,7 +115,7 @@ def test_a_members_details_do_not_stand_beside_the_heads_name(worker):
     worker.upload(build_sheet("残疾人名单", "户主姓名 性别", note=JUNE))
     page = worker.do("layout", mode="people")  # a row stands for a person, not for a household
 
-    assert "性别：该列紧邻户主姓名，但对应的不是户主，未填写（吴月娥）" in page
+    assert "性别：该列紧邻户主姓名，填入其他成员的信息容易混淆，已留空（吴月娥）" in page
     assert read_rows(worker.download()) == ["周德明 _"]
 
 
@@ -167,9 +167,12 @@ def test_a_heading_is_read_by_its_core_word_and_a_guess_is_asked_about(worker, h
     if guess:
         assert guess in page
     else:
+        assert "无法判断以下栏目" not in page
         assert "无法确定" not in page
     # `page` was read before the download. Downloading confirms the guesses, so the question is gone now.
-    assert "无法确定" not in worker.read()
+    page_after_download = worker.read()
+    assert "无法判断以下栏目" not in page_after_download
+    assert "无法确定" not in page_after_download
 
 
 @pytest.mark.parametrize(("title", "mapped"), [("紧急联系人名单", True), ("商铺名单", False)])

@@ -61,7 +61,7 @@ def test_question_moves_up_but_not_before_the_one_it_depends_on(world: World, of
     for _ in range(4):
         office.post(url, {"question": "q6"})
     response = office.post(url, {"question": "q6"}, follow=True)
-    assert "不能移到其前面" in response.content.decode()
+    assert "取决于上一题的答案，不能上移" in response.content.decode()
 
     survey.refresh_from_db()
     questions = survey_queries.list_survey_questions(survey)

@@ -29,7 +29,7 @@ def test_reopened_survey_accepts_unused_codes_and_refuses_used_ones(world: World
     office = signed_in("office-1", "office", world.street)
     page = office.get(f"/desk/survey/{survey.thread.number}/?do=close").text
 
-    assert "答卷过少" in page
+    assert "答卷太少" in page
     assert "确认结束回收" not in page
 
     # Reopened after nine minutes, it takes answers again.

@@ -222,7 +222,7 @@ def test_a_wrong_entry_is_taken_back_by_a_colleague_and_a_debt_is_paid_or_let_of
     with pytest.raises(Refusal, match="尚欠 1 小时 30 分钟"):
         account_closure.close_time_bank_card(row=wang_card, by=world.worker, now=NOW)
 
-    with pytest.raises(Refusal, match="没有所欠时长"):  # she has no minutes left to repay with
+    with pytest.raises(Refusal, match="该卡不欠时长"):  # she has no minutes left to repay with
         transfers.repay_time_bank_debt(holder=wang_card, by=world.worker, now=NOW)
 
     # Once the debt is written off, her card can be closed.

@@ -173,7 +173,7 @@ def test_helper_wrongly_entered_as_dead_is_told_that_the_appointment_is_cancelle
     undo_departure(person=booked_help.helper, by=world.worker, now=NOW, report=messages.append)
 
     assert "“理发”已取消" in read_pending_news(booked_help.helper)
-    assert messages == ["本人原定提供的“理发”服务未恢复：已另作安排或时间已过。"]
+    assert messages == ["该居民原定提供的“理发”服务已另作安排或时间已过，未能恢复。"]
 
 
 def test_undoing_a_departure_restores_an_appointment_that_nobody_took_over(world: World, booked_help: Help) -> None:

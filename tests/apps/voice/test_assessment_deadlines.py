@@ -299,7 +299,7 @@ def test_worker_records_a_late_assessment_by_phone(world, time_machine):
     form_url = reverse("voice:judge_desk", args=[number])
 
     assert form_url in worker.get(reverse("voice:hers", args=[number])).text
-    assert "仍可登记" in worker.get(form_url).text
+    assert "前登记回访，保存后将重新统计结果" in worker.get(form_url).text
 
     worker.post(form_url, {"heard": "yes", "solved": "no", "satisfied": "2", "how": "phone", "key": "late"})
     assert Matter.objects.get().round == 2

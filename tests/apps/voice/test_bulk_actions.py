@@ -52,7 +52,7 @@ def test_ticked_identical_voices_are_answered_together_and_the_sentence_is_saved
 
     stranger = signed_in("yx-worker", "worker", world.yx)
     strangers_page = stranger.post(f"{VOICES}?do=answer", {"n": ticked_numbers, "text": "不管"}, follow=True)
-    assert "请先勾选" in strangers_page.text
+    assert "未选择记录" in strangers_page.text
 
     # `from` is the query of the list to return to. "due" is an older name of the column, which is still understood.
     response = worker.post(

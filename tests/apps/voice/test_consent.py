@@ -7,7 +7,7 @@ from django.test import Client
 from django.urls import reverse
 from django.utils import timezone
 
-from mulin.apps.voice.actions import intake, matters
+from mulin.apps.voice.actions import intake, linking, matters, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries.matters import MAX_VOICES_SHOWN, build_matter_page
@@ -21,6 +21,7 @@ from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from tests.apps.reports.briefs import create_matter, deliver_matter
 from tests.browsers import signed_in
+from tests.queries import no_query_per_row
 from tests.world import World, build_world
 
 pytestmark = pytest.mark.django_db
@@ -254,4 +255,20 @@ def test_pages_show_a_withdrawn_contact_consent_instead_of_the_call_button(world
         page = worker.get(url).text
         assert "已撤回电话授权" in page, url
         assert ">拨打<" not in page, url
-        assert "请改时间再拨打" not in page, url
+        assert "请改时间再打" not in page, url
+
+
+def test_a_call_request_reads_the_consents_of_all_speakers_at_once(world: World) -> None:
+    now = timezone.now()
+    number = create_matter(world, "灯不亮", Speaker(person=world.wang))
+    for index, name in enumerate(("赵一", "钱二", "孙三", "周四")):
+        speaker = people.add_person(name=name, phone=f"1380000000{index}", place=world.door, by=world.worker, now=now)
+        voice_number = record_voice(world, speaker, public=False).thread.number
+        linking.link_voice_to_matter(voice=voice_number, matter=number, reason="同一件", by=world.worker, now=now)
+    call = unit_actions.request_call_to_reporting_resident(number=number, text="几点在家", by=world.unit, now=now)
+    worker = signed_in("gh-colleague", "worker", world.gh)
+
+    with no_query_per_row():
+        page = worker.get(reverse("voice:call_done", args=[call.pk])).text
+
+    assert page.count(">拨打<") == 5

@@ -140,7 +140,7 @@ def test_a_recorder_without_a_record_is_not_taken_for_a_speaker_without_one(worl
     promise_and_deliver(world, number)
     evaluation = {"voice": number, "heard": True, "solved": True, "satisfied": 5, "now": later(days=1)}
 
-    with pytest.raises(Refusal, match="登记人不能登记回访"):
+    with pytest.raises(Refusal, match="该诉求由您登记，请交由其他同事回访"):
         evaluations.record_evaluation(how="phone", by=world.worker, **evaluation)
 
 
@@ -155,7 +155,7 @@ def test_only_those_who_spoke_judge(world: World) -> None:
     open_sample_matter(world, number)
     promise_and_deliver(world, number)
     evaluation = {"voice": number, "heard": True, "solved": True, "satisfied": 5, "now": later(days=1)}
-    with pytest.raises(Refusal, match="登记人不能登记回访"):
+    with pytest.raises(Refusal, match="该诉求由您登记，请交由其他同事回访"):
         evaluations.record_evaluation(how="phone", by=world.worker, **evaluation)
 
     with pytest.raises(Http404):

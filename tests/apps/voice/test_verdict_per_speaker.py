@@ -217,7 +217,7 @@ def test_involved_worker_cannot_remove_an_evaluation_by_withdrawing_the_voice(wo
     """Whoever recorded a voice may not withdraw it for its speaker during the evaluation; a colleague may."""
     numbers = create_matter_of_speakers(world, [Speaker(), Speaker()])
     evaluate_voice(numbers[0], solved=False)
-    with pytest.raises(Refusal, match="不能代本人撤回"):
+    with pytest.raises(Refusal, match="不能代反映人撤回"):
         intake.withdraw_voice(number=numbers[0], by=world.worker, now=later(hours=31))
     assert load_only_matter().judged_count == 1
 

@@ -345,7 +345,7 @@ def test_resident_makes_a_request_by_card_and_sees_the_answer(town, wang, worker
     page = read_text(resident_browser.get("/me/ask/erasure/"))
     deleted_position = page.index("将删除的资料")
     kept_position = page.index("将保留的资料")
-    assert deleted_position < page.index("/me/part/people/") < kept_position < page.index("依法保存三年")
+    assert deleted_position < page.index("/me/part/people/") < kept_position < page.index("答复情况保存三年")
     assert "申请删除后仍会保留：" in read_text(resident_browser.get("/me/part/requests/"))
     assert "申请删除后仍会保留：" not in read_text(resident_browser.get("/me/part/people/"))
     assert resident_browser.get(f"/desk/rights/{data_request.uuid}/").status_code == 404, "the desk is for workers"

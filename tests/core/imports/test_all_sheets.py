@@ -93,7 +93,7 @@ def test_worker_cannot_import_another_communitys_sheet(town):
     worker = sign_in_with_role("worker", town.gh)
     page = upload_workbook(worker)
 
-    assert "全部导入时将跳过：银杏村。" in page.text
+    assert "全部导入时将跳过这些工作表：银杏村。" in page.text
 
     page = press_button(worker, page, "依次导入全部")
     page = press_button(worker, page, "跳过，检查“白云村”")

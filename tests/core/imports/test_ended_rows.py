@@ -194,7 +194,7 @@ def test_dissolved_units_are_ended_unless_they_have_members(world):
 
     *counts, problem = import_rows("units", closed_list, answers)
     assert Counts(*counts) == Counts(new=1, changed=1)
-    assert problem == "白云药房仍有成员或任职人员，请在“单位与组织”中撤销。"
+    assert problem == "白云药房仍有成员或任职人员，不能通过导入撤销。请到“单位与组织”中操作。"
     assert list(ended_names.all()) == ["青松超市", "红叶饭店"]
 
     *counts, _problem = import_rows("units", closed_list, answers)

@@ -98,7 +98,7 @@ def test_one_answer_gives_rows_without_a_door_the_door_above():
 
 @pytest.mark.parametrize(
     ("key", "question", "row"),
-    [("door:entrance", "第 3 行的住址缺少单元", 3), ("door:room", "第 4 行的住址缺少房号", 4)],
+    [("door:entrance", "第 3 行的住址未填写单元", 3), ("door:room", "第 4 行的住址缺少房号", 4)],
 )
 def test_an_address_without_its_entrance_or_room_is_asked_about(key, question, row):
     # Line 3 lacks an entrance (单元) because other rows of building 5 have one. No row of building 6 does, so line 5 is

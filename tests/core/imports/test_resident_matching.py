@@ -364,16 +364,16 @@ def test_rows_marked_dead_or_moved_away_are_not_registered(town: Street) -> None
     plan = import_people("姓名,状态,备注\n" + "\n".join(rows), town.gh)
 
     assert [(problem.line, problem.what.split("。")[0]) for problem in plan.problems] == [
-        (2, "本行填有“已故”"),
-        (3, "本行填有“2025年3月去世”"),
-        (4, "本行填有“迁出”"),
+        (2, "本行的“状态”列填有“已故”"),
+        (3, "本行的“备注”列填有“2025年3月去世”"),
+        (4, "本行的“姓名”列填有“迁出”"),
     ]
     assert plan.new == 2
 
 
 def test_the_advice_on_a_status_word_asks_for_no_second_upload(town: Street) -> None:
     (problem,) = import_people("姓名,备注\n孙一,已迁出\n", town.gh).problems
-    assert problem.what == "本行填有“已迁出”。请核对“备注”，修改该行或在导入时另选处理方式。"
+    assert problem.what == "本行的“备注”列填有“已迁出”。请核对并修改，或在导入时选择其他处理方式。"
 
 
 def test_death_is_read_in_a_longer_remark_and_in_a_column_of_its_own(town: Street) -> None:
@@ -389,7 +389,7 @@ def test_death_is_read_in_a_longer_remark_and_in_a_column_of_its_own(town: Stree
     lines = [f"孙{index},{row}\n" for index, row in enumerate(rows)]
     plan = import_people("姓名,备注,是否死亡,迁出日期\n" + "".join(lines), town.gh)
 
-    refused_rows = [rows[problem.line - FIRST_ROW_LINE] for problem in plan.problems if "本行填有" in problem.what]
+    refused_rows = [rows[problem.line - FIRST_ROW_LINE] for problem in plan.problems if "列填有" in problem.what]
     assert refused_rows == departed_rows
 
 
@@ -440,7 +440,7 @@ def test_another_entrance_in_a_later_list_does_not_join_strangers(town: Street) 
 
     # 王秀兰 lives at 3-201, registered without an entrance. 3-2-201 may be her flat or another entrance's.
     plan = import_people("姓名,门牌\n孙二,3-2-201\n", town.gh)
-    assert "没有单元" in plan.problems[0].what
+    assert "登记时未填单元" in plan.problems[0].what
 
     # A list that puts her at 3-2-201 too shows that it is her flat.
     plan = import_people("姓名,门牌\n孙二,3-2-201\n王秀兰,3-2-201\n", town.gh)

@@ -25,7 +25,7 @@ def test_a_row_that_would_be_misread_is_sent_back_with_the_cause() -> None:
         "银杏村,6组1号附1号,": "无法识别门牌",
         "GH,3栋东单元201,": "无法识别门牌",
         # What stands before the building is taken for an estate's name, and building 3 is in no such estate.
-        "GH,某某区桂花路18号3幢201室,": "3 幢（组）不在",
+        "GH,某某区桂花路18号3幢201室,": "没有 3 幢（组）",
         "GH,3-201,999999195103050113": "身份证号",
         "GH,3-201,0571-880012": "“0571-880012”不是有效的电话号码",
     }

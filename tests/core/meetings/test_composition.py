@@ -26,7 +26,7 @@ def build_roll(**capacities):
         # Guests have no vote and do not count. Of 15 members, 12 must be representatives and 5 women.
         ({"representative": 12, "committee": 3, "guest": 9}, 5, None),
         ({"representative": 11, "committee": 4}, 5, "15 名组成人员中至少需 12 名，现有 11 名"),
-        ({"representative": 12, "committee": 3}, 4, "至少需 5 名（组成人员 15 名），“修改时间地点”中填写的是 4 名"),
+        ({"representative": 12, "committee": 3}, 4, "妇女代表不足：15 名组成人员中至少需 5 名，目前填写的是 4 名"),
         # `women` counts the women among the representatives, so it cannot exceed their number.
         ({"representative": 12, "committee": 3}, 12, None),
         ({"representative": 12, "committee": 3}, 13, "多于名单中的代表总数"),

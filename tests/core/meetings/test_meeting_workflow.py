@@ -56,7 +56,7 @@ def test_a_council_loses_its_quorum_is_called_again_and_decides():
     hall.run_action(actions.call_meeting, at_minute(60), starts_at=second_start, room="二楼")
     assert list(hall.row.agenda.values_list("title", flat=True)) == ["北门装道闸"]
     assert queries.load_meeting_state(hall.row).sitting == 2
-    with pytest.raises(Refusal, match="未登记通知张贴情况"):
+    with pytest.raises(Refusal, match="目前没有张贴记录"):
         hall.run_action(actions.open_meeting_sitting, second_start)
 
     hall.run_action(actions.record_notice_posted, at_minute(70), posted_at=at_minute(70), where="东门宣传栏")
@@ -80,7 +80,7 @@ def test_a_council_loses_its_quorum_is_called_again_and_decides():
 def test_late_notice_is_refused_and_a_new_date_needs_a_new_notice():
     hall = call_council(members=3, posted=False)
     day_before = START - timedelta(days=1)
-    with pytest.raises(Refusal, match="通知期还差 2 天：须提前 3 天"):
+    with pytest.raises(Refusal, match="须提前 3 天通知，目前还差 2 天"):
         hall.run_action(actions.record_notice_posted, day_before, posted_at=day_before, where="东门")
 
     with pytest.raises(Refusal, match="不能晚于当前时间"):

@@ -133,11 +133,11 @@ def test_late_notice_is_warned_about_and_refused(town, desk):
     meeting_url = create_and_call_meeting(desk, town, days=2)
     desk.post(meeting_url + "item/", {"title": "北门装道闸"})
 
-    assert "通知期还差 1 天" in get_body(desk.get(meeting_url + "posted/"))
+    assert "目前还差 1 天" in get_body(desk.get(meeting_url + "posted/"))
 
     late_response = desk.post(meeting_url + "posted/", {"posted_at": format_time_in_days(0), "where": "东门"})
     assert late_response.status_code == 422
-    assert "通知期还差 1 天：须提前 3 天" in get_body(late_response)
+    assert "须提前 3 天通知，目前还差 1 天" in get_body(late_response)
     assert 'value="东门"' in get_body(late_response)  # what was typed is kept
 
     bad_photo_response = desk.post(
@@ -154,7 +154,7 @@ def test_forum_whose_day_has_passed_leads_to_writing_it_up(town, desk, time_mach
     text = get_body(sign_in_with_role("secretary", town.gh, "later").get(meeting_url))
 
     assert "会议日期已过。已召开的，请补记；未能召开的，请改期或取消。" in text
-    assert "通知期还差" not in text
+    assert "目前还差" not in text
     assert "通知须提前" not in text
 
 

@@ -122,10 +122,10 @@ def test_notice_period_counts_whole_local_days():
     assert count_notice_days_late(COUNCIL, AFTER_MIDNIGHT, too_late) == 1
 
     message = describe_short_notice_period(COUNCIL, START, too_late)
-    assert message == "通知期还差 1 天：须提前 3 天通知，最早可于 11月25日 召开。"
+    assert message == "会议须提前 3 天通知，目前还差 1 天，最早可于 11月25日 召开。"
     assert apply_notice(CALLED, last_in_time).notices == (PostedNotice(last_in_time, "东门"),)
 
-    with pytest.raises(Refusal, match="通知期还差 1 天"):
+    with pytest.raises(Refusal, match="目前还差 1 天"):
         apply_notice(CALLED, too_late)
 
 

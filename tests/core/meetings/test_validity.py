@@ -52,7 +52,7 @@ def test_notice_must_be_posted_the_required_days_ahead(days, days_short):
     (violation,) = list_meeting_action_violations(COUNCIL, NOTICED, "notice", START - timedelta(days=days))
 
     assert violation.code == "notice"
-    assert f"通知期还差 {days_short} 天" in violation.words
+    assert f"目前还差 {days_short} 天" in violation.words
 
 
 def test_notice_days_are_counted_in_local_time():
@@ -70,7 +70,7 @@ def test_opening_requires_a_timely_notice():
     late_state = replace(NOTICED, notices=(PostedNotice(START - timedelta(days=1), "东门"),))
     violations = list_meeting_action_violations(COUNCIL, late_state, "open", START)
     # A notice posted on the 23rd allows a meeting 3 days later, on the 26th.
-    assert "通知期还差 2 天：须提前 3 天通知，最早可于 11月26日 召开。" in violations[0].words
+    assert "会议须提前 3 天通知，目前还差 2 天，最早可于 11月26日 召开。" in violations[0].words
 
 
 @pytest.mark.parametrize(

@@ -195,7 +195,7 @@ def test_a_chain_is_taken_apart_in_turn(town):
     assert original.consents.count() == 1
     assert {row.pk for row in personal_data.list_records_of_person(original)} == {original.pk, duplicate.pk, third.pk}
 
-    with pytest.raises(Refusal, match="先撤销较晚的合并"):
+    with pytest.raises(Refusal, match="先撤销最近一次合并"):
         unmerge_record(third)
 
     unmerge_record(duplicate)

@@ -328,7 +328,7 @@ def test_only_the_office_may_hide_abuse_in_a_matter_that_the_community_handles(w
     number = open_named_matter(world, asks_unit=False)
     secretary = _create_viewer("gh-secretary", "secretary", world.gh, None)
 
-    with pytest.raises(Refusal, match="请由街道办处理"):
+    with pytest.raises(Refusal, match="请联系街道办处理"):
         take_down_words(world, number, "混蛋", ground=Ground.ABUSE, by=secretary)
     take_down_words(world, number, "混蛋", ground=Ground.ABUSE, by=world.clerk)
 

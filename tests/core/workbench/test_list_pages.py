@@ -121,7 +121,7 @@ def test_a_bulk_action_shows_and_changes_the_ticked_rows(worker: Client, url: st
 def test_the_bulk_bar_asks_for_ticks(worker: Client, url: str, query: str) -> None:
     response = worker.get(f"{url}?{query}", follow=True)
     assert response.redirect_chain == [(url, 302)]
-    assert "请先勾选" in response.content.decode()
+    assert "未选择记录" in response.content.decode()
 
 
 def test_a_row_hidden_by_the_gate_cannot_be_ticked(world: World, url: str, people: People) -> None:

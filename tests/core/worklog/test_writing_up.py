@@ -20,9 +20,10 @@ from time_machine import TimeMachineFixture
 
 from mulin.apps.culture.models import Occasion, Presence
 from mulin.apps.press.models import Article
+from mulin.apps.voice.actions.intake import withdraw_voice
 from mulin.apps.voice.models import Voice
 from mulin.core.dates import ZONE
-from mulin.core.gate import SYSTEM
+from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.meetings.models import Attendance, Meeting
 from mulin.core.people.erasure import erase_person
 from mulin.core.people.personal_data import list_personal_data_stores
@@ -254,7 +255,7 @@ def test_a_meeting_that_votes_keeps_its_procedure(street: NewStreet) -> None:
     refused_page = record.open("posted/").send(posted_at="2026-12-26T09:00", where="公开栏")
 
     # A council needs 3 days' notice. This one is posted 1 day before the meeting, which is 2 days short.
-    assert "通知期还差 2 天" in refused_page.text
+    assert "目前还差 2 天" in refused_page.text
     assert "补记" not in record.text
     number = Meeting.objects.get().thread.number
     assert street.open(f"/desk/worklog/{number}/0/").status == 404  # 0 is a meeting; an activity's dates count from 1
@@ -334,7 +335,7 @@ def test_the_writer_of_an_article_is_told_to_check_it_for_names(street: NewStree
     form = page.follow("写成报道")
 
     assert "不含姓名" not in form.text
-    assert "标题和其余内容仍可能有姓名，请在草稿中核对。" in form.text
+    assert "标题等处仍可能有姓名，请注意核对。" in form.text
 
 
 def test_erasing_a_person_takes_her_name_out_of_the_notes(street: NewStreet) -> None:
@@ -362,9 +363,19 @@ def test_a_point_that_becomes_an_urgent_report_is_warned_of(street: NewStreet) -
     page = street.write_up(**points)
 
     number = Voice.objects.exclude(danger="").get().thread.number
-    assert f"{number} 已列为紧急。本系统不能代替报警" in page.text
-    assert page.text.count("已列为紧急") == 1
+    assert f"{number} 已标为紧急。登记不能代替报警" in page.text
+    assert page.text.count("已标为紧急") == 1
 
     report_page = street.open(f"/desk/voice/{number}/")
     assert "反映人未留电话，请立即到现场查看" in report_page.text
     assert "请立即联系反映人" not in report_page.text
+
+
+def test_a_withdrawn_urgent_report_is_no_longer_warned_of(street: NewStreet) -> None:
+    page = street.write_up(**{"note-0": "5幢楼道闻到燃气味，可能漏气", "report-0": "on"})
+    assert "已列为紧急" in page.text
+
+    worker = Viewer(ref="system", grants=(Grant("voice.record"),))
+    withdraw_voice(number=Voice.objects.get().thread.number, by=worker, now=timezone.now())
+
+    assert "已列为紧急" not in street.open(page.url).text

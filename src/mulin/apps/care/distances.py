@@ -257,7 +257,7 @@ def register_distances() -> None:
             title=_("重点家庭结对率"),
             sentence=_("最需要照顾的家庭中，每 100 户有 %(n)s 户已结对。"),
             of=DOORS,
-            silent=_("另有 %(n)s 户月初属于重点家庭，月底已不在其中。"),
+            silent=_("另有 %(n)s 户月初是重点家庭，月底已不是，未计入。"),
             nobody=_("暂无登记的重点家庭。"),
             how=_("统计评估为“特别关注”和“高度关注”的家庭，一份评估计一户，含已过期的评估。双方同意后才算结对。"),
             count=_measure_urgent_households_paired,
@@ -271,7 +271,7 @@ def register_distances() -> None:
             of=DOORS,
             silent=_("另有 %(n)s 户登记为按时走访，但尚未核实，暂不算作按时。"),
             nobody=_("暂无到期的走访。"),
-            how=_("两次走访的间隔不超过约定天数，首次走访在一周以内。只统计见到本人并经第三人核实的走访。"),
+            how=_("按时是指首次走访在一周以内，此后每次间隔不超过约定天数。只统计见到本人且经他人核实的走访。"),
             count=_measure_visits_on_time,
             caveat=True,
             doors=UNPAIRED_LINKS,
@@ -297,12 +297,9 @@ def register_distances() -> None:
             title=_("有联系人且一天内获回复的家庭"),
             sentence=_("找过联系人或没有联系人的家庭中，每 100 户有 %(n)s 户每次都在一天内得到回复。"),
             of=DOORS,
-            silent=_("另有 %(n)s 户有联系人但未联系过，未计入。"),
+            silent=_("另有 %(n)s 户有联系人，但没有要求过回电，未计入。"),
             nobody=_("暂无居民要求回电。"),
-            how=_(
-                "统计截至月底九十天内的回电记录。每户只计本户提出的回电要求，"
-                "没有联系人的家庭视为未获回复。回复情况由工作人员自行登记。"
-            ),
+            how=_("按截至月底近九十天的回电记录逐户统计，没有联系人的家庭算作未获回复。回复情况由工作人员自行登记。"),
             count=_measure_contact_coverage,
             months=3,
             version=2,  # version 1 let one answer count for all of a contact's doors

@@ -186,7 +186,7 @@ def _list_lease_warnings(lease: BoardData) -> Iterator[str]:
         # A contract with an insider cannot be signed here unless that officer stood aside from the decision.
         # `Ground.BEFORE` marks an old contract that was entered as already signed, so it never passed that check.
         has_recused = lease["state"] == Contract.State.SIGNED and lease["ground"] != Ground.BEFORE
-        warning = _("承租方为本组织任职人员%(insider)s或其家人、公司。") % lease
+        warning = _("承租方是本组织任职人员%(insider)s本人，或其家人、公司。") % lease
         if has_recused:
             warning += _("表决时本人已回避。")
         yield warning

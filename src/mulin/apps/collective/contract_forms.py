@@ -252,6 +252,6 @@ class ChangedTermsForm(RemissionForm):
 
     first = forms.TypedChoiceField(label=_("起始期次"), coerce=date.fromisoformat, required=False, empty_value=None)
     fen = AmountField(
-        label=_("新的年租金（元）"), required=False, empty=0, help_text=_("不变更可留空，原约定的递增不变")
+        label=_("新的年租金（元）"), required=False, empty=0, help_text=_("不变更可留空。原定的递增方式继续有效")
     )
     ends_on = DayField(label=_("新的到期日期"), required=False, help_text=_("不变更可留空"))

@@ -54,7 +54,7 @@ ENTRY_TITLES = {
     "redacted": _("已删除一张照片"),
 }
 UNDECIDED = {
-    "motion": _("决议 %(resolution)s 通过的不是本草案的表决案。"),
+    "motion": _("决议 %(resolution)s 表决通过的内容不是本草案。"),
     "body": _("作出决议 %(resolution)s 的会议无权决定本草案。"),
     "agenda": _("本草案未事先列入决议 %(resolution)s 的议题和会议材料。"),
     "overtaken": _("决议 %(resolution)s 生效时合同已发生变化，本项变更无法执行。"),

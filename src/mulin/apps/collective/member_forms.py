@@ -19,7 +19,7 @@ from mulin.apps.collective.rules import law, measures
 from mulin.core import parsing
 from mulin.core.forms.fields import DayField, ParsedTextField, YearField
 
-HOUSEHOLD_HELP = _("户号相同的成员为一户，分红由一人领取；留空则由本人领取")
+HOUSEHOLD_HELP = _("户号相同的成员为一户，分红由一人统一领取。不填则由本人领取")
 
 
 class SharesField(ParsedTextField):

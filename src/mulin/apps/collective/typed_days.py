@@ -78,7 +78,7 @@ def _on_stake_dates_corrected(stake: Stake, old_dates: Mapping[str, Any], writer
     if "ends_on" in old_dates:
         later_stakes = stake.books.stakes.filter(person=stake.person_id, name=stake.name, starts_on__gt=stake.starts_on)
         overlapping_stakes = later_stakes.exclude(pk=stake.pk).filter(starts_on__lte=stake.ends_on)
-        require(not overlapping_stakes.exists(), _("该成员在此日期之前已重新登记份额。"))
+        require(not overlapping_stakes.exists(), _("该成员后来已重新登记份额，终止日期须早于新份额的起始日期。"))
 
     stake.save()
     BooksTransaction(writer, stake.books).record_row_hashes(stake.books.thread, APPLIED, [stake])

@@ -133,7 +133,7 @@ def register_distances() -> None:
             of=DOORS,
             silent=_("另有 %(n)s 户因楼栋或活动场地未在地图上标注而无法统计，可由社区补充。"),
             nobody=_("暂无地图，或楼栋和活动场地尚未标注，无法统计。可由街道办或社区补充。"),
-            how=_("按老年人步速沿地图道路计算。仅统计三个月内实际举办、点名有人到场且场地已标注的活动。"),
+            how=_("按老年人的步行速度沿地图道路计算。只统计近三个月内举办过、有到场记录且场地已在地图上标注的活动。"),
             count=_count_doors_near_activities,
             months=3,
             rows="buildings",
@@ -174,7 +174,7 @@ def register_distances() -> None:
             of=PEOPLE,
             silent=_("另有 %(n)s 位已自行退出，或仍在等待抽签、确认。"),
             nobody=_("暂无限名额活动的报名。"),
-            how=_("每次报名计一人，计入报名截止当月。候补者确认递补后才算获得名额，逾期未确认的算未获得。"),
+            how=_("按报名人次统计，计入报名截止的月份。候补人员确认参加后才算获得名额，逾期未确认不算。"),
             count=_list_seat_request_outcomes,
             version=2,  # version 1 counted an offer as a place
             caveat=True,

@@ -107,7 +107,7 @@ def build_result_posts_for_group(thread: Thread, viewer: Viewer, now: datetime) 
         summary = _("报名截止时名额充足，无需抽签。")
     lines = [summary, _("姓名前的数字为接龙序号。")]
     if len(pasted_parties) < len(parties):
-        lines.append(_("未通过接龙报名的，请核对报名条上的报名号。"))
+        lines.append(_("如果您不是接龙报名，请核对报名条上的报名号。"))
 
     yield GroupPost(
         name="draw",

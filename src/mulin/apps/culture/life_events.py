@@ -189,7 +189,7 @@ def _report_restored_sign_up(
         is_activity_over = not locked.list_upcoming_occasions().exists()
         text = "" if is_activity_over else "很抱歉，因登记有误，您的报名被取消，目前名额已满。"
     elif _was_place_given_away(sign_up, former_state):
-        warning = _("“%(title)s”的名额已给他人。该居民现排在候补第一位，将收到通知；也可以增加名额。")
+        warning = _("“%(title)s”的名额已转给他人。该居民现排在候补第一位，会收到通知。您也可以增加名额。")
         worker_warnings.append(warning % details)
         text = "很抱歉，因登记有误，您的名额已转给他人。您现排在候补第一位，有空位会立即通知您。"
     elif _has_missed_draw(sign_up, former_state):

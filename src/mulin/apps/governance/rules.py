@@ -37,7 +37,7 @@ MANDATES = {
     "village": (Provision(_MANDATE_RULE, laws.VILLAGERS, articles=(27, 28)), _MANDATE_TERM),
 }
 _DISMISSAL_RULE = _("由监督委员会主持；连续两次被评议不称职的，职务终止")
-_GRADING = Provision(_("到会人员过半数评为称职或不称职的，按该等次确定；其余为基本称职。"))
+_GRADING = Provision(_("过半数到会人员评为称职或不称职，即定为该等次，否则为基本称职。"))
 APPRAISALS = {
     "community": (Provision(_DISMISSAL_RULE, laws.RESIDENTS, articles=(37,)), _GRADING),
     "village": (Provision(_DISMISSAL_RULE, laws.VILLAGERS, articles=(38,)), _GRADING),

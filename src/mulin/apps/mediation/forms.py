@@ -14,7 +14,7 @@ from mulin.core.forms.fields import DayField, TokenForm, WholeNumberField
 from mulin.core.places.form_mixins import limit_place_choices
 from mulin.core.places.models import Place
 
-PARTY_HELP_TEXT = _("填写姓名、门牌或卡号；单位和非本辖区人员，请在名称后加电话，无电话的加“不在册”")
+PARTY_HELP_TEXT = _("填写姓名、门牌或卡号。如为单位或辖区外人员，请在名称后加上电话，没有电话则加“不在册”")
 
 
 def _build_textarea_field(label: Any, help_text: Any = "") -> forms.CharField:

@@ -22,7 +22,7 @@ from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, Perso
 from mulin.core.records.sealed_texts import redact_sealed_texts
 from mulin.core.refusals import require
 
-RETENTION_REASON = _("在办的调解和已签订的协议也是对方的凭据，须依法存档")
+RETENTION_REASON = _("正在办理的调解和已签订的协议还涉及对方当事人，须依法存档")
 
 
 def anonymize_parties(parties: QuerySet[Party], by: Viewer, now: datetime) -> int:
@@ -59,7 +59,7 @@ def _erase_party_data(person: Person, by: Viewer, now: datetime) -> ErasureResul
 def _require_not_opposing_parties(work: merging.MergeContext) -> None:
     shared_case_parties = Party.objects.filter(person=work.kept, case__parties__person=work.other)
     opposing_parties = shared_case_parties.exclude(case__phase="ended")
-    require(not opposing_parties.exists(), _("这两份档案是同一调解的双方当事人，不能合并。"))
+    require(not opposing_parties.exists(), _("这两位居民是同一起调解的双方当事人，档案不能合并。"))
 
 
 def register_personal_data() -> None:

@@ -59,7 +59,10 @@ def create_compliance_sheet(
     approvers = queries.list_staff_with_permission({SET_RULES_PERMISSION}, to_local_date(now)).keys() - {by.ref}
     # Nobody on a sheet's staff list may approve it, so at least one approver must stay off the list.
     approvers_off_the_list = approvers - set(staff)
-    require(not approvers or approvers_off_the_list, _("所有审批人都在名单中。请留出一位审批人，并为其另行填表。"))
+    require(
+        not approvers or approvers_off_the_list,
+        _("名单中的人员不能审批本表。请从名单中去掉一位审批人，再为其单独填一份表。"),
+    )
 
     facts = canon.to_canonical_json(queries.compute_compliance_sheet_statistics(kind, year, staff))
     token = f"sheet:{key}" if key else ""

@@ -19,7 +19,7 @@ from mulin.core.people.models import Person
 from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 
 TITLE = gettext_lazy("依法留存的工作记录")
-RETENTION_REASON = gettext_lazy("属于履行法定义务的凭据，保存期满前不能删除")
+RETENTION_REASON = gettext_lazy("这是依法履行职责的记录，保存期满前不能删除")
 
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:

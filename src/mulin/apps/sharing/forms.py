@@ -265,7 +265,7 @@ class BoxForm(QuerysetChoiceForm):
         initial=boxes.DEFAULT_BOX_SIZE,
         min_value=0,
         max_value=boxes.MAX_BOX_SIZE,
-        help_text=_("优先选取对方没有、本点最久未借出的图书；填 0 则手动扫码装箱"),
+        help_text=_("优先选取对方没有、且在本借用点最久未借出的图书。如需手动扫码装箱，请填 0"),
     )
 
 

@@ -119,7 +119,7 @@ def _restore_reserved_date(work: DepartureUndoContext, loan: Loan) -> None:
     # date is lost, so that notice, whose subject is the series, must not be sent.
     work.replaced.add(str(loan.series))
 
-    message = _("%(day)s的%(thing)s期间已被他人预约，未能恢复，将通知本人。")
+    message = _("%(day)s的%(thing)s已被他人预约，原预约无法恢复，将通知该居民。")
     reserved_day = to_local_date(loan.starts_at or work.now)
     work.add_warning(message % {"day": format_short_date(reserved_day), "thing": loan.item})
 
@@ -207,7 +207,7 @@ def _restore_held_copy(work: DepartureUndoContext, loan: Loan, promised_ids: lis
     if has_lost_hold:
         notices.withdraw_loan_notices(loan, work.now)
         notices.notify_borrower(loan, notices.NO_LONGER_THERE, work.now)
-        work.add_warning(_("原预留的图书期间已借给他人。该居民按原顺序继续排队，将通知本人。"))
+        work.add_warning(_("原先预留的图书已借给他人。该居民将按原顺序继续排队，并会收到通知。"))
 
 
 def _restore_queue_position(

@@ -140,7 +140,7 @@ def register_personal_data() -> None:
             name="sharing.borrowers",
             title=gettext_lazy("借用人信息"),
             days=RETENTION_DAYS,
-            source=gettext_lazy("借阅信息受法律保护（《公共图书馆法》第四十三条）；自归还之日起算，天数为本地规定"),
+            source=gettext_lazy("借阅信息受《公共图书馆法》第四十三条保护。从归还当天算起，天数由本地规定"),
             due=_list_expired_loans,
             remove=_anonymize_loans,
         )
@@ -150,7 +150,7 @@ def register_personal_data() -> None:
             name="sharing.turns",
             title=gettext_lazy("每年借用工具、车辆和场地的次数"),
             days=_TURN_RETENTION_DAYS,
-            source=gettext_lazy("仅用于确定当年的优先顺序；自年底起算，天数为本地规定"),
+            source=gettext_lazy("仅用于确定当年的优先顺序。从年底算起，天数由本地规定"),
             due=_list_expired_item_usage_records,
             remove=retention.delete_rows,
         )

@@ -72,7 +72,7 @@ register(
         may_correct=lambda loan, by: is_station_keeper(by, loan.station, timezone.now()),
         list_days=_list_correctable_days,
         follow=_apply_date_correction,
-        note=_("未续借过的图书，到期日将按借出时间重新计算。"),
+        note=_("如图书未续借过，到期日将按更正后的借出时间重新计算。"),
         parent=attrgetter("item"),
     ),
 )

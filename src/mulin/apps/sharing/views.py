@@ -130,7 +130,7 @@ def _submit_book_request(request: Request, item: Item, person: Person, values: d
         message = _("已为%(name)s预约，排第 %(place)s 位。图书归还后将预留，并由社区通知。")
         placeholders["place"] = loans.compute_queue_positions([item.pk])[loan.pk]
     elif loan.to_door:
-        message = _("已为%(name)s预留。社区将请邻居送书上门，并为其记录服务时长。")
+        message = _("已为%(name)s预留，社区将请邻居送书上门。")
     else:
         message = _("已为%(name)s预留，请在%(day)s前到%(station)s领取。")
 

@@ -32,7 +32,7 @@ def _list_person_survey_answers(person: Person) -> QuerySet[SurveyAnswer]:
 
 
 def _explain_why_invitation_not_erased() -> str:
-    return _("抽样对象是住户而非个人；调查结束后不再与答卷关联")
+    return _("抽样按户进行，不针对个人。调查结束后，抽样记录不再关联答卷")
 
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:

@@ -77,7 +77,7 @@ def _restore_help_appointments(work: DepartureUndoContext) -> None:
             continue
 
         if not _try_restore_appointment(help_session, helper_id, insurance, times, work.now):
-            warning = _("本人原定提供的“%(what)s”服务未恢复：已另作安排或时间已过。")
+            warning = _("该居民原定提供的“%(what)s”服务已另作安排或时间已过，未能恢复。")
             work.add_warning(warning % {"what": help_session.get_service_display()})
 
 

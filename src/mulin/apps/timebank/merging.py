@@ -29,7 +29,9 @@ def _merge_timebank_cards(work: MergeContext) -> None:
     """Refuse two records whose hours cannot be merged; otherwise move the other card's balance to the kept one."""
     both_people = (work.kept, work.other)
     mutual_help = Help.objects.filter(helper__in=both_people, served__in=both_people).exclude(state=Help.State.DROPPED)
-    require(not mutual_help.exists(), _("两份档案之间有服务记录，无法合并。请核对是否为两个人，或服务登记有误。"))
+    require(
+        not mutual_help.exists(), _("两份档案之间有服务记录，无法合并。请核实是否确为同一人，以及服务记录是否有误。")
+    )
 
     mutual_gifts = Application.objects.filter(person__in=both_people, to__in=both_people, state=Application.State.ASKED)
     require(not mutual_gifts.exists(), _("两份档案之间有待审核的时长转赠申请，请先审核再合并。"))

@@ -71,7 +71,7 @@ def render_access_log_pdf(person: Person, *, now: datetime, complete: bool = Tru
     if complete:
         blocks = [*_build_handover_blocks(person, now), *look_blocks]
     else:
-        notice = _("本记录不含身份证号、登记情况的查阅记录和对外提供记录。如有需要，请联系社工另行打印。")
+        notice = _("身份证号和登记情况被谁查看过、资料提供给了谁，本页未列出。如需打印，请联系社工。")
         blocks = [typeset.Paragraph(notice), *look_blocks]
 
     if not blocks:

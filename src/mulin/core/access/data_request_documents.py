@@ -120,7 +120,7 @@ def _list_completed_request_paragraphs(data_request: DataRequest, erasures: Sequ
             yield _("%(part)s：保留 %(n)s 项，原因：%(why)s") % {"part": title, "n": retained_count, "why": reason}
 
     if erasures:
-        yield _("备份中的资料将在几周内到期清除。如使用旧备份恢复系统，我们会按本申请再次删除。")
+        yield _("备份中的资料会在几周内清除。如果系统从旧备份恢复，我们会再次删除您的资料。")
 
 
 def _serialize_data_row(row: PersonalDataRow) -> dict[str, str]:

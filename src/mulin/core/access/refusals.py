@@ -97,4 +97,4 @@ class ShownOnce(Refused):
     """A form was submitted twice; its secret was shown the first time and is not stored."""
 
     def sentence(self) -> str:
-        return _("该操作已完成，密码仅显示一次。如未打印，请重新办理。")
+        return _("该操作已完成，密码不能再次显示。如果还没打印，请重新办理。")

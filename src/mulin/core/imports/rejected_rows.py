@@ -156,7 +156,7 @@ def _add_rows_sharing_merged_cells(reasons_by_line: dict[int, list[str]], sheet:
     for group in find_merged_row_groups(sheet.lines, column):
         if any(line.number in reasons_by_line for line in group):
             for line in group:
-                reasons_by_line.setdefault(line.number, [_("与有错误的行共用合并单元格，一并退回。")])
+                reasons_by_line.setdefault(line.number, [_("本行与有错误的行共用合并单元格，因此一并退回。")])
 
 
 def _group_reasons_by_line(

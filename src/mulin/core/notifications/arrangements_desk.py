@@ -122,7 +122,7 @@ def show_setback(request: Request, uuid: UUID) -> HttpResponse:
         _("标为已处理"),
         mark_obstacle_handled,
         offered=setback.handled_at is None,
-        note=_("仅从待办中移除，不更改安排，也不发送通知。原因变化时会再次提醒。"),
+        note=_("此操作只移除这条待办，不会更改安排或发送通知。如出现其他问题，系统会再次提醒。"),
         icon="check",
     )
     return serve_record(

@@ -64,7 +64,7 @@ def _build_bulk_contact_outcome_action(request: Request, lines: list[RecipientRo
         note = _("所选居民的待通知消息将全部标为已通知，并移出列表。")
     else:
         label = _("标为未联系上")
-        note = _("将记录一次未联系上，并排到列表末尾。")
+        note = _("所选居民将记为本次未联系上，并移到列表末尾。")
 
     return Action(
         label,
@@ -212,7 +212,7 @@ def record_contact_outcome(request: Request, number: str) -> HttpResponse:
     )
 
     if reached and shown_ids and queries.has_pending_messages(request.viewer, number):
-        messages.warning(request, _("已标为已通知。其间有新的变动，请一并告知本人。"))
+        messages.warning(request, _("已标为已通知。该居民又有新消息，请一并告知。"))
     elif reached:
         messages.success(request, _("已标为已通知。"))
     else:

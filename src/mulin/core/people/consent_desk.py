@@ -55,7 +55,7 @@ def revoke_consent(request: Request, uuid: UUID) -> HttpResponse:
         _("撤回授权"),
         withdraw_consent_from_form,
         partial(ConsentWithdrawalForm, initial={name: request.GET.get(name, "") for name in ("purpose", "subject")}),
-        note=_("依据该授权的公开、联系或登记将立即停止。本人以后可重新授权。"),
+        note=_("撤回后，将立即停止依据该授权公开信息、联系本人或登记资料。居民以后可以重新授权。"),
         success=_("授权已撤回，立即生效。"),
     )
     return serve_action(request, build_person_action_page_header(person), action)

@@ -60,7 +60,7 @@ def register_resident_departure(request: Request, uuid: UUID) -> HttpResponse:
 
         require(destination is None, _("档案已在该社区。如需更改门牌，请使用“编辑档案”。"))
         actions.record_departure(person=person, on=day, died=died, based_on=based_on, by=viewer, now=now)
-        messages.success(request, _("已登记，往来记录保留。如有职务需接替或爱心储蓄卡需注销，将列入待办。"))
+        messages.success(request, _("已登记，往来记录仍会保留。如需安排人员接替职务或注销爱心储蓄卡，系统会生成待办。"))
         report_open_reviews(request, [person.household_id])
         return None
 
@@ -71,8 +71,8 @@ def register_resident_departure(request: Request, uuid: UUID) -> HttpResponse:
         "based_on": actions.compute_person_version(person),
     }
     note = _(
-        "迁出本街道或去世后，职务、邻里卡、报名、预约和结对随即终止，并通知相关人员，"
-        "往来记录保留。登记有误可在“更多操作”中撤销。"
+        "居民迁出本街道或去世后，其职务、邻里卡、报名、预约和结对都会终止，系统将通知相关人员。"
+        "往来记录仍会保留。如登记有误，可在“更多操作”中撤销。"
     )
 
     form = partial(DepartureForm, has_died=person.died, initial=initial)
@@ -109,8 +109,8 @@ def register_resident_return(request: Request, uuid: UUID) -> HttpResponse:
                 person=person, by=viewer, now=now, report=partial(messages.warning, request)
             ),
             note=_(
-                "仅用于登记有误的情况。职务、邻里卡、名额、预约和结对将恢复；名额已由他人递补的，"
-                "本人列为候补第一位；职务已有人接任的，不再恢复。"
+                "请仅在登记有误时撤销。该居民的职务、邻里卡、名额、预约和结对将恢复。如果名额已给了他人，"
+                "该居民将排在候补第一位。已有人接任的职务不再恢复。"
             ),
             success=_("已撤销，该居民恢复为在住。如有结对或服务需重新安排，将列入待办。"),
         )

@@ -95,7 +95,7 @@ class DepartureForm(forms.Form):
     died = forms.BooleanField(
         label=_("本人已去世"),
         required=False,
-        help_text=_("工作账号、党支部成员身份及本人的委托将一并终止。"),
+        help_text=_("该居民的工作账号、党支部成员身份，以及对他人的委托将一并终止。"),
     )
     to = forms.ModelChoiceField(
         label=_("迁往社区"),
@@ -120,7 +120,7 @@ class ResidentReturnForm(forms.Form):
     """The form for the new address of a resident who has moved back."""
 
     community = forms.ModelChoiceField(label=_("社区或村"), queryset=Place.objects.none(), empty_label=_("请选择"))
-    door = DoorField(label=_("门牌"), required=False, help_text=_("迁入其他社区的，门牌由该社区填写。"))
+    door = DoorField(label=_("门牌"), required=False, help_text=_("如迁入其他社区，门牌由该社区填写。"))
     based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:

@@ -141,7 +141,7 @@ def build_move_action(request: Request, members: Sequence[Person]) -> Action:
         destination = ask_about_destination(form, people, place)
         is_whole_household = people == list(members) and bool(people[0].household_id)
         is_unchanged = place == home and is_whole_household and not destination.household_to_join
-        require(not is_unchanged, _("未作任何更改。搬迁请修改门牌；分户请仅勾选分出的成员。"))
+        require(not is_unchanged, _("未作任何更改。如需搬迁，请修改门牌；如需分户，请只勾选要分出的成员。"))
         move_household_members(
             people=people,
             to=place,
@@ -156,7 +156,7 @@ def build_move_action(request: Request, members: Sequence[Person]) -> Action:
         report_open_reviews(request, [people[0].household_id, *new_household_ids])
         return get_home_url(place) if viewer.can("people.read", place.path) else ""
 
-    note = _("迁往本街道其他社区的，选择该社区即可，门牌由对方填写。迁出本街道的，请在各成员档案中登记迁出。")
+    note = _("如迁往本街道其他社区，只需选择社区，门牌由该社区填写。如迁出本街道，请到每位成员的档案中登记迁出。")
     build_form = partial(MoveForm, members=members)
     return Action(_("搬迁、分户或合户"), move_members, build_form, note=note, button=_("保存"), in_menu=False)
 

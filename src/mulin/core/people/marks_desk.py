@@ -83,7 +83,7 @@ class MarkReviewForm(_MarkDetailsForm):
         label=gettext_lazy("核实结果"),
         choices=[
             (HOLDS, gettext_lazy("仍然属实")),
-            (ENDED, gettext_lazy("已结束（未填结束日期则截至昨天）")),
+            (ENDED, gettext_lazy("已结束（不填结束日期则记为昨天结束）")),
             (WRONG, gettext_lazy("登记有误，删除")),
         ],
         widget=forms.RadioSelect,
@@ -102,7 +102,7 @@ def show_add_resident_mark_form(request: Request, uuid: UUID) -> HttpResponse:
         _("添加标签"),
         lambda form: actions.add_resident_mark(person=person, by=viewer, now=timezone.now(), **form.cleaned_data),
         partial(NewMarkForm, kinds=list_mark_kinds_for_places([person.place_path])),
-        note=_("标签仅社工、社区书记和街道办可见，本人可查询查阅记录。到期需核实时会在待办中提醒。"),
+        note=_("只有社工、社区书记和街道办能看到标签，居民可以查询谁查看过。标签需要重新核实时，待办中会有提醒。"),
     )
     return serve_action(request, build_person_action_page_header(person), action)
 
@@ -175,7 +175,7 @@ def show_resident_marks_to_review(request: Request) -> HttpResponse:
         return Action(
             _("确认仍然属实"),
             lambda _form: actions.confirm_resident_marks_still_true(marks=rows, by=viewer, now=now),
-            note=_("将记为您今天已核实。情况有变的，请逐个修改。"),
+            note=_("所选标签将记为今天已由您核实。如情况有变，请逐个修改。"),
         )
 
     listing = Listing(

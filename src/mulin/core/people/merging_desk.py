@@ -151,7 +151,9 @@ def compare_and_merge_people(request: Request, uuid: UUID) -> HttpResponse:
         _("合并重复档案"),
         merge_people_from_form,
         fields="people/merge.html",
-        note=_("合并后保留一份档案：两张邻里卡均可使用，爱心储蓄卡时长合计，参会按一人计算。合并有误可撤销。"),
+        note=_(
+            "两份档案将合并为一份。两张邻里卡都能继续使用，爱心储蓄卡时长相加，参会按一人计算。如合并有误，可以撤销。"
+        ),
         success=_("已合并。如有误，可在“已合并的档案”中撤销。"),
     )
     facts = _build_comparison_rows(person, other, request.POST or request.GET, viewer)

@@ -127,7 +127,7 @@ def resolve_typed_address(form: forms.Form, viewer: Viewer) -> Place:
     if not text:
         return community
 
-    require(viewer.can("people.edit", community.path), _("迁往其他社区的，门牌由该社区填写，此处请留空。"))
+    require(viewer.can("people.edit", community.path), _("迁往其他社区时，门牌由该社区填写，此处请留空。"))
     with catch_refusal() as attempt:
         return get_or_create_door(community=community, text=text, by=viewer, now=timezone.now())
     raise FieldRefusal("door", attempt.why)

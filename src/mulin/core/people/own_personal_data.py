@@ -140,7 +140,7 @@ def _erase_delegations(person: Person, by: Viewer, now: datetime) -> ErasureResu
 
 
 def _describe_request_retention() -> str:
-    return _("申请时间和答复情况依法保存三年；申请内容和姓名会删除")
+    return _("申请时间和答复情况保存三年，申请内容和姓名会删除")
 
 
 def _list_data_request_rows(person: Person) -> Iterator[PersonalDataRow]:

@@ -67,8 +67,8 @@ def register_participation_indicator() -> None:
             of=indicator_definitions.PEOPLE,
             nobody=_("暂无居民档案。"),
             how=_(
-                "按月底在住居民计算，每人计一次，含儿童。匿名和未建档的不计入；系统不记录选举投票人。"
-                "借用人信息在归还后不久即删除，因此只统计近期借用。"
+                "按月底的在住居民（含儿童）统计，每人只计一次。不含匿名参与者和未建档人员，"
+                "也不统计选举投票。借用物品只统计近期记录。"
             ),
             count=_count_participants,
             months=12,

@@ -355,7 +355,7 @@ def _preselect_for_possible_rewording(
         return None
     if not any(_could_line_mean_list_member(member, entry, match) for member in vanished_first_members):
         return None
-    remark = _("该行可能被修改过。如需以此行为准，请同时在下方勾选原报名。")
+    remark = _("该行可能由原报名修改而来。如以此行为准，请同时在下方勾选取消原报名。")
     return _Preselection(answer="", remark=remark, may_be_void=True)
 
 

@@ -141,7 +141,7 @@ def register_retention() -> None:
             name="people.guests",
             title=_("来宾姓名和电话"),
             days=_TWO_YEARS,
-            source=_("自最后一次参加活动起算；处理目的实现后不再保留（个人信息保护法第十九条），本地设定为两年"),
+            source=_("从最后一次参加活动算起，本地设定为两年。不再需要的信息不予保留（个人信息保护法第十九条）"),
             due=_list_inactive_guests,
             remove=_erase_expired_people,
         )

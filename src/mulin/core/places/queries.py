@@ -363,7 +363,7 @@ def find_place_by_address(within: str, text: str) -> Place | None:
 
 def describe_unknown_compound(parsed_address: address.Address) -> str:
     """Return the error message for an address whose building number exists, but not in the named compound."""
-    message = _("无法识别门牌：%(n)s 幢（组）不在“%(where)s”。请核对，或去掉该名称。")
+    message = _("无法识别门牌：“%(where)s”没有 %(n)s 幢（组）。请核对，或去掉门牌前的地名。")
     return message % {"n": parsed_address.building, "where": parsed_address.compound[-_MAX_QUOTED_LENGTH:]}
 
 

@@ -139,7 +139,7 @@ def _describe_budget_outcome(outcome: Outcome, names: Sequence[str], unit: str) 
     if outcome.left and len(outcome.chosen) < len(outcome.lines):
         notes.append(_("结余的用途由会议决定。"))
     if any(line.ticks == HIDDEN for line in outcome.lines):
-        notes.append(_("选择或未选择某项的人数过少时，不显示票数，但仍计入结果。"))
+        notes.append(_("如果选某一项的人很少，或没选的人很少，该项不显示票数，但仍计入结果。"))
 
     return notes
 

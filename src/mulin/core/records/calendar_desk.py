@@ -137,7 +137,7 @@ def _describe_rescheduled_loans(now: datetime) -> str:
     ]
     if not lines:
         return ""
-    return _("以下借用的日期将调整，保存后会通知借用人：%(loans)s") % {"loans": _("；").join(lines)}
+    return _("保存后，以下借用记录的日期将调整，系统会通知借用人：%(loans)s") % {"loans": _("；").join(lines)}
 
 
 @declare_page_access(verb=calendar.VERB, post=True)
@@ -170,8 +170,8 @@ def edit_working_calendar(request: Request) -> HttpResponse:
         save_calendar_days,
         partial(CalendarDaysForm, initial={"year": shown_year}),
         note=_(
-            "请按国务院办公厅通知录入，本地假日须注明依据。已起算的办理时限不变；"
-            "借用到期日逢闭馆的自动顺延，并通知借用人。"
+            "请按国务院办公厅的通知录入，本地假日须注明依据。已开始计时的办理时限不变。"
+            "借用到期日如遇闭馆将自动顺延，系统会通知借用人。"
         ),
         button=_("保存"),
         success="",

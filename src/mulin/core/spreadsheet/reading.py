@@ -112,7 +112,7 @@ def _describe_skipped_surroundings(
 
     if grid.first_too_wide_row:
         notices.append(
-            _("第 %(line)s 行在 %(letter)s 列右侧还有内容，因距名单过远已跳过。")
+            _("第 %(line)s 行在 %(letter)s 列右侧还有内容，超出了读取范围，这部分内容已跳过。")
             % {"line": grid.first_too_wide_row, "letter": format_column_letters(MAX_COLUMNS - 1)}
         )
     return notices

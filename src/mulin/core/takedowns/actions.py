@@ -155,7 +155,7 @@ def _require_impartial_office(
     if not is_own_work:
         is_own_work = Group.objects.filter(uuid=thread.holder_ref, kind=GroupKind.COMMITTEE).exists()
     if is_own_work and any(public.is_quote and masker.find_spans(public.text) for public in public_texts):
-        raise Refusal(_("该事项由社区承办，社区只能因涉及个人信息隐去居民原话。涉及辱骂的，请由街道办处理。"))
+        raise Refusal(_("该事项由社区承办，居民原话只有涉及个人信息时，社区才能隐去。如有辱骂内容，请联系街道办处理。"))
 
 
 def _list_column_limits(stored_texts: ThreadTexts) -> dict[str, int]:
@@ -433,7 +433,7 @@ def _require_restorable(takedown: Takedown, threads: Collection[Thread]) -> None
     for later in later_takedowns.select_related("words"):
         covered_placeholders = PLACEHOLDER.findall("".join(later.words_by_placeholder.values()))
         if takedown.words_by_placeholder.keys() & covered_placeholders:
-            raise Refusal(_("该段文字此后再次被隐去，请先恢复第 %(n)s 号记录。") % {"n": later.pk})
+            raise Refusal(_("这段文字后来又被隐去过一次，请先恢复第 %(n)s 号记录。") % {"n": later.pk})
 
 
 def _list_threads_with_placeholders(takedown: Takedown, own_threads: Collection[Thread]) -> list[Thread]:

@@ -107,7 +107,7 @@ class TakedownForm(TokenForm):
                 del self.fields[name]
 
         if len(grounds) == 1:
-            self.fields["ground"].help_text = _("因辱骂或误传内容需隐去的，请联系社区书记或街道办。")
+            self.fields["ground"].help_text = _("如需隐去辱骂或误传的内容，请联系社区书记或街道办。")
 
     def clean_words(self) -> list[str]:
         """Return the different lines that were typed."""

@@ -343,5 +343,5 @@ def build_list_query(request: HttpRequest, *without: str) -> QueryDict:
 
 def redirect_for_empty_selection(request: HttpRequest, tick_name: str) -> HttpResponse:
     """Redirect back to the list with a warning, because a bulk button was pressed with no rows selected."""
-    messages.warning(request, _("请先勾选记录。如已勾选，所选记录可能已不在本列表中。"))
+    messages.warning(request, _("未选择记录，或所选记录已不在本列表中。请重新勾选。"))
     return redirect(f"{request.path}?{build_list_query(request, tick_name).urlencode()}".removesuffix("?"))

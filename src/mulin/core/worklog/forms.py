@@ -429,7 +429,7 @@ class WriteupForm(UploadsForm):
         if self.names_error is not None:
             self.add_error("names", self.names_error)
         if self.has_stale_ticks:
-            self.add_error(None, _("组织或日期已更改，部分已勾选人员不在成员名单中。请核对参加人员后重新保存。"))
+            self.add_error(None, _("更改组织或日期后，部分已勾选的人员不在成员名单中。请核对参加人员后重新保存。"))
 
         if cleaned_data.get("category") != Category.SERVICE:
             cleaned_data["minutes"] = 0

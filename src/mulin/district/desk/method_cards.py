@@ -65,7 +65,7 @@ def show_district_working_method_card(request: Request, uuid: UUID) -> HttpRespo
             card=card, streets=list(form.cleaned_data["streets"]), by=by, now=timezone.now()
         ),
         partial(forms.ForwardCardForm, streets=list_active_streets(by).exclude(pk=card.street_id)),
-        note=_("街道将收到待办，导入后才会公开，并注明来源。"),
+        note=_("所选街道将收到待办。对方导入后，该工作法才会在当地公开，并注明来源。"),
     )
 
     deliveries = card.deliveries.select_related("street").order_by("street__position")

@@ -28,11 +28,11 @@ RECENT_DAYS = 14  # the check codes of this many latest days are always shown
 DIFFERING_DAYS = 60  # and of at most this many days whose code has changed
 ALARM_EXPLANATIONS = {
     Alarm.Kind.CHANGED: gettext_lazy(
-        "区级此前读取的记录内容已发生变化。正常更正只会追加记录，不会出现这种情况。"
-        "请向街道核实是否曾从备份恢复，或有人改动过数据库。"
+        "区级此前读取过的记录被改动了，正常更正不会出现这种情况。"
+        "请向街道核实是否从备份恢复过数据，或是否有人改动过数据库。"
     ),
     Alarm.Kind.SHORTENED: gettext_lazy(
-        "区级此前读取的部分记录已缺失，可能是街道从较早的备份恢复所致。请核实恢复到的时间点，"
+        "区级此前读取过的部分记录已缺失，街道可能恢复了较早的备份。请向街道核实备份的时间，"
         "以及此后登记的事项是否已补录。"
     ),
     Alarm.Kind.REPLACED: gettext_lazy(
@@ -173,7 +173,7 @@ def show_register_history_alarm(request: Request, uuid: UUID) -> HttpResponse:
         lambda form: actions.acknowledge_alarm(alarm=alarm, by=by, now=timezone.now(), **form.cleaned_data),
         forms.AlarmReasonForm,
         offered=alarm.acknowledged_at is None,
-        note=_("请先向街道核实，如是否曾从备份恢复。请勿填写居民个人信息。告警和核查结果永久留存，不可修改。"),
+        note=_("请先向街道核实原因，例如是否恢复过备份。告警和核查结果将永久留存且不可修改，请勿填写居民个人信息。"),
     )
     record = Record(
         title=str(alarm),

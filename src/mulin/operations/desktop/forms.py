@@ -61,7 +61,7 @@ class RestoreForm(forms.Form):
     folder = forms.CharField(label=_("备份所在磁盘或文件夹"), max_length=200)
     key = forms.CharField(
         label=_("恢复密钥"),
-        help_text=_("见开通时打印的密钥，共 24 位，不区分大小写。"),
+        help_text=_("请输入开通时打印的 24 位密钥，不区分大小写。"),
         max_length=200,
         widget=forms.TextInput(attrs={"autocomplete": "off"}),
     )

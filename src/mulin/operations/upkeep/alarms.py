@@ -78,7 +78,7 @@ def _list_job_and_storage_alarms(facts: SystemStatus, now: datetime) -> Iterator
         yield OperatorAlarm(
             grave=True,
             what=_("各服务器使用的文件或密钥不一致。"),
-            todo=_("请先停止后启动的服务器，再查看日志（journalctl -u mulin）。"),
+            todo=_("请先停止最后启动的那台服务器，再查看日志（journalctl -u mulin）。"),
         )
 
     if facts.failed_lately:
@@ -157,7 +157,10 @@ def _list_incomplete_backup_alarms(facts: SystemStatus) -> Iterator[OperatorAlar
         yield OperatorAlarm(
             grave=True,
             what=_("有一份旧备份的台账记录多于当前台账。"),
-            todo=_("请运行 mulin backup 查看是哪份备份。如属有意回退，请将其移走；否则说明数据已丢失，请用它恢复。"),
+            todo=_(
+                "请运行 mulin backup 查看是哪份备份。如果是有意恢复到较早的数据，请移走这份备份。"
+                "否则说明有数据丢失，请用这份备份恢复。"
+            ),
         )
 
 
@@ -183,12 +186,12 @@ def _list_register_alarms(facts: SystemStatus, now: datetime) -> Iterator[Operat
         yield OperatorAlarm(
             grave=True,
             what=_("台账校验发现异常。"),
-            todo=_("请勿重启或修改数据。请运行 mulin verify 查明异常记录，由两人共同与已张贴的校验码比对。"),
+            todo=_("请勿重启睦邻或修改数据。先运行 mulin verify 找出异常记录，再由两人一起对照已张贴的校验码核查。"),
         )
 
     if facts.verified and now - facts.verified.at > _TWO_NIGHTS:
         yield OperatorAlarm(
-            grave=False, what=_("台账已连续两晚未校验。"), todo=_("开机后将自动补做，也可立即运行 mulin verify。")
+            grave=False, what=_("台账已连续两晚未校验。"), todo=_("开机后会自动校验，也可以现在运行 mulin verify。")
         )
 
     if facts.sealed_day and to_local_date(now) - facts.sealed_day > timedelta(days=1):

@@ -115,7 +115,7 @@ STEPS = (
     FirstStep(("sharing:mine",), _("这里可以查看您借用的物品和归还日期。"), _("借书借物"), "sharing:catalogue"),
     FirstStep(
         ("surveys:list", "surveys:list_desk"),
-        _("社区通过问卷了解大家的需求，手机或纸质问卷均可填写。"),
+        _("社区通过问卷了解大家的需求。您可以用手机填写，也可以填纸质问卷。"),
         _("新增问卷"),
         "surveys:list_desk",
         query="?do=new",

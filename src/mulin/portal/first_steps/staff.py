@@ -81,7 +81,7 @@ STEPS = (
     ),
     FirstStep(
         ("data_protection:desk",),
-        _("在此存档个人信息保护影响评估、年度审计和查看审批记录。"),
+        _("在此保存个人信息保护的影响评估、年度审计和“查看审批”三类记录。"),
         _("设置负责单位"),
         "data_protection:desk",
         query="?do=controller",
@@ -147,7 +147,9 @@ STEPS = (
         "press:permits",
         query="?do=enter",
     ),
-    FirstStep(("reporting:desk",), _("发现疑似侵害情况，应依法报告并在此登记。"), _("登记强制报告"), "reporting:new"),
+    FirstStep(
+        ("reporting:desk",), _("发现有人疑似受到侵害时，请依法报告，并在此登记。"), _("登记强制报告"), "reporting:new"
+    ),
     FirstStep(
         ("timebank:applications", "timebank:clearings", "timebank:desk", "timebank:find", "timebank:report"),
         _("志愿服务时长经确认后存入爱心储蓄卡，日后可支取。"),
@@ -206,7 +208,7 @@ STEPS = (
     ),
     FirstStep(
         ("grids",),
-        _("将楼栋划分为网格，每个网格由一名网格员负责。导入含“网格”列的居民名单时可自动生成。"),
+        _("将楼栋划分为网格，每个网格由一名网格员负责。如果导入的居民名单有“网格”列，系统会自动生成网格。"),
         _("导入居民名单"),
         "imports:people",
         verbs=("people.edit",),

@@ -55,7 +55,7 @@ class GridForm(TokenForm):
         label=_("范围"),
         required=False,
         widget=forms.CheckboxSelectMultiple,
-        help_text=_("勾选小区即包含其中未划入其他网格的楼栋。勾选已属其他网格的，将改划到本网格。"),
+        help_text=_("勾选小区后，该小区中未划入其他网格的楼栋都归本网格。如勾选的地点已属于其他网格，将改划到本网格。"),
     )
     doors = forms.CharField(
         label=_("单独划入的门牌"),

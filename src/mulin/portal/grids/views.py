@@ -232,7 +232,7 @@ def show_grid(request: Request, uuid: UUID) -> HttpResponse:
         return reverse("grids")
 
     build_form = partial(GridForm, community=grid.community, today=to_local_date(now), grid=grid)
-    removal_note = _("楼栋和居民信息保留，但不再属于该网格。按该网格筛选的视图需重新保存。此操作不可撤销。")
+    removal_note = _("楼栋和居民信息仍会保留，只是不再属于该网格。按该网格筛选的视图需重新保存。此操作不可撤销。")
     edit_actions = {
         "edit": Action(
             _("编辑网格"), save_grid_changes, build_form, note=NOTE, button=_("保存"), icon="pencil-line", edits=True

@@ -121,7 +121,7 @@ PRACTICES = (
     _build_switchable_feature(
         "election",
         pgettext_lazy("menu", "换届选举"),
-        purpose=_("办理从选民登记到计票公布的选举全流程。"),
+        purpose=_("办理换届选举，从登记选民到计票、公布结果。"),
         needs=NEEDS_RESIDENT_LIST,
         names="election",
         lasting="election.",

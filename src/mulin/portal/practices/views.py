@@ -62,7 +62,7 @@ def _serve_feature_switch_form(request: Request, place: Place, url: str, action_
         title % {"name": practice.title},
         lambda _form: switch(),
         intro="portal/practice_switch.html",
-        note=_("立即生效并记入公开台账，可随时更改。已有记录和网址均保留。"),
+        note=_("设置立即生效并记入公开台账，以后可随时更改。已有记录不受影响，原有链接仍可打开。"),
     )
 
     def build_feature_switch_context() -> dict[str, Any]:

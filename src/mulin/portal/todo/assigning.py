@@ -79,7 +79,7 @@ def build_assignment_action(request: Request, now: datetime, ticked: list[TaskIt
         came_from_todays_page = request.GET.get("back") == "today"
         return reverse("desk") if came_from_todays_page else ""  # "" leads back to the list of tasks
 
-    note = _("同事打开待办即可看到提醒，之后可改派或取消指派。")
+    note = _("同事打开待办即可看到提醒。您之后仍可改派或取消指派。")
     if len(items) < len(ticked):
         note += _("其中 %(n)s 项不能在此指派，经办人不变。") % {"n": len(ticked) - len(items)}
     return Action(_("指派"), save_assignment, partial(AssignmentForm, choices=choices), note=note, success="")

@@ -60,7 +60,7 @@ def allow_pairing_again(*, pair: Pair, by: Viewer, now: datetime) -> None:
     """Let two people who parted be paired again, after a change of mind or a mistake. A ban stays in force."""
     gate.require_permission(by, CARE_PERMISSION, pair)
     is_own_pair = is_actor_among_people(by, pair.person.uuid, pair.helper.person.uuid)
-    require(not is_own_pair, _("您是该结对的一方，另一方的意见须由同事征求。"))
+    require(not is_own_pair, _("您是结对的一方，请由同事征求另一方的意见。"))
     Pair.objects.filter(helper=pair.helper_id, person=pair.person_id).update(parted=False)
 
 

@@ -239,7 +239,7 @@ def record_pair_agreements(*, willing: Mapping[str, Collection[str]], by: Viewer
 def forbid_answering_for_partner(by: Viewer, partner_uuid: UUID) -> None:
     """Refuse an answer for one side of a pair if the actor is its other side, `partner_uuid`."""
     if is_actor_among_people(by, partner_uuid):
-        raise Refusal(_("您是该结对的一方，另一方的意见须由同事征求。"))
+        raise Refusal(_("您是结对的一方，请由同事征求另一方的意见。"))
 
 
 def _apply_pair_answer(pair: Pair, side: str, by: Viewer, *, yes: bool, now: datetime) -> None:

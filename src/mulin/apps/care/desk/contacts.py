@@ -159,7 +159,7 @@ def list_contact_requests(request: Request) -> HttpResponse:
 
     listing = Listing(
         title=gettext_lazy("待回电"),
-        subtitle=_("超过一天未回电的将计入公开统计"),
+        subtitle=_("超过一天未回电，将在公开统计中计为未按时回复"),
         parent=build_care_overview_link(),
         rows=queries.select_open_contact_requests(viewer).prefetch_related("person__consents"),
         prepare=build_row_access_logger(lambda ask: ask.person, viewer, field="phone", purpose=gettext_noop("回电话")),
@@ -225,7 +225,7 @@ def list_emergency_accesses(request: Request) -> HttpResponse:
         _("调阅住户"),
         grant_access,
         partial(EmergencyAccessForm, communities=list_communities()),
-        note=_("一天内可查看门牌、电话和注意事项。调阅将记入公开台账，并由所在社区书记复核。"),
+        note=_("调阅后一天内可查看该户的门牌、电话和注意事项。本次调阅将记入公开台账，并由该社区的书记复核。"),
         success="",
         icon="triangle-alert",
     )

@@ -76,7 +76,7 @@ def _save_follow_up_result(request: Request, row: FollowUp, now: datetime, form:
             recipient = successor.owner.display_name if successor.owner else _("街道")
             message = _("已上报，请立即电话告知%(name)s。") % {"name": recipient}
         else:
-            message = _("已登记。该待办仍为紧急，再次查找未果将上报。")
+            message = _("已登记，该待办仍为紧急。如再次查找仍未找到，系统将上报。")
         messages.warning(request, message)
         return reverse("care:follow_up", args=[successor.uuid])
 
@@ -101,11 +101,13 @@ def _build_hospital_and_death_actions(
         return reverse("people:person", args=[follow_up.person.uuid])
 
     if follow_up.pair:
-        hospital_note = _("走访将暂停，已安排的走访取消。仅告知帮扶人本人不在家。到期将提醒您询问是否恢复。")
+        hospital_note = _(
+            "走访将暂停，已安排的走访将取消。帮扶人只会得知居民不在家。到期后，系统会提醒您确认是否恢复走访。"
+        )
         hospital_success = _("已登记住院，走访暂停。")
         death_success = _("已登记去世。请亲自告知帮扶人，并作废邻里卡、注销爱心储蓄卡。")
     else:
-        hospital_note = _("如有帮扶人，走访将暂停，到期将提醒您询问是否恢复。")
+        hospital_note = _("如该居民有帮扶人，走访将暂停。到期后，系统会提醒您确认是否恢复走访。")
         hospital_success = _("已登记住院。")
         death_success = _("已登记去世。")
 
@@ -144,7 +146,7 @@ def _build_follow_up_actions(request: Request, follow_up: FollowUp, now: datetim
 
     finish_note = ""
     if follow_up.kind in URGENT:
-        finish_note = _("未找到人的，待办保持紧急，第二次未找到即上报。住院或去世的，下一步填写日期。")
+        finish_note = _("如未找到人，待办仍为紧急，两次未找到将上报。如已住院或去世，请在下一步填写日期。")
 
     is_owner = follow_up.owner and by.ref == f"login:{follow_up.owner.uuid}"
     actions = {
@@ -195,7 +197,7 @@ def _build_follow_up_actions(request: Request, follow_up: FollowUp, now: datetim
             _("重新核实"),
             undo_denial,
             offered=may_handle and follow_up.kind == FollowUp.Kind.DENIED,
-            note=_("如系居民记错，这次走访将恢复为待核实。"),
+            note=_("居民记错时使用，这次走访将恢复为待核实。"),
         ),
     }
 

@@ -71,7 +71,7 @@ def list_pairing_runs(request: Request) -> HttpResponse:
         _("生成结对方案"),
         start_pairing_run,
         partial(PairingRunForm, places=places),
-        note=_("优先安排关注等级高的居民，其次就近配对；步行十分钟以内的现有结对保持不变。经您审核后再征求双方意见。"),
+        note=_("先安排关注等级高的居民，再就近配对。步行十分钟以内的现有结对不变。方案经您审核后，才会征求双方意见。"),
         success="",
         icon="hand-heart",
     )

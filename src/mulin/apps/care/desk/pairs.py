@@ -148,7 +148,7 @@ def _build_pair_actions(
             buttons["stop"],
             form=side_form,
             offered=is_active,
-            note=_("请选择提出方。已安排的走访将取消并通知双方，两人今后不再配对。该户需另行安排帮扶人。"),
+            note=_("请选择由哪一方提出。已安排的走访将取消，双方都会收到通知，今后不再配对。请为该户另行安排帮扶人。"),
         ),
         "back": replace(
             buttons["back"],

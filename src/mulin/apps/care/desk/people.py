@@ -57,7 +57,7 @@ def build_visit_pause_actions(request: Request, person: Person, assessment: Asse
             lambda form: follow_up_outcomes.pause_visits(person=person, by=by, now=now, **form.cleaned_data),
             partial(PauseVisitsForm, initial={"until": to_local_date(now) + timedelta(days=7)}),
             offered=assessment is not None and is_registered,
-            note=_("走访将暂停，已安排的走访取消。仅告知帮扶人本人不在家。到期将提醒您询问是否恢复。"),
+            note=_("走访将暂停，已安排的走访将取消。帮扶人只会得知居民不在家。到期后，系统会提醒您确认是否恢复走访。"),
         ),
         "resume": Action(
             _("恢复走访"),

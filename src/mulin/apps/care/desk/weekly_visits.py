@@ -95,7 +95,7 @@ def plan_coming_week_visits(request: Request) -> HttpResponse:
     if request.method == "POST":
         with refusal_as_message(request, messages.WARNING):
             agreed_visits = _parse_agreed_visits(request.POST, viewer)
-            require(bool(agreed_visits), _("请先勾选记录。如已勾选，所选记录可能已不在本列表中。"))
+            require(bool(agreed_visits), _("未选择记录，或所选记录已不在本列表中。请重新勾选。"))
             count = len(weekly_visits.plan_weekly_visits(agreed=agreed_visits, by=viewer, now=now))
             messages.success(request, ngettext("已安排 %(n)s 次走访。", "已安排 %(n)s 次走访。", count) % {"n": count})
             return redirect("care:week")

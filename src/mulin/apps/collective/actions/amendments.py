@@ -62,7 +62,7 @@ def validate_amendment(amendment: Amendment) -> None:
         max_fen = sum(instalment.fen for instalment in instalments)
         require(
             0 < amendment.fen <= max_fen,
-            _("自本期起的应收租金合计仅 %(most)s，请核对金额。") % {"most": format_yuan(max_fen)},
+            _("本期及以后的应收租金合计只有 %(most)s，请核对金额。") % {"most": format_yuan(max_fen)},
         )
     else:
         _validate_new_terms(amendment)
@@ -104,7 +104,9 @@ def draft_amendment(
             return
 
         require_actor_not_tenant(contract, by)
-        require(not queries.find_pending_amendment(contract), _("该合同已有一项变更待表决，请待其生效或先撤回。"))
+        require(
+            not queries.find_pending_amendment(contract), _("该合同还有一项变更未生效。请等待变更生效，或先将其撤回。")
+        )
 
         order = contract.amendments.aggregate(last=Max("order", default=0))["last"] + 1
         amendment = Amendment(

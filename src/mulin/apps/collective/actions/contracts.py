@@ -283,7 +283,7 @@ def _require_signing_approval(
         approved_on = _approve_by_board_minutes(contract, minutes, minutes_on, locked.today)
         has_recused = minutes_show_recusal
 
-    message = _("%(name)s在本组织任职且为承租方，纪要须载明本人已回避，方可签订合同。")
+    message = _("%(name)s在本组织任职，又与承租方有关联。纪要中须写明其已回避，才能签订合同。")
     require(has_recused or not contract.insider, message % {"name": contract.insider})
     return approved_on
 
@@ -420,7 +420,7 @@ def terminate_contract(*, contract: Contract, on: date, why: str, by: Viewer, no
 
         # Backdating is limited to a month, so that it cannot make overdue rent disappear.
         if on < old_end:
-            require(on >= rent.get_public_arrears_cutoff(locked.today), _("终止日期最多可往前追溯一个月。"))
+            require(on >= rent.get_public_arrears_cutoff(locked.today), _("终止日期不能早于一个月前。"))
         # Since an earlier termination, the assets may have been leased to somebody else.
         require_no_overlapping_lease(contract, on)
 

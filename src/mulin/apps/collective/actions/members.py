@@ -414,5 +414,5 @@ def remove_mistaken_member(*, stake: Stake, by: Viewer, now: datetime) -> None:
     with books_transaction(stake.books, by=by, now=now) as locked:
         _require_actor_not_member(stake, by)
         kept_stakes = delete_mistaken_stakes(books=locked.books, rows=[stake], by=by, now=now)
-        require(not kept_stakes, _("该成员已公示、已参与分配或变更过份额，不能按误登记删除。"))
+        require(not kept_stakes, _("该成员已列入公示名单、参与过分配或变更过份额，不能作为误登记删除。"))
         _notify_member(locked, stake, "因登记有误，您已从成员名单中移除。")

@@ -75,7 +75,7 @@ def set_carried_over_arrears(
         contract.arrears_on = first_entered_on
         if fen < old_arrears:
             days_since_entry = (locked.today - first_entered_on).days
-            require(days_since_entry <= law.MISTAKE_DAYS, _("旧欠登记已超过一周，调减须经会议表决减免。"))
+            require(days_since_entry <= law.MISTAKE_DAYS, _("旧欠登记已超过一周，如需调低金额，须经会议表决。"))
 
         update_next_rent_due_date(contract, queries.get_rent_paid(contract))
         locked.save_with_entry(contract, "arrears_set", was=old_arrears, fen=fen, why=why)
@@ -103,7 +103,8 @@ def refund_rent(
         )
         max_fen = sum(instalment.fen for instalment in overpayments)
         require(
-            0 < fen <= max_fen, _("多交的租金仅 %(most)s。减免应收租金须经会议表决。") % {"most": format_yuan(max_fen)}
+            0 < fen <= max_fen,
+            _("退还金额不能超过多交的 %(most)s。如需减免租金，须经会议表决。") % {"most": format_yuan(max_fen)},
         )
 
         lines = [

@@ -106,7 +106,7 @@ def build_contract_change_actions(
     may_call_off = contract.starts_on > month_ago and contract.starts_on != contract.signed_on
     is_carried_over = tracks_rent and contract.ground == Contract.Ground.BEFORE
 
-    correction_note = _("更正前后的日期和原因均公开，租金将重新计算。填写%(day)s即撤销提前终止。") % {
+    correction_note = _("更正前后的日期和更正原因都会公开，租金将重新计算。如需撤销提前终止，请填写%(day)s。") % {
         "day": board_text.format_full_date(agreed_end)
     }
     meeting_note = _("草案立即公开，经会议表决通过且决议生效后执行。")
@@ -159,7 +159,7 @@ def build_contract_change_actions(
             partial(contract_forms.RefundForm, initial={"fen": overpaid_fen}),
             partial(settlements.refund_rent, contract=contract),
             offered=overpaid_fen > 0,
-            note=_("将记为支出并公开，原收款记录不变。已记作其他支出的，请先冲销。"),
+            note=_("退款将记为支出并公开，原收款记录不变。如这笔退款已记为其他支出，请先冲销。"),
             icon="undo-2",
         ),
         "arrears": build_action(
@@ -167,7 +167,7 @@ def build_contract_change_actions(
             partial(contract_forms.ArrearsForm, initial={"fen": contract.arrears or None}),
             partial(settlements.set_carried_over_arrears, contract=contract),
             offered=is_carried_over and queries.get_arrears_due_date(contract) < today,
-            note=_("金额和依据均公开。登记满一周后，调减须经会议表决减免。"),
+            note=_("金额和依据都会公开。登记超过一周后，调低金额须经会议表决。"),
             icon="file-text",
         ),
     }

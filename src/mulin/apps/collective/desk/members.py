@@ -133,7 +133,7 @@ def _build_stake_actions(request: Request, stake: Stake, members_url: str) -> di
             member_forms.BankAccountForm,
             partial(_submit_bank_account_form, stake),
             offered=is_held_by_member,
-            note=_("有户号的，该成员将成为全户的领款人，并通知全户。留空保存即删除账号。"),
+            note=_("如该成员有户号，保存后将成为全户的领款人，全户成员都会收到通知。如需删除账号，请清空后保存。"),
             icon="piggy-bank",
         ),
         "household": build_action(
@@ -152,7 +152,7 @@ def _build_stake_actions(request: Request, stake: Stake, members_url: str) -> di
             member_forms.KeepStakeInHouseholdForm,
             partial(members.leave_deceased_stake_to_household, stake=stake),
             offered=is_current and is_held_by_member,
-            note=_("该户照常分红，但该份额不再有表决权。章程规定去世后收回份额的，请使用“终止成员身份”。"),
+            note=_("该户照常分红，但该份额不再有表决权。如章程规定去世后收回份额，请使用“终止成员身份”。"),
             icon="users-round",
         ),
         "end": build_action(
@@ -160,7 +160,7 @@ def _build_stake_actions(request: Request, stake: Stake, members_url: str) -> di
             member_forms.EndMembershipForm,
             partial(members.end_membership, stake=stake),
             offered=is_current,
-            note=_("仅可因法律或章程规定的原因终止。除去世外，均会通知本人。"),
+            note=_("终止原因须符合法律或章程的规定。终止后将通知本人（去世的除外）。"),
             icon="log-out",
         ),
         "strike": Action(

@@ -169,7 +169,7 @@ def build_bookkeeping_actions(request: Request, books: Books) -> dict[str, Actio
             _("登记资产"),
             partial(forms.AssetForm, initial=_build_initial_from_asset(books, query.get("asset", ""))),
             partial(_submit_asset_form, books),
-            note=_("资产清单对外公开。编号或名称相同的将更新原有资产，留空的项目不变。"),
+            note=_("资产清单对外公开。如编号或名称与已有资产相同，将更新该资产，未填写的内容保持不变。"),
             icon="plus",
             group=assets_group,
         ),

@@ -83,7 +83,7 @@ def build_payout_actions(
             partial(member_forms.PartlyPaidForm, payments=outstanding_payments),
             partial(payouts.record_payout_payment, payout=payout),
             offered=len(outstanding_payments) > 1,  # at least one household to pay and one to leave out
-            note=_("仅将已发放的总额记账。未发放的户保留在待办中，姓名不公开。"),
+            note=_("只按实际发放的总额记账。尚未领款的各户保留在待办中，姓名不公开。"),
             icon="check",
         ),
         "returned": components.build_form_action(
@@ -92,7 +92,7 @@ def build_payout_actions(
             partial(member_forms.ReturnedPaymentsForm, payments=made_payments),
             partial(payouts.record_returned_payments, payout=payout),
             offered=bool(made_payments),
-            note=_("将记为收入并公开，不显示具体户名。相关各户恢复为待发放。"),
+            note=_("退回的款项将记为收入并公开，不显示户名。相关各户恢复为待发放。"),
             icon="undo-2",
         ),
         # This reverses the recorded payments or, for a draft, drops the plan.

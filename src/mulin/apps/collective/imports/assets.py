@@ -88,7 +88,7 @@ def _choose_area_column(draft: ImportDraft, columns: list[int]) -> None:
     column_choices = [(str(column), draft.sheet.head[column]) for column in columns]
     question = ImportQuestion(
         "column:area",
-        _("请选择面积所在的列。仅土地、房屋、店面和水面读取面积，其他资产在该列填写的是数量。"),
+        _("请选择面积所在的列。只有土地、房屋、店面和水面会导入面积。"),
         (*column_choices, ("none", _("不导入面积"))),
         preselected=str(columns[0]) if columns_agree else "",
         evidence="" if columns_agree else _("这几列的数值不一致。"),

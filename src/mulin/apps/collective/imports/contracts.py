@@ -271,7 +271,7 @@ class ContractsImport(CollectiveImport):
         Instalments that have fallen due since that day already count as unpaid. For example, if the sheet says 5,000
         and two instalments of 2,000 are overdue, 1,000 is stored. The preview shows the sheet's 5,000.
         """
-        message = _("有欠租的合同须填写解除日期；家庭承包不登记欠租。")
+        message = _("已解除的合同如有欠租，须填写解除日期。家庭承包不能登记欠租。")
         require(contract.counts_from, message)  # a household contract has no `counts_from`
         require(contract.state != Contract.State.DROPPED, message)  # nothing is owed under a void contract
 

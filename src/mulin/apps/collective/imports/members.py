@@ -210,7 +210,7 @@ def _choose_payee(draft: ImportDraft, rows: Sequence[SheetRow]) -> None:
 
     head_count = sum(_is_household_head(draft, row) for row in rows)
     require(head_count < 2, _("该户号下有两位户主。如为两户，请填写不同的户号。"))
-    message = _("该户填写了多个账号或领款人，每户只能保留一个。如由成员各自领款，请不要匹配户号、户主和关系列。")
+    message = _("每户只能有一个账号和一位领款人，请删除多余的。如成员各自领款，请不要导入户号、户主和关系这三列。")
     require(len(accounts) < 2 and len(payee_names) < 2, message)
 
     if payee_names:

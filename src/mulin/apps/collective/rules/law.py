@@ -52,7 +52,7 @@ COMMON_PROVISIONS = (
     Provision(_("租赁期限不得超过二十年。"), laws.CIVIL_CODE, articles=(705,)),
     Provision(_("新合同须在决议生效后履行；合同到期前 90 天列入下次会议议题。")),
     Provision(_("租金逾期满一个月的，向居民公布。")),
-    Provision(_("租期十年以上为长期合同；单价不超过附近同类中位价三分之二的为租金偏低。")),
+    Provision(_("租期在十年以上，视为长期合同。单价不超过附近同类合同中位价的三分之二，视为租金偏低。")),
 )
 VILLAGE_PROVISIONS = (
     Provision(

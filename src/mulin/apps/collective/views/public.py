@@ -173,7 +173,7 @@ def show_statement(request: Request, number: str) -> HttpResponse:
         forms.StatementPostingForm,
         partial(statements.record_statement_posting, statement=statement),
         offered=statement.posted_on is None,
-        note=_("异议期自张贴之日起计算。账目的照片公开，成员名单的照片仅工作人员可见。"),
+        note=_("异议期从张贴当天算起。账目的照片会公开，成员名单的照片仅工作人员可见。"),
         icon="camera",
     )
     record = Record(

@@ -79,7 +79,7 @@ def _validate_occasion(activity: Activity, plan: OccasionPlan, now: datetime) ->
         day >= to_local_date(now),
         _("%(day)s已过。已举办的活动请在“工作台账”中补记。") % {"day": format_short_date(day)},
     )
-    require(plan.starts <= now + PLANNING_HORIZON, _("日期不能晚于一年半以后，请核对年份。"))
+    require(plan.starts <= now + PLANNING_HORIZON, _("只能安排一年半以内的场次，请核对年份。"))
     require(room or collapse_whitespace(plan.spot), _("请选择场地或填写具体位置。"))
     require(0 <= plan.helpers <= MOST_HELPERS, _("每场最多招募 %(n)s 名志愿者。") % {"n": MOST_HELPERS})
     if room:

@@ -169,7 +169,7 @@ def change_activity_seat_counts(
         require(activity.places, _("该活动不限名额。"))
         require(0 <= kept < places, _("预留名额须少于总名额。"))
         used_count = activity.sign_ups.filter(kept=True, state=State.IN).count()
-        require(kept >= used_count, _("预留名额已使用 %(n)s 个，不能少于此数。") % {"n": used_count})
+        require(kept >= used_count, _("已有 %(n)s 人使用预留名额，预留名额不能少于这个人数。") % {"n": used_count})
 
         capacity = locked.list_upcoming_occasions().aggregate(seats=Min("room__capacity"))["seats"]
         require(not capacity or places <= capacity, _("场地最多容纳 %(n)s 人。") % {"n": capacity})

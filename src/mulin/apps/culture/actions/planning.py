@@ -112,7 +112,7 @@ def _open_sign_up_period(
         return
 
     require(0 <= seats.kept < places, _("预留名额须少于总名额。"))
-    require(closes_at, _("限名额的活动须留出报名和抽签时间，报名最迟在首场前一天截止。"))
+    require(closes_at, _("限名额的活动最迟须在首场前一天截止报名，请留出报名和抽签的时间。"))
     assert closes_at is not None  # noqa: S101 - required above
     require(closes_at >= now + timedelta(hours=1), _("报名截止时间须至少在一小时以后。"))
 
@@ -164,7 +164,7 @@ def announce_activity(
     require(group is None or group.ended_on is None, _("该组织已终止，不能再举办活动。"))
     if parent is not None:
         may_be_part = parent.traits.has_parts and not kinds.KINDS[kind].has_parts
-        require(may_be_part, _("只有睦邻节和公益行动可以下设项目，且项目不能再细分。"))
+        require(may_be_part, _("只有睦邻节和公益行动可以添加项目，项目下不能再添加项目。"))
 
     activity = Activity(kind=kind, place=place, place_path=place.path, group=group, parent=parent)
     words.copy_to_activity(activity)

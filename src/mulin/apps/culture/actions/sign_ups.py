@@ -173,7 +173,7 @@ def _require_party_size_allowed(size: int, *, limit: int | None) -> None:
     """Refuse a party that is larger than `LARGEST_PARTY`, or than `limit` unless that is None or 0."""
     details = {"size": size, "n": limit}
     require(not limit or size <= limit, _("本次报名共 %(size)s 人，但只有 %(n)s 个名额。") % details)
-    require(size <= LARGEST_PARTY, _("每次最多 %(n)s 人一起报名，请分开报名。") % {"n": LARGEST_PARTY})
+    require(size <= LARGEST_PARTY, _("一次最多可为 %(n)s 人报名，请分几次报名。") % {"n": LARGEST_PARTY})
 
 
 def _choose_party_sign_up_state(
@@ -439,7 +439,7 @@ def sign_up_helpers(
         if signed_on:
             signed_at = paper_sign_ups.compute_paper_sign_up_time(locked, occasion, signed_on)
             for sign_up in shift_sign_ups:
-                require(not _is_actor_or_household(sign_up, by), _("本人或家人的报名须由同事补录。"))
+                require(not _is_actor_or_household(sign_up, by), _("不能为自己或家人补录报名，请交由同事办理。"))
                 sign_up.signed_at = signed_at
 
         codes = [roster.add_party([sign_up]) for sign_up in shift_sign_ups]

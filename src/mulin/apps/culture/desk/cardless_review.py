@@ -62,7 +62,8 @@ def verify_sign_up_identities(request: Request, number: str) -> HttpResponse:
         partial(CheckSignUpsForm, proposals=proposals),
         button=_("确认"),
         note=_(
-            "确认为居民的报名将合并到其档案（可在档案中拆分），档案中没有电话的将补入该号码。不予报名的不另行通知。"
+            "确认是居民后，报名将合并到其档案（可撤销合并）；如档案中没有电话，将补上报名电话。"
+            "选择“不予报名”不会通知本人。"
         ),
         success="",
         fields="culture/check_fields.html",

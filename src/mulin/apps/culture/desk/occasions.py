@@ -88,7 +88,7 @@ def _build_occasion_actions(
         ),
     }
     if desk.file.row.traits.has_parts:
-        note = _("仅影响本场次，当天的项目不变。如需一并调整，请在活动页选择“整天改期或取消”。")
+        note = _("仅调整本场次，当天的其他项目不变。如需一并调整，请在活动页选择“整天改期或取消”。")
         for name in ("move", "cancel"):
             actions[name] = add_dependency_check(desk.request, replace(actions[name], note=note), occasion)
     return actions

@@ -101,7 +101,9 @@ def _serve_party_sign_up_page(desk: ActivityDesk, party: sign_up_lists.SignUpPar
             _("已通知，待答复"),
             lambda _form: waiting_list_offers.record_seat_offer_notified(**arguments),
             offered=has_seat_offer and head.untold,  # `untold`: nobody has told the party of the offer yet
-            note=_("请告知本人在下一个工作日下班前答复，最迟不晚于活动开始。逾期名额将顺延给下一位。"),
+            note=_(
+                "请告知本人在下一个工作日下班前答复；如活动先开始，须在开始前答复。逾期未答复，名额将顺延给下一位。"
+            ),
             icon="phone",
         ),
         "give_back": Action(

@@ -108,7 +108,9 @@ class _DescriptionForm(forms.Form):
         label=_("老师或带队人"),
         max_length=120,
         required=False,
-        help_text=_("填写姓名或卡号，外聘人员请在姓名后加电话。姓名不公开，本人可凭邻里卡点名、调整时间。"),
+        help_text=_(
+            "填写姓名或卡号，外聘人员请在姓名后加电话。姓名不公开。老师或带队人可用邻里卡登录，点名或调整时间。"
+        ),
     )
     needs = forms.CharField(label=_("所需物资"), max_length=200, required=False, help_text=_("例如：桌椅、电源、热水"))
     rain_plan = forms.CharField(label=_("雨天预案"), max_length=200, required=False)
@@ -376,7 +378,7 @@ class PlaceCountsForm(ActivityActionForm):
         label=_("其中预留名额（供无法报名的居民）"),
         min_value=0,
         max_value=MOST_PLACES,
-        help_text=_("减少的预留名额按候补顺序递补"),
+        help_text=_("调低后，空出的名额将按顺序分给候补人员"),
     )
 
     def adapt_fields(self) -> None:

@@ -51,7 +51,9 @@ class _ParticipantForm(ActivityActionForm):
     who = forms.CharField(
         label=gettext_lazy("报名人"), max_length=120, widget=forms.TextInput(attrs={"autocomplete": "off"})
     )
-    phone = PhoneField(label=gettext_lazy("来宾电话"), help_text=gettext_lazy("无居民档案的请填写，用于通知变动"))
+    phone = PhoneField(
+        label=gettext_lazy("来宾电话"), help_text=gettext_lazy("报名人没有居民档案时填写，用于通知活动变动")
+    )
 
     @property
     def for_others(self) -> bool:
@@ -63,7 +65,7 @@ class _ParticipantForm(ActivityActionForm):
         if not self.for_others:
             del self.fields["who"], self.fields["phone"]
         elif self.names.searches:  # the viewer may search the residents' records
-            self.fields["who"].help_text = _("填写姓名、门牌或卡号；无居民档案的，在姓名后加“不在册”")
+            self.fields["who"].help_text = _("填写姓名、门牌或卡号。如没有居民档案，请在姓名后加“不在册”")
         else:
             self.fields["who"].help_text = _("填写姓名或邻里卡卡号；为本人报名请留空")
             self.fields["who"].required = not self.viewer.person

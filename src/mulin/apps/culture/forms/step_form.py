@@ -126,7 +126,7 @@ class NameResolver:
 
     def _refuse_unknown_name(self, typed: str, *, is_roll_call: bool) -> None:
         if not self._may_keep_unmatched_text(typed, is_roll_call=is_roll_call):
-            message = _("未找到“%(text)s”。请核对姓名、门牌或卡号；无居民档案的，在姓名后加“不在册”。")
+            message = _("未找到“%(text)s”，请核对姓名、门牌或卡号。如此人没有居民档案，请在姓名后加“不在册”。")
             raise Refusal(message % {"text": typed[:_MAX_QUOTED_LENGTH]})
 
     def _may_keep_unmatched_text(self, typed: str, *, is_roll_call: bool) -> bool:

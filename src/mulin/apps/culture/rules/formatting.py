@@ -60,11 +60,11 @@ def describe_lottery_rules() -> list[str]:
     """Return the published sentences that explain how an activity's seats are allotted by lottery."""
     return [
         _("报名不分先后，窗口报名和手机报名机会相同。名额充足时全部录取，不足时抽签。"),
-        _("每人一支签，此前每有一次未中签，增加一支。获得名额却从未到场且未请假的，重新从一支算起。"),
-        _("一起报名的共用一个报名号，按第一位报名人的签数抽签，同时录取或同时候补。"),
+        _("每人一支签，以前每落选一次就多一支。如有了名额却一次没来，也没请假，则恢复为一支。"),
+        _("一起报名的人共用一个报名号，按第一人的签数抽签，一起录取或一起候补。"),
         _(
-            "有人退出时，名额给候补中人数符合的第一位，"
-            "请在接到通知后一天内答复（电话通知的不计休息日）。首场开始前仍空余的预留名额也用于递补。"
+            "有人退出时，按候补顺序递补，名额不够则跳过。"
+            "请在接到通知后一天内答复（电话通知不计休息日）。首场前未用完的预留名额也用于递补。"
         ),
     ]
 
@@ -90,11 +90,9 @@ def describe_unverified_sign_up_limit(limit: int | None) -> str:
     """Return the sentence on how many unverified sign-ups can hold a seat, or an empty string if all can."""
     if limit is None:
         return ""
-    return _("未经核对的报名最多先计入 %(n)s 人，其余经社区核对后计入。") % {"n": limit}
+    return _("最多 %(n)s 人可以先报名、后核对，其余报名经社区核对后才生效。") % {"n": limit}
 
 
 def describe_unverified_helper_limit() -> str:
     """Return the sentence limiting unverified sign-ups for shifts, as a fraction since shifts vary in size."""
-    return _(
-        "未经核对的报名最多先占每场志愿者名额的四分之一（不足一人按一人计，且不占满）。核实居民身份后才计服务时长。"
-    )
+    return _("每场约四分之一的志愿者名额可以先报名、后核对。社区核实您是居民后，才会计算服务时长。")

@@ -85,7 +85,7 @@ def _enter_paper_vote_steps(vote: PaperVote, text: str, at: datetime, action_kwa
 
     voters_present = motion.counted
     votes_cast = vote.count.returned
-    message = _("到会有表决权的 %(present)s 人，票数合计 %(votes)s 票，请核对。到会未表决的计为弃权。")
+    message = _("到会人员中有 %(present)s 人有表决权，但票数合计为 %(votes)s 票，请核对。到会但未表决的人请计为弃权。")
     require(voters_present == votes_cast, message % {"present": voters_present, "votes": votes_cast})
     return motion
 

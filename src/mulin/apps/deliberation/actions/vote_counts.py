@@ -40,7 +40,7 @@ def require_impartial_vote_counter(room: RoomTransaction, motion: state.Motion) 
     recused_seats = {seat_id for seat_id, seat in locked.state.seats.items() if motion.item in seat.conflicts}
     own_seats = list_meeting_sign_ins_of_logins(locked.meeting, [locked.writer.by.ref])
     if own_seats & {motion.mover, *recused_seats}:
-        raise Refusal(_("您是动议人或须回避，请由其他工作人员登录后登记票数。"))
+        raise Refusal(_("您是动议人或回避人员，不能登记票数。请由其他工作人员登录后登记。"))
 
     subject = f"{locked.state.items[motion.item].title} {motion.text}"
     is_election = any(word in subject for word in ELECTION_KEYWORDS)

@@ -79,7 +79,9 @@ def build_paper_vote_action(
         save_paper_vote,
         build_form,
         offered=bool(motions and state.roll and state.notices),
-        note=_("票数会公开，通过的随即形成决议。会上修改了表决案、另提动议或有人委托参会的，请在会场中登记。"),
+        note=_(
+            "票数会公开，表决通过后立即形成决议。如会上修改了表决内容、提出了新动议或有人委托参会，请进入会场登记。"
+        ),
         paper=_("签到表和表决票"),
         success=_("表决结果已登记。"),
         icon="vote",

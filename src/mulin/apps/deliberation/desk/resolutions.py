@@ -131,7 +131,7 @@ def _build_resolution_actions(page: ResolutionPage, by: Viewer) -> dict[str, Act
             lambda form: actions.delete_resolution_duty(**arguments, **form.cleaned_data),
             partial(DeleteDutyForm, duties=duty_choices),
             offered=is_unposted and bool(duties),
-            note=_("删除会留在公开台账。需要修改的，删除后重新添加。"),
+            note=_("删除操作会记入公开台账。如需修改分工，请删除后重新添加。"),
             icon="trash-2",
         ),
         "post": build_action(
@@ -149,7 +149,7 @@ def _build_resolution_actions(page: ResolutionPage, by: Viewer) -> dict[str, Act
             lambda form: actions.answer_objections(**arguments, **form.cleaned_data),
             partial(ObjectionAnswerForm, waiting=objection_choices),
             offered=bool(objection_choices),
-            note=_("答复会公开，并通知提出人。异议成立的，决议随即撤销。"),
+            note=_("答复会公开，并通知提出人。如异议成立，决议将立即撤销。"),
             success=_("答复已公开。"),
             icon="send",
         ),
@@ -168,7 +168,7 @@ def _build_resolution_actions(page: ResolutionPage, by: Viewer) -> dict[str, Act
             save_duty_done,
             partial(DutyDoneForm, duties=[(str(duty.uuid), duty.what) for duty in reportable_duties]),
             offered=resolution.state == State.IN_FORCE and bool(reportable_duties),
-            note=_("办理情况会公开。关联了事项的分工，请在该事项里办结。"),
+            note=_("办理情况会公开。如分工已关联事项，请到该事项中办结。"),
             icon="check",
         ),
         "revoke": Action(

@@ -384,7 +384,7 @@ def _identify_sheet_attendee(submission: RoomSubmission, line: ParsedSignInLine)
     if line.is_one_name:
         return SignInMatch(line.who, note="")
 
-    message = _("未找到“%(who)s”。每行只填一人的姓名、门牌和时间；姓名分两段的，中间用“·”连接。")
+    message = _("未找到“%(who)s”。每行只填一人的姓名、门牌和时间。如姓名中间有空格，请改为“·”。")
     raise Refusal(message % {"who": line.who})
 
 

@@ -27,7 +27,7 @@ def _serve_sign_in_removal(request: Request, attendee: Attendance, number: str, 
     action = Action(
         _("删除签到"),
         lambda _form: actions.remove_sign_in(number=number, seat=attendee.uuid, by=request.viewer, now=now),
-        note=_("到会人数减少 1 人，其他人的签到号不变。已完成的表决将重新核算，人数或票数不符的须重新表决。"),
+        note=_("到会人数将减少 1 人，其他人的签到号不变。已完成的表决将重新核算，如人数或票数不符，须重新表决。"),
         success=_("已删除%(name)s的签到。") % {"name": attendee.name},
         intro="deliberation/strike_seat_intro.html",
     )

@@ -43,7 +43,7 @@ def require_vote_shortfall_confirmed(motion: Motion, answer: str) -> None:
     confirmation_key = f"missing:{missing_votes}"  # it holds the number, so that another gap is asked about again
     if missing_votes and answer != confirmation_key:
         question = _(
-            "在场有表决权的 %(present)s 人，票数合计 %(votes)s 票，相差 %(n)s 票。请重新清点；"
+            "在场人员中有 %(present)s 人有表决权，票数合计 %(votes)s 票，相差 %(n)s 票，请重新清点。"
             "如有人离场，请先登记“离场”。"
         )
         label = _("已核对，%(n)s 人未表决") % params

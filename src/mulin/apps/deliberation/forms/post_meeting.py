@@ -83,7 +83,9 @@ class PostResolutionForm(TokenForm):
     where = forms.CharField(label=_("张贴位置"), max_length=200, help_text=_("例如：居委会门口公开栏、3 幢楼下"))
     photo = forms.FileField(label=_("现场照片"), required=False, help_text=_("请拍摄张贴现场，照片将公开"))
     posted_at = MomentField(
-        label=_("张贴时间"), required=False, help_text=_("不填则为当前时间。时限早于公示期满的分工，顺延至期满当天")
+        label=_("张贴时间"),
+        required=False,
+        help_text=_("不填则为当前时间。如分工的办理时限早于公示期满，将顺延至期满当天"),
     )
 
 

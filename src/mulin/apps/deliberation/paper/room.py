@@ -106,7 +106,7 @@ def build_option_ballots(
 ) -> list[typeset.LargePrint]:
     """Build anonymous, unnumbered ballots on which members tick an item's spending options."""
     state = ticked.state
-    rule = _("资金共 %(money)s。请勾选您希望办理的项目，得票多的优先，剩余资金不足的项目跳过。不记名。") % {
+    rule = _("资金共 %(money)s。请勾选您希望办理的项目，不用写姓名。得票多的先办，钱不够的项目跳过。") % {
         "money": amounts.format_amount(state.money)
     }
     if state.max_ticks:

@@ -165,7 +165,7 @@ def _reverse_amendment(room: Room, amendment: Motion, *, now_passed: bool) -> Ro
 
     require(
         main_motion.state in OPEN and main_motion.text == expected_text,
-        _("原动议此后已修改或表决，该修正案的结果不能变更。请另行提出动议。"),
+        _("原动议已修改或已表决，不能再更改该修正案的结果。请另行提出动议。"),
     )
     return _replace_motion(room, amendment.amends, replace(main_motion, text=new_text))
 

@@ -59,7 +59,7 @@ def apply_appraisal_given(room: Room, meeting: MeetingState, entry: MeetingEntry
     require_attendee_present(meeting, payload["seat"], at)
     require(
         meeting.seats[payload["seat"]].capacity not in CAPACITIES_BARRED_FROM_APPRAISAL,
-        _("承办单位、任职人员和工作人员不参加评议，评议由反映该事项的居民进行。"),
+        _("承办单位、任职人员和工作人员不能参加评议，请由居民评议。"),
     )
     require(1 <= payload["satisfied"] <= 5, _("满意度请选择 1 至 5。"))
     already_appraised = any(

@@ -84,7 +84,7 @@ def _require_within_speech_limit(room: Room, meeting: MeetingState, speech: Spee
     )
     require(
         speech_count < procedure.speeches_each,
-        _("每人就同一动议最多发言 %(most)s 次，此人已发言或正在排队。") % {"most": procedure.speeches_each},
+        _("每人就同一动议最多发言 %(most)s 次，此人的次数已用完（含正在排队的）。") % {"most": procedure.speeches_each},
     )
 
 

@@ -91,7 +91,7 @@ def compute_motion_vote_result(
     if participants > headcount.counted:
         params = {"people": participants, "counted": headcount.counted}
         raise Refusal(
-            _("领票和举手的共 %(people)s 人，多于有表决权的 %(counted)s 人。已领票的不能再举手表决。") % params
+            _("领票和举手的共 %(people)s 人，但只有 %(counted)s 人有表决权。已领票的人不能再举手表决。") % params
         )
 
     return Vote(

@@ -46,8 +46,8 @@ def list_diary_handovers(request: Request) -> HttpResponse:
         lambda form: hand_over_diary(successor=form.cleaned_data["successor"].uuid, by=viewer, now=now),
         DiaryHandoverForm,
         note=_(
-            "同事可查看您截至目前的日记，但不能修改；待跟进事项将列入其待办。"
-            "日记涉及的居民可查到本次交接。您可随时撤回。"
+            "同事可查看您至今的日记，但不能修改。待跟进事项将列入同事的待办。"
+            "日记中提到的居民可以查到本次交接。您可随时撤回。"
         ),
         success=_("已交接，同事可查看截至目前的日记。"),
     )

@@ -123,7 +123,7 @@ def _enforce_candidate_conflict_rules(locked: ElectionTransaction, candidate: Ca
 
     # The "run" permission is denied to an election's candidates and their households. The actor had it when the
     # transaction began, so it is checked again now that the new candidate is saved.
-    message = _("本人或家庭成员成为候选人后，须回避本次选举的工作。请由街道办登记该候选人。")
+    message = _("不能登记您本人或家庭成员为候选人，请由街道办登记。登记后，您须回避本次选举的工作。")
     require(by.ref == SYSTEM.ref or gate.has_permission(by, "run", election), message)
 
 

@@ -337,7 +337,7 @@ def enter_tally_sheet_totals(*, seat: Seat, sums: paper_tallies.PaperSums, now: 
         closed_tables = [table for table in vote.tables.values() if table is not None]  # a table still open is None
         counted_papers = sum(table.papers for table in closed_tables)
         uncounted_papers = vote.papers.returned - counted_papers
-        message = _("除去其他各桌已计的，收回的选票只剩 %(left)s 张，本桌填写了 %(papers)s 张，请核对。")
+        message = _("其他各桌计票后只剩 %(left)s 张选票，但本桌填写了 %(papers)s 张，请核对。")
         require(sums.papers <= uncounted_papers, message % {"left": uncounted_papers, "papers": sums.papers})
         # Called only to refuse totals that no set of ballots could produce.
         paper_tallies.convert_tally_sheet_to_sums(

@@ -55,7 +55,7 @@ def object_to_result(
                 _("本次选举不在您所在的社区。如有问题线索，请向街道（乡镇）反映。"),
             )
             pending_objections = locked.row.objections.filter(person=person, ruling=None)
-            require(not pending_objections.exists(), _("您有一件申诉正在处理，请等待处理结果。"))
+            require(not pending_objections.exists(), _("您之前提出的异议正在处理，请等待答复。"))
 
         sealed_text, sealed_payload = store_sealed_text(words)
         locked.apply_entry("result_objected", {"text": sealed_payload, "on": day.isoformat()})

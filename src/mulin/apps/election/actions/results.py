@@ -104,7 +104,7 @@ def _clean_write_in_spelling_merges(
     allowed_joins = {(suggestion.name, suggestion.target) for suggestion in suggestions}
     require(allowed_joins.issuperset(joins), _("只能合并读音相近的另选人姓名。"))
 
-    message = _("一种写法只能计给一人；已合并给他人的写法，不能再作为合并对象。")
+    message = _("同一种写法只能合并给一个人。已合并给他人的写法，不能再并入其他写法。")
     has_one_target_each = len(targets_by_spelling) == len(joins)
     require(has_one_target_each, message)
 

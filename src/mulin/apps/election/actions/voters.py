@@ -61,7 +61,7 @@ def describe_voter_ineligibility(person: Person, day: date, *, of_age: bool) -> 
     if not person.birth_year:
         return _("%(name)s未登记出生年份。请核实其选举日是否年满 18 周岁，并勾选确认。") % message_values
     if not person.birth_date and day.year - person.birth_year == ADULT:
-        return _("%(name)s 今年满 18 周岁。请核实其选举日是否已过生日，并勾选确认。") % message_values
+        return _("%(name)s 今年满 18 周岁。请核实其生日不晚于选举日，再勾选确认。") % message_values
 
     return ""
 
@@ -307,7 +307,7 @@ def object_to_voter_list(
             pending_objections = locked.row.objections.filter(
                 person=person, ruling=None, order__in=list_objection_numbers
             )
-            require(not pending_objections.exists(), _("您有一件申诉正在处理，请等待处理结果。"))
+            require(not pending_objections.exists(), _("您之前提出的异议正在处理，请等待答复。"))
 
         sealed_text, sealed_payload = store_sealed_text(words)
         locked.apply_entry("list_objected", {"text": sealed_payload, "on": day.isoformat()})

@@ -148,7 +148,7 @@ def _format_nomination_note(election: ElectionFile) -> str:
 
 def _format_check_note(election: ElectionFile) -> str:
     criteria = rules_text.describe_eligibility_criteria(election.state.rules)
-    return _("审查通过即为正式候选人，本人会收到通知。审查人公开。") + criteria
+    return _("审查通过后即为正式候选人，本人会收到通知。审查人的姓名将公开。") + criteria
 
 
 def _build_nominate_one_action(desk: ElectionDesk) -> Action:
@@ -172,7 +172,7 @@ def _build_nominate_several_action(desk: ElectionDesk) -> Action:
         candidate_actions.nominate_several_candidates,
         then=election_page_url,
         offered=_is_taking_nominations(election),
-        note=_format_nomination_note(election) + _("如有同名或互为近亲属的，请在登记后点击姓名补充。"),
+        note=_format_nomination_note(election) + _("如有人同名或互为近亲属，请在登记后点击姓名补充信息。"),
         fields="election/nominations_fields.html",
         icon="users-round",
     )

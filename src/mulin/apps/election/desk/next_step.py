@@ -144,7 +144,7 @@ def _find_next_inauguration_step(desk: ElectionDesk) -> NextStep:
         text = _("有当选人暂不能任职，请审查资格或登记退出。")
         return NextStep(text, Link(_("确定候选人"), desk.build_page_url("candidates"), "users-round"))
     if state.open_seats:
-        return NextStep(_("另行选举后仍有缺额。已当选人员可先任职，缺额以后补选；也可以再次选举。"), "offices")
+        return NextStep(_("另行选举后仍有缺额。可以让已当选人员先任职，以后再补选，也可以再次选举。"), "offices")
 
     if state.rules.party:
         return NextStep(_("将选举结果报上级党委，批准后张贴。"), "offices")

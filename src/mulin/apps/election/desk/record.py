@@ -211,7 +211,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             ballot_boxes.record_ballot_box_opened,
             then=choose_url_after_box_opened,
             offered=vote is not None,
-            note=_("发出、写错换回和剩余的张数之和须等于印制张数。登记有误的可重新登记。"),
+            note=_("发出、写错换回和剩余的张数相加，须等于印制张数。如登记有误，可重新登记。"),
             icon="vote",
         ),
         "begin": build_voting_action(
@@ -220,7 +220,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             ballot_boxes.begin_ballot_count,
             then=choose_url_after_box_opened,
             offered=is_voting and all_boxes_open,
-            note=_("确认后开始计票。收回的票多于发出的，或参加人数不足的，本次投票无效。"),
+            note=_("确认后开始计票。如收回的票多于发出的票，或参加人数不足，本次投票无效。"),
             intro="election/papers_intro.html",
             icon="check",
         ),

@@ -19,7 +19,11 @@ def build_result_challenge_actions(desk: ElectionDesk) -> dict[str, Action]:
     is_higher_body = may_oversee_election(desk.request.viewer, desk.file.row)
     may_rule = is_higher_body or not state.begun_on  # `begun_on` is the day on which the elected took office
     is_between_votes = not state.running_vote and not state.cancelled
-    offices_note = _("新一届的职务随即终止，上一届继续任职至新的结果确认；双方都会收到通知。") if state.begun_on else ""
+    offices_note = (
+        _("新一届成员的职务立即终止，由上一届继续任职，直到确认新的选举结果。两届成员都会收到通知。")
+        if state.begun_on
+        else ""
+    )
 
     actions = {
         "contest": desk.build_action(
@@ -28,7 +32,7 @@ def build_result_challenge_actions(desk: ElectionDesk) -> dict[str, Action]:
             result_objections.object_to_result,
             then=desk.build_page_url("keep"),
             offered=bool(state.counted_votes) and not state.cancelled,
-            note=_("只公开收到异议的情况，不公开异议人和内容。答复前，新一届不能任职。"),
+            note=_("公开页面只显示收到异议，不显示异议人和内容。异议答复前，新一届成员不能任职。"),
             icon="inbox",
             group=group,
         ),
@@ -61,7 +65,8 @@ def build_result_challenge_actions(desk: ElectionDesk) -> dict[str, Action]:
             result_objections.annul_election,
             then=desk.build_page_url("keep"),
             offered=bool(state.decided_votes) and is_between_votes,
-            note=_("原因会公开，不能撤回。原票数仍然公布；选民名单和候选人保留，须重新印票、投票。") + offices_note,
+            note=_("原因会公开，此操作不可撤销，原票数仍然公开。选民名单和候选人不变，须重新印票、投票。")
+            + offices_note,
             icon="circle-x",
             group=group,
         )

@@ -100,7 +100,7 @@ def _build_voter_register_actions(desk: ElectionDesk) -> dict[str, Action]:
             voters.rule_on_voter_list_objection,
             then=objections_url,
             offered=any(objection.upheld is None for objection in state.list_objections.values()),
-            note=_("处理结果须张贴。申诉成立的，请另行在名单中登记或删除该选民。"),
+            note=_("处理结果须张贴。如申诉成立，还须在选民名单中登记或删除该选民。"),
             intro="election/ruling_intro.html",
             icon="scale",
         ),

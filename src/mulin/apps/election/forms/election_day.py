@@ -151,7 +151,9 @@ class ReplaceTableMemberForm(StepForm):
 
     people = ("who",)
     seat = forms.ChoiceField(label=_("岗位"))
-    who = forms.CharField(label=_("接替人"), max_length=120, help_text=_("口令单遗失的，填写原人员即可生成新口令"))
+    who = forms.CharField(
+        label=_("接替人"), max_length=120, help_text=_("如口令单遗失，填写原人员的姓名即可生成新口令")
+    )
     declared = _build_not_candidate_relative_field()
 
     def adapt_fields(self) -> None:

@@ -40,7 +40,7 @@ _SPARE_PLEDGE_LINES = 2
 
 def _build_age_verified_field() -> forms.Field:
     return forms.BooleanField(
-        label=_("已核实：选举日满 18 周岁"), required=False, help_text=_("仅今年满 18 周岁或未登记出生年份的需勾选")
+        label=_("已核实：选举日满 18 周岁"), required=False, help_text=_("仅在今年满 18 周岁或未登记出生年份时勾选")
     )
 
 
@@ -403,7 +403,7 @@ class CandidateProfileForm(CandidateStepForm, _CandidateForm):
             self.fields[f"day{index}"] = DayField(
                 label=gettext("承诺 %(n)s 的完成时限") % {"n": index + 1},
                 required=False,
-                help_text=_("填写时限的承诺，当选后将转为事项跟踪办理") if index == 0 else "",
+                help_text=_("填写时限后，该承诺将在候选人当选后转为事项，跟踪办理") if index == 0 else "",
             )
             field_order += [f"pledge{index}", f"day{index}"]
         self.order_fields(field_order)

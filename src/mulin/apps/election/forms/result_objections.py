@@ -54,4 +54,4 @@ class RecountForm(ReasonForm):
             "vote", [(vote.number, result_text.format_vote_title(state, vote)) for vote in state.counted_votes]
         )
         if len(state.counted_votes) > 1:
-            self.fields["vote"].help_text = _("重计较早轮次的，其后各轮投票结果一并撤销")
+            self.fields["vote"].help_text = _("如对较早的一轮重新计票，之后各轮的投票结果将一并撤销")

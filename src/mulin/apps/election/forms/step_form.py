@@ -14,7 +14,7 @@ from mulin.core.forms.fields import TokenForm
 from mulin.core.gate import Viewer
 from mulin.core.meetings.queries.name_matching import parse_unregistered_name
 
-PERSON_HELP_TEXT = _("填写姓名、门牌或卡号；无居民档案的，在姓名后加“不在册”")
+PERSON_HELP_TEXT = _("填写姓名、门牌或卡号。如没有居民档案，请在姓名后加“不在册”")
 
 
 def build_multiline_field(label: Any, most: int, rows: int = 3, **options: Any) -> forms.CharField:

@@ -184,7 +184,7 @@ def list_candidate_problems_blocking_vote(state: ElectionState) -> Iterator[str]
     if lapsed_count := sum(
         candidate.needs_recheck and not candidate.withdrawn for candidate in state.candidates.values()
     ):
-        message = _("%(n)s 名候选人须更换审查人重新审查，因原审查人或其家庭成员已成为候选人。请点击姓名办理。")
+        message = _("%(n)s 名候选人的审查人或其家庭成员已成为候选人，须换人重新审查。请点击候选人姓名办理。")
         yield message % {"n": lapsed_count}
         return
 

@@ -64,7 +64,9 @@ def flatten_tally_sheet_totals(ballot: tally.Ballot, sums: PaperSums) -> dict[tu
 
 def _require_votes_fit_seats(*, seats: int, valid_count: int, votes: int) -> None:
     """Refuse more votes for a post than its valid ballots can hold, at one vote a seat."""
-    message = _("该职务应选 %(seats)s 名，%(valid)s 张有效票不可能有 %(votes)s 票赞成。多选的票应计为无效，请核对。")
+    message = _(
+        "该职务应选 %(seats)s 名，有效票 %(valid)s 张，赞成票却有 %(votes)s 票，请核对。多选的选票应计为无效票。"
+    )
     require(votes <= seats * valid_count, message % {"seats": seats, "valid": valid_count, "votes": votes})
 
 

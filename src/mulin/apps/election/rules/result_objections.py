@@ -48,7 +48,7 @@ def apply_result_objection_ruling(state: ElectionState, fact: Fact, _at: datetim
     # The remedies are a recount, an annulment and withdrawing a candidate. `change_count` is computed from the votes
     # set aside and the candidates withdrawn, so each remedy raises it above the value noted when the objection arrived.
     is_remedied = state.change_count > objection.changes_before
-    message = _("异议成立的，请先重新计票、认定选举无效或取消当选资格，再答复。")
+    message = _("如异议成立，请先重新计票、认定选举无效或取消当选资格，再答复。")
     require(not fact["upheld"] or is_remedied, message)
 
     objections = list(state.objections)

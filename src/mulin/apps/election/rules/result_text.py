@@ -154,8 +154,8 @@ def describe_candidate_outcome(state: ElectionState, outcome: Outcome, name_of: 
 def describe_what_ballot_count_proves() -> list[str]:
     """Return the sentences on what the ballot count proves and what it cannot prove."""
     return [
-        _("每张选票当众唱票。两人分别录入每张选票或纸面合计，核对一致方为有效。任何人都可根据各桌票数复核。"),
-        _("结果张贴公布，并记入公开台账。如事后被改动，对照张贴的票数或选举之后的当日校验码即可发现。"),
+        _("选票当众唱票，由两人分别逐张录入或录入合计，核对一致才有效。任何人都可根据各桌票数复核。"),
+        _("结果张贴公布，并记入公开台账。如被改动，对照张贴的票数或选举后任一天的校验码就能发现。"),
         _("以上措施不能排除票箱被人为调换或破坏、唱票出错、胁迫或贿选，欢迎您到场监督。纸质选票封存备查。"),
         _("选票上没有编号，编号只印在存根上。背面的序号在选票混匀后编写，无法对应到个人。"),
     ]

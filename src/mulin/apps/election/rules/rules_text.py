@@ -55,7 +55,7 @@ CHOICES = {
     "two_posts": {
         "higher": gettext_lazy("只计较高职务"),
         "void": gettext_lazy("两处均无效"),
-        "down": gettext_lazy("只计较高职务；未当选的，票数计入较低职务"),
+        "down": gettext_lazy("先计较高职务，落选则票数计入较低职务"),
     },
     "relatives": {
         "post": gettext_lazy("职务高者留任；职务相同的，得票多者留任"),
@@ -138,7 +138,7 @@ def _describe_surplus(rules: ElectionRules) -> str:
 
 def _describe_second_vote(rules: ElectionRules) -> str:
     if not rules.second:
-        return _("得票较多者再次投票，当选票数要求不变")
+        return _("对得票较多者再次投票，当选票数不变")
     second_vote = _("得票较多者再次投票，得票多的当选，且得票占已投选票%(share)s")
     return second_vote % {"share": format_required_vote_share(rules.second)}
 

@@ -87,7 +87,7 @@ def _get_or_create_editable_appraisal(locked: MeetingTransaction, day: date) -> 
         raise Refusal(_("民主评议会议开始后，才能登记票数。"))
 
     later_reviews = Review.objects.filter(place=meeting.place, meeting__starts_at__gt=meeting.starts_at)
-    require(not later_reviews.exists(), _("此后已有新的评议，本次评议不能再登记或修改。"))
+    require(not later_reviews.exists(), _("已有更新的民主评议，本次票数不能再登记或修改。"))
     if review := Review.objects.filter(meeting=meeting).first():
         is_final = state.confirmed_at or review.ratings.filter(dismissed=True).exists()
         require(not is_final, _("纪要已确认或已有成员职务终止，票数不能修改。"))

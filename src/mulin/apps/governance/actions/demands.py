@@ -161,7 +161,7 @@ def _add_signatures(
         if demand.body == Demand.Body.DELEGATES:
             require(
                 any(representative.is_same_person(person.pk, person.name) for representative in representatives),
-                _("%(name)s 不是已登记的代表，不能提议召开代表会议，可以提议召开居民（村民）会议。")
+                _("%(name)s 不是已登记的代表，不能提议召开代表会议。可改为提议召开居民（村民）会议。")
                 % {"name": person.name},
             )
 

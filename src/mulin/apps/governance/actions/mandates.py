@@ -52,7 +52,8 @@ def _clean_mandate_authorising_record(text: str, place: Place, starts_on: date) 
     number = parse_register_number(number_match[0])
     require(
         _is_assembly_resolution(number, place, held_by=starts_on),
-        _("%(number)s 不是本地居民（村民）会议在授权日期前已通过的有效决议。") % {"number": number},
+        _("%(number)s 不能作为授权依据。请填写本地居民（村民）会议在授权日期当天或之前通过的有效决议编号。")
+        % {"number": number},
     )
     return number
 

@@ -58,7 +58,7 @@ def edit_agenda_item_topic_category(request: Request, number: str, order: int) -
             number=number, order=order, by=by, now=timezone.now(), **form.cleaned_data
         ),
         partial(SubjectForm, initial=initial),
-        note=_("类别决定本次会议能否表决该议题，并会记入公开台账。"),
+        note=_("本次会议能否表决该议题，取决于所选类别。类别将记入公开台账。"),
         button=_("保存"),
         intro="governance/item_intro.html",
         edits=True,

@@ -86,7 +86,7 @@ STEPS = {
         forms.CopiesForm,
         actions.record_agreement_delivery,
         "send",
-        _("各方均领取后，按履行期限安排回访。"),
+        _("各方都领取协议书后，将按履行期限安排回访。"),
     ),
     "agreement_followed": CaseAction(
         _("登记回访"),
@@ -129,7 +129,7 @@ STEPS = {
 }
 NEXT_STEP_BY_PHASE: dict[str, tuple[str, Text]] = {
     "asking": ("party_answered", _("征询各方是否同意调解，并登记答复。")),
-    "talking": ("agreement_drafted", _("达成一致的，请起草协议；尚未达成的，请继续登记调解经过。")),
+    "talking": ("agreement_drafted", _("如各方已达成一致，请起草协议；否则请继续登记调解经过。")),
     "drafted": ("agreement_signed", _("打印协议书，请各方和调解员签字并盖章。")),
     "signed": ("copies_given", _("将协议书送达各方，并登记送达。")),
     "performing": ("agreement_followed", _("回访各方，确认协议是否履行。")),

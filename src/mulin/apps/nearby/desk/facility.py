@@ -84,7 +84,7 @@ def _build_facility_actions(request: Request, facility: Facility) -> dict[str, A
             lambda form: error_reports.record_facility_error_check(**form.cleaned_data, **action_arguments),
             ReportCheckForm,
             offered=facility.reports.filter(looked_at=None).exists(),
-            note=_("核实结果将记入公开台账，居民的留言随即删除。情况属实的，请继续编辑或停用设施。"),
+            note=_("核实结果将记入公开台账，居民的留言会被删除。如信息确实有误，请在保存后编辑或停用该设施。"),
             button=_("保存核实结果"),
             icon="check",
         ),

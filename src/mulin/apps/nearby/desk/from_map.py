@@ -142,7 +142,7 @@ def import_building_positions(request: Request) -> HttpResponse:
     }
     if not own_matches:
         return _redirect_with_message(
-            request, _("未定位的楼栋均无法与地图中的小区名、楼号匹配，请使用“在地图上定位”。")
+            request, _("地图中没有与未定位楼栋相符的小区名和楼号，请通过“在地图上定位”手动标注。")
         )
 
     def place_ticked_buildings(form: MapSelectionForm) -> None:

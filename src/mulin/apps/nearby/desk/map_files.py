@@ -84,7 +84,9 @@ def show_maps(request: Request) -> HttpResponse:
             lambda form: map_files.revert_to_previous_map(survey=form.cleaned_data["seen"], **action_arguments),
             partial(VersionForm, initial={"seen": current_survey.pk if current_survey else 0}),
             offered=current_survey is not None,
-            note=_("将恢复为上一份地图；如没有上一份，将不再显示步行时间。楼栋和设施的位置不变，本地图可再次启用。"),
+            note=_(
+                "撤销后恢复使用上一份地图；如没有上一份，将不再显示步行时间。楼栋和设施的位置不变，撤销的地图可再次启用。"
+            ),
             success=_("已撤销。"),
             icon="rotate-ccw",
         )

@@ -40,13 +40,13 @@ def _prefill_wanted_rooms_from_poll(
         with refusal_as_form_error(source_form, "number"):
             number = source_form.cleaned_data["number"]
             results = priorities.list_budget_results(number, viewer)
-            require(results, _("该编号下没有可用的多选结果。问卷须已公布，会议议题须已登记结果。"))
+            require(results, _("未找到该编号的多选结果。请确认问卷结果已公布，或会议议题已登记结果。"))
 
             # Of several results, take the one that names the most rooms.
             parsed_results = [room_wishes.derive_room_priorities_from_poll(result.rows) for result in results]
             wanted_rooms, unknown_options = max(parsed_results, key=_count_named_rooms)
             names = _("、").join(str(kind.name) for kind in ROOMS.values())
-            require(wanted_rooms, _("该结果的选项中不含以下任何一种功能室：%(names)s。") % {"names": names})
+            require(wanted_rooms, _("该结果中没有与功能室对应的选项。可识别的功能室有：%(names)s。") % {"names": names})
             return {**wanted_rooms, "source": number}, unknown_options
 
     return {}, []

@@ -47,7 +47,7 @@ class StudyForm(TokenForm):
         label=_("候选位置"),
         required=False,
         max_length=2000,
-        help_text=_("如有可用的房屋或空地，请在地图上点选，或填写门牌并用分号分隔。留空则各楼栋旁均为候选位置。"),
+        help_text=_("如有可用的房屋或空地，请在地图上点选或填写门牌，多处用分号分隔。留空则在所有楼栋附近选址。"),
     )
 
     def __init__(self, *args: Any, needs: list[tuple[str, str]], places: QuerySet[Place], **kwargs: Any) -> None:

@@ -16,7 +16,7 @@ def preview_pace(kind: str, hours: object) -> str:
     if kind == "ramp":
         return _("按轮椅通行计算。")
     if kind == "gate" and hours:
-        return _("按老年人步速、出入口关闭时计算。")
+        return _("按老年人步速计算，并假定该出入口已关闭。")
     return _("按老年人步速计算。")
 
 

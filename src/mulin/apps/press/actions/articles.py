@@ -98,7 +98,7 @@ def _set_article_content(article: Article, content: ArticleContent) -> None:
     was_praise = article.kind == Kind.PRAISE
     is_praise = content.kind == Kind.PRAISE
     if article.pk and was_praise != is_praise:
-        raise Refusal(_("好人好事须经本人同意才能刊登，不能与其他类别互相转换。"))
+        raise Refusal(_("“好人好事”不能改为其他类别，其他文章也不能改为“好人好事”。请新建文章。"))
 
     article.kind = content.kind
     article.blocks = dump_article_blocks(content.blocks)

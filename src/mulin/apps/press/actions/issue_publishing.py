@@ -60,7 +60,7 @@ def _require_newspaper_ready_to_print(issue: Issue, by: Viewer, now: datetime) -
     placed_slots = issue.slots.exclude(stands=None)  # `stands` is the page that a story is on
     for slot in placed_slots:
         placeholders = {"title": slot.heading}
-        require(not slot.stale, _("《%(title)s》改写后，相关情况已有变化。请打开核对并重新保存。") % placeholders)
+        require(not slot.stale, _("《%(title)s》改写后，原稿内容有更新。请打开稿件核对，并重新保存。") % placeholders)
         require(slot.written_by != by.ref, _("《%(title)s》的正文由您改写，须由其他同事审定出版。") % placeholders)
 
     if not issue.internal:

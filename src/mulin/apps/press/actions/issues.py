@@ -300,7 +300,7 @@ def _warn_about_unchecked_photos(pieces: list[ComposedPiece]) -> list[str]:
         str(file_uuid) for file_uuid in Photo.objects.filter(file__uuid__in=files).values_list("file__uuid", flat=True)
     }
     titles = [f"《{piece.heading}》" for piece in pieces if piece.photo and piece.photo.file not in checked_files]
-    remark = _("%(titles)s的照片尚未登记人物。请打开稿件，填写可辨认的人员，或勾选“不用照片”。")
+    remark = _("%(titles)s的照片尚未登记其中的人物。请打开稿件，填写照片中能认出的人，或勾选“不用照片”。")
     return [remark % {"titles": "".join(titles)}] if titles else []
 
 

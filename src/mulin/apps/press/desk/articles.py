@@ -101,7 +101,7 @@ def _build_praise_actions(article: Article, action_kwargs: dict[str, Any]) -> di
             lambda form: praise.record_praise_consent(**form.cleaned_data, **action_kwargs),
             partial(PraiseConsentForm, guardians=consent_context.get("guardians", ())),
             offered=is_active_praise and not consent_context["praise"].agreed_at,
-            note=_("将记入本人的授权记录，本人可随时撤回。"),
+            note=_("将记入该居民的授权同意记录，本人可随时撤回。"),
             icon="check",
             intro="press/praised.html",
         ),

@@ -216,7 +216,7 @@ def _build_issue_actions(request: Request, issue: Issue) -> dict[str, Action]:
     else:
         audience_note = _("出版后所有人可见，并记入公开台账。")
         published_message = _("已出版。PDF 可送印，网页版已公开。")
-    undo_note = _("十分钟内可撤回；此后只能刊登更正，或删除本人撤回同意的照片和姓名。")
+    undo_note = _("出版后十分钟内可撤回，之后只能刊登更正。如有人撤回同意，仍可删除其照片和姓名。")
     relayout_note = _("将重新排版，各稿件的设置保留。")
 
     def save_issue_settings(seed: int, form: IssueSettingsForm) -> None:

@@ -82,7 +82,7 @@ def list_printing_permits(request: Request) -> HttpResponse:
         actions={"enter": enter_action},
         primary="enter",
         default_post="enter",
-        empty=_("没有许可时，按介绍本地情况的宣传资料印制，不印期号。"),
+        empty=_("暂无出版许可。社区报将按宣传资料印制，不印期号。"),
     )
     return serve_list(request, listing, "press/permits.html", {"provisions": PROVISIONS})
 

@@ -152,7 +152,9 @@ def add_street_sign(request: Request) -> HttpResponse:
             SignForm, communities=list_permitted_communities(viewer, MAP_EDIT_PERMISSION), needs=needs, initial=initial
         ),
         button=_("生成标牌"),
-        note=_("方向、步行时间和有无台阶按老年人步速自动计算。路网或设施变化时，列表中会提示更换。"),
+        note=_(
+            "方向、步行时间（按老年人步速）和沿途有无台阶由系统自动计算。道路或设施有变化时，列表中会提示更换标牌。"
+        ),
         intro="" if has_walking_network() else "press/sign_without_map.html",
     )
     return serve_action(request, ActionSubject(title=_("指路牌和导览图"), url=reverse("press:signs")), action)
@@ -203,7 +205,7 @@ def _build_sign_actions(viewer: Viewer, sign: Sign) -> dict[str, Action]:
             lambda _form: street_signs.record_sign_installed(**action_kwargs),
             offered=is_in_use,
             icon="check",
-            note=_("安装日期记为今天，牌面按今天的步行时间和方向存档。"),
+            note=_("安装日期将记为今天，并存档当前牌面上的方向和步行时间。"),
         ),
         "down": Action(
             STEPS["sign_taken_down"],

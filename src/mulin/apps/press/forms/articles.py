@@ -40,7 +40,7 @@ class ArticleForm(forms.Form):
     )
     byline = forms.CharField(label=_("署名"), max_length=60, required=False)
     section = forms.CharField(label=_("栏目"), max_length=12, required=False, help_text=_("如“邻里”“办事”“学堂”"))
-    until = DayField(label=_("有效期至"), required=False, help_text=_("到期后不再显示在列表中，公告建议填写"))
+    until = DayField(label=_("有效期至"), required=False, help_text=_("到期后不再显示在列表中。发布公告时建议填写"))
     title_en = forms.CharField(label=_("英文标题"), max_length=200, required=False)
     based_on = forms.IntegerField(widget=forms.HiddenInput, required=False, min_value=0, max_value=10**6)
 
@@ -202,8 +202,8 @@ class PhotoForm(PhotoDescriptionForm):
         max_length=300,
         required=False,
         help_text=_(
-            "填写姓名和门牌，用顿号分隔，如：王桂芳 3-201、李志强。姓名将显示在照片下方；"
-            "任何一人撤回同意，照片和姓名都将撤下"
+            "填写姓名和门牌，用顿号分隔，如：王桂芳 3-201、李志强。姓名将显示在照片下方。"
+            "只要有一人撤回同意，照片和姓名就会撤下"
         ),
     )
     field_order = ("file",)

@@ -21,7 +21,9 @@ class IssueSettingsForm(forms.Form):
     """The form for a newspaper issue's name, motto, date and number of pages."""
 
     name = forms.CharField(
-        label=_("报纸名称"), max_length=12, help_text=_("有许可的按批准的名称印刷；没有许可的，不得称“××报”“××刊”。")
+        label=_("报纸名称"),
+        max_length=12,
+        help_text=_("如有出版许可，将按批准的名称印刷；如没有，名称不能用“××报”“××刊”。"),
     )
     motto = forms.CharField(label=_("报头标语"), max_length=26, required=False)
     day = DayField(label=_("出版日期"))
@@ -87,7 +89,7 @@ class SlotForm(forms.Form):
         show_hidden_initial=True,
         max_length=30_000,
         widget=forms.Textarea(attrs={"rows": 12}),
-        help_text=_("未改写时，文中数据在每次排版时自动更新；改写后不再更新，清空可恢复原文。小标题前加 # 和空格。"),
+        help_text=_("改写正文后，文中数据不再自动更新。清空此栏可恢复原文。小标题前请加 # 和空格。"),
     )
 
     def __init__(self, *args: Any, slot: Slot, pages: int, pictured: bool = False, **kwargs: Any) -> None:

@@ -36,7 +36,8 @@ def list_hot_topics(request: Request) -> HttpResponse:
         return reverse("jobs:progress", args=[job.uuid])
 
     note = _(
-        "每晚分析近一年的诉求，至少 %(n)s 人反映的同一问题列为热点。热度按人数计算，时间越近权重越高。不对外公开。"
+        "系统每晚分析近一年的诉求，同一问题有至少 %(n)s 人反映即列为热点。"
+        "反映人数越多、时间越近，热度越高。热点问题不对外公开。"
     )
     listing = Listing(
         title=TITLE,

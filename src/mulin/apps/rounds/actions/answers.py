@@ -155,7 +155,7 @@ class AnswerWriter:
             answer.state = Answer.State.CONFLICT
             answer.sealed = seal_value(FactChange(new_text))
             self.remarks.append(
-                _("“%(question)s”在档案中已有更新，未覆盖，请核实。") % {"question": roll.question.title}
+                _("档案中的“%(question)s”已被修改过，本次回答未写入档案，请核实。") % {"question": roll.question.title}
             )
 
     def _report(self, question: RoundQuestion, answer: Answer, photo: bytes) -> None:

@@ -117,7 +117,7 @@ def record_door_visit(*, visit: DoorVisit, by: Viewer, now: datetime, strict: bo
             if entry.stop_uuid in stops:
                 remarks += _record_attempt(stops[entry.stop_uuid], entry, visit, by, now, strict=strict)
             else:
-                remarks.append(_("相关任务或居民资料已删除，这部分回答未保存。"))
+                remarks.append(_("相关任务或居民档案已被删除，对应的回答未能保存。"))
 
         refresh_stops(receipts_before.keys(), now, [visit.uuid])
         remarks += _describe_repeated_receipts(receipts_before)

@@ -63,7 +63,9 @@ def _withdraw_answers(stop: Stop, answers: Sequence[Answer], by: Viewer, now: da
         if answer.state == Answer.State.APPLIED:
             roll = _find_roll_field(stop, answer.question, by, now)
             if roll and not roll.revert(answer):
-                remarks.append(_("“%(question)s”在档案中已再次修改，未恢复原值。") % {"question": roll.question.title})
+                remarks.append(
+                    _("档案中的“%(question)s”后来又被修改过，因此未恢复原值。") % {"question": roll.question.title}
+                )
         if answer.report_number:
             remarks.append(_("诉求 %(number)s 仍保留，如不需要，请到该诉求中撤回。") % {"number": answer.report_number})
     return remarks

@@ -111,7 +111,7 @@ def build_round_actions(round_: Round, viewer: Viewer, now: datetime, *, waiting
             _("提前结束"),
             lambda _form: actions.set_round_closed(closed=True, now=now, **action_kwargs),
             offered=is_running,
-            note=_("未登记结果的对象将不再列入待办，之后可重新开启。"),
+            note=_("结束后，尚未登记结果的对象不再列入待办。任务可以重新开启。"),
         ),
         "reopen": Action(
             _("重新开启"),

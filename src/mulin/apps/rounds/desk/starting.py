@@ -273,7 +273,7 @@ class StartPage:
             _("新建上门任务"),
             self.create,
             partial(RoundForm, choices=choices, initial=initial),
-            note=self.template.note or _("各对象将列入经办人的待办，直至登记结果。居民不会收到通知。"),
+            note=self.template.note or _("任务将列入经办人的待办，每个对象登记结果后自动移除。居民不会收到通知。"),
             button=_("创建任务") if initial["handler"] else _("分派给网格员"),
             success=_("任务已创建。"),
             intro="rounds/kinds.html",

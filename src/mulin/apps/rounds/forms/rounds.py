@@ -97,7 +97,7 @@ class RoundForm(TokenForm):
         label=gettext_lazy("保存期限"),
         choices=list(PERIODS.items()),
         coerce=int,
-        help_text=gettext_lazy("自完成期限起算，到期后名单和回答自动删除。"),
+        help_text=gettext_lazy("从任务的完成期限开始计算，到期后自动删除名单和回答。"),
     )
     # False in a post from the earlier release's form, which lacks this field and all question fields.
     has_questions = forms.BooleanField(required=False, initial=True, widget=forms.HiddenInput)

@@ -77,7 +77,7 @@ TEMPLATES: dict[str, RoundTemplate] = {
             _ask_fact("birth_date", gettext_noop("出生日期")),
             _ask_fact("hukou", gettext_noop("户籍类别")),
         ),
-        note=_("回答将直接更新居民档案；如档案此后有改动，会保留两个值供您核实。"),
+        note=_("回答将直接写入居民档案。如果档案在询问后被修改过，会同时保留两项内容，供您核实。"),
     ),
     Round.Kind.WELFARE: RoundTemplate(
         hint=_("确认老人平安"),
@@ -90,7 +90,7 @@ TEMPLATES: dict[str, RoundTemplate] = {
             _ask_choice("heating", gettext_noop("取暖、用水正常吗？"), IN_ORDER, NEEDS_HELP),
         ),
         spare_questions=(_ask_choice("food", gettext_noop("食物和常用药够吗？"), gettext_noop("够"), NEEDS_HELP),),
-        note=_("可先电话联系。未联系上或需要帮助的，列入网格员当天的待办。"),
+        note=_("可先电话联系。未联系上或需要帮助的居民，会列入网格员当天的待办。"),
     ),
     Round.Kind.HANDOUT: RoundTemplate(
         hint=_("登记领取、签收"),
@@ -103,7 +103,7 @@ TEMPLATES: dict[str, RoundTemplate] = {
             RoundQuestion("count", NUMBER, gettext_noop("数量"), optional=True),
             RoundQuestion("signer", TEXT, gettext_noop("签收人"), optional=True),
         ),
-        note=_("同一人重复领取的，会在表中标出。"),
+        note=_("如有人重复领取，会在表中标出。"),
     ),
     Round.Kind.INSPECTION: RoundTemplate(
         hint=_("燃气、用电、消防"),
@@ -117,7 +117,7 @@ TEMPLATES: dict[str, RoundTemplate] = {
             _ask_choice("exits", gettext_noop("消防通道"), IN_ORDER, FAULTY),
         ),
         spare_questions=(_ask_choice("charging", gettext_noop("电动车充电"), IN_ORDER, FAULTY),),
-        note=_("有隐患的自动登记为诉求，照片选填。"),
+        note=_("发现的隐患会自动登记为诉求，可附照片。"),
     ),
     Round.Kind.FORM: RoundTemplate(
         hint=_("补齐表格缺项"),

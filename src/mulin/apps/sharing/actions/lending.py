@@ -505,7 +505,7 @@ def hand_over_reservation(*, loan: Loan, copy: Copy, by: Viewer, now: datetime, 
         require(loan.state == State.READY and loan.person and copy.item_id == loan.item_id, _("当前不能办理借出。"))
         assert loan.person  # noqa: S101 - checked above; narrows the type
         may_collect = loan.item.is_book or _find_due_reservation(loan.item, loan.person, [loan], now)
-        require(may_collect, _("不在预约日期内，最早可提前一天领取。"))
+        require(may_collect, _("今天不在预约的借用时间内，最早可在借用前一天领取。"))
         lend_result = lend_copy(
             copy=copy,
             person=loan.person,

@@ -128,7 +128,7 @@ def _fit_loan_to_opening_days(loan: Loan, open_days: OpenDays, today: date, *, a
             "station": loan.station,
             "day": format_short_date(open_days.find_next_open_day(facility, first_day) or first_day),
         }
-        raise Refusal(_("%(station)s此前不开放，最早可于%(day)s领取，请更改日期。") % placeholders)
+        raise Refusal(_("%(station)s从今天到所选日期都不开放，最早%(day)s才能领取，请更改日期。") % placeholders)
 
     loan.due_on = open_days.find_next_open_day(facility, loan.due_on) or loan.due_on
 

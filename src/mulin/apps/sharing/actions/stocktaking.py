@@ -96,7 +96,8 @@ def finish_stocktake(*, station: Station, by: Viewer, now: datetime, write_off: 
         stocktake.missing = missing_copies.count()
         if write_off:
             require(
-                stocktake.missing <= stocktake.seen, _("未盘数量多于已盘数量，盘点可能尚未完成，不能全部登记为遗失。")
+                stocktake.missing <= stocktake.seen,
+                _("未找到的件数多于已盘件数，不能全部登记为遗失。请确认是否已盘点完。"),
             )
             item_ids = list(missing_copies.values_list("item", flat=True))
             Copy.objects.filter(pk__in=missing_copies.values("pk")).update(state=Copy.State.LOST, box=None)

@@ -261,7 +261,7 @@ def require_no_competing_request(ended_loans: list[Loan], by: Viewer, now: datet
     open_loans = loans.list_open_loans(ended_loans[0].item)
     own_requests = [loan for loan in open_loans if is_actor_this_person(loan.person, by)]
     is_competing = any(loans.list_competing_requests(loan, own_requests, now) for loan in ended_loans)
-    require(not is_competing, _("您也申请了同一天，须由其他人审核。"))
+    require(not is_competing, _("您本人也申请了同一天，该申请须由其他人审核。"))
 
 
 def cancel_loan_request(*, loan: Loan, by: Viewer, now: datetime, whole_series: bool = False) -> None:

@@ -123,7 +123,9 @@ def _pack_scanned_copies(request: Request, box: Box, form: BulkScanForm, *, out:
         messages.warning(request, _("以下条码未登记或对应多件：%(codes)s") % {"codes": _("、").join(unclear_scans)})
     if unpacked_copies:
         titles = _("、").join(str(copy.item) for copy in unpacked_copies)
-        messages.warning(request, _("以下未装箱（非本借用点在架图书，或已为读者预留）：%(names)s") % {"names": titles})
+        messages.warning(
+            request, _("以下图书不在本借用点的书架上或已为读者预留，未装箱：%(names)s") % {"names": titles}
+        )
 
 
 @declare_page_access(signed_in=True, post=True)

@@ -190,7 +190,7 @@ def _submit_catalogue_copy_form(request: Request, item: Item, form: CopyForm) ->
 
     is_unusable = values["state"] not in ("", Copy.State.KEPT) and not item.is_book
     if is_unusable and item.loans.filter(state=Loan.State.READY).exists():
-        messages.warning(request, _("后续仍有预约。如届时无法出借，请选择“不同意借用”并通知借用人。"))
+        messages.warning(request, _("该物品还有已同意的预约。如届时无法出借，请点击“不同意借用”，借用人会收到通知。"))
         return f"{reverse('sharing:loans', args=[copy.home.uuid])}?pile=agreed"
 
     return request.path

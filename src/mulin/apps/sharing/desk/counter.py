@@ -103,7 +103,7 @@ class LendingCounter:
         )
 
         if outcome.was_returned_first:
-            messages.info(self.request, _("%(thing)s仍在上一位读者名下，已自动归还。") % placeholders)
+            messages.info(self.request, _("%(thing)s仍在上一位读者名下，已自动为其办理归还。") % placeholders)
         if outcome.cannot_override:
             raise Refusal(_("%(thing)s未借出：%(why)s") % (placeholders | {"why": " ".join(outcome.objections)}))
 

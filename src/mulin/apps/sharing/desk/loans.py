@@ -59,7 +59,8 @@ def _approve_and_flash_result(request: Request, loan: Loan, now: datetime) -> No
         messages.warning(request, _("%(days)s已被占用，未能预约。") % _format_loan_days(approval.unavailable))
     if approval.behind_other_request:
         messages.warning(
-            request, _("%(days)s有排序在前的申请，请先审核该申请。") % _format_loan_days(approval.behind_other_request)
+            request,
+            _("%(days)s另有优先级更高的申请，请先审核那份申请。") % _format_loan_days(approval.behind_other_request),
         )
 
 
@@ -187,7 +188,7 @@ def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekl
             _("同意借用"),
             lambda _form: _approve_and_flash_result(request, loan, now),
             offered=loan.state == State.ASKED and is_reserved_by_date,
-            note=_("将通知借用人。多方申请同一天的，今年借用次数少的优先。"),
+            note=_("同意后将通知借用人。多人申请同一天时，今年借用次数少的优先。"),
             success="",
             icon="check",
         ),
@@ -214,7 +215,7 @@ def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekl
             success="",
             icon="check",
             group=on_behalf_group,
-            note=_("请先向借用人核实。确认后，后续日期继续保留。"),
+            note=_("请先向借用人核实。确认后，之后的预约将继续保留。"),
         ),
         "give_up": Action(
             _("取消本次预约"),
@@ -222,7 +223,7 @@ def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekl
             offered=is_waiting,
             icon="x",
             group=on_behalf_group,
-            note=_("取消后将让给下一位申请人，不能恢复。"),
+            note=_("取消后不能恢复，该预约将让给下一位申请人。"),
         ),
         "give_up_all": Action(
             _("取消全部预约"),
@@ -266,7 +267,7 @@ def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str
             offered=is_out and loan.item.kind != ItemKind.ROOM,
             success="",
             icon="history",
-            note=_("按借用规则顺延到期日。超出规则的续借会在本记录中注明。"),
+            note=_("到期日将按借用规则顺延。如破例续借，会在借用记录中注明。"),
         ),
         "renew_anyway": Action(
             _("续借"), lambda _form: renew_and_flash_due_date(override=True), offered=False, success=""
@@ -283,7 +284,7 @@ def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str
             lambda _form: lending.mark_loan_lost(**action_kwargs),
             offered=is_out,
             icon="circle-help",
-            note=_("仅用于统计，不要求赔偿。再次扫码时自动恢复。"),
+            note=_("登记遗失仅用于统计，不要求赔偿。找回后扫码即可恢复。"),
         ),
     }
 

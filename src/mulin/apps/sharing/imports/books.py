@@ -224,7 +224,7 @@ class BooksImport:
         # copy would have to be marked as lost, and without a barcode nobody can tell which.
         unmatched_in_state = self._unmatched_by_state[new_copy.state]
         if count > unmatched_in_state[stock_key]:
-            raise Wrong("barcode", _("该书已登记，无法确定是哪一册，请填写条码。"))
+            raise Wrong("barcode", _("该书已登记过，无法确定本行对应哪一册，请填写条码。"))
 
         unmatched_in_state[stock_key] -= count
         self._match_catalogued_copies(stock_key, count)
@@ -277,7 +277,7 @@ class BooksImport:
 def _require_one_state_for_all_copies(row: ImportRow, count: int) -> None:
     """Refuse a row of several copies whose remark is about only some of them, such as 丢失1本 ("1 lost")."""
     if count > 1 and _PARTIAL_COUNT.search(row.text(ENDED_WORDS)):
-        message = _("“%(text)s”仅涉及部分册数，请将这几册另列一行。")
+        message = _("“%(text)s”只涉及其中几册，请将这几册单独列为一行。")
         raise Wrong("count", message % {"text": row.text(ENDED_WORDS)[:20]})
 
 

@@ -148,7 +148,7 @@ def identify_reader(text: str, viewer: Viewer) -> Person:
 
     if len(matches) != 1:
         raise Refusal(
-            _("未找到居民“%(text)s”。请输入全名和门牌，如 王桂芳 3-201；尚未建档的，请先由社工登记。") % placeholders
+            _("未找到居民“%(text)s”。请输入全名和门牌，如 王桂芳 3-201。如尚未建档，请先联系社工登记。") % placeholders
         )
 
     return matches[0]

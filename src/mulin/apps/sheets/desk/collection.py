@@ -166,7 +166,7 @@ def show_form_collection(request: Request, uuid: UUID) -> HttpResponse:
     if waiting_names:
         join_note += _("以下社区尚未报送，未计入汇总表：%(names)s。") % {"names": _("、").join(waiting_names)}
     if names_people:
-        join_note += _("已上传填好表格的社区以其表格为准，其余社区的内容取自当前居民档案。")
+        join_note += _("已上传表格的社区按上传内容汇总，其余社区按当前居民档案汇总。")
 
     actions = {
         "join": Action(

@@ -130,7 +130,7 @@ class SheetCorrections:
             lambda form: self._store(replace(self.setup, slots=form.assignments)),
             partial(ColumnsForm, opened=self.opened),
             button=_("保存"),
-            note=_("下载后，所有社区再填此表时都将沿用该设置；统一填写的内容仅用于本社区。"),
+            note=_("下载填好的表后，该设置将对所有社区生效。“统一填写”的内容仅用于本社区。"),
             fields="sheets/columns_fields.html",
             icon="layout-list",
             edits=True,
@@ -203,10 +203,7 @@ class SheetCorrections:
             _("按档案更新名单"),
             self.start_update,
             offered=not self.setup.update_rows,
-            note=_(
-                "移除不再符合条件的人员，加入新符合的人员，并更新年龄和标题中的月份；其余已填内容不变。"
-                "下载前可预览变化。"
-            ),
+            note=_("将移除不再符合条件的人员，补入新增人员，并更新年龄和标题中的月份。其他内容不变，下载前可预览。"),
             success="",
             icon="rotate-ccw",
         )

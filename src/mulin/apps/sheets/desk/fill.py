@@ -239,9 +239,9 @@ class FillPage:
 
     def _build_submit_action(self) -> Action:
         if self.setup.is_submission:  # the community uploaded a file that it had completed itself
-            note = _("表格内容加密保存，街道汇总后按保存期限删除。本次报送将记入每位居民的查阅记录。")
+            note = _("表格将加密保存，供街道汇总，到期后删除。本次报送会记入表中每位居民的查阅记录。")
         else:
-            note = _("名单和数据以当前为准，并记入每位居民的查阅记录。如需留底，请先下载。")
+            note = _("将报送当前的名单和数据，并记入表中每位居民的查阅记录。如需留底，请先下载。")
         return Action(
             _("报送街道"),
             self.submit_to_office,

@@ -118,7 +118,7 @@ def _build_bulk_delete_action(viewer: Viewer, ticked: list[RememberedForm]) -> A
     return Action(
         _("删除"),
         delete_ticked_forms,
-        note=_("将为所有社区删除这些表格的填写设置，下次上传时须重新核对。"),
+        note=_("删除后，所有社区都无法再使用这些表格的填写设置，下次上传时须重新核对。"),
         success=_("已删除。"),
     )
 
@@ -199,7 +199,7 @@ def refill_remembered_form(request: Request, uuid: UUID) -> HttpResponse:
 
     person = get_person_or_404(viewer, parse_uuid(person_param), FILL_PERMISSION) if person_param else None
     with refusal_as_message(request, messages.WARNING):
-        require(remembered.blank, _("该表格上次含有名单，文件未保存。请重新上传，原填写设置仍可沿用。"))
+        require(remembered.blank, _("上次上传的文件含有名单，系统未保存。请重新上传，原来的填写设置仍可使用。"))
         secret = encryption.get_browser_secret(request)
         fill = start_form_fill(
             upload=Upload(remembered.file_name, bytes(remembered.blank), secret, is_stored_blank=True),

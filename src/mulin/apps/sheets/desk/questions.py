@@ -80,5 +80,5 @@ def _list_guessed_fields(opened: OpenForm) -> Iterator[Question]:
         source_label = labels.get(opened.setup.get(slot).source, "")
         guesses.append(f"{slot.label} → {source_label}")
 
-    text = _("以下栏目无法确定归属，暂按居民本人填写：%(fields)s。") % {"fields": _("；").join(guesses)}
+    text = _("无法判断以下栏目应填谁的信息，暂填居民本人的信息：%(fields)s。") % {"fields": _("；").join(guesses)}
     yield Question(text, action="columns")

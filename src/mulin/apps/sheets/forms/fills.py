@@ -287,7 +287,7 @@ class ResidentSelectionForm(forms.Form):
         marks = values.get("marks", ())
         is_any_of = values.get("any_mark") and len(marks) > 1
         if is_any_of and not all(key.startswith("mark.") for key in marks):
-            self.add_error("any_mark", _("党员、流动人口不是标签，不能与标签按“任一”方式组合，请分别填表。"))
+            self.add_error("any_mark", _("“符合任一标签即可”不适用于党员和流动人口。请取消勾选，或分开填表。"))
 
     def _build_query(self) -> str:
         values = self.cleaned_data

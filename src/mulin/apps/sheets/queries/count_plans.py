@@ -227,7 +227,7 @@ def _ask_about_title(formatter: CellFormatter, *, depends_on_title: bool) -> Non
     if is_title_understood:
         return
 
-    refusal = _("无法从标题判断统计对象。请在“范围和日期”中选择后保存；如统计全部居民，不选条件直接保存即可。")
+    refusal = _("无法从标题判断统计对象，请在“范围和日期”中选择。如需统计全部居民，不选条件直接保存即可。")
     require(not depends_on_title, refusal)
     has_worker_reviewed_setup = opened.setup.checked
     if not has_worker_reviewed_setup:

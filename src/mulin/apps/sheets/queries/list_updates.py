@@ -69,7 +69,7 @@ def plan_list_update(formatter: CellFormatter, *, log: bool) -> None:
     _add_rows(formatter, update, layout, placements)
 
     if len(update.removed) > max(FEWEST_TO_QUESTION, len(plan.matches) / 2):
-        question = _("表中 %(all)s 行将删除 %(n)s 行。请核对筛选条件，以及档案中是否已登记相关信息。")
+        question = _("表中共 %(all)s 行，将删除其中 %(n)s 行。请检查筛选条件是否正确、居民档案是否登记齐全。")
         plan.questions.append(question % {"all": len(plan.matches), "n": len(update.removed)})
 
 

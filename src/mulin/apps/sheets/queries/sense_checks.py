@@ -287,7 +287,8 @@ def _check_owners(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
             planned_row.cells[slot.key] = None
         if planned_rows:
             question = _(
-                "%(column)s：该列紧邻户主姓名，但对应的不是户主，未填写（%(names)s）。请在“调整各列”中改为户主的信息。"
+                "%(column)s：该列紧邻户主姓名，填入其他成员的信息容易混淆，已留空（%(names)s）。"
+                "请在“调整各列”中改为户主的信息。"
             )
             yield question % {"column": slot.label, "names": _name_rows(planned_rows)}
 

@@ -70,7 +70,7 @@ def _require_accepting_answers(survey: Survey, door: str, now: datetime) -> None
         raise Refusal(_("问卷尚未开始，%(day)s起可以作答。") % {"day": format_short_date(survey.opens_on)})
 
     if today > survey.closes_on and door != SurveyAnswer.Door.PAPER:
-        staff_message = _("调查已于%(day)s截止。补录截止前填写的纸质问卷，来源请选“纸质表”。") % {
+        staff_message = _("调查已于%(day)s截止。如需补录截止前填写的纸质问卷，来源请选“纸质表”。") % {
             "day": format_short_date(survey.closes_on)
         }
         if door in STAFF_CHANNELS:

@@ -73,7 +73,7 @@ def move_question_up(*, number: str, question: str, by: Viewer) -> Survey:
         index = keys.index(question)
         previous_question, moved_question = questions[index - 1 : index + 1]
         if moved_question.when == previous_question.key:  # `when`: the question whose answer decides if it is asked
-            raise Refusal(_("本题的显示取决于上一题的答案，不能移到其前面。"))
+            raise Refusal(_("本题是否显示取决于上一题的答案，不能上移。"))
 
         questions[index - 1 : index + 1] = [moved_question, previous_question]
         save_survey_questions(survey, questions)

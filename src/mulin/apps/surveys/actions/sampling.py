@@ -181,7 +181,7 @@ def record_visit_outcome(*, pk: int, outcome: str, by: Viewer, now: datetime) ->
         ):
             raise Http404
         if Invitation.Outcome.ANSWERED in {invitation.outcome, outcome}:
-            raise Refusal(_("是否已回收以收到的答卷为准，无需另行登记。"))
+            raise Refusal(_("收到答卷后会自动记为已回收，不能手动登记或更改。"))
 
         invitation.outcome = outcome
         invitation.visited_at = now

@@ -36,13 +36,15 @@ class SamplingMethodForm(forms.Form):
     seed = forms.CharField(
         label=gettext_lazy("抽样口令"),
         max_length=120,
-        help_text=gettext_lazy("任意一句话，公布后与当日校验码共同决定抽样结果"),
+        help_text=gettext_lazy("任意填写一句话。公布后，系统用这句话和当日校验码随机抽样"),
     )
     total = WholeNumberField(
         label=gettext_lazy("样本量（户）"),
         min_value=1,
         max_value=sampling.MAX_SAMPLE_SIZE,
-        help_text=gettext_lazy("回收 100 份误差约 ±10 个百分点，400 份约 ±5 个百分点。请预留未作答的余量"),
+        help_text=gettext_lazy(
+            "回收 100 份时误差约 ±10 个百分点，400 份时约 ±5 个百分点。部分住户可能不作答，建议适当多抽"
+        ),
     )
     fixed = forms.BooleanField(label=gettext_lazy("各处等量抽取（不勾选则按户数分配）"), required=False)
 

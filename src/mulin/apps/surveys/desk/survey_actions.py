@@ -143,7 +143,7 @@ def build_survey_actions(request: Request, survey: Survey) -> dict[str, Action]:
             _("结束回收"),
             lambda _form: lifecycle.close_survey(number=number, by=by, now=now),
             offered=survey.state == Survey.State.OPEN,
-            note=_("结束后不能再作答。十分钟内可撤销；之后问卷码作废，答卷与住户不再关联。"),
+            note=_("结束后居民不能再作答，十分钟内可撤销。超过十分钟，问卷码作废，答卷不再关联样本户。"),
             paper=_("各社区的纸质问卷"),
             success=_("已结束回收。"),
             button=_("放弃结果并结束回收") if too_few else _("确认结束回收"),

@@ -81,8 +81,8 @@ def _build_survey_list_actions(viewer: Viewer) -> dict[str, Action]:
             _("发起一年一问"),
             prepare_yearly_survey,
             note=_(
-                "使用关于认同、参与、尊重、幸福的固定题目，在全辖区抽样调查。"
-                "结果于调查结束次月自动发布到“我们离得有多近”。"
+                "在全辖区抽样调查居民的认同、参与、尊重和幸福感，题目固定。"
+                "结果将在调查结束的次月自动发布到“我们离得有多近”。"
             ),
         )
     if viewer.can_somewhere(RUN_SURVEY_PERMISSION):

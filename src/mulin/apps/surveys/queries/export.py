@@ -86,7 +86,7 @@ def format_results_codebook(survey: Survey) -> str:
         _("- chose：选择该项的份数"),
         _("- permille：加权后的千分比，统计单位为%(unit)s") % {"unit": unit},
         _("- low、high：置信区间的下限和上限（千分比），置信度为百分之九十五"),
-        _("- 空单元格：不足 %(k)s 份，或可据此推算出其他不足 %(k)s 份的单元格；与网页上隐藏的单元格一致")
+        _("- 空单元格：不足 %(k)s 份的不显示，能推算出不足 %(k)s 份数据的也不显示（与网页一致）")
         % {"k": MIN_CELL_SIZE},
         "",
     ]

@@ -324,10 +324,7 @@ def _describe_sample(results: dict[str, Any]) -> list[str]:
         )
 
     sentences.append(
-        _(
-            "误差范围是指：按同样方法抽样一百次，真实数值约有九十五次落在该范围内。"
-            "未作答住户的看法可能不同，不包含在误差内。"
-        )
+        _("误差范围是指：按同样方法抽样一百次，约九十五次算出的范围包含真实值。未作答住户可能另有看法，未计入误差。")
     )
     return sentences
 

@@ -19,9 +19,9 @@ def describe_budget_rule(question: Question) -> str:
     placeholders = {"money": amounts.format_amount(question.money, question.unit)}
     if question.rule == SHARES:
         rule_text = _(
-            "总额 %(money)s，按“等额分配”确定：总额平分给每份答卷，"
-            "每个项目由选择它的人用各自的份额分担；份额足够的项目中，支持人数多、分担均匀的优先。"
-            "如有剩余，提高每份的份额后重新计算。条件相同的，按列出顺序确定。"
+            "总额 %(money)s，按“等额分配”：每份答卷分得相同额度，各项目由选它的人分摊。"
+            "在额度够用的项目中，先安排支持人数多、分摊均匀的。如有剩余，就提高每份的额度重算。"
+            "条件相同时，按选项顺序确定。"
         )
     else:
         rule_text = _("总额 %(money)s，按票数从多到少确定，余额不足的项目跳过；票数相同且无法全部安排的，开会决定。")

@@ -35,8 +35,8 @@ def require_still_resident(person: Person, other: Person | None = None) -> None:
     if person.left_on is not None:
         raise Refusal(
             _(
-                "%(name)s已不在此居住，储蓄卡不能继续使用。在社区窗口注销时，剩余时长转给亲属；"
-                "没有亲属的，转入公益时间池。"
+                "%(name)s已不在此居住，储蓄卡不能继续使用，请到社区窗口注销。剩余时长可转给亲属，"
+                "没有亲属则转入公益时间池。"
             )
             % {"name": person.name}
         )

@@ -133,7 +133,7 @@ def _validate_help_plan(plan: HelpPlan, now: datetime) -> None:
     require(plan.ends - plan.starts <= MAX_HELP_DURATION, _("单次预约最长 12 小时，请分次预约。"))
     require(plan.starts >= now, _("开始时间已过。已完成的服务请使用“补记时长”。"))
     is_uninsured_risk = plan.risky and not collapse_whitespace(plan.insurance)
-    require(not is_uninsured_risk, _("可能发生人身危险的服务，须先为志愿者购买意外险。请填写保险公司和保单号。"))
+    require(not is_uninsured_risk, _("该服务可能有人身危险，请先为志愿者购买意外险，并填写保险公司和保单号。"))
     if plan.from_card and plan.recipient:
         require_redemption_age(plan.recipient, plan.starts)
 

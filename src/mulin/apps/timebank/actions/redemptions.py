@@ -35,7 +35,7 @@ def require_redemptions_covered(holder: Holder) -> None:
         return
 
     card = Account.objects.get(pk=holder.account)
-    message = _("卡内须保留 %(time)s，用于已兑换但未完成的服务。如不再需要，请先取消该服务。") % {
+    message = _("卡内须保留 %(time)s，用于已兑换但未完成的服务。如需使用这部分时长，请先取消该服务。") % {
         "time": format_minutes(reserved_minutes)
     }
     available_minutes = card.posted - card.held_out  # the balance, less what the ledger holds for pending transfers

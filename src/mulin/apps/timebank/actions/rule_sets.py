@@ -75,7 +75,7 @@ def adopt_time_bank_rule_pack(
     if ends_on is not None and ends_on < starts_on:
         raise Refusal(_("结束日期不能早于开始日期。"))
 
-    require(not own or decided.strip(), _("修改数值后须填写依据的会议或文件。"))
+    require(not own or decided.strip(), _("您修改了规则中的数值，请填写所依据的会议或文件。"))
     rule_pack = load_city_rule_packs()[pack]
     format_day = format_english_date if is_english_active() else format_chinese_date
     if own:

@@ -90,7 +90,7 @@ def repay_time_bank_debt(*, holder: Holder, by: Viewer, now: datetime) -> int:
         card = Account.objects.get(pk=holder.account)
         available_minutes = card.posted - card.held_out  # the balance, less what is on hold
         minutes = min(card.owed, available_minutes)
-        require(minutes > 0, _("没有所欠时长，或卡内没有可用余额。"))
+        require(minutes > 0, _("无法抵扣：该卡不欠时长，或没有可用余额。"))
 
         repayment = Command(
             key=str(uuid.uuid4()),

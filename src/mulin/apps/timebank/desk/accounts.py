@@ -257,7 +257,7 @@ def _build_card_actions(request: Request, holder: Holder, account: Account) -> d
             offered=has_debt_and_balance,
             icon="undo-2",
             group=group,
-            note=_("从卡内余额中扣还更正时垫付的时长。"),
+            note=_("更正记录时垫付的时长，将从卡内余额中扣除。"),
         ),
         "undo": Action(
             _("冲正"),

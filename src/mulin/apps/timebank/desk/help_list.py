@@ -97,7 +97,7 @@ def _build_bulk_approval_action(request: Request, ticked: list[Help]) -> Action:
                 ngettext("%(n)s 条须由其他同事复核。", "%(n)s 条须由其他同事复核。", held_count) % {"n": held_count},
             )
 
-    note = _("时长将记入志愿者的储蓄卡。您参与过的记录将跳过，异常记录转为待复核。")
+    note = _("时长将记入志愿者的储蓄卡。系统会跳过您参与过的记录，并将异常记录转为待复核。")
     return Action(_("批量审核通过"), approve_selected_help, note=note, success="")
 
 

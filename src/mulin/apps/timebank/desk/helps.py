@@ -183,7 +183,7 @@ def _build_help_workflow_actions(request: Request, help_session: Help, now: date
     may_approve = may_vouch and state == State.CONFIRMED
     may_review = may_vouch and state == State.HELD
     slip_form_class = LateHelpSlipForm if _is_past_recording_deadline(help_session, now) else HelpSlipForm
-    credit_note = _("时长将记入志愿者的储蓄卡，入账后只能更正。")
+    credit_note = _("时长将记入志愿者的储蓄卡。入账后如发现有误，须办理更正。")
 
     def record_help_times(form: HelpSlipForm) -> None:
         began, ended = form.get_start_and_end()
@@ -214,7 +214,7 @@ def _build_help_workflow_actions(request: Request, help_session: Help, now: date
             offered=is_undisputed and state == State.PLANNED,
             success="",
             icon="clock",
-            note=_("有签名的直接转为待审核；无签名的须由其他同事向服务对象确认。"),
+            note=_("服务单有签名时，登记后直接进入审核。没有签名时，须先由其他同事向服务对象确认。"),
         ),
         "confirm": Action(
             _("确认服务属实"),

@@ -120,7 +120,7 @@ def list_settlements(request: Request) -> HttpResponse:
         _("生成结算单"),
         draw_up_settlement,
         offered=bool(debts) and not Clearing.objects.filter(agreed_at=None).exists(),
-        note=_("按当前往来生成，暂不记账。各社区签字后，由其他同事结清。"),
+        note=_("按各社区目前互欠的时长生成结算单。各社区签字、其他同事结清后才会记账。"),
         icon="plus",
     )
     listing = Listing(
@@ -209,7 +209,7 @@ def _build_settlement_actions(
             partial(SignatureForm, lines=own_signatures, objecting=True),
             offered=is_open and not is_drafter,
             icon="triangle-alert",
-            note=_("街道和有关社区均可见。本社区签字前不能结清。"),
+            note=_("街道和有关社区都能看到异议内容。本社区签字前，结算单不能结清。"),
         )
 
     if settlements.may_manage_whole_time_bank(viewer):

@@ -44,7 +44,7 @@ def list_unreported_hours(request: Request) -> HttpResponse:
     )
     listing = Listing(
         title=gettext_lazy("时长上报"),
-        subtitle=_("截至昨天未录入全国志愿服务信息系统的记录，不会自动上传"),
+        subtitle=_("以下是截至昨天尚未上报的记录，需手动录入全国志愿服务信息系统"),
         rows=unreported_sessions,
         columns=[
             Column(

@@ -43,7 +43,7 @@ REFUSAL_MESSAGES: dict[str, str | Promise] = {
     "not_allowed": gettext_lazy("现行规则不允许此操作。"),
     "over_cap": gettext_lazy("单次最多 %(cap)s。"),
     "not_approved": gettext_lazy("您参与过该服务的安排、提供、登记或确认，请交由其他同事审核。"),
-    "plan_after_start": gettext_lazy("该服务在开始后才安排，不属于事先约定，不能计入时长。"),
+    "plan_after_start": gettext_lazy("该服务没有事先约定，不能计入时长。"),
     "ends_before_start": gettext_lazy("结束时间不能早于开始时间。"),
     "not_over": gettext_lazy("服务尚未结束，请在结束后登记。"),
     "too_late": gettext_lazy("已超过 %(days)s 天的登记期限，不能再登记。"),

@@ -82,7 +82,7 @@ def list_skills(request: Request) -> HttpResponse:
             skills.publish_skill(
                 person=_get_person_acted_for(form, viewer), by=viewer, now=timezone.now(), **skill_fields
             )
-            messages.success(request, _("已发布。有邻居需要时，社区会联系约时间。"))
+            messages.success(request, _("已发布。有邻居需要帮忙时，社区会联系安排。"))
             return redirect("timebank:skills")
 
     visible_skills = gate.filter_visible(Skill.objects.select_related("person"), viewer, "list").order_by("-pk")

@@ -92,7 +92,7 @@ def _require_access_through_channel(by: Viewer, voice: Voice, matter: Matter, ch
     # Voices with the same name and phone number count as one speaker, and anybody can enter those online and get a
     # receipt. If a registered resident also has a voice in the matter, such a receipt must not evaluate in their name.
     if channel == Evaluation.How.SLIP and claims_registered_speaker_identity(voice, matter):
-        raise Refusal(_("该反映人还通过邻里卡或窗口反映过此事，请用邻里卡登录或凭当时的回执评价。"))
+        raise Refusal(_("这件事还通过邻里卡或窗口反映过。请用邻里卡登录后评价，或使用当时的回执。"))
 
 
 def _is_viewer_the_speaker(by: Viewer, voice: Voice, channel: str) -> bool:
@@ -111,7 +111,7 @@ def _refuse_recorder_of_voice(by: Viewer, voice: Voice, channel: str) -> None:
     is_recorder = bool(by.ref) and by.ref == voice.recorded_by
     is_speaker = _is_viewer_the_speaker(by, voice, channel)
     if is_recorder and not is_speaker:
-        raise Refusal(_("登记人不能登记回访，请由其他同事回访。"))
+        raise Refusal(_("该诉求由您登记，请交由其他同事回访。"))
 
 
 def _check_late_evaluation_allowed(
@@ -148,7 +148,9 @@ def _clean_paper_form_day(filled_on: date | None, last_day: date, now: datetime)
     params = {"day": language.format_short_date(last_day), "n": PAPER_DAYS}
     in_time = filled_on <= last_day and days_since_deadline <= PAPER_DAYS
     require(
-        in_time, _("评价已于%(day)s截止，此前填写的表格可在 %(n)s 天内补录。如未解决，请登记“问题又出现了”。") % params
+        in_time,
+        _("评价已于%(day)s截止。截止前填写的表格，只能在截止后 %(n)s 天内补录。如问题仍未解决，请登记“问题又出现了”。")
+        % params,
     )
     return filled_on
 

@@ -403,7 +403,7 @@ def confirm_transcribed_voice_text(*, number: str, by: Viewer, now: datetime) ->
         require_active_voice(voice)
         is_recorder = by.ref and by.ref == voice.recorded_by
         if is_recorder and not gate.has_permission(by, "own", voice):
-            raise Refusal(_("登记人不能代本人确认，请由其他同事办理。"))
+            raise Refusal(_("该诉求由您登记，您不能代反映人确认，请交由其他同事办理。"))
 
         if voice.confirmed_at is None:
             voice.confirmed_at = now

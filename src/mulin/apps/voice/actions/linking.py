@@ -257,7 +257,7 @@ def unlink_voice_from_matter(*, voice: str, matter: str, by: Viewer, now: dateti
         gate.require_permission(by, "matter.open", locked_voice)
         is_founding_voice_of_merged_matter = Matter.objects.filter(thread__number=voice).exists()
         if is_founding_voice_of_merged_matter:
-            raise Refusal(_("该诉求是某个已合并事项的原始诉求，请通过“取消合并”整体分出。"))
+            raise Refusal(_("该诉求随原事项合并进来，不能单独移出。如需分开办理，请使用“取消合并”。"))
 
         locked.apply_entry("unlinked", build_voice_unlink_payload(locked, locked_voice, reason.strip()))
         if locked.state.phase in JUDGING:

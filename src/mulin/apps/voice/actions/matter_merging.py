@@ -77,7 +77,7 @@ def _forbid_merge_losing_commitment(source: MatterTransaction, target: MatterTra
     into = target.matter.thread.number
     if _has_open_commitment_from_meeting(source):
         raise Refusal(
-            _("该事项有会议决定且未办结的承诺，不能合并到其他事项。可将 %(into)s 合并到本事项。") % {"into": into}
+            _("本事项还有会议决定的承诺未办结，不能合并到其他事项。可改为将 %(into)s 合并到本事项。") % {"into": into}
         )
 
     # After the merge, only the target's deadline counts. If that is no later, nothing is lost.

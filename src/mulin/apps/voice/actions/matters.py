@@ -152,7 +152,7 @@ def assign_matter_to_unit(
         if locked.is_replay:
             return locked.matter
         if locked.state.phase in HANDOVER_PHASES:
-            raise Refusal(_("该事项已有单位签收。如需更换单位，请使用“转派”，由对方签收。"))
+            raise Refusal(_("该事项已有单位签收。如需更换承办单位，请使用“转派”。"))
         _apply_unit_assignment(locked, unit, message, why)
         locked.store_result(number)
         return locked.save_and_notify()

@@ -62,7 +62,7 @@ def add_response_class_version(
     if not version.promise_days:
         raise Refusal(_("最长承诺天数不能小于 1。"))
     if not version.tell_community <= version.tell_office <= version.tell_leaders:
-        raise Refusal(_("逾期上报时间须按社区、街道、领导班子逐级递增。"))
+        raise Refusal(_("上报街道的时间不能早于上报社区，上报领导班子的时间不能早于上报街道。"))
     if not version.name.strip() or not source.strip():
         raise Refusal(_("请填写名称和依据（相关规定或决定）。"))
     if starts_on < to_local_date(now):

@@ -76,7 +76,7 @@ def _delete_evaluation(evaluation: Evaluation, voice: Voice, writer: RegisterWri
     Only its recorder or the sub-district office may do so, so that nobody else can remove a negative one.
     """
     if writer.by.ref != evaluation.by and not writer.by.can("matter.steer", voice.place_path):
-        raise Refusal(_("该评价不是您登记的，请由登记人或街道修改。"))
+        raise Refusal(_("该评价不是您登记的，请联系登记评价的同事或街道办修改。"))
     delete_evaluation(evaluation, voice, writer)
 
 
@@ -182,7 +182,7 @@ def remove_misattributed_evaluation(*, number: str, by: Viewer, now: datetime) -
 
         evaluation = _find_removable_evaluation(locked, voice, STAFF_RECORDED_METHODS)
         if evaluation is None:
-            raise Refusal(_("没有可删除的评价。已结案的事项，可由本人反映“问题又出现了”。"))
+            raise Refusal(_("没有可删除的评价。如果事项已结案但问题仍在，可请反映人提交“问题又出现了”。"))
         _delete_evaluation(evaluation, voice, writer)
         speakers.refresh_matter_evaluators([voice], writer, unjudged=[number])
     return voice

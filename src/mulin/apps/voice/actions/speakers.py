@@ -68,7 +68,7 @@ def forbid_withdrawal_by_interested_staff(by: Viewer, voice: Voice, locked: Matt
     if locked is None or locked.state.phase not in JUDGING or gate.has_permission(by, "own", voice):
         return
     if is_viewer_in_responsible_unit(by, locked.matter, locked.state) or by.ref == voice.recorded_by:
-        raise Refusal(_("该事项正在回访，承办单位和登记人不能代本人撤回，请由其他同事办理。"))
+        raise Refusal(_("该事项正在回访。您参与过办理或登记了该诉求，不能代反映人撤回，请交由其他同事操作。"))
 
 
 def _is_signed_in_speaker(by: Viewer, voice: Voice) -> bool:

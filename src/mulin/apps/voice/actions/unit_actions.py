@@ -92,7 +92,7 @@ def decline_matter(
     with _lock_matter_for_unit(number, by, now, relayed=relayed) as locked:
         office = get_unit_of_last_resort(locked.matter.place_path)
         if locked.matter.holder_id == office.pk and is_community_alone():
-            raise Refusal(_("社区不能退单。无法办理的，请使用“转外部门”。"))
+            raise Refusal(_("社区不能退单。如无法办理，请使用“转外部门”。"))
         if locked.matter.holder_id == office.pk:
             raise Refusal(_("街道办为兜底单位，不能退单。"))
 

@@ -62,7 +62,11 @@ def replace_mistyped_voice(*, number: str, record: Callable[[], Receipt], by: Vi
             return receipt
 
         if mistyped.state != Voice.State.WAITING or mistyped.slip_printed_at or mistyped.confirmed_at:
-            raise Refusal(_("该诉求已打印回执或已在办理，不能重新录入。请点击编号，在“更多操作”中代反映人补充。"))
+            raise Refusal(
+                _(
+                    "该诉求已打印回执或已在办理，不能重新录入。如需补充，请点击编号打开诉求，在“更多操作”中代反映人办理。"
+                )
+            )
         close_waiting_voice(writer, mistyped, Voice.State.WITHDRAWN, "withdrawn", {"anew": new_number})
         writer.update_thread(mistyped.thread, continues_in=new_number)
     return receipt

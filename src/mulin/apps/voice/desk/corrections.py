@@ -154,7 +154,10 @@ def _build_urgency_part(matter: Matter, arguments: dict[str, Any]) -> Part:
         label=_("紧急程度"),
         form=partial(forms.UrgencyCorrectionForm, classes=list_response_class_choices(to_local_date(arguments["now"]))),
         run=correct_urgency,
-        note=_("调高的从现在起计时，调低的从登记时起计时；已有的逾期记录保留。将通知承办单位和反映人。"),
+        note=_(
+            "调高紧急程度后，时限从现在开始计算；调低后，从登记时开始计算。已有的逾期记录保留。"
+            "系统将通知承办单位和反映人。"
+        ),
         values={"klass": matter.klass},
         offered=matter.phase in LIVE,
         edits=True,
@@ -190,8 +193,8 @@ def _build_report_part(step: Step, photos: Mapping[str, Attachment], arguments: 
         ),
         run=correct_report,
         note=_(
-            "反映人评价前可以更正。原内容不再公开，社区仍可查看；已通知的人将收到更正通知。"
-            "已发到群里或已回复热线的，请另行更正。"
+            "反映人评价前可以更正。更正后原内容仅社区可见，收到过通知的人会收到更正通知。"
+            "如已发到群里或回复热线，请另行更正。"
         ),
         values={name: payload[name] for name in ("text", "ground") if name in payload},
         offered=not step.undone,

@@ -144,7 +144,7 @@ class MatterActions:
         is_watched = bool(getattr(self.matter, "watched", False))  # annotated by `find_matter_by_number`
         follow_up = partial(Action, group=_("跟进"))
         supervise = self._run_with_all_fields(reminders.supervise_matter)
-        note = _("督办要求将公开，到检查日期时列入待办。")
+        note = _("督办要求将公开。到检查日期，该事项会列入待办。")
         return {
             "urge": follow_up(
                 _("催办"),
@@ -198,7 +198,7 @@ class MatterActions:
                 self._run_with_all_fields(matters.assign_matter_to_unit),
                 partial(matter_forms.build_unit_assignment_form, matter),
                 offered=matter.phase in {Phase.OPEN, Phase.ASKED} or may_reassign,
-                note=_("派单后单位可在本单位事项中查看，签收后通知反映人。办理时限不变。"),
+                note=_("派单后，承办单位可在“本单位事项”中查看。单位签收后，系统会通知反映人。办理时限不变。"),
                 icon="send",
             ),
             "refer": follow_up(
@@ -263,7 +263,7 @@ class MatterActions:
                 _("签收"),
                 self._run_with_named_fields(unit_actions.accept_matter, relayed=True),
                 offered=matter.phase == Phase.ASKED,
-                note=_("签收后将公开承办单位并通知反映人，办理时限不变。10 分钟内可撤回。"),
+                note=_("签收后，承办单位名称将公开，反映人会收到通知，办理时限不变。10 分钟内可撤回签收。"),
                 icon="check",
             ),
             # Never in the menu: the page shows its own button while the acceptance can be undone.
@@ -281,7 +281,7 @@ class MatterActions:
                 self._run_with_named_fields(unit_actions.request_call_to_reporting_resident, "text", "key"),
                 build_single_textarea_form(_("需了解的问题（不公开）"), _("窗口社工可见。")),
                 offered=matter.phase in LIVE,
-                note=_("反映人身份对单位保密，社区联系后会反馈结果。"),
+                note=_("承办单位看不到反映人的身份。社区会代为联系，并反馈结果。"),
                 icon="phone",
                 group=self.unit_group if self.for_unit else _("跟进"),
             ),
@@ -353,7 +353,7 @@ class MatterActions:
                 ),
                 partial(matter_forms.build_next_milestone_form, matter),
                 offered=may_plan,
-                note=_("适用于短期内无法办结的事项，请填写下一步安排和日期。内容将公开，事项仍为在办。"),
+                note=_("短期内无法办结时，请填写下一步安排和日期。填写的内容将公开，事项仍需继续办理。"),
                 icon="clipboard-list",
             ),
             "handover": unit_action(
@@ -373,7 +373,7 @@ class MatterActions:
                 ),
                 build_single_textarea_form(_("退单理由（公开）")),
                 offered=matter.phase in {Phase.ASKED, Phase.ACCEPTED},
-                note=_("退单后当天重新派单，办理时限不变。"),
+                note=_("退单后，事项将退回等待重新派单，办理时限不变。"),
                 icon="undo-2",
             ),
             "explain": unit_action(
@@ -381,7 +381,7 @@ class MatterActions:
                 self._run_with_named_fields(unit_actions.explain_why_matter_unsolvable, "text", "ground"),
                 matter_handling.ExplainForm,
                 offered=matter.phase in ANSWERING,
-                note=_("原因和依据将公开，随后回访反映人；反映人不接受的，提级重办。"),
+                note=_("原因和依据将公开，社区随后回访反映人。如反映人不接受，事项将提级重办。"),
                 button=_("提交说明"),
                 icon="circle-x",
             ),

@@ -48,7 +48,7 @@ def _describe_allowed_due_dates(matter: Matter) -> str:
 
     days = response_classes.get_max_commitment_days(matter)
     if matter.phase in {Phase.PROMISED, Phase.PLANNED}:
-        return _("距首次承诺之日超过 %(days)s 天，或推迟已有承诺的，须经社区同意。") % {"days": days}
+        return _("以下情况须经社区同意：推迟已承诺的日期，或新日期距首次作出承诺超过 %(days)s 天。") % {"days": days}
     last_day = format_short_date(timezone.localdate() + timedelta(days=days))
     return _("晚于%(day)s的日期须经社区同意，同意前期限仍为%(day)s。") % {"day": last_day}
 

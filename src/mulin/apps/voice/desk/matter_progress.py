@@ -162,7 +162,11 @@ def _build_unit_next_step(matter: Matter, viewer: Viewer, offered: set[str], now
     is_own_unit = _is_viewers_own_unit(matter, viewer, offered)
     # By phase: the unit's next action, the text for the unit itself, and the text for those who wait for it.
     step, own_text, waiting_text = {
-        Phase.ASKED: ("accept", _("请签收。已办好的可直接办结，不属于本单位职责的请退单。"), _("等待%(unit)s签收。")),
+        Phase.ASKED: (
+            "accept",
+            _("请签收。如已办好，可直接办结；如不属于本单位职责，请退单。"),
+            _("等待%(unit)s签收。"),
+        ),
         Phase.ACCEPTED: ("promise", _("请填写承诺内容和时限，已办好的可直接办结。"), _("等待%(unit)s承诺时限。")),
         Phase.PLANNED: ("promise", _("已列入计划，日期确定后请承诺时限。"), _("%(unit)s已列入计划，尚未承诺时限。")),
         Phase.PROMISED: ("deliver", _("完成后请填写办理结果并办结。"), _("%(unit)s正在办理。")),
@@ -223,7 +227,7 @@ def _build_assignment_step(matter: Matter, viewer: Viewer, offered: set[str]) ->
     was_reopened = matter.round > 1
     may_refer_outside = "refer" in offered  # only where a community runs the installation without a sub-district
     if may_refer_outside and was_reopened:
-        text = _("反映人评价未解决，请重新派单；社区无法办理的，请转外部门。")
+        text = _("反映人评价为未解决，请重新派单。如社区无法办理，请转外部门。")
         return NextStep(text, step="ask", is_viewers_turn=True)
 
     text = _describe_returned_matter() if matter.phase == Phase.RETURNED else _("尚未派单。")
@@ -269,7 +273,7 @@ def compute_matter_next_step(
         day = {"day": format_deadline(matter.window_ends)}
         if rings:
             return NextStep(_("请在 %(day)s 前回访反映人，确认是否解决。") % day, FOLLOW_UP, is_viewers_turn=True)
-        return NextStep(_("等待反映人在 %(day)s 前评价。承办单位、代录人和诉求登记人不能登记回访。") % day)
+        return NextStep(_("等待反映人在 %(day)s 前评价。回访须由未参与登记和办理的同事进行。") % day)
 
     pending_step = _find_next_step_for_request(matter, viewer, offered)
     if pending_step is None:

@@ -72,7 +72,7 @@ def act_on_behalf_of_speaker(request: Request, number: str) -> HttpResponse:
         _("代反映人办理"),
         run_chosen_action,
         SpeakerActionForm,
-        note=_("请按本人意愿办理，本人和代办人都会留有记录。回访须由其他同事登记。"),
+        note=_("请按反映人的意愿办理，系统会记录由您代办。回访须由其他同事登记。"),
         success="",
         button=_("代本人保存"),
         draft=f"hers-{number}",

@@ -130,7 +130,7 @@ def register_voice_as_petition(request: Request, number: str) -> HttpResponse:
         _("登记为信访事项"),
         save_petition,
         partial(RecusalForm, staff=queries.list_staff_with_permission(voice, "voice.read", timezone.localdate())),
-        note=_("信访事项不公开，不转交被反映单位，期限不能暂停。"),
+        note=_("信访事项不公开，也不会转给被反映的单位。办理期间不能暂停计时。"),
         success=_("已登记为信访事项，由街道办书面告知和答复。"),
     )
     return serve_action(
@@ -153,7 +153,7 @@ def _build_petition_actions(
         actions.recuse_petition_staff(**arguments, **form.cleaned_data)
         return reverse("voice:petitions")
 
-    letter_note = _("文书出具后不能修改。请打印盖章，送达后登记送达。")
+    letter_note = _("文书出具后不能修改。请打印、盖章并送交信访人，再登记送达。")
     petition_actions = {}
     for verb, form_class in STEPS.items():
         is_delivery = verb == rules.SERVED

@@ -66,10 +66,10 @@ def list_assignment_routes(request: Request) -> HttpResponse:
     by = request.viewer
 
     places = Place.objects.filter(kind__in=KINDS).filter(by.build_scope_filter(VERB, "path")).order_by("path")
-    note = _("按小区、社区、街道的顺序匹配；均未设置的，由街道办兜底。")
+    note = _("优先使用小区的分工，其次是社区、街道的分工。都未设置时，由街道办承办。")
     if is_community_alone():
         places = places.exclude(kind=Kind.STREET)
-        note = _("按小区、社区的顺序匹配；均未设置的，由居（村）委会兜底。")
+        note = _("优先使用小区的分工，其次是社区的分工。都未设置时，由居（村）委会承办。")
 
     units = list_responsible_units().order_by("place_path", "name")
     current_routes = Route.objects.exclude(ends_on__lt=today).select_related("place", "unit")

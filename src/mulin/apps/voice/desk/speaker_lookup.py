@@ -123,7 +123,9 @@ def _match_or_register_plain_name(
 def _require_resident_within_reach(person: Person, viewer: Viewer) -> None:
     """Refuse a speaker who is recorded in another community, or as dead."""
     if not gate.has_permission(viewer, "read", person):
-        raise Refusal(_("该居民的档案在其他社区。请先只登记电话，不填姓名；如已迁入，请在“新增居民”中申请转入。"))
+        raise Refusal(
+            _("该居民的档案在其他社区，本次请只填电话，不填姓名。如该居民已迁入，请在“新增居民”中申请转入档案。")
+        )
     if person.died:
         raise Refusal(_("%(name)s已登记为去世。如登记有误，请先在其档案中撤销。") % {"name": person.name})
 

@@ -94,7 +94,7 @@ def build_ticket_actions(viewer: Viewer, voice: Voice, now: datetime) -> dict[st
             lambda form: tickets.correct_hotline_ticket(**arguments, ticket=form.read_ticket()),
             partial(TicketForm, initial=build_ticket_initial(voice)),
             offered=voice.state not in Voice.GONE,
-            note=_("热线同意延期或退回重办的，请在此修改时限。修改将记入公开台账。"),
+            note=_("如热线同意延期或退回重办，请在此修改时限。修改将记入公开台账。"),
             button=_("保存"),
             icon="pencil-line",
             group=_("热线工单"),

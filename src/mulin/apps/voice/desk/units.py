@@ -172,7 +172,7 @@ def submit_unit_voice(request: Request) -> HttpResponse:
         facts="voice/unit_said.html",
         context=lambda: {"page": Paginator(voices.list_unit_voices(unit), ROWS).get_page(request.GET.get("page"))},
     )
-    note = _("与居民诉求一样编号、计时并答复。")
+    note = _("提交后会生成编号，与居民诉求一样限时答复。")
     action = Action(
         _("提交本单位诉求"), record_unit_voice, build_form, note=note, success="", button=_("提交"), draft="unit-say"
     )

@@ -304,7 +304,7 @@ class VoiceActions:
                 self._wrap_triage_action_with_redirect(self._link_to_matter),
                 self._build_link_form,
                 frequent=True,
-                note=_("办理时限以最早的诉求为准，办结后一并回访该反映人。"),
+                note=_("办理时限以最早的诉求为准。事项办结后，也会回访这位反映人。"),
                 icon="merge",
             ),
             "answer": with_saved_replies(self.request, answer),

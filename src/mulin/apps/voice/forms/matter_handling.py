@@ -249,7 +249,7 @@ class _CommitmentChoiceForm(forms.Form):
 class RescheduleForm(_CommitmentChoiceForm, TokenForm):
     """A form for a commitment's new due date and the reason."""
 
-    due = DayField(label=_("新日期"), planned=True, help_text=_("提前即时生效，延后须经社区同意。"))
+    due = DayField(label=_("新日期"), planned=True, help_text=_("日期提前可立即生效，推迟须经社区同意。"))
     text = forms.CharField(label=_("原因（公开）"), max_length=500)
 
 
@@ -340,7 +340,7 @@ class DeliverForm(TokenForm):
         elif has_own:
             field.required = True
         else:  # all are other units' commitments, and the viewer may report their own part without ticking any
-            field.help_text = _("以上为其他单位的承诺。仅办结本单位部分的，无需勾选。")
+            field.help_text = _("以上是其他单位的承诺。如果只办结本单位负责的部分，无需勾选。")
 
 
 class RecategoriseForm(forms.Form):

@@ -25,7 +25,7 @@ class RecusalForm(forms.Form):
         label=_("须回避的人员"),
         required=False,
         widget=forms.CheckboxSelectMultiple,
-        help_text=_("被反映人及有利害关系的人员。选定后他们无法查看该事项，且不能撤销。"),
+        help_text=_("请勾选被反映人和有利害关系的人员。保存后他们将无法查看该事项，回避不能撤销。"),
     )
 
     def __init__(self, *args: Any, staff: Mapping[str, str], **kwargs: Any) -> None:

@@ -22,7 +22,7 @@ class TicketForm(TokenForm):
 
     ticket = forms.CharField(label=_("工单号"), max_length=LONGEST_NUMBER)
     handed_at = MomentField(label=_("交办时间"), required=False)
-    due_on = DayField(label=_("热线时限"), required=False, help_text=_("早于本地时限的，以热线时限为准。"))
+    due_on = DayField(label=_("热线时限"), required=False, help_text=_("如早于本地办理时限，以热线时限为准。"))
     due_time = ClockField(label=_("截止时间"), required=False, help_text=_("不填则为当天结束时。"))
     confidential = forms.BooleanField(
         label=_("来电人要求保密"),

@@ -288,13 +288,13 @@ class VoicesImport:
         )
 
         if self._waiting_lines:
-            note = _("%(lines)s此前已导入，目前仍待受理。本次导入不会修改，请在“诉求受理”中答复。")
+            note = _("%(lines)s此前已导入，目前仍待受理。本次导入不会改动这些诉求，请到“诉求受理”中答复。")
             plan.notes.append(note % {"lines": format_line_numbers(self._waiting_lines)})
         if self._bad_deadline_lines:
             note = _("%(lines)s的办理期限无法识别，未保存。请在导入后到“热线工单”中补填。")
             plan.notes.append(note % {"lines": format_line_numbers(self._bad_deadline_lines)})
         if self._changed_lines:
-            note = _("%(lines)s此前已导入，但办理期限或保密要求与本次不同。本次导入不会修改，请在“热线工单”中修改。")
+            note = _("%(lines)s此前已导入，但办理期限或保密要求与本次不同。原记录不会更新，如需修改请到“热线工单”。")
             plan.notes.append(note % {"lines": format_line_numbers(self._changed_lines)})
         return plan
 
@@ -429,8 +429,8 @@ class VoicesImport:
 
         if conflicting_name:
             problem = _(
-                "该工单号已存在（%(where)s）且内容不同，本行未导入。如为补充，请在原诉求中补充；"
-                "如为其他诉求，请删除本行的工单号后重新导入。"
+                "该工单号已存在（%(where)s），但内容不同，本行未导入。如果是补充内容，请添加到原诉求中。"
+                "如果是另一条诉求，请清空本行的工单号后重新导入。"
             )
             raise Wrong("id", problem % {"where": conflicting_name})
         return False
@@ -567,7 +567,7 @@ def list_ticket_warnings(sheet: Sheet, mapped: Mapped) -> list[str]:
     if not lines:
         return []
     warning = _(
-        "有 %(n)s 行的工单号过长，末几位已被表格软件改写，因此不保存工单号，改按时间、"
-        "反映人和原话查重。如需保留，请在导出时将该列设为“文本”格式。"
+        "有 %(n)s 行的工单号过长，末几位已被表格软件改动。系统不会保存这些工单号，"
+        "将按时间、反映人和原话查重。如需保留工单号，请将该列设为“文本”格式后重新导出。"
     )
     return [warning % {"n": len(lines)}]

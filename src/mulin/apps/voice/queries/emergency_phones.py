@@ -143,7 +143,7 @@ def list_danger_warnings(numbers: Sequence[str]) -> list[str]:
     warnings = []
     for voice in urgent_voices.select_related("thread").order_by("pk"):
         advice = build_danger_advice(voice.danger, voice.place_path)
-        warning = gettext("%(number)s 已列为紧急。本系统不能代替报警，请立即告知：%(advice)s")
+        warning = gettext("%(number)s 已标为紧急。登记不能代替报警，请立即提醒反映人：%(advice)s")
         warnings.append(warning % {"number": voice.thread.number, "advice": advice.sentence})
     return warnings
 

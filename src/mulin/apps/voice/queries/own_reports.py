@@ -41,7 +41,9 @@ class FreshEvaluation:
         solved = self.evaluation.solved
         if matter.round > self.evaluation.round:
             if solved:
-                return _("确认解决的反映人未过半，现由%(holder)s继续办理。") % {"holder": matter.holder.title}
+                return _("参加评价的人中，认为已解决的没有超过一半，这件事由%(holder)s继续办理。") % {
+                    "holder": matter.holder.title
+                }
             return _("已反馈给社区，现由%(holder)s继续办理。") % {"holder": matter.holder.title}
 
         if matter.phase in JUDGING:

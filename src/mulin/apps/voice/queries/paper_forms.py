@@ -36,7 +36,7 @@ def get_paper_form_by_code(text: str, viewer: Viewer) -> Sheet:
     sheets = gate.filter_visible(Sheet.objects.select_related("place", "voice__thread"), viewer, "type")
     sheet = sheets.filter(code=parse_paper_form_code(text)).first()
     if sheet is None:
-        raise Refusal(_("未找到该表格，请核对二维码下方的 8 位编号。通用空白表只有 ML 开头的编号，无法查找。"))
+        raise Refusal(_("未找到该表格，请核对二维码下方的 8 位编号。通用空白表（编号以 ML 开头）无法在此查找。"))
     return sheet
 
 

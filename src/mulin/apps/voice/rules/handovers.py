@@ -54,7 +54,7 @@ def apply_acceptance_undone(state: MatterState, _entry: EntryData) -> MatterStat
 
 def apply_handover_proposed(state: MatterState, entry: EntryData) -> MatterState:
     """Record that another unit is asked to take a matter over; the responsible unit is unchanged."""
-    require(state.phase in HANDOVER_PHASES, _("只有已签收且未承诺的事项可以转派；未签收的请退单。"))
+    require(state.phase in HANDOVER_PHASES, _("事项只能在签收后、作出承诺前转派。如尚未签收，请使用“退单”。"))
     require(not state.handover, _("该事项正在等待其他单位签收。"))
     require(entry.payload["to"] != state.holder, _("该单位已是本事项的承办单位。"))
     return replace(state, handover=entry.payload["to"])

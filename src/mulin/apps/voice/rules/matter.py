@@ -117,7 +117,7 @@ def _apply_voice_linked(state: MatterState, entry: EntryData) -> MatterState:
     voice = entry.payload["voice"]
     require(state.phase is not Phase.MERGED, _("该事项已合并，请关联到合并后的事项。"))
     require(
-        state.phase is not Phase.CLOSED, _("该事项已结案。如仍有问题，请另行受理，或由原反映人反映“问题又出现了”。")
+        state.phase is not Phase.CLOSED, _("该事项已结案。如仍有问题，请受理为新事项，或请原反映人提交“问题又出现了”。")
     )
     require(voice not in state.voices, _("该诉求已在本事项中。"))
 
@@ -187,7 +187,10 @@ def _apply_matter_accepted(state: MatterState, entry: EntryData) -> MatterState:
 
 
 def _apply_matter_declined(state: MatterState, entry: EntryData) -> MatterState:
-    require(state.phase in {Phase.ASKED, Phase.ACCEPTED}, _("已承诺的事项不能退单，请说明无法办理的原因或申请延期。"))
+    require(
+        state.phase in {Phase.ASKED, Phase.ACCEPTED},
+        _("该事项已作出承诺，不能退单。请申请延期，或说明无法办理的原因。"),
+    )
     return replace(state, phase=Phase.RETURNED, holder=entry.payload["back_to"])
 
 
@@ -214,7 +217,7 @@ def _apply_milestone_set(state: MatterState, entry: EntryData) -> MatterState:
     if is_under_resolution:
         return _apply_milestone_under_resolution(state, entry)
 
-    require(not state.open_commitments, _("已有承诺在办，不能改为列入计划；如有需要请申请延期。"))
+    require(not state.open_commitments, _("该事项已作出承诺，不能再列入计划。如需更多时间，请申请延期。"))
     named_day = parse_entry_date(payload["due"])
     needs_approval = "until" in payload
     deadline_day = parse_entry_date(payload["until"]) if needs_approval else named_day

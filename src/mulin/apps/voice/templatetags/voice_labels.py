@@ -23,7 +23,7 @@ _OWN_ACTION_EFFECTS = {
     "hide": gettext_lazy("您的原话将从公开页面移除。"),
     "confirm": gettext_lazy("请确认社工代您记录的内容无误。如有出入，请补充说明，原记录和补充都会保留。"),
     "forget": gettext_lazy("原话和您留下的姓名、电话将被永久删除，无法恢复。台账中只保留“应本人要求，原话已删除”。"),
-    "withdraw": gettext_lazy("撤回后，社区不再办理您的这条反映；其他邻居也反映过的，会继续办理。"),
+    "withdraw": gettext_lazy("撤回后，社区不再办理您的这条反映。如果邻居也反映了这件事，社区会继续办理。"),
 }
 _RATE_QUESTIONS = {
     "answered": gettext_lazy("是否按时答复"),
@@ -43,7 +43,7 @@ _RATE_BAD_LABELS = {
 _RATE_SENTENCES = {
     "answered": gettext_lazy("已到期或已答复的 %(n)s 件中，%(good)s 件按时答复。"),
     "solved": gettext_lazy("已评价的 %(n)s 件中，%(good)s 件经反映人确认解决。"),
-    "satisfied": gettext_lazy("有满意度评价的 %(n)s 件中，%(good)s 件获过半数反映人满意。"),
+    "satisfied": gettext_lazy("有满意度评价的 %(n)s 件中，%(good)s 件有过半数评价人表示满意。"),
 }
 _RATE_GOOD_COUNTS = {
     "answered": gettext_lazy("按时 %(n)s 件"),

@@ -97,7 +97,7 @@ def _list_acknowledgement_lines(message: IncomingMessage, outcome: MessageOutcom
     if voice.danger_since:
         lines.insert(0, _describe_danger(voice.danger, voice.place_path))
     elif message.media_type == "voice":
-        lines.append(_("语音需等社工收听。如有危险，请直接拨打 110、119 或 120。"))
+        lines.append(_("社工稍后收听语音。如有危险，请直接拨打 110、119 或 120。"))
     return lines
 
 

@@ -35,7 +35,7 @@ def record_absence(
     require(login != stand_in, _("请假人和代岗人不能是同一人，请重新选择。"))
     require(
         list_possible_stand_ins([login.pk], today).filter(pk=stand_in.pk).exists(),
-        _("%(name)s在请假人的工作范围内没有权限，请另选他人。") % {"name": stand_in.display_name},
+        _("%(name)s在请假人负责的区域没有权限，请另选他人。") % {"name": stand_in.display_name},
     )
 
     with transaction.atomic():

@@ -188,7 +188,7 @@ def discard_unused_login(login: Login, *, by: Viewer, now: datetime) -> None:
     is_initial_password = login.first_until is not None  # `first_until` is when a printed first password expires
     has_own_password = login.has_usable_password() and not is_initial_password
     if has_own_password:
-        raise BadLogin(_("本人已设置密码，账号保留，角色已移除。"))
+        raise BadLogin(_("该用户已自行设置密码，因此保留账号，只移除角色。"))
     with open_access_register_transaction(login.home, by=by, now=now):
         disable_login(login, by=by, now=now)
         login.username = f"{login.username[:40]}~{login.uuid.hex[:8]}"  # no chosen username can contain "~"

@@ -120,7 +120,7 @@ def _build_account_actions(request: Request, login: Login) -> dict[str, Action]:
             link_account_to_resident,
             partial(ResidentLinkForm, initial={"resident": resident_name}),
             offered=is_staff,
-            note=_("本人也是本辖区居民的，请关联档案。关联后，涉及本人的走访、时长和评价须由同事核实。"),
+            note=_("如该工作人员也是本辖区居民，请关联其档案。关联后，与其有关的走访、时长和评价须由其他同事核实。"),
             button=_("保存"),
         ),
         "password": Action(

@@ -140,7 +140,7 @@ def add_data_request(request: Request, uuid: UUID) -> HttpResponse:
 
     notes: dict[str, str] = {
         Kind.COPY: _("向本人提供全部资料及查阅记录，可打印或下载。"),
-        Kind.CORRECTION: _("请登记有误的项目和正确内容。无法更正的，须说明理由。"),
+        Kind.CORRECTION: _("请填写有误的项目和正确内容。如无法更正，须向申请人说明理由。"),
         Kind.ERASURE: _("登记后将列出要删除和保留的资料，请向本人宣读后再删除。"),
     }
 
@@ -248,14 +248,14 @@ def _build_data_request_actions(data_request: DataRequest, viewer: Viewer, now: 
     if is_manual_correction:
         correction_note = _("请先在对应页面修改该项内容，再回到本页确认。")
     else:
-        correction_note = _("请先核对证件。确认后立即更正，更正前后的内容均密封留存。")
+        correction_note = _("请先核对证件。确认后立即更正，更正前后的内容都会保密存档。")
 
     request_actions = {
         "give": Action(
             _("交付副本"),
             lambda _form: actions.grant_copy_request(request=data_request, by=viewer, now=now),
             offered=is_open and data_request.kind == Kind.COPY,
-            note=_("确认后两小时内可打印或下载副本。交付对象和时间将记入公开台账，本人也可查到您的查阅记录。"),
+            note=_("确认后，您可在两小时内打印或下载副本。交付对象和时间将记入公开台账，该居民也能看到您的查阅记录。"),
             success=_("已登记交付，请打印副本交给本人。"),
         ),
         "correct": Action(

@@ -48,6 +48,6 @@ def save_or_delete_list_view(request: Request) -> HttpResponse:
         _("存为视图"),
         lambda form: create_saved_view(name=form.cleaned_data["name"], path=path, query=query, by=by),
         SavedViewForm,
-        note=_("视图仅自己可见，保存筛选条件和排序，不保存查找居民的关键词。"),
+        note=_("视图仅您可见。筛选条件和排序会保存，查找居民的关键词不会保存。"),
     )
     return serve_action(request, ActionSubject(title=_("返回列表"), url=f"{path}?{query}"), action)

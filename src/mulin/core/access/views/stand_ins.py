@@ -119,14 +119,16 @@ def _build_absence_action(request: Request, now: datetime) -> Action:
         absence = record_absence(**form.cleaned_data, by=viewer, now=now)
         stand_in_absences = Absence.objects.filter(login=absence.stand_in, ends_on__gte=max(today, absence.starts_on))
         if stand_in_absences.filter(starts_on__lte=absence.ends_on).exists():
-            warning = _("%(name)s在此期间也有请假，届时待办将转给下一位代岗人；均不在岗的，转给其他有权限的同事。")
+            warning = _(
+                "%(name)s在此期间也要请假，届时待办将转给下一位代岗人。如代岗人都不在岗，则转给其他有权限的同事。"
+            )
             messages.warning(request, warning % {"name": absence.stand_in.display_name})
 
     return Action(
         _("安排代岗"),
         save_absence,
         build_form,
-        note=_("请假期间的待办转给代岗人，结束后自动转回。代岗人权限不变，无权办理的待办转给其他同事。"),
+        note=_("请假期间，待办将转给代岗人，假期结束后自动转回。代岗人的权限不变，其无权办理的待办会转给其他同事。"),
         success=_("已安排代岗。"),
         icon="plus",
     )
@@ -141,7 +143,7 @@ def _build_role_lending_action(viewer: Viewer, now: datetime) -> Action:
         lambda form: actions.appoint_stand_in(by=viewer, now=now, **form.cleaned_data),
         partial(StandInForm, grants=own_roles, colleagues=_list_colleagues(viewer), initial=default_dates),
         offered=own_roles.exists(),
-        note=_("代岗期间，该同事可查看和办理您的工作，到期后权限自动失效。可提前结束。"),
+        note=_("代岗期间，该同事可以查看和办理您的工作，到期后权限自动失效。您也可以提前结束代岗。"),
         success=_("已安排代岗。"),
     )
 

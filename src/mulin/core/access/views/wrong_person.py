@@ -84,6 +84,9 @@ def reassign_consent_to_right_person(request: Request, uuid: UUID) -> HttpRespon
         _("更正授权人"),
         what=f"{consent.get_purpose_display()}：{consent.wording}",
         was=f"{consent.person.name} · {consent.person.place.title}",
-        then=[_("原登记人视为未授权，依据该授权的公开或登记立即停止。"), _("授权自现在起记在更正后的居民名下。")],
+        then=[
+            _("原先登记的居民将视为从未授权，依据该授权进行的公开或登记立即停止。"),
+            _("从现在起，该授权记在更正后的居民名下。"),
+        ],
         move=lambda person, _form: move_consent_to_correct_person(consent=consent, person=person, by=viewer, now=now),
     )

@@ -172,7 +172,7 @@ def ask_about_short_addresses(draft: ImportDraft) -> None:
     text = _("%(lines)s的住址缺少房号，如何处理？")
     _ask_about_missing_part(draft, rows_without_room, "door:room", text, _("请填写门牌。"))
 
-    text = _("%(lines)s的住址缺少单元，而同一幢的其他行已填写，如何处理？")
+    text = _("%(lines)s的住址未填写单元，但同一幢的其他住址填写了单元。这些行如何处理？")
     _ask_about_missing_part(draft, _list_rows_without_entrance(draft), "door:entrance", text, _("请填写单元。"))
 
 

@@ -49,7 +49,10 @@ def read_management_grid_column(draft: ImportDraft) -> None:
 
         grid_names = list(dict.fromkeys(names_by_word.values()))
         if grid_names:
-            message = _("将按“%(column)s”把楼栋和门牌划入网格，不存在的网格将新建：%(names)s。没有门牌的行不划分。")
+            message = _(
+                "将按“%(column)s”列把楼栋和门牌划入以下网格：%(names)s。尚未建立的网格会自动新建，"
+                "没有门牌的行不划入网格。"
+            )
             ellipsis = "…" if len(grid_names) > MAX_NAMES_SHOWN else ""
             shown_names = _("、").join(grid_names[:MAX_NAMES_SHOWN]) + ellipsis
             draft.add_note(message % {"column": draft.sheet.head[column], "names": shown_names})

@@ -394,7 +394,10 @@ def read_resident_mark_columns(draft: ImportDraft, finder: FactColumnFinder, cat
             draft.set_text(line.number, MARKS, json.dumps(marks, ensure_ascii=False))
 
     if contradicting_lines:
-        text = _("%(n)s 行中同一标签在不同列分别填了“是”和“否”（首次出现在第 %(line)s 行），该标签不导入，也不修改。")
+        text = _(
+            "有 %(n)s 行的同一标签既填了“是”又填了“否”（首次出现在第 %(line)s 行），"
+            "这些行的该标签不导入，档案中的原有标签不变。"
+        )
         draft.add_note(text % {"n": len(contradicting_lines), "line": contradicting_lines[0]})
 
     return newcomer_lines

@@ -111,7 +111,10 @@ class BranchMemberships:
 
         local_branches = [branch for branch in self._branches if branch.place_path == get_community_path(home_path)]
         if len(local_branches) != 1:
-            raise Wrong("name", _("该党员所在社区没有党支部或有多个党支部。请选择“不添加”，再到党支部页面添加。"))
+            raise Wrong(
+                "name",
+                _("该党员所在社区没有党支部或有多个党支部，无法自动添加。请先选择“不添加”，导入后再到党支部页面添加。"),
+            )
         return local_branches[0]
 
     def write(self, journal: ImportJournal, joining: Sequence[tuple[int, Group]], now: datetime) -> None:

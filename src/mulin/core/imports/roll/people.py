@@ -255,8 +255,8 @@ class _RowPlanner:
 
         if not self._parser.may_edit_at(matched.path):
             message = _(
-                "该居民已登记在其他社区，您无权修改。如已迁入，请联系该社区转移档案；如两处均有居住，"
-                "请先填“不是”完成登记，再请街道办合并档案。"
+                "该居民已登记在其他社区，您无权修改。如已迁入，请联系该社区转移档案。如在两处都居住，"
+                "请在“同一人”列填“不是”，导入后再请街道办合并档案。"
             )
             raise Wrong("community", message)
 
@@ -286,7 +286,7 @@ def _require_unambiguous_entrance(home: ResolvedHome, index: ResidentIndex) -> N
     """
     if home.entrance not in {"", "1"} and index.has_only_unlisted_residents(home.path):
         message = _(
-            "已登记的%(door)s没有单元，且有其他居民居住。如为同一户，请去掉单元；如为另一户，"
+            "%(door)s已有其他居民居住，登记时未填单元。如为同一户，请去掉本行的单元；如为另一户，"
             "请先在“楼栋房屋”中新增带单元的门牌。"
         )
         raise Wrong("door", message % {"door": home.place.title})

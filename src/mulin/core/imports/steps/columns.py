@@ -121,7 +121,7 @@ def _ask_which_person_to_import(draft: ImportDraft, heads: SheetHeadings, field:
     if other_columns:
         heading = draft.sheet.head[chosen_column]
         text = _("每行包含多人，但只能登记一人。请选择要登记的人员所在的列。")
-        evidence = _("根据列名判断，每行的登记对象为“%(column)s”。如需登记其他人员，请再次导入并选择相应的列。") % {
+        evidence = _("根据列名判断，本次将登记“%(column)s”列的人员。如需登记其他人员，请再次导入并选择相应的列。") % {
             "column": heading
         }
         question = ImportQuestion(key="", text=text, choices=(), preselected=heading, evidence=evidence)
@@ -300,7 +300,10 @@ def _build_column_ownership_question(
         "other": head[other_name_column],
         "field": field.label,
     }
-    text = _("“%(column)s”位于“%(other)s”之后，可能是后者的信息。该列是否为“%(subject)s”的%(field)s？") % placeholders
+    text = (
+        _("“%(column)s”列排在“%(other)s”列之后，填的可能是此人的信息。该列是“%(subject)s”的%(field)s吗？")
+        % placeholders
+    )
     question = ImportQuestion(key="", text=text, choices=((NONE, _("否，属于他人，不导入")),))
 
     variation = _compare_rows_of_same_other_person(draft, column, name_column, other_name_column)

@@ -44,7 +44,7 @@ def ask_about_extra_commas(draft: ImportDraft) -> None:
     draft.sheet = replace(sheet, head=(*sheet.head[: column + 1], *blank_headings))
 
     if answer == BACK:
-        message = _("本行的单元格多于列名，可能是内容中含逗号。请核对各项内容是否在对应的列。")
+        message = _("本行比表头多出了几列，可能是内容中含有逗号。请核对各项内容是否错列。")
         for line in lines:
             draft.reject_row(line.number, codes_by_column.get(column, ""), message)
 

@@ -31,7 +31,7 @@ def ask_about_dropped_values(draft: ImportDraft, column: int, words: Sequence[st
 
     answer = draft.ask_question(ImportQuestion(f"dropped:{heading}", text, choices, default=DROP, remember=False))
     if answer != BACK:
-        draft.add_note(_("“%(column)s”中有 %(n)s 种内容没有对应选项，不导入：%(words)s。") % placeholders)
+        draft.add_note(_("“%(column)s”中有 %(n)s 种内容没有对应的选项，将不会导入：%(words)s。") % placeholders)
         return
 
     dropped_texts = set(cells or words)

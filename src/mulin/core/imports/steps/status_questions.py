@@ -183,7 +183,7 @@ def _reject_row_for_status(
         asides = BRACKETED_TEXT.findall(quote)
         quote = next((aside for aside in asides if vocabulary.search_remark(aside)), "")
 
-    message = _("本行填有“%(text)s”。请核对“%(column)s”，修改该行或在导入时另选处理方式。")
+    message = _("本行的“%(column)s”列填有“%(text)s”。请核对并修改，或在导入时选择其他处理方式。")
     placeholders = {"text": quote[:MAX_QUOTE_LENGTH], "column": draft.sheet.head[group.column.position]}
     draft.reject_row(line_number, vocabulary.state_field or vocabulary.name_field, message % placeholders)
 

@@ -80,7 +80,7 @@ LOGINS = ImportType(
     hints=_build_login_import_column_hints,
     value_labels=lambda: {"role": {code: role.name for code, role in ROLES.items()}},
     note=gettext_lazy("每行一人，多个社区可填在同一张表中。导入后请打印初始密码。"),
-    undo_note=gettext_lazy("该名单授予的角色将全部撤销；尚未设置密码的账号将停用，初始密码作废。"),
+    undo_note=gettext_lazy("通过该名单授予的角色将全部撤销。尚未设置密码的账号将停用，初始密码同时作废。"),
     template_page="imports:form",
 )
 

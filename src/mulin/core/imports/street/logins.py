@@ -333,7 +333,7 @@ class LoginsImport:
             community = self._atlas.get_community(row.text("community"), field="community")
             units = [unit for unit in units if unit.place_path.startswith(community.path)]
         if len(units) != 1:
-            raise Wrong("group", _("请填写已登记且承接事项的单位；如有同名单位，请同时填写所属社区。"))
+            raise Wrong("group", _("请填写已登记且可接受派单的单位。如有同名单位，请同时填写所属社区。"))
         return units[0]
 
     def write(self, journal: ImportJournal) -> None:

@@ -212,7 +212,10 @@ class UnitsImport:
 
         self._require_edit_permission(place)
         if unit.memberships.filter(ends_on=None).exists() or unit.offices.filter(ends_on=None).exists():
-            raise Wrong("name", _("%(name)s仍有成员或任职人员，请在“单位与组织”中撤销。") % {"name": unit.title})
+            raise Wrong(
+                "name",
+                _("%(name)s仍有成员或任职人员，不能通过导入撤销。请到“单位与组织”中操作。") % {"name": unit.title},
+            )
 
         row.note_change(unit.title, _("单位"), "", _("已撤销"))
         self._units_to_dissolve.append(unit)

@@ -36,7 +36,10 @@ def _get_editable_agenda_item(locked: MeetingTransaction, order: int, *, droppin
 
     if dropping:
         is_mandatory = _is_agenda_item_mandatory(locked, item, order)
-        require(not is_mandatory, _("该事项必须上会，不能删除或更换编号。本次无法审议的，请在会上登记为“留待下次”。"))
+        require(
+            not is_mandatory,
+            _("该事项必须上会，不能删除议题或更换关联事项编号。如本次无法审议，请在会上登记为“留待下次”。"),
+        )
 
     return item
 

@@ -91,7 +91,7 @@ def _require_valid_signatures(locked: MeetingTransaction, signed: set[str], refu
     if not signed:
         raise Refusal(_("请勾选已在纪要上签字的人员，无人签字不能确认。"))
     if not (signed | refused).issubset(locked.state.attendees):
-        raise Refusal(_("只有本人到会的才能签字。委托他人参会，或仅出席改期前会议的，不能签字。"))
+        raise Refusal(_("只有本人到会才能签字。委托他人参会或只参加了改期前会议的人员不能签字。"))
 
     author_refs = {entry.actor for entry in locked.lines if entry.verb == "minutes_posted"}
     author_seats = list_meeting_sign_ins_of_logins(locked.meeting, author_refs)

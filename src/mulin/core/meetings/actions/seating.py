@@ -328,7 +328,7 @@ def _require_valid_capacity(capacity: str, office: Office | None, name: str, cam
     comes_as_office_holder = capacity == Capacity.OFFICE
     has_office = office is not None
     if capacity not in Capacity.values or comes_as_office_holder != has_office:
-        raise Refusal(_("请选择参会身份；任职人员请选择职务。"))
+        raise Refusal(_("请选择参会身份。以任职人员身份参会时，还需选择职务。"))
     if office is not None and not _is_in_office_at_time(office, came_at):
         raise Refusal(_("%(name)s 在会议当天不担任该职务。") % {"name": name})
 

@@ -80,7 +80,7 @@ class ProcedureForm(forms.Form):
     source = forms.CharField(
         label=_("依据"),
         max_length=200,
-        help_text=_("填写相关规定或会议决定，将显示在修改的条目旁"),
+        help_text=_("填写相关规定或会议决定。所填依据会显示在修改过的条目旁"),
     )
 
     def __init__(self, *args: Any, procedure: rule_kinds.VersionedRules, **kwargs: Any) -> None:

@@ -102,7 +102,7 @@ def describe_voter_roll_shortfall(state: rules.MeetingState) -> str:
     if not 0 < listed_count < registered_count:
         return ""
 
-    message = _("按居民档案应到 %(known)s，当前仅为 %(have)s。遗漏会导致法定人数偏低，请核对。")
+    message = _("按居民档案计算，应到数为 %(known)s，本次会议只登记了 %(have)s。请核对有无遗漏，以免法定人数偏低。")
     return message % {"known": registered_count, "have": listed_count}
 
 

@@ -42,7 +42,10 @@ def list_representative_roll_violations(procedure: Procedure, meeting: MeetingSt
     elif not procedure.women_share.reached(meeting.women, total):
         placeholders = {"total": total, "needed": procedure.women_share.least(total), "have": meeting.women}
         yield (
-            _("妇女代表至少需 %(needed)s 名（组成人员 %(total)s 名），“修改时间地点”中填写的是 %(have)s 名。")
+            _(
+                "妇女代表不足：%(total)s 名组成人员中至少需 %(needed)s 名，目前填写的是 %(have)s 名。"
+                "如填写有误，请在“修改时间地点”中更正。"
+            )
             % placeholders
         )
 
@@ -50,7 +53,7 @@ def list_representative_roll_violations(procedure: Procedure, meeting: MeetingSt
 def list_meeting_announcement_faults(procedure: Procedure, meeting: MeetingState) -> Iterator[str]:
     """Yield the details that a meeting's announcement lacks, or contains without being allowed to."""
     if procedure.consent and not meeting.consented:
-        yield _("调解及公开召开会议均须各方同意，请先在“纠纷调解”中登记。")
+        yield _("须各方同意调解并同意公开开会。请先在“纠纷调解”中登记各方意见。")
     if meeting.urgent and not procedure.short_notice:
         yield _("此类会议不能临时通知。")
     if procedure.of_part and not meeting.part:

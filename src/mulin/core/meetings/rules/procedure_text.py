@@ -235,7 +235,7 @@ _FIGURES: tuple[tuple[str, object, Callable[[Procedure], str]], ...] = (
     (
         "by_area",
         gettext_lazy("专有部分面积"),
-        _make_optional_field_formatter("by_area", gettext_lazy("参与比例和赞成比例，按人数和面积均须达到")),
+        _make_optional_field_formatter("by_area", gettext_lazy("人数和面积都须达到参与和赞成比例")),
     ),
     (
         "channels",

@@ -66,7 +66,7 @@ def describe_short_notice_period(procedure: Procedure, starts_at: datetime, post
         "days": procedure.notice_days,
         "first": format_short_date(earliest_day),
     }
-    return _("通知期还差 %(short)s 天：须提前 %(days)s 天通知，最早可于 %(first)s 召开。") % placeholders
+    return _("会议须提前 %(days)s 天通知，目前还差 %(short)s 天，最早可于 %(first)s 召开。") % placeholders
 
 
 def describe_late_meeting_notice(procedure: Procedure, meeting: MeetingState, posted_at: datetime) -> str:
@@ -119,7 +119,7 @@ def _check_notice_was_posted(procedure: Procedure, meeting: MeetingState) -> Ite
         return
 
     if not meeting.notices:
-        words = _("未登记通知张贴情况，通知须提前 %(days)s 天张贴。") % {"days": procedure.notice_days}
+        words = _("通知须提前 %(days)s 天张贴，目前没有张贴记录。") % {"days": procedure.notice_days}
         yield ProcedureViolation("posted", words, blocks=procedure.is_binding)
         return
 
@@ -132,7 +132,7 @@ def _check_meeting_may_open(
     procedure: Procedure, meeting: MeetingState, at: datetime, _order: int | None
 ) -> Iterator[ProcedureViolation]:
     if meeting.phase is not MeetingPhase.NOTICED or meeting.starts_at is None:
-        yield ProcedureViolation("phase", _("会议不是“已通知”状态，不能宣布开会。"))
+        yield ProcedureViolation("phase", _("只有状态为“已通知”的会议才能宣布开会。"))
         return
 
     is_early = at < meeting.starts_at - SIGN_IN_LEAD_TIME

@@ -62,7 +62,7 @@ def edit_agenda_item(request: Request, number: str, order: int) -> HttpResponse:
             messages.warning(request, _("已张贴的通知内容未更新，请重新打印张贴。"))
 
     if is_removing:
-        note = _("原因会公开。只为这项议题邀请的人会收到不必参会的通知。")
+        note = _("删除原因会公开。仅因该议题受邀的人员将收到通知，无需再参会。")
         action = Action(
             _("删除议题"),
             save_agenda_item_change,

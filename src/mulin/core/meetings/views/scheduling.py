@@ -141,7 +141,7 @@ def _build_schedule_form(
     counts_residents = procedure.eligible in ("residents", "households")
     is_area_known = state.part or not procedure.of_part  # `of_part`: only a sub-area of the place meets
     if counts_residents and is_area_known:
-        hint = _("居民档案中有成年人 %(adults)s 人，共 %(households)s 户；有应到名单的，以名单为准")
+        hint = _("居民档案中有成年人 %(adults)s 人，共 %(households)s 户。如已登记应到名单，以名单为准")
         electorate = count_electorate(state.part or meeting.place_path, to_local_date(now))
         form.fields["entitled"].help_text = hint % electorate
 
@@ -199,13 +199,13 @@ def _save_schedule(
 
     success_text = _("已保存。通知可以打印张贴。")
     if late_warning := _describe_late_notice(meeting, now):
-        success_text = _("已保存。如通知尚未张贴，需要改期。")
+        success_text = _("已保存。如果通知还没有张贴，会议需要改期。")
         messages.warning(request, late_warning)
 
     # The tag tells the browser to delete its draft of the form.
     messages.success(request, success_text, extra_tags=f"draft-meeting-{number}")
     if accepted_invitations.count() < accepted_count_before:
-        messages.warning(request, _("时间已变更，答复参加的人员需要在“邀请参会”里重新确认。"))
+        messages.warning(request, _("会议时间已变更。请向已答复参加的人员重新确认，并在“邀请参会”中登记。"))
 
 
 @declare_page_access(verb="meeting.call", post=True)

@@ -61,7 +61,7 @@ def record_consent(
         consent_facts = load_person_consent_data(person)
         today = to_local_date(now)
         if given_by is not None and not consent.may_act_as_delegate(consent_facts, str(given_by.uuid), purpose, today):
-            raise Refusal(_("%(name)s 未获委托，不能代为同意此项，请先登记委托代办。") % {"name": given_by.name})
+            raise Refusal(_("%(name)s 没有这项委托，不能代替本人同意。请先登记委托代办。") % {"name": given_by.name})
         if given_by is None and consent.may_be_under_14(consent_facts.birth_year, today, consent_facts.birth_date):
             raise Refusal(_("未满十四周岁须由监护人同意，请先将监护人登记为受托人。"))
 

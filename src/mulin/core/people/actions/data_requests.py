@@ -82,7 +82,7 @@ def _require_identity_proof(person: Person, proof: str, delegate: Person | None,
     needs_delegate = proof == Proof.DELEGATE
     has_delegate = delegate is not None
     if needs_delegate != has_delegate:
-        raise Refusal(_("由受托人办理的，请选择受托人；本人办理的，无需选择。"))
+        raise Refusal(_("受托人代办时请选择受托人，其他情况请留空。"))
     if delegate is not None and not consent.may_act_as_delegate(consent_facts, str(delegate.uuid), RIGHTS, today):
         raise Refusal(_("%(name)s 目前未获委托办理此项，请先登记委托代办。") % {"name": delegate.name})
 

@@ -198,7 +198,7 @@ def unmerge_people(*, merge: Merge, by: Viewer, now: datetime, report: Callable[
         if current_merge is None:
             raise Http404
         if find_undoable_merge(kept_person) != current_merge:
-            raise Refusal(_("此后还合并过其他档案，请先撤销较晚的合并。"))
+            raise Refusal(_("该档案后来又合并过其他档案，请先撤销最近一次合并。"))
 
         context = MergeContext(kept_person, absorbed, by, now, since=current_merge.made_at)
         # An app's rules have two hooks: `apart` undoes what the stored steps cannot, and `parted` runs last.

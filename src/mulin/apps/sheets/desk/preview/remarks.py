@@ -76,7 +76,7 @@ def _name_empty_cells(opened: OpenForm, plan: FillPlan, cells: list[tuple[str, s
 def _explain_unrecorded_tags(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
     for key, row_count in plan.unrecorded.items():
         if row_count:
-            message = _("%(column)s：%(n)s 行未登记，已留空。如确认均不属于此类，可在“调整各列”中改为填“否”。")
+            message = _("%(column)s：有 %(n)s 行在档案中未登记，已留空。如确认都应填“否”，可在“调整各列”中设置。")
             yield message % {"column": opened.slots_by_key[key].label, "n": row_count}
 
 
@@ -89,7 +89,7 @@ def _explain_withheld_slots(opened: OpenForm) -> Iterator[str]:
     if opened.setup.wall:  # the list will be posted publicly
         message = _("%(columns)s：公示名单不填写此类信息。")
     else:
-        message = _("%(columns)s：您没有权限或本地未设此项，已留空。")
+        message = _("%(columns)s：您无权查看，或本地档案中没有此项，已留空。")
     yield message % {"columns": _("、").join(withheld_labels)}
 
 
