@@ -373,9 +373,9 @@ def test_a_point_that_becomes_an_urgent_report_is_warned_of(street: NewStreet) -
 
 def test_a_withdrawn_urgent_report_is_no_longer_warned_of(street: NewStreet) -> None:
     page = street.write_up(**{"note-0": "5幢楼道闻到燃气味，可能漏气", "report-0": "on"})
-    assert "已列为紧急" in page.text
+    assert "已标为紧急" in page.text
 
     worker = Viewer(ref="system", grants=(Grant("voice.record"),))
     withdraw_voice(number=Voice.objects.get().thread.number, by=worker, now=timezone.now())
 
-    assert "已列为紧急" not in street.open(page.url).text
+    assert "已标为紧急" not in street.open(page.url).text

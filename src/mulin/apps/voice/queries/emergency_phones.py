@@ -138,7 +138,8 @@ def build_danger_advice(kind: str, path: str) -> DangerAdvice:
 
 def list_danger_warnings(numbers: Sequence[str]) -> list[str]:
     """Return a warning for staff about each of these reports that is urgent and that nobody has taken yet."""
-    urgent_voices = Voice.objects.filter(thread__number__in=numbers, danger_since__isnull=False).exclude(danger="")
+    active_voices = Voice.objects.filter(thread__number__in=numbers).exclude(state__in=Voice.GONE)
+    urgent_voices = active_voices.filter(danger_since__isnull=False).exclude(danger="")
 
     warnings = []
     for voice in urgent_voices.select_related("thread").order_by("pk"):
