@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from django.contrib import messages
+from django.db.models import prefetch_related_objects
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
 from django.urls import reverse
@@ -269,6 +270,12 @@ def _build_record_call_outcome_action(request: Request, call: CallRequest) -> Ac
     return saved_phrases.with_saved_replies(request, action)
 
 
+def _list_speakers_to_call(matter: Matter) -> list[Voice]:
+    speakers = [voice for voice in list_linked_voices(matter) if voice.state not in Voice.GONE]
+    prefetch_related_objects(speakers, "speaker__consents", "spoken_by__consents")  # for each speaker's call button
+    return speakers
+
+
 @declare_page_access(verb="voice.record", post=True)
 def complete_call_request(request: Request, pk: int) -> HttpResponse:
     """Show and save the form for the outcome of calling a speaker at a unit's request."""
@@ -281,9 +288,6 @@ def complete_call_request(request: Request, pk: int) -> HttpResponse:
         url=reverse("voice:calls"),
         number=call.matter.thread.number,
         facts="voice/call_speakers.html",
-        context=lambda: {
-            "call": call,
-            "speakers": [voice for voice in list_linked_voices(call.matter) if voice.state not in Voice.GONE],
-        },
+        context=lambda: {"call": call, "speakers": _list_speakers_to_call(call.matter)},
     )
     return serve_action(request, subject, _build_record_call_outcome_action(request, call))
