@@ -210,7 +210,7 @@ def test_rent_is_remitted_by_its_own_motion_and_owed_again_when_that_is_revoked(
     )
     second_due_day = list(queries.list_contract_instalments(contract))[1].day
     # From the second on, there are three instalments of 6,000 yuan.
-    with pytest.raises(Refusal, match=r"合计仅 18,000\.00"):
+    with pytest.raises(Refusal, match=r"合计只有 18,000\.00"):
         draft_amendment_for(contract, "remission", first=second_due_day, fen=18_000_01)
 
     remission = draft_amendment_for(contract, "remission", first=second_due_day, fen=7000_00)

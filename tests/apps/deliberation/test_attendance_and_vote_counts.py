@@ -335,7 +335,7 @@ def test_sign_in_days_after_a_vote_asks_about_the_time(evening: Evening, time_ma
     keeper = signed_in("gh-colleague", "secretary", evening.town.gh)
     reply = evening.post_act("come", keeper, who=evening.people[5].name)
 
-    assert "已完成的表决将重新核算。表决后才到场的，请在“批量录入签到表”中写明到场时间。" in reply["error"]
+    assert "已完成的表决将重新核算。如此人在表决后才到场，请在“批量录入签到表”中写明到场时间。" in reply["error"]
     assert Attendance.objects.count() == 5
 
     evening.post_act("come", keeper, who=evening.people[5].name, pick=reply["choices"][0]["key"])

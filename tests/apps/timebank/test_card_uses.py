@@ -278,7 +278,7 @@ def test_person_is_resolved_by_card_number_name_or_door(world: World, card: Hold
 
 
 def test_the_public_page_says_that_unarranged_help_can_be_recorded(world: World) -> None:  # noqa: F811
-    assert "未约定的，可请社工补记时长。" in Client().get("/hours/").text
+    assert "没来得及约，可请社工补记时长。" in Client().get("/hours/").text
 
 
 def test_the_rules_of_today_stand_on_the_public_page(world: World) -> None:  # noqa: F811

@@ -153,7 +153,7 @@ def test_forum_whose_day_has_passed_leads_to_writing_it_up(town, desk, time_mach
     time_machine.move_to(timezone.now() + timedelta(days=3))
     text = get_body(sign_in_with_role("secretary", town.gh, "later").get(meeting_url))
 
-    assert "会议日期已过。已召开的，请补记；未能召开的，请改期或取消。" in text
+    assert "会议日期已过。如已召开，请补记；如未召开，请改期或取消。" in text
     assert "目前还差" not in text
     assert "通知须提前" not in text
 

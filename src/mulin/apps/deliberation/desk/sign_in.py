@@ -202,7 +202,9 @@ def _describe_assumed_arrival(submission: RoomSubmission) -> str:
     if not later_votes.exists():
         return ""
 
-    message = _("到场时间将记为 %(time)s，已完成的表决将重新核算。表决后才到场的，请在“批量录入签到表”中写明到场时间。")
+    message = _(
+        "到场时间将记为 %(time)s，已完成的表决将重新核算。如此人在表决后才到场，请在“批量录入签到表”中写明到场时间。"
+    )
     return message % {"time": format_clock_time(submission.at)}
 
 

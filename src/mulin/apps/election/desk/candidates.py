@@ -279,7 +279,7 @@ def _build_withdraw_action(desk: ElectionDesk, candidate: CandidateRow) -> Actio
         about=candidate.record,
         offered=_is_standing(desk.file, candidate),
         note=_(
-            "原因会公开，不能撤回。投票或计票期间退出的，得票不再计入；当选后退出的，已公布的票数不变，其名额成为缺额。"
+            "原因会公开，此操作不可撤销。如在投票或计票期间退出，得票不再计入。如在当选后退出，票数不变，该名额空缺。"
         ),
         icon="log-out",
     )

@@ -194,7 +194,7 @@ def _find_next_meeting_step(
     meeting: Meeting, progress: queries.MeetingProgress, links: Mapping[str, Link], today: date
 ) -> MeetingNextStep | None:
     if progress.awaits_write_up:
-        text = _("会议日期已过。已召开的，请补记；未能召开的，请改期或取消。")
+        text = _("会议日期已过。如已召开，请补记；如未召开，请改期或取消。")
         return MeetingNextStep(_build_write_up_link(meeting), text)
     if progress.step not in links:
         return None
