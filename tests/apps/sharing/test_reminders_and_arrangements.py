@@ -93,7 +93,7 @@ def test_a_thing_wanted_on_a_shut_day_is_fetched_before_and_returned_after(town:
 
     # The station opens on Wednesdays and Saturdays. For Tuesday the 2nd the ladder would have to be fetched last
     # Saturday, so the refusal names the next open day.
-    assert "3月3日领取" in refusal_of(town.reserve, ladder, wang, "2027-03-02")
+    assert "3月3日才能领取" in refusal_of(town.reserve, ladder, wang, "2027-03-02")
 
     # For Tuesday the 9th it is fetched on Saturday the 6th and returned on Wednesday the 10th.
     (loan,) = town.reserve_and_approve(ladder, wang, "2027-03-09")

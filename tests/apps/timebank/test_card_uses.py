@@ -284,7 +284,7 @@ def test_the_public_page_says_that_unarranged_help_can_be_recorded(world: World)
 def test_the_rules_of_today_stand_on_the_public_page(world: World) -> None:  # noqa: F811
     now = timezone.now()
 
-    assert "起步规则" in Client().get("/hours/").content.decode()
+    assert "默认规则" in Client().get("/hours/").content.decode()
 
     # Rules that begin in two days are not shown yet.
     rule_sets.adopt_time_bank_rule_pack(
