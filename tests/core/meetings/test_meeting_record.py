@@ -27,6 +27,7 @@ def test_primary_button_leads_to_the_next_step(town, desk):
         ("新增议题", "item/", {"title": "北门装道闸"}),
         ("应到名单", "roll/", {"names": "周师傅\n吴阿姨", "capacity": "member"}),
         ("张贴通知", "posted/", {"posted_at": format_time_in_days(0), "where": "东门宣传栏"}),
+        ("发送材料", "items/1/material/", {"text": "两种报价"}),
     )
 
     for label, part, form_data in steps:
@@ -43,7 +44,7 @@ def test_primary_button_leads_to_the_next_step(town, desk):
     assert main.xpath(".//form") == []
 
     history = main.xpath(".//ol[@class='timeline']/li/header/b/text()")
-    assert history == ["张贴通知", "名单新增 2 人", "新增议题", "确定时间地点", "新建会议"]
+    assert history == ["发送材料", "张贴通知", "名单新增 2 人", "新增议题", "确定时间地点", "新建会议"]
 
 
 def test_a_cancelled_meeting_offers_no_change(town, desk):
