@@ -175,8 +175,7 @@ def test_signing_out_asks_before_it_leaves_entries_behind(phone: Phone) -> None:
 
 @pytest.mark.browser
 @pytest.mark.django_db(transaction=True)
-@pytest.mark.parametrize("part", ["main", "footer"])
-def test_signing_out_on_the_account_page_asks_and_leaves_nothing_to_read(phone: Phone, part: str) -> None:
+def test_signing_out_on_the_account_page_asks_and_leaves_nothing_to_read(phone: Phone) -> None:
     phone.sign_in("gh-worker")
     page = phone.open()
     page.route("**/desk/diary/send/", lambda route: route.abort())
@@ -189,9 +188,11 @@ def test_signing_out_on_the_account_page_asks_and_leaves_nothing_to_read(phone: 
         dialog.accept()
 
     page.on("dialog", note_and_accept)
-    page.goto(phone.url + "/in/")
+    page.goto(phone.url + "/")
     with page.expect_navigation():
-        page.click(f"{part} form[action='/in/out/'] button")
+        page.click("footer a[href='/in/']")
+    with page.expect_navigation():
+        page.click("form[action='/in/out/'] button")
 
     assert [question.partition("。")[0] for question in questions] == ["还有 1 条记录未上传"]
 
