@@ -21,7 +21,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.care.models import Contact
 from mulin.apps.election.queries.public import list_elected_officers
-from mulin.apps.press.models import Article
+from mulin.apps.press.models import Article, Permit
 from mulin.apps.press.models.issues import Issue
 from mulin.apps.press.queries.articles import list_published_articles
 from mulin.apps.press.queries.branding import find_home_photo
@@ -168,6 +168,7 @@ def _query_latest_newspaper_issue(*, within: str) -> QuerySet[Issue]:
     in_place_or_subdistrict = Q(place_path__below=within) | Q(place_path=subdistrict_segment + "/")
     issues = (
         Issue.objects.filter(in_place_or_subdistrict, state=Issue.State.PRINTED)
+        .exclude(permit__kind=Permit.Kind.INTERNAL)
         .select_related("place")
         .order_by("-day", "-pk")
     )
@@ -175,7 +176,7 @@ def _query_latest_newspaper_issue(*, within: str) -> QuerySet[Issue]:
 
 
 def list_latest_printed_newspaper(within: str) -> list[Issue]:
-    """Return a cached list of at most one item: the latest printed newspaper for a place."""
+    """Return a cached list of at most one item: the latest printed newspaper for a place that is not internal."""
     return get_cached_rows(f"printed.{within}", lambda: list(_query_latest_newspaper_issue(within=within)))
 
 
