@@ -147,6 +147,16 @@ def test_typed_figures_are_added_up_and_stay_in_their_communitys_row(office, wor
     assert read_rows(office.download("join")) == ["桂花新村社区 4 500.5", "河埠头社区 1 200", "合计 5 700.5"]
 
 
+def test_counts_of_calls_and_contests_are_added_up_but_not_ratios_or_telephones(office, worker, other):
+    headings = "指标 电话慰问人次 参加比赛人数 人数占比 平均人数 联系电话"
+    counts = build_sheet("活动情况统计表", headings, "老年人 _ _ _ _ _", "党员 _ _ _ _ _", free=0, note=JUNE)
+    send_form_to_communities(office, counts)
+    submit_completed(worker, "BG/GH/", type_into(counts, B3=7, C3=5, D3=30, E3=4, F3=88001234))
+    submit_completed(other, "BG/HB/", type_into(counts, B3=2, C3=5, D3=20, E3=3, F3=88005678))
+
+    assert read_rows(office.download("join"))[0] == "老年人 9 10 _ _ _"
+
+
 def test_a_count_table_without_named_rows_gets_each_communitys_own(office, worker):
     counts = build_sheet("基本情况统计表", "社区 低保人数 慰问户数", note=JUNE)
     send_form_to_communities(office, counts)

@@ -41,8 +41,9 @@ from mulin.core.places.queries import find_subdistrict
 from mulin.core.refusals import Refusal, require
 from mulin.engines.workbook import Filled
 
-# Headings of ratios, averages, telephones and codes, whose numbers have no meaningful sum.
-_NOT_ADDED_UP = re.compile("[率比均]|电话|手机|[代编]码")
+# Headings of ratios, averages, telephones and codes, whose numbers have no meaningful sum. A contest (比赛) is no
+# ratio, and a telephone that is followed by a word for a count, as in 电话慰问人次, is no telephone number.
+_NOT_ADDED_UP = re.compile("[率均]|比(?!赛)|(?:电话|手机)(?!.*(?:[人户]次|[人户次]数))|[代编]码")
 
 
 def _store_submitted_content(
