@@ -24,6 +24,7 @@ from mulin.apps.voice.actions import (
     linking,
     matter_merging,
     matters,
+    reopening,
     speaker_corrections,
     tickets,
     unit_actions,
@@ -298,6 +299,17 @@ def test_the_workers_wording_is_kept_whole_continued_and_erased(world: World) ->
     assert not Sealed.objects.filter(text=wording).exists()
 
 
+def test_a_ticket_put_back_to_waiting_keeps_its_new_day(world: World) -> None:
+    number = record_ticket(world, due=build_march_time(30))
+    intake.answer_voice_directly(number=number, text="已告知物业", by=world.worker, now=NOON)
+    reopening.disagree_with_answer(number=number, by=world.worker, now=later(days=5))
+    arguments = {"number": number, "by": world.worker, "now": later(days=5, hours=1)}
+
+    earlier_ticket = HotlineTicket("DH01", due_at=build_march_time(8, hour=9))
+    assert tickets.correct_hotline_ticket(ticket=earlier_ticket, **arguments).due_at == build_march_time(8, hour=9)
+    assert tickets.mark_ticket_replied(**arguments).due_at == build_march_time(8, hour=12)
+
+
 def test_more_rows_need_no_more_queries(world: World) -> None:
     query_counts = {}
     for row_count, ticket in enumerate(("DH01", "DH02", "DH03"), start=1):
@@ -385,6 +397,14 @@ def test_marking_confidential_later_detaches_the_voice_from_person_and_door(worl
     assert voice.shown_words == "***说楼上搭建"
     assert (voice.speaker, voice.place, voice.words_public) == (None, world.gh, False)
     assert voice.telephone == "00000001001"  # `world.wang`'s number, which stays on the voice
+
+
+def test_the_return_sheet_masks_the_local_landline_of_a_caller_made_confidential_later(world: World) -> None:
+    number = record_ticket(world, name="甄女士", phone="66668888", words="甄女士（66668888）反映楼上搭建")
+    ticket = HotlineTicket("DH01", handed_at=build_march_time(2, hour=9), confidential=True)
+    tickets.correct_hotline_ticket(number=number, ticket=ticket, by=world.worker, now=NOON)
+
+    assert read_rows(world)[0]["words"] == "***（***）反映楼上搭建"
 
 
 def record_voice_made_confidential_later(world: World) -> Voice:

@@ -104,6 +104,17 @@ def record_hotline_ticket(
     return voice
 
 
+def _compute_own_response_deadline(writer: RegisterWriter, voice: Voice) -> datetime:
+    """Return the deadline that a waiting voice has without the hotline's."""
+    started_at = voice.recorded_at
+    for entry in writer.list_thread_entries(voice.thread):
+        if entry.verb == "back_to_waiting":
+            started_at = entry.at
+        elif entry.verb == "unlinked_from":  # a voice that is taken out of a matter gets no new day
+            started_at = voice.recorded_at
+    return started_at + FIRST_RESPONSE_TIME
+
+
 def _save_voice_with_hotline_deadline(
     writer: RegisterWriter, voice: Voice, locked: MatterTransaction | None, previous_limit: datetime | None
 ) -> None:
@@ -114,7 +125,7 @@ def _save_voice_with_hotline_deadline(
     """
     limit = voice.hotline_limit
     if voice.state == Voice.State.WAITING:
-        voice.due_at = voice.cap_at_hotline_deadline(voice.recorded_at + FIRST_RESPONSE_TIME)
+        voice.due_at = voice.cap_at_hotline_deadline(_compute_own_response_deadline(writer, voice))
         writer.update_thread(voice.thread, due=voice.due_at)
     voice.save()
 

@@ -196,7 +196,7 @@ class Voice(models.Model):
 
     def mask_confidential_caller(self, text: str) -> str:
         """Return a text for print or export with a confidential caller's identity masked."""
-        return mask_caller_identity(text, self.speaker_name) if self.confidential else text
+        return mask_caller_identity(text, self.speaker_name, self.speaker_phone) if self.confidential else text
 
     @property
     def telephone(self) -> str:

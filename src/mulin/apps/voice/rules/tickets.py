@@ -50,13 +50,13 @@ def hide_confidential_caller(text: str, *, confidential: bool, name: str, phone:
     return redact_caller_details(text, name, phone) if confidential else text
 
 
-def mask_caller_identity(text: str, name: str) -> str:
+def mask_caller_identity(text: str, name: str, phone: str) -> str:
     """Return a text without a caller's name and without any telephone or identity number.
 
-    >>> mask_caller_identity("甄女士（13900001234）反映楼上搭建", "甄女士")
-    '***（***）反映楼上搭建'
+    >>> mask_caller_identity("甄女士（66668888）说车主电话是13800000001", "甄女士", "66668888")
+    '***（***）说车主电话是***'
     """
-    return _PHONE_OR_ID_NUMBER.sub("***", redact_caller_details(text, name, phone=""))
+    return redact_caller_details(_PHONE_OR_ID_NUMBER.sub("***", text), name, phone)
 
 
 def set_hotline_deadline(state: MatterState, voice: str, due: str) -> MatterState:
