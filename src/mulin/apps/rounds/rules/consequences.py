@@ -16,7 +16,10 @@ _LEADING_NEGATION = re.compile(r"^(?:不需?[要用]|无|没|未|暂不|暂无)"
 _CLAUSE_ASKING_FOR_HELP = re.compile("(?:[，,；;]|但是?)需要?(?:帮助|帮忙)")
 # Trouble that the words just before it deny, anywhere in an option: 暂时不需帮助, 线路未发现明显故障.
 _DENIED_TROUBLE = re.compile(
-    "(?:不再?需要?|不用|不必|无需)(?:帮助|帮忙)|(?:无|没有|未发现|未见|不存在)(?:明显|任何|安全)*(?:隐患|故障|损坏)"
+    "(?:不再?需要?|不用|不必|无需)(?:帮助|帮忙)"
+    # 淹没 ("flooded") and 有没有 ("whether or not") deny nothing.
+    "|(?:无|(?<!淹)没|没有|未|未发现|未见|不存在)(?:明显|任何|安全)*(?:隐患|故障|损坏|不合格)"
+    "|(?<!有)(?:无|没有?)(?:明显|任何)*不舒服"
 )
 
 
