@@ -4,6 +4,7 @@ from uuid import uuid4
 
 import pytest
 
+from mulin.core.imports.models import Import, Made
 from mulin.core.people.models import Person
 from mulin.operations.import_commands.command import add_list_import_parsers
 from tests.core.street_setup import build
@@ -113,6 +114,20 @@ def test_good_rows_come_in_and_the_others_go_into_a_file(run_import, capsys, tmp
     status = run_import(returned_rows.replace("99-1", "3-202"), "--community", "GH")
     assert status == 0
     assert Person.objects.count() == 2
+
+
+def test_an_import_past_the_undo_period_is_not_undone(run_import, capsys):
+    parser = argparse.ArgumentParser()
+    add_list_import_parsers(parser.add_subparsers(required=True))
+    run_import("姓名,门牌\n王桂芳,3-201\n", "--community", "GH")
+    Made.objects.all().delete()  # Retention does this when the undo period ends.
+
+    args = parser.parse_args(["undo", str(Import.objects.get().uuid)])
+    status = args.run(args)
+
+    assert status == 1
+    assert capsys.readouterr().out.endswith("已超过 30 天，无法撤销。\n")
+    assert Import.objects.get().state == "done"
 
 
 def test_an_import_is_undone_by_its_number(run_import, capsys):

@@ -134,8 +134,7 @@ def _build_import_context(source: Import, request: Request) -> dict[str, Any]:
 
 
 def _is_undoable(source: Import) -> bool:
-    is_stored = source.state in {Import.State.DONE, Import.State.PARTLY}
-    return is_stored and (source.made.exists() or source.changes.exists())  # the rows that it created or changed
+    return source.state in undoing.UNDOABLE_STATES and undoing.has_rows_to_revert(source)
 
 
 @declare_page_access(signed_in=True, post=True)

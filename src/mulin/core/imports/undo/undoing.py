@@ -26,6 +26,7 @@ from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.imports.journal import Values, compute_row_checksum, list_tracked_columns, to_json_value
 from mulin.core.imports.models import Changed, Import, Made
 from mulin.core.imports.undo.handlers import describe_row_in_use, get_undo_handler
+from mulin.core.imports.undo.undo_values import get_undo_period_days
 from mulin.core.people.models import Person
 from mulin.core.records import vacuum
 from mulin.core.refusals import Refusal
@@ -49,6 +50,11 @@ class UnrevertedRow(NamedTuple):
     why: str
 
 
+def has_rows_to_revert(source: Import) -> bool:
+    """Return whether an import's record still holds rows that it created or changed."""
+    return source.made.exists() or source.changes.exists()
+
+
 def begin_import_undo(source: Import, *, by: Viewer, now: datetime) -> bool:
     """Mark an import as being undone; return False if that has already begun or finished."""
     if by.ref != SYSTEM.ref:
@@ -60,6 +66,11 @@ def begin_import_undo(source: Import, *, by: Viewer, now: datetime) -> bool:
             raise Refusal(_("该名单正在导入，请在完成后撤销。"))
         if locked_import.state not in UNDOABLE_STATES:
             return False
+
+        # Retention deletes the record of what an import wrote when the undo period ends.
+        wrote_rows = locked_import.new or locked_import.changed
+        if wrote_rows and not has_rows_to_revert(locked_import):
+            raise Refusal(_("已超过 %(days)s 天，无法撤销。") % {"days": get_undo_period_days(now)})
 
         locked_import.state = Import.State.UNDOING
         locked_import.undone_by = by.ref
@@ -89,8 +100,7 @@ def undo_next_batch(source: Import, *, by: Viewer, now: datetime) -> bool:
             _remove_batch_of_imported_rows(created_batch, by, now)
             return True
 
-        has_unreverted_rows = locked_import.made.exists() or locked_import.changes.exists()
-        locked_import.state = Import.State.PARTLY if has_unreverted_rows else Import.State.UNDONE
+        locked_import.state = Import.State.PARTLY if has_rows_to_revert(locked_import) else Import.State.UNDONE
         locked_import.save(update_fields=["state"])
         vacuum.optimize_fts_tables()
         transaction.on_commit(vacuum.checkpoint_database_wal, robust=True)
