@@ -19,6 +19,7 @@ from mulin.core.access.actions import grant_role
 from mulin.core.access.models import Login, Look
 from mulin.core.gate import SYSTEM
 from mulin.core.people.actions.moves import record_departure, undo_departure
+from mulin.core.people.departures import has_died
 from mulin.core.refusals import Refusal
 from tests.apps.care.town import (
     complete_visit,
@@ -120,11 +121,21 @@ def test_a_death_ends_the_pair_and_taking_it_back_reopens_the_search(world: Worl
 
 
 def test_a_death_that_a_colleague_registered_keeps_its_day(world: World, desk: Client) -> None:
-    record_departure(person=world.wang, on=date(2026, 3, 1), by=world.colleague, now=later(days=1))
+    record_departure(person=world.wang, on=date(2026, 3, 1), died=True, by=world.colleague, now=later(days=1))
     desk.post(get_urgent_task_url(world), {"do": "died", "on": "2026-03-03"})
     world.wang.refresh_from_db()
 
     assert world.wang.left_on == date(2026, 3, 1)
+    assert list_tasks_of_kind(world.worker, "care.danger") == []
+
+
+def test_the_death_of_somebody_who_moved_away_is_registered(world: World, desk: Client) -> None:
+    record_departure(person=world.wang, on=date(2026, 3, 1), by=world.colleague, now=later(days=1))
+    desk.post(get_urgent_task_url(world), {"do": "died", "on": "2026-03-03"})
+    world.wang.refresh_from_db()
+
+    assert has_died(world.wang)
+    assert world.wang.left_on == date(2026, 3, 3)
     assert list_tasks_of_kind(world.worker, "care.danger") == []
 
 

@@ -13,6 +13,7 @@ from mulin.apps.care.models import URGENT, Assessment, FollowUp, Pair, Visit
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.actions.moves import record_departure
+from mulin.core.people.departures import has_died
 from mulin.core.people.models import Person
 from mulin.core.places.permission import require_permission_at
 from mulin.core.refusals import require
@@ -67,7 +68,7 @@ def report_resident_death(*, row: FollowUp, on: date, by: Viewer, now: datetime)
     with transaction.atomic():
         person = _close_urgent_follow_up(row, Result.DIED, by, now).person
         require(on <= to_local_date(now), _("去世日期不能晚于今天。"))
-        if person.left_on is None:
+        if not has_died(person):
             record_departure(person=person, on=on, died=True, by=by, now=now)
 
 
