@@ -138,6 +138,20 @@ def test_erasing_a_voice_removes_its_photos_and_location(world: World) -> None:
     assert list(checks.run_integrity_checks()) == []
 
 
+@pytest.mark.parametrize(("forget", "expected"), [(False, REASON), (True, "")])
+def test_erasing_a_voice_erases_its_evaluation_comment(world: World, *, forget: bool, expected: str) -> None:
+    slip = record_sample_voice(world)
+    number = slip.voice.thread.number
+    open_sample_matter(world, number)
+    promise_and_deliver(world, number)
+    record_evaluation(world, number)
+
+    intake.withdraw_voice(number=number, by=build_slip_holder(slip), now=later(hours=6), forget=forget)
+
+    assert Evaluation.objects.get().comment.text == expected
+    assert list(checks.run_integrity_checks()) == []
+
+
 def test_recurrence_text_is_read_by_the_unit_and_erased_with_the_voice(world: World) -> None:
     slip = record_sample_voice(world)
     number = slip.voice.thread.number

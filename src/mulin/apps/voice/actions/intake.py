@@ -463,9 +463,11 @@ def _erase_withdrawn_voice(writer: RegisterWriter, voice: Voice, *, by: Viewer, 
     # Despite its name, `voice.corrections` holds the speaker's own supplements. The corrections that staff made to the
     # record are entries of the thread.
     supplement_texts = [supplement.words for supplement in voice.corrections.select_related("words")]
+    evaluations = voice.evaluations.select_related("comment")
+    comment_texts = [evaluation.comment for evaluation in evaluations if evaluation.comment is not None]
     letter_texts = list(list_sealed_letter_texts(writer.list_thread_entries(voice.thread)))
     staff_correction_texts = list_sealed_correction_texts(writer.list_thread_entries(voice.thread))
-    sealed_texts = [voice.words, *supplement_texts, *letter_texts, *staff_correction_texts]
+    sealed_texts = [voice.words, *supplement_texts, *comment_texts, *letter_texts, *staff_correction_texts]
     writer.add_entry(voice.thread, "redacted", {"sealed": [str(sealed_text.uuid) for sealed_text in sealed_texts]})
     for sealed_text in sealed_texts:
         erase_sealed_text(sealed_text, now=now)
