@@ -361,6 +361,19 @@ def test_the_intake_form_takes_nothing_from_a_request_recorded_on_another_page(w
         assert (form["heard_on"].value().isoformat(), form["channel"].value()) == (format_day_from_today(0), "counter")
 
 
+@pytest.mark.parametrize(("words", "has_autofocus"), [("长凳坏了", True), ("家里正在漏燃气，味道很大", False)])
+def test_the_next_intake_form_takes_the_focus_unless_a_warning_is_shown(
+    world: World, words: str, *, has_autofocus: bool
+) -> None:
+    worker = signed_in("gh-worker", "worker", world.gh)
+
+    page = worker.post("/desk/say/", build_intake_fields(world, words=words), follow=True).text
+
+    assert "已登记，编号" in page
+    assert (" autofocus" in page) is has_autofocus
+    assert " autofocus" in worker.get("/desk/say/").text
+
+
 def test_a_danger_saved_under_an_old_day_says_that_nobody_was_alerted(
     world: World, time_machine: TimeMachineFixture
 ) -> None:

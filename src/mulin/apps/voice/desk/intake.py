@@ -265,6 +265,10 @@ def _confirm_voice_recorded(request: Request, voice: Voice, draft_name: str, now
         messages.warning(request, warning % details)
 
 
+def _has_pending_warning(request: Request) -> bool:
+    return any(message.level == messages.WARNING for message in messages.get_messages(request))
+
+
 def _serve_intake_form(request: Request, stack: uuid.UUID | None) -> HttpResponse:
     """Show and save the intake form above the voices typed so far; `?anew=` names a mistyped voice to type again."""
     viewer = request.viewer
@@ -282,6 +286,9 @@ def _serve_intake_form(request: Request, stack: uuid.UUID | None) -> HttpRespons
         previous = _find_voice_to_continue_from(request, latest, stack)
         initial = _prefill_community_day_and_channel(previous, viewer, stack, now) | speaker
     form = IntakeForm(request.POST or None, communities=communities, initial=initial)
+    if _has_pending_warning(request):
+        # On a phone, the autofocus would scroll the warning out of sight.
+        del form.fields["door"].widget.attrs["autofocus"]
 
     # The name under which the browser keeps what has been typed but not yet saved.
     draft_subject = mistyped or stack or speaker.get("person")
