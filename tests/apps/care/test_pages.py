@@ -19,6 +19,7 @@ from mulin.apps.care.models import Pair
 from mulin.apps.care.queries.my_care import derive_door_code
 from mulin.core.access.models import Look
 from mulin.core.people.models import Departure
+from mulin.core.places.models import Place
 from tests.apps.care.town import enlist_as_helper, pair_everybody, record_need, sign_in_by_card
 from tests.browsers import signed_in
 from tests.queries import no_query_per_row
@@ -180,6 +181,20 @@ def test_helper_is_told_to_scan_the_door_card_only_if_it_has_a_code(
     assert ("请扫门卡上的二维码" in helper_page) is has_code
     assert ("到达和离开时，请打电话告知社区" in card) is not has_code
     assert ("到达和离开时，请打电话告知社区" in helper_page) is not has_code
+
+
+def test_door_card_does_not_pass_the_hotline_off_as_the_duty_telephone(world: World, settings, monkeypatch) -> None:
+    settings.MULIN_PRIVATE_HOSTS = ["testserver"]
+    settings.MULIN_PUBLIC_ORIGIN = ""
+    monkeypatch.setattr(paper, "render_pdf_response", lambda *parts, **_options: HttpResponse(repr(parts)))
+    record_need(world.wang, world.worker)
+    Place.objects.update(phone="")
+
+    card = read_page(signed_in("gh-worker", "worker", world.gh), reverse("care:door", args=[world.wang.uuid]))
+
+    assert "('政务服务热线', '12345')" in card
+    assert "社区值班" not in card
+    assert "请打电话告知社区" not in card
 
 
 def test_week_page_asks_for_a_tick_and_offers_slips_once_a_visit_is_planned(world: World, pair: Pair) -> None:

@@ -25,7 +25,13 @@ from mulin.core.i18n.language import format_short_date, is_english_active
 from mulin.core.people.models import Person
 from mulin.core.people.queries import get_phone_for_calls
 from mulin.core.places.models import Place
-from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict, format_full_address
+from mulin.core.places.queries import (
+    HOTLINE,
+    choose_duty_phone,
+    find_community_of_path,
+    find_subdistrict,
+    format_full_address,
+)
 from mulin.core.records.models import Attachment
 from mulin.core.web.public_links import to_public_url
 from mulin.engines import typeset
@@ -184,21 +190,21 @@ def render_door_card(
         faces.append(typeset.Face(helper.person.name, _("您的帮扶人"), lines, _crop_portrait(helper)))
 
     link = to_public_url(request.build_absolute_uri(reverse("care:here", args=[derive_door_code(person)])))
-    if link:
-        check_in_text = _("帮扶人到达和离开时请各扫一次下方二维码。其他人扫码看不到任何信息。")
-    else:
-        check_in_text = _("帮扶人到达和离开时，请打电话告知社区。")
+    has_duty_phone = phone != HOTLINE
+    phone_label = _("社区值班") if has_duty_phone else _("政务服务热线")
 
-    face_blocks = [typeset.Faces(faces)] if faces else []
+    blocks: list[typeset.Block] = [typeset.Faces(faces)] if faces else []
+    blocks.append(typeset.Facts([(phone_label, phone)], large=True))
+    if link:
+        blocks.append(typeset.Paragraph(_("帮扶人到达和离开时请各扫一次下方二维码。其他人扫码看不到任何信息。")))
+    elif has_duty_phone:
+        blocks.append(typeset.Paragraph(_("帮扶人到达和离开时，请打电话告知社区。")))
+
     card = typeset.Poster(
         community=community,
         kind=_("门卡"),
         title=_("有事找谁"),
-        blocks=[
-            *face_blocks,
-            typeset.Facts([(_("社区值班"), phone)], large=True),
-            typeset.Paragraph(check_in_text),
-        ],
+        blocks=blocks,
         phone=phone,
         day=today,
         link=link,
