@@ -371,6 +371,15 @@ def test_rows_marked_dead_or_moved_away_are_not_registered(town: Street) -> None
     assert plan.new == 2
 
 
+def test_the_name_is_blamed_for_a_status_only_if_it_holds_the_word(town: Street) -> None:
+    plan = import_people("姓名,死亡日期\n孙一,2025-03-01\n孙二（迁出）,\n", town.gh)
+
+    assert [(problem.column, problem.what.split("。")[0]) for problem in plan.problems] == [
+        ("", "本行的“死亡日期”列填有“2025-03-01”"),
+        ("姓名", "本行的“姓名”列填有“迁出”"),
+    ]
+
+
 def test_the_advice_on_a_status_word_asks_for_no_second_upload(town: Street) -> None:
     (problem,) = import_people("姓名,备注\n孙一,已迁出\n", town.gh).problems
     assert problem.what == "本行的“备注”列填有“已迁出”。请核对并修改，或在导入时选择其他处理方式。"
