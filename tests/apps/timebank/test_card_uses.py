@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import uuid
 from datetime import timedelta
+from unittest.mock import patch
 
 import pytest
 from django.db import DatabaseError, connection, transaction
@@ -145,6 +146,33 @@ def test_a_certificate_says_only_what_is_true_of_help_entered_afterwards(
     response = signed_in("gh-worker", "worker", world.gh).get(reverse("timebank:proof_pdf", args=[proof.uuid]))
 
     assert response.text == "依据爱心储蓄卡账本计算，每次服务均经确认，并由第三人审核。"
+
+
+@pytest.mark.usefixtures("card")
+@pytest.mark.parametrize(
+    ("public_origin", "link", "advice"),
+    [
+        ("https://example.cn", "https://example.cn/hours/proof/?number={}", "可扫码或在网上输入编号查验真伪。"),
+        ("", "", ""),
+    ],
+)
+def test_a_certificate_carries_no_private_address(
+    world: World,  # noqa: F811
+    settings,
+    public_origin: str,
+    link: str,
+    advice: str,
+) -> None:
+    settings.MULIN_PRIVATE_HOSTS = ["testserver"]
+    settings.MULIN_PUBLIC_ORIGIN = public_origin
+    proof = certificates.issue_hours_certificate(person=world.li, year=2026, by=world.worker, now=later(days=4))
+
+    with patch.object(paper, "render_pdf_response", wraps=paper.render_pdf_response) as render:
+        response = signed_in("gh-worker", "worker", world.gh).get(reverse("timebank:proof_pdf", args=[proof.uuid]))
+
+    _kind, certificate = render.call_args.args
+    assert response["Content-Type"] == "application/pdf"
+    assert (certificate.link, certificate.proof) == (link.format(proof.number), advice)
 
 
 def test_a_certificate_is_taken_from_the_ledger_and_tells_of_later_corrections(world: World, card: Holder) -> None:  # noqa: F811

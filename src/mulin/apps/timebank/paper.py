@@ -19,6 +19,7 @@ from mulin.core.exports.disclosure import Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.i18n.language import is_english_active
 from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict
+from mulin.core.web.public_links import to_public_url
 from mulin.engines import typeset
 
 STATEMENT_LINES = 12  # lines on the holder's large-print sheet; the export of personal data has all
@@ -156,13 +157,14 @@ def render_hours_certificate(request: HttpRequest, proof: Proof) -> HttpResponse
         (_("记录单位"), build_letterhead(proof.place_path)["community"]),
     ]
 
+    link = to_public_url(request.build_absolute_uri(f"{reverse('timebank:proof')}?number={proof.number}"))
     certificate = typeset.Record(
         title=_("志愿服务时长证明"),
         standing=_("依据爱心储蓄卡账本计算，每次服务均经确认，并由第三人审核。"),
         blocks=[typeset.Facts(facts, large=True), typeset.Signing([_("出具单位（盖章）"), _("日期")])],
         day=to_local_date(proof.issued_at),
-        proof=_("可扫码或在网上输入编号查验真伪。"),
-        link=request.build_absolute_uri(f"{reverse('timebank:proof')}?number={proof.number}"),
+        proof=_("可扫码或在网上输入编号查验真伪。") if link else "",
+        link=link,
         scan=_("扫码查验"),
         **build_letterhead(proof.place_path),
     )

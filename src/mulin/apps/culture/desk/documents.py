@@ -24,6 +24,7 @@ from mulin.core.exports.disclosure import Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.people.models import Person, Proof
 from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.public_links import to_public_url
 from mulin.engines.typeset import Piece
 from mulin.engines.typeset.rendering import DocumentKind
 
@@ -71,7 +72,7 @@ def _serve_certificates(request: Request, print_context: ActivityPrintContext, *
     if not latest_by_person:
         raise Http404
 
-    check_url = request.build_absolute_uri(reverse("timebank:proof"))
+    check_url = to_public_url(request.build_absolute_uri(reverse("timebank:proof")))
     latest_proofs = latest_by_person.values()
     certificates = [
         personal_documents.build_course_certificate(print_context, proof, check_url) for proof in latest_proofs
