@@ -389,3 +389,12 @@ def test_a_danger_saved_under_an_old_day_says_that_nobody_was_alerted(
     page = worker.post(f"/desk/say/?anew={number}", gas_leak | {"key": "k2"}, follow=True).text
     assert "未提醒值班人员" not in page
     assert Voice.objects.latest("pk").escalates_at is not None
+
+
+def test_the_to_do_page_counts_the_slips_of_an_unfinished_batch(world: World) -> None:
+    worker = signed_in("gh-worker", "worker", world.gh)
+    batch_url = worker.post("/desk/stack/").headers["Location"]
+    for key in ("k1", "k2"):
+        worker.post(batch_url, build_intake_fields(world, key=key))
+
+    assert "继续录入（已录入 2 张）" in worker.get("/desk/").text
