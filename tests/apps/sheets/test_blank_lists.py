@@ -100,6 +100,7 @@ def test_refilling_next_month_lists_who_was_added_and_removed(worker, roll):
     page = worker.follow(worker.press("再次填写", "/desk/sheets/"))
 
     assert "表上的统计日期是 2026年6月30日，但当前数据按 2026年7月31日 统计" in page
+    assert "与上次对比 2026年6月30日" in page
     assert "新增 共 1 人 顾秀珍 减少 共 1 人 周德明 (已迁出或去世)" in page
 
     rows = read_rows(worker.press("下载填好的表").content)
