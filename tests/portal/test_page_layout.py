@@ -8,8 +8,9 @@ import pytest
 from django.core.cache import cache
 from django.test import Client
 from django.urls import reverse
-from django.utils import translation
+from django.utils import timezone, translation
 
+from mulin.core.access.actions.cards import get_or_create_resident_login
 from mulin.core.gate import Grant, Viewer
 from mulin.core.places.models import Place
 from mulin.portal import context_processors
@@ -88,10 +89,17 @@ def test_sign_out_is_offered_only_when_signed_in(client: Client) -> None:
 
     assert sign_out_url not in client.get("/privacy/").content.decode()
 
-    worker = signed_in("gh-worker", "worker", town.gh)
-    page = worker.get("/privacy/").content.decode()
+    client.force_login(get_or_create_resident_login(town.wang, now=timezone.now()))
+    page = client.get("/privacy/").content.decode()
     assert f'action="{sign_out_url}"' in page
     assert "csrfmiddlewaretoken" in page
+
+
+def test_the_footer_leads_staff_to_the_page_that_signs_them_out() -> None:
+    worker = signed_in("gh-worker", "worker", world.build_world().gh)
+
+    assert '<a href="/in/">我的账号' in worker.get("/privacy/").text
+    assert 'action="/in/out/"' in worker.get("/in/").text
 
 
 @pytest.mark.parametrize(("language", "mark", "listed"), [("zh-hans", "：", "电话、门牌"), ("en", ": ", "电话, 门牌")])
