@@ -95,7 +95,10 @@ def plan_coming_week_visits(request: Request) -> HttpResponse:
     if request.method == "POST":
         with refusal_as_message(request, messages.WARNING):
             agreed_visits = _parse_agreed_visits(request.POST, viewer)
-            require(bool(agreed_visits), _("未选择记录，或所选记录已不在本列表中。请重新勾选。"))
+            if not agreed_visits:
+                messages.warning(request, _("未选择记录，或所选记录已不在本列表中。请重新勾选。"))
+                return redirect(request.get_full_path())
+
             count = len(weekly_visits.plan_weekly_visits(agreed=agreed_visits, by=viewer, now=now))
             messages.success(request, ngettext("已安排 %(n)s 次走访。", "已安排 %(n)s 次走访。", count) % {"n": count})
             return redirect("care:week")
