@@ -32,6 +32,7 @@ FIRST = "8ddc5fb"
 RELEASE = "075de2e"
 FORMAT_2 = "6feeeaf0"
 FORMAT_3 = "613e4a60"
+FORMAT_4 = "5373f1d3e"
 KEPT_ROW_QUERIES = (
     "SELECT seq, hash FROM records_entry",
     "SELECT id, text FROM records_sealed",
@@ -155,7 +156,12 @@ def test_the_oldest_database_upgrades_and_its_backup_restores_with_keys_of_today
 
 # Each run of the migrations takes a minute. So PostgreSQL gets one upgrade (format 2) and one restore (format 1).
 @pytest.mark.parametrize(
-    "commit", [pytest.param(FORMAT_2, marks=pytest.mark.postgresql), pytest.param(FORMAT_3, marks=pytest.mark.once)]
+    "commit",
+    [
+        pytest.param(FORMAT_2, marks=pytest.mark.postgresql),
+        pytest.param(FORMAT_3, marks=pytest.mark.once),
+        pytest.param(FORMAT_4, marks=pytest.mark.once),
+    ],
 )
 def test_a_released_database_upgrades_and_verifies(commit: str, tmp_path: Path) -> None:
     with load_recorded_installation(commit, tmp_path) as home:
@@ -166,7 +172,7 @@ def test_a_released_database_upgrades_and_verifies(commit: str, tmp_path: Path) 
 
 
 @pytest.mark.once
-@pytest.mark.parametrize("commit", [FORMAT_2, FORMAT_3])
+@pytest.mark.parametrize("commit", [FORMAT_2, FORMAT_3, FORMAT_4])
 def test_a_released_backup_restores_and_verifies(commit: str, tmp_path: Path) -> None:
     """Its later keys file was written after one survey answer was erased."""
     recorded_home = unpack_archive(commit, tmp_path)
@@ -193,7 +199,7 @@ def test_the_earlier_migrations_still_make_the_tables_of_the_oldest_database(tmp
 
 
 @pytest.mark.once
-@pytest.mark.parametrize("commit", [FIRST, RELEASE, FORMAT_2, FORMAT_3])
+@pytest.mark.parametrize("commit", [FIRST, RELEASE, FORMAT_2, FORMAT_3, FORMAT_4])
 def test_an_old_set_opens_and_its_keys_name_models_of_today(commit: str, tmp_path: Path) -> None:
     """Rows of a model that a restore looks for under another name would not be erased again."""
     unpack_archive(commit, tmp_path)
