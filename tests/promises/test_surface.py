@@ -12,7 +12,8 @@ import pytest
 from tests.promises import surface
 
 pytestmark = pytest.mark.once
-FIELDS = {"mulin.core.records.terms"}  # Django names the class of a field by its import path
+# Django names the class of a field, and of its choices, by its import path.
+FIELDS = {"mulin.core.records.terms", "mulin.core.db.choices"}
 
 
 @pytest.mark.django_db

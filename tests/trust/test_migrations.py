@@ -7,9 +7,14 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from django.apps import apps
 from django.core.management import call_command
 from django.db import connection
 from django.db.migrations.executor import MigrationExecutor
+
+from mulin.apps.mediation.models import Case
+from mulin.apps.mediation.rules import PHASES
+from mulin.core.db.choices import CurrentChoices
 
 SOURCE = Path(__file__).resolve().parent.parent.parent / "src" / "mulin"
 
@@ -80,6 +85,26 @@ def list_risky_operations(text: str) -> Iterator[str]:
 
 @pytest.mark.django_db
 def test_no_migration_is_missing() -> None:
+    call_command("makemigrations", "--check", "--dry-run", verbosity=0)
+
+
+def test_no_field_writes_its_choices_into_a_migration() -> None:
+    fields = [field for model in apps.get_models() for field in model._meta.fields]
+    choices_by_field = {}
+    for field in fields:
+        _name, _path, _args, options = field.deconstruct()
+        if "choices" in options and field.model.__module__.startswith("mulin."):
+            choices_by_field[str(field)] = options["choices"]
+
+    assert "voice.Voice.channel" in choices_by_field
+    assert [field for field, choices in choices_by_field.items() if not isinstance(choices, CurrentChoices)] == []
+
+
+@pytest.mark.django_db
+def test_a_reworded_choice_is_shown_and_needs_no_migration(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setitem(PHASES, "reworded", "另一种说法")
+
+    assert Case(phase="reworded").get_phase_display() == "另一种说法"
     call_command("makemigrations", "--check", "--dry-run", verbosity=0)
 
 

@@ -54,8 +54,8 @@ def read_dumped_migrations() -> dict[str, list[str]]:
 
 
 def get_migration_before_last_table_change(names: list[str]) -> str:
-    # A "reword_labels" migration only changes the labels of choices, and no table.
-    table_changes = [name for name in names if not name.endswith("reword_labels")]
+    # These two change only the choices of fields, and no table.
+    table_changes = [name for name in names if not name.endswith(("reword_labels", "current_choices"))]
     earlier_names = names[: names.index(table_changes[-1])]
     return earlier_names[-1]
 

@@ -12,6 +12,7 @@ from django.db import models
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.db.choices import CurrentChoices
 from mulin.core.i18n.language import choose_localized_name
 
 STALE_AFTER = timedelta(minutes=150)  # streets are read every hour; one round may be missed
@@ -55,7 +56,7 @@ class Street(models.Model):
     revision = models.PositiveIntegerField(default=0)  # a poll that began under an earlier revision is discarded
     tried_at = models.DateTimeField(null=True)
     answered_at = models.DateTimeField(null=True)
-    problem = models.CharField(max_length=20, choices=Problem.choices, blank=True)
+    problem = models.CharField(max_length=20, choices=CurrentChoices(Problem), blank=True)
     status = models.TextField(blank=True)
     figures = models.TextField(blank=True)
     distances = models.TextField(blank=True)
@@ -116,7 +117,7 @@ class Alarm(models.Model):
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     street = models.ForeignKey(Street, on_delete=models.PROTECT, related_name="alarms")
-    kind = models.CharField(max_length=20, choices=Kind.choices)
+    kind = models.CharField(max_length=20, choices=CurrentChoices(Kind))
     raised_at = models.DateTimeField()
     first_day = models.DateField(null=True)
     days = models.PositiveIntegerField(default=0)
@@ -169,7 +170,7 @@ class Delivery(models.Model):
     card = models.ForeignKey(MethodCard, on_delete=models.CASCADE, related_name="deliveries")
     street = models.ForeignKey(Street, on_delete=models.PROTECT, related_name="deliveries")
     revision = models.PositiveSmallIntegerField()
-    state = models.CharField(max_length=12, choices=OfferState.choices, default=OfferState.QUEUED)
+    state = models.CharField(max_length=12, choices=CurrentChoices(OfferState), default=OfferState.QUEUED)
     asked_at = models.DateTimeField()
 
     class Meta:
@@ -188,7 +189,7 @@ class Offer(models.Model):
     revision = models.PositiveSmallIntegerField()
     title = models.CharField(max_length=40)
     file = models.TextField()
-    state = models.CharField(max_length=12, choices=OfferState.choices, default=OfferState.WAITING)
+    state = models.CharField(max_length=12, choices=CurrentChoices(OfferState), default=OfferState.WAITING)
     received_at = models.DateTimeField()
 
     def __str__(self) -> str:

@@ -7,6 +7,8 @@ import uuid
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.db.choices import CurrentChoices
+
 
 class Way(models.TextChoices):
     """The four ways in which an issue noted in a diary can be resolved."""
@@ -50,7 +52,9 @@ class DiaryEntry(models.Model):
     received_at = models.DateTimeField()
     follow_on = models.DateField(null=True)  # the day on which to follow the entry up
     followed_at = models.DateTimeField(null=True)
-    visit_result = models.CharField(max_length=10, choices=VisitResult.choices, blank=True, default="", db_default="")
+    visit_result = models.CharField(
+        max_length=10, choices=CurrentChoices(VisitResult), blank=True, default="", db_default=""
+    )
 
     class Meta:
         db_table = "voice_diaryentry"
@@ -103,7 +107,7 @@ class DiaryThing(models.Model):
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     entry = models.ForeignKey(DiaryEntry, on_delete=models.CASCADE, related_name="things")
     what = models.CharField(max_length=300, blank=True)
-    way = models.CharField(max_length=10, choices=Way.choices)  # how the issue was resolved
+    way = models.CharField(max_length=10, choices=CurrentChoices(Way))  # how the issue was resolved
     whom = models.CharField(max_length=120, blank=True)
     due_on = models.DateField(null=True)
     at = models.DateTimeField()

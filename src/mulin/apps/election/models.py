@@ -8,6 +8,8 @@ from django.db import models
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.db.choices import CurrentChoices
+
 
 class Election(models.Model):
     """One election of a group's officers; the columns from `starts_at` on are derived from its entries."""
@@ -29,7 +31,7 @@ class Election(models.Model):
     meeting = models.ForeignKey("meetings.Meeting", on_delete=models.PROTECT, null=True, related_name="+")
     starts_at = models.DateTimeField()
     room = models.CharField(max_length=80)
-    phase = models.CharField(max_length=12, choices=Phase.choices, default=Phase.PREPARING)
+    phase = models.CharField(max_length=12, choices=CurrentChoices(Phase), default=Phase.PREPARING)
     listed_on = models.DateField(null=True, blank=True)  # the day on which the voter list was first posted
     due_on = models.DateField(null=True, blank=True)
 
@@ -84,7 +86,7 @@ class Voter(models.Model):
     election = models.ForeignKey(Election, on_delete=models.CASCADE, related_name="voters")
     person = models.ForeignKey("people.Person", on_delete=models.SET_NULL, null=True, related_name="+")
     name = models.CharField(max_length=120)
-    ground = models.CharField(max_length=10, choices=Ground.choices)
+    ground = models.CharField(max_length=10, choices=CurrentChoices(Ground))
     holder = models.ForeignKey("self", on_delete=models.SET_NULL, null=True, related_name="held")
     box = models.ForeignKey(Box, on_delete=models.SET_NULL, null=True, related_name="+")
 
@@ -126,7 +128,7 @@ class Candidate(models.Model):
     person = models.ForeignKey("people.Person", on_delete=models.SET_NULL, null=True, related_name="+")
     name = models.CharField(max_length=120)
     note = models.CharField(max_length=30, blank=True)
-    proposer = models.CharField(max_length=10, choices=Proposer.choices)
+    proposer = models.CharField(max_length=10, choices=CurrentChoices(Proposer))
     proposers = models.PositiveSmallIntegerField(default=0)  # the number of people who signed the nomination
     checker = models.CharField(max_length=80, blank=True)  # who checked the candidate's eligibility
     speech = models.TextField(blank=True)  # the candidate's public statement
@@ -192,7 +194,7 @@ class Seat(models.Model):
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     table = models.ForeignKey(Table, on_delete=models.CASCADE, related_name="seats")
-    role = models.CharField(max_length=10, choices=Role.choices)
+    role = models.CharField(max_length=10, choices=CurrentChoices(Role))
     person = models.ForeignKey("people.Person", on_delete=models.SET_NULL, null=True, related_name="+")
     name = models.CharField(max_length=120)
     code_mac = models.CharField(max_length=64, db_index=True)

@@ -8,6 +8,7 @@ from django.db import models
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.governance import rules
+from mulin.core.db.choices import CurrentChoices
 from mulin.core.meetings.rules.powers import SUBJECTS
 from mulin.core.records.models import Thread
 
@@ -43,10 +44,10 @@ class Demand(Registered):
         REACHED = "reached", _("已达法定人数，须召开会议")
         CLOSED = "closed", _("联名已终止")
 
-    body = models.CharField(max_length=12, choices=Body.choices)
+    body = models.CharField(max_length=12, choices=CurrentChoices(Body))
     area = models.ForeignKey("places.Place", on_delete=models.PROTECT, related_name="+")
     topic = models.CharField(max_length=120)
-    state = models.CharField(max_length=8, choices=State.choices, default=State.OPEN)
+    state = models.CharField(max_length=8, choices=CurrentChoices(State), default=State.OPEN)
     counts = models.JSONField(default=list)  # the fields of each `rules.DemandSupport`
     due_on = models.DateField(null=True, blank=True)
     reason = models.CharField(max_length=200, blank=True)

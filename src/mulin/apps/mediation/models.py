@@ -6,6 +6,7 @@ from django.db import models
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.mediation.rules import PHASES
+from mulin.core.db.choices import CurrentChoices
 
 
 class Case(models.Model):
@@ -15,7 +16,7 @@ class Case(models.Model):
     place = models.ForeignKey("places.Place", on_delete=models.PROTECT, related_name="+")
     mediator = models.CharField(max_length=40)
     meeting = models.OneToOneField("meetings.Meeting", on_delete=models.PROTECT, null=True, related_name="+")
-    phase = models.CharField(max_length=12, choices=list(PHASES.items()))
+    phase = models.CharField(max_length=12, choices=CurrentChoices(PHASES))
     due_on = models.DateField(null=True, blank=True)
 
 
@@ -47,7 +48,7 @@ class Note(models.Model):
         OUTCOME = "outcome", _("结果")
 
     case = models.ForeignKey(Case, on_delete=models.CASCADE, related_name="notes")
-    kind = models.CharField(max_length=8, choices=Kind.choices)
+    kind = models.CharField(max_length=8, choices=CurrentChoices(Kind))
     text = models.OneToOneField("records.Sealed", on_delete=models.PROTECT, related_name="+")
     on = models.DateField()
 

@@ -7,6 +7,8 @@ from uuid import uuid4
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.db.choices import CurrentChoices
+
 
 class Controller(models.Model):
     """The data controller named in the privacy notice; rows are never changed and the latest one applies."""
@@ -35,7 +37,7 @@ class Sheet(models.Model):
     """
 
     uuid = models.UUIDField(unique=True, default=uuid4)
-    kind = models.CharField(max_length=8, choices=SheetKind.choices)
+    kind = models.CharField(max_length=8, choices=CurrentChoices(SheetKind))
     subject = models.CharField(max_length=80)
     year = models.PositiveSmallIntegerField()
     answers = models.TextField()

@@ -7,6 +7,8 @@ from uuid import uuid4
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.db.choices import CurrentChoices
+
 
 class ReportKind(models.TextChoices):
     """The kinds of incident that must be reported: child at risk, domestic violence and hardship."""
@@ -33,13 +35,13 @@ class Report(models.Model):
     """
 
     uuid = models.UUIDField(unique=True, default=uuid4)
-    kind = models.CharField(max_length=10, choices=ReportKind.choices)
+    kind = models.CharField(max_length=10, choices=CurrentChoices(ReportKind))
     place = models.ForeignKey("places.Place", on_delete=models.PROTECT, related_name="+")
     person = models.ForeignKey("people.Person", on_delete=models.SET_NULL, null=True, related_name="+")
     words = models.OneToOneField("records.Sealed", on_delete=models.PROTECT, related_name="+")
     noted_by = models.CharField(max_length=60)
     noted_at = models.DateTimeField()
-    authority = models.CharField(max_length=10, choices=Authority.choices, blank=True)
+    authority = models.CharField(max_length=10, choices=CurrentChoices(Authority), blank=True)
     reported_at = models.DateTimeField(null=True)
     outcome = models.OneToOneField("records.Sealed", on_delete=models.PROTECT, null=True, related_name="+")
     closed_by = models.CharField(max_length=60, blank=True)

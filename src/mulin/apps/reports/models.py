@@ -13,6 +13,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.reports.rules.brief import serialize_brief_content
 from mulin.apps.voice.models.matters import Matter
 from mulin.apps.voice.models.voices import Voice
+from mulin.core.db.choices import CurrentChoices
 from mulin.core.places.queries import NAMES
 
 
@@ -37,7 +38,7 @@ class Brief(models.Model):
     place = models.ForeignKey("places.Place", on_delete=models.PROTECT, related_name="+")
     place_path = models.CharField(max_length=120, db_index=True)
     matters = models.ManyToManyField(Matter, related_name="briefs")
-    state = models.CharField(max_length=10, choices=State.choices, default=State.DRAFT)
+    state = models.CharField(max_length=10, choices=CurrentChoices(State), default=State.DRAFT)
     made_by = models.CharField(max_length=60)
     made_at = models.DateTimeField()
     version = models.PositiveIntegerField(default=1)

@@ -10,6 +10,7 @@ from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
 from mulin.apps.rounds.rules.questions import RoundQuestion, load_questions, translate_wording
+from mulin.core.db.choices import CurrentChoices
 from mulin.core.people.models import ContactRecord
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
@@ -49,7 +50,7 @@ class Round(models.Model):
         BUILDINGS = "buildings", _("幢楼")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
-    kind = models.CharField(max_length=10, choices=Kind.choices)
+    kind = models.CharField(max_length=10, choices=CurrentChoices(Kind))
     title = models.CharField(max_length=40)
     place_path = models.CharField(max_length=120, db_index=True)
     due_on = models.DateField()
@@ -57,7 +58,9 @@ class Round(models.Model):
     made_at = models.DateTimeField()
     made_by = models.CharField(max_length=60)
     closed_at = models.DateTimeField(null=True, blank=True)
-    target = models.CharField(max_length=10, choices=Target.choices, default=Target.PEOPLE, db_default=Target.PEOPLE)
+    target = models.CharField(
+        max_length=10, choices=CurrentChoices(Target), default=Target.PEOPLE, db_default=Target.PEOPLE
+    )
     selection = models.TextField(null=True, blank=True)  # noqa: DJ001 - "" selects everybody
     areas = models.TextField(blank=True, default="", db_default="")
     stored_questions = models.TextField(default="[]", db_default="[]")
@@ -118,7 +121,7 @@ class Stop(models.Model):
         "people.Household", on_delete=models.SET_NULL, null=True, blank=True, related_name="+"
     )
     prefilled = models.TextField(blank=True, default="", db_default="")
-    outcome = models.CharField(max_length=10, choices=Outcome.choices, blank=True)
+    outcome = models.CharField(max_length=10, choices=CurrentChoices(Outcome), blank=True)
     noted_at = models.DateTimeField(null=True, blank=True)
     noted_by = models.CharField(max_length=60, blank=True)
     has_conflict = models.BooleanField(default=False, db_default=False)
@@ -169,8 +172,8 @@ class Attempt(models.Model):
     stop = models.ForeignKey(Stop, on_delete=models.CASCADE, related_name="attempts")
     visit = models.UUIDField(db_index=True)
     at = models.DateTimeField()
-    channel = models.CharField(max_length=8, choices=Channel.choices)
-    outcome = models.CharField(max_length=8, choices=Outcome.choices)
+    channel = models.CharField(max_length=8, choices=CurrentChoices(Channel))
+    outcome = models.CharField(max_length=8, choices=CurrentChoices(Outcome))
     recorded_by = models.CharField(max_length=60)
     from_table = models.BooleanField(default=False)
 
@@ -201,7 +204,7 @@ class Answer(models.Model):
     note = models.CharField(max_length=200, blank=True)
     at = models.DateTimeField()
     sealed = models.BinaryField(default=b"")
-    state = models.CharField(max_length=8, choices=State.choices, blank=True)
+    state = models.CharField(max_length=8, choices=CurrentChoices(State), blank=True)
     problem = models.CharField(max_length=200, blank=True)  # why the answer was refused
     report_number = models.CharField(max_length=40, blank=True)  # of the report that a fault led to
     replaced = models.BooleanField(default=False)

@@ -9,6 +9,7 @@ from django.utils.translation import gettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.dates import end_of_day, to_local_date
+from mulin.core.db.choices import CurrentChoices
 
 
 class ItemKind(models.TextChoices):
@@ -45,7 +46,7 @@ class Item(models.Model):
     """
 
     uuid = models.UUIDField(unique=True, default=uuid4)
-    kind = models.CharField(max_length=8, choices=ItemKind.choices)
+    kind = models.CharField(max_length=8, choices=CurrentChoices(ItemKind))
     station = models.ForeignKey(Station, on_delete=models.PROTECT, related_name="+")
     place_path = models.CharField(max_length=120)
     title = models.CharField(max_length=200)
@@ -103,7 +104,7 @@ class Copy(models.Model):
     home = models.ForeignKey(Station, on_delete=models.PROTECT, related_name="+")
     station = models.ForeignKey(Station, on_delete=models.PROTECT, related_name="+")
     place_path = models.CharField(max_length=120)
-    state = models.CharField(max_length=10, choices=State.choices, default=State.KEPT)
+    state = models.CharField(max_length=10, choices=CurrentChoices(State), default=State.KEPT)
     box = models.ForeignKey(Box, on_delete=models.SET_NULL, null=True, related_name="copies")
     added_at = models.DateTimeField()
     seen_at = models.DateTimeField()
@@ -162,8 +163,8 @@ class Loan(models.Model):
     group = models.ForeignKey("groups.Group", on_delete=models.SET_NULL, null=True, related_name="+")
     from_path = models.CharField(max_length=120)
     to_path = models.CharField(max_length=120)
-    state = models.CharField(max_length=8, choices=State.choices)
-    why = models.CharField(max_length=8, choices=Why.choices, blank=True)
+    state = models.CharField(max_length=8, choices=CurrentChoices(State))
+    why = models.CharField(max_length=8, choices=CurrentChoices(Why), blank=True)
     asked_at = models.DateTimeField()
     starts_at = models.DateTimeField(null=True)
     ends_at = models.DateTimeField(null=True)
@@ -175,7 +176,7 @@ class Loan(models.Model):
     # The notice has not reached the borrower yet, so the time to collect or confirm has not begun.
     untold = models.BooleanField(default=False, db_default=False)
     fetch_on = models.DateField(null=True)  # the open day on which a tool or vehicle is handed over
-    reminder = models.PositiveSmallIntegerField(choices=Reminder.choices, default=0, db_default=0)
+    reminder = models.PositiveSmallIntegerField(choices=CurrentChoices(Reminder), default=0, db_default=0)
     renewals = models.PositiveSmallIntegerField(default=0)
     to_door = models.BooleanField(default=False)  # a neighbour delivers or collects the book
     overruled = models.BooleanField(default=False)  # a keeper overrode an objection
@@ -224,7 +225,7 @@ class Rule(models.Model):
     whole sub-district.
     """
 
-    kind = models.CharField(max_length=8, choices=ItemKind.choices)
+    kind = models.CharField(max_length=8, choices=CurrentChoices(ItemKind))
     station = models.ForeignKey(Station, on_delete=models.CASCADE, null=True, related_name="+")
     item = models.ForeignKey(Item, on_delete=models.CASCADE, null=True, related_name="+")
     most = models.PositiveSmallIntegerField()  # items of this kind that one borrower may have at a time

@@ -16,6 +16,7 @@ from django.db import models
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.dates import to_local_date
+from mulin.core.db.choices import CurrentChoices
 
 
 class CountingUnit(models.TextChoices):
@@ -49,13 +50,13 @@ class Survey(models.Model):
     oldest = models.PositiveSmallIntegerField(default=120)
     opens_on = models.DateField()
     closes_on = models.DateField()
-    counting = models.CharField(max_length=10, choices=CountingUnit.choices, default=CountingUnit.HOUSEHOLD)
+    counting = models.CharField(max_length=10, choices=CurrentChoices(CountingUnit), default=CountingUnit.HOUSEHOLD)
     named = models.BooleanField(default=False)  # respondents give their names
     open_door = models.BooleanField(default=False)  # people outside the sample may answer online
     questions = models.TextField(default="[]")
     yearly = models.PositiveSmallIntegerField(default=0)
     wording = models.PositiveSmallIntegerField(default=1)  # the version of the wording, raised by each correction
-    state = models.CharField(max_length=10, choices=State.choices, default=State.DRAFT)
+    state = models.CharField(max_length=10, choices=CurrentChoices(State), default=State.DRAFT)
     seed = models.CharField(max_length=120, blank=True)  # the announced phrase from which the sample is drawn
     seed_on = models.DateField(null=True, blank=True)
     sizes = models.TextField(blank=True)  # JSON: the sample size of each stratum
@@ -118,7 +119,7 @@ class Invitation(models.Model):
     order = models.PositiveIntegerField(default=0)  # the position in the draw of its stratum
     salt = models.CharField(max_length=40, blank=True)
     code_mac = models.CharField(max_length=64, null=True, unique=True)  # noqa: DJ001 - unique where there is one
-    outcome = models.CharField(max_length=10, choices=Outcome.choices, default=Outcome.WAITING)
+    outcome = models.CharField(max_length=10, choices=CurrentChoices(Outcome), default=Outcome.WAITING)
     visits = models.PositiveSmallIntegerField(default=0)
     visited_at = models.DateTimeField(null=True, blank=True)
     visited_by = models.CharField(max_length=60, blank=True)
@@ -155,7 +156,7 @@ class SurveyAnswer(models.Model):
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     survey = models.ForeignKey(Survey, on_delete=models.CASCADE, related_name="answers")
     invitation = models.ForeignKey(Invitation, on_delete=models.SET_NULL, null=True, related_name="answers")
-    door = models.CharField(max_length=8, choices=Door.choices)
+    door = models.CharField(max_length=8, choices=CurrentChoices(Door))
     place_path = models.CharField(max_length=120)
     stratum = models.CharField(max_length=80, blank=True)
     age = models.CharField(max_length=8)
@@ -201,7 +202,7 @@ class PopulationFigure(models.Model):
     """
 
     place_path = models.CharField(max_length=120)
-    counting = models.CharField(max_length=10, choices=CountingUnit.choices, default=CountingUnit.PERSON)
+    counting = models.CharField(max_length=10, choices=CurrentChoices(CountingUnit), default=CountingUnit.PERSON)
     age = models.CharField(max_length=8, blank=True)
     count = models.PositiveIntegerField()
     starts_on = models.DateField()

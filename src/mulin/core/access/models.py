@@ -17,6 +17,7 @@ from django_otp.oath import hotp
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
 from mulin.core.access import tokens
+from mulin.core.db.choices import CurrentChoices
 from mulin.core.people.models import Person
 
 
@@ -43,7 +44,7 @@ class Login(AbstractBaseUser):
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     username = models.CharField(max_length=60, unique=True)
     display_name = models.CharField(max_length=120)
-    kind = models.CharField(max_length=10, choices=Kind.choices)
+    kind = models.CharField(max_length=10, choices=CurrentChoices(Kind))
     person = models.OneToOneField(
         "people.Person", on_delete=models.CASCADE, null=True, blank=True, related_name="login"
     )
@@ -293,7 +294,7 @@ class ApiKey(models.Model):
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     name = models.CharField(max_length=80)
-    scope = models.CharField(max_length=20, choices=Scope.choices)
+    scope = models.CharField(max_length=20, choices=CurrentChoices(Scope))
     token_mac = models.CharField(max_length=64, unique=True)
     made_at = models.DateTimeField()
     revoked_at = models.DateTimeField(null=True, blank=True)

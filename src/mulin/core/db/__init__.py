@@ -1,1 +1,1 @@
-"""Database helpers: a lookup, stable model labels, and coordination between servers."""
+"""Database helpers: a lookup, the choices of fields, stable model labels, and coordination between servers."""

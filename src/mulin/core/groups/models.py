@@ -8,6 +8,7 @@ from datetime import date
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.db.choices import CurrentChoices
 from mulin.core.i18n import language
 
 
@@ -42,7 +43,7 @@ class Group(models.Model):
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     key = models.CharField(max_length=60, unique=True)  # a short unique code, such as GH:property
-    kind = models.CharField(max_length=12, choices=GroupKind.choices)
+    kind = models.CharField(max_length=12, choices=CurrentChoices(GroupKind))
     name = models.CharField(max_length=80)
     name_key = models.CharField(max_length=80, db_index=True)  # the name, normalised for matching
     name_en = models.CharField(max_length=120, blank=True)
@@ -50,7 +51,7 @@ class Group(models.Model):
     place_path = models.CharField(max_length=120, db_index=True)
     parent = models.ForeignKey("self", on_delete=models.PROTECT, null=True, blank=True, related_name="parts")
     answers = models.BooleanField(default=False)
-    level = models.PositiveSmallIntegerField(choices=EscalationLevel.choices, default=EscalationLevel.UNIT)
+    level = models.PositiveSmallIntegerField(choices=CurrentChoices(EscalationLevel), default=EscalationLevel.UNIT)
     phone = models.CharField(max_length=40, blank=True)
     hours = models.CharField(max_length=80, blank=True)  # opening hours, as free text
     ended_on = models.DateField(null=True, blank=True)
@@ -83,7 +84,7 @@ class Membership(models.Model):
     ends_on = models.DateField(null=True, blank=True)
     start_unknown = models.BooleanField(default=False, db_default=False)
     subgroup = models.CharField(max_length=20, blank=True, default="", db_default="")
-    status = models.CharField(max_length=12, choices=Status.choices, blank=True, default="", db_default="")
+    status = models.CharField(max_length=12, choices=CurrentChoices(Status), blank=True, default="", db_default="")
     status_since = models.DateField(null=True, blank=True)
     status_until = models.DateField(null=True, blank=True)
     lesson_bringer = models.ForeignKey("self", on_delete=models.SET_NULL, null=True, blank=True, related_name="+")

@@ -7,6 +7,8 @@ import uuid
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.db.choices import CurrentChoices
+
 
 class Import(models.Model):
     """One imported list: who imported it, the outcome of its rows, and whether it was undone.
@@ -39,7 +41,7 @@ class Import(models.Model):
     changed = models.PositiveIntegerField(default=0)
     same = models.PositiveIntegerField(default=0)
     left_out = models.PositiveIntegerField(default=0)
-    state = models.CharField(max_length=10, choices=State.choices, default=State.WRITING)
+    state = models.CharField(max_length=10, choices=CurrentChoices(State), default=State.WRITING)
     undone_by = models.CharField(max_length=60, blank=True)
     undone_at = models.DateTimeField(null=True, blank=True)
     headings = models.CharField(max_length=64, blank=True)

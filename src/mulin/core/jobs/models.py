@@ -9,6 +9,8 @@ from typing import Any
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.db.choices import CurrentChoices
+
 
 class State(models.TextChoices):
     """The state of a background job."""
@@ -34,7 +36,7 @@ class Job(models.Model):
     asked_by = models.CharField(max_length=60, db_index=True)
     language = models.CharField(max_length=10, blank=True)  # the asker's, for a refusal's sentence
     facts = models.TextField(default="{}")  # the job's arguments
-    state = models.CharField(max_length=10, choices=State.choices, default=State.WAITING)
+    state = models.CharField(max_length=10, choices=CurrentChoices(State), default=State.WAITING)
     cursor = models.TextField(default="{}")  # where to resume
     told = models.TextField(default="{}")  # the result counters
     done = models.PositiveIntegerField(default=0)  # progress: `done` of `size`

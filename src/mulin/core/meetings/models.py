@@ -8,6 +8,7 @@ from django.db import models
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.dates import start_of_day, to_local_date
+from mulin.core.db.choices import CurrentChoices
 
 
 class Meeting(models.Model):
@@ -48,7 +49,7 @@ class Meeting(models.Model):
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     thread = models.OneToOneField("records.Thread", on_delete=models.PROTECT, related_name="meeting")
-    kind = models.CharField(max_length=12, choices=Kind.choices)
+    kind = models.CharField(max_length=12, choices=CurrentChoices(Kind))
     title = models.CharField(max_length=120)
     place = models.ForeignKey("places.Place", on_delete=models.PROTECT, related_name="meetings")
     place_path = models.CharField(max_length=120, db_index=True)
@@ -57,7 +58,7 @@ class Meeting(models.Model):
     hours = models.PositiveSmallIntegerField(default=2, db_default=2)  # for how long it takes the facility
     starts_at = models.DateTimeField(null=True, blank=True)
     convenor = models.ForeignKey("groups.Group", on_delete=models.PROTECT, null=True, related_name="meetings")
-    state = models.CharField(max_length=12, choices=State.choices, default=State.WANTED)
+    state = models.CharField(max_length=12, choices=CurrentChoices(State), default=State.WANTED)
     notice = models.TextField(blank=True)  # the text of the public notice
     summary = models.TextField(blank=True)
     procedure = models.CharField(max_length=60, blank=True)
@@ -125,7 +126,7 @@ class Attendance(models.Model):
     office = models.ForeignKey("groups.Office", on_delete=models.PROTECT, null=True, blank=True, related_name="+")
     unit = models.ForeignKey("groups.Group", on_delete=models.PROTECT, null=True, blank=True, related_name="+")
     name = models.CharField(max_length=120)
-    capacity = models.CharField(max_length=20, choices=Capacity.choices, default=Capacity.RESIDENT)
+    capacity = models.CharField(max_length=20, choices=CurrentChoices(Capacity), default=Capacity.RESIDENT)
     came_at = models.DateTimeField()
     left_at = models.DateTimeField(null=True, blank=True)
 
@@ -137,7 +138,7 @@ class Listed(models.Model):
     meeting = models.ForeignKey(Meeting, on_delete=models.CASCADE, related_name="roll")
     person = models.ForeignKey("people.Person", on_delete=models.SET_NULL, null=True, blank=True, related_name="+")
     name = models.CharField(max_length=120)
-    capacity = models.CharField(max_length=20, choices=Capacity.choices)
+    capacity = models.CharField(max_length=20, choices=CurrentChoices(Capacity))
     affected = models.BooleanField(default=False)  # the agenda affects the person's interests
     named = models.BooleanField(default=False)
     # Identifies the line of a pasted 接龙 that added this person.
@@ -159,7 +160,7 @@ class Invitation(models.Model):
     meeting = models.ForeignKey(Meeting, on_delete=models.CASCADE, related_name="invitations")
     office = models.ForeignKey("groups.Office", on_delete=models.PROTECT, null=True, blank=True, related_name="+")
     unit = models.ForeignKey("groups.Group", on_delete=models.PROTECT, null=True, blank=True, related_name="+")
-    answer = models.CharField(max_length=12, choices=Answer.choices, blank=True)
+    answer = models.CharField(max_length=12, choices=CurrentChoices(Answer), blank=True)
     # The wording of the answer.
     words = models.ForeignKey("records.Sealed", on_delete=models.PROTECT, null=True, blank=True, related_name="+")
 
@@ -198,7 +199,7 @@ class ProcedureVersion(models.Model):
     ends_on = models.DateField(null=True, blank=True)
     title = models.CharField(max_length=60)
     title_en = models.CharField(max_length=80)
-    kind = models.CharField(max_length=12, choices=Meeting.Kind.choices)
+    kind = models.CharField(max_length=12, choices=CurrentChoices(Meeting.Kind))
     # `facts` holds the rule values and `sources` the basis of each, both by the rule's name.
     facts = models.TextField()
     sources = models.TextField()

@@ -8,6 +8,8 @@ from datetime import datetime
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.db.choices import CurrentChoices
+
 # People who have died or moved away are not notified, unless that record is reverted.
 RECIPIENT_NOT_DEPARTED = models.Q(person__left_on=None)
 BY_NAME = "n"  # begins the number of somebody who is known only by name; register numbers are upper case
@@ -37,9 +39,9 @@ class Wish(models.Model):
     """A resident's notification preference: channel, address and frequency."""
 
     person = models.OneToOneField("people.Person", on_delete=models.CASCADE, related_name="told_by")
-    way = models.CharField(max_length=10, choices=Channel.choices)
+    way = models.CharField(max_length=10, choices=CurrentChoices(Channel))
     address = models.CharField(max_length=120, blank=True)
-    pace = models.CharField(max_length=10, choices=Pace.choices, default=Pace.ONCE)
+    pace = models.CharField(max_length=10, choices=CurrentChoices(Pace), default=Pace.ONCE)
     set_at = models.DateTimeField()
     set_by = models.CharField(max_length=60)
 
@@ -74,12 +76,12 @@ class Notification(models.Model):
     stale_at = models.DateTimeField(null=True)  # when the message expires if still undelivered
     announced_at = models.DateTimeField(null=True)
     at = models.DateTimeField()
-    way = models.CharField(max_length=10, choices=Channel.choices)
+    way = models.CharField(max_length=10, choices=CurrentChoices(Channel))
     ready_at = models.DateTimeField()  # the earliest time for the next attempt
     tries = models.PositiveSmallIntegerField(default=0)
     done_at = models.DateTimeField(null=True)  # when it was delivered or lapsed; None while pending
     done_by = models.CharField(max_length=60, blank=True)
-    outcome = models.CharField(max_length=10, choices=Outcome.choices, blank=True)
+    outcome = models.CharField(max_length=10, choices=CurrentChoices(Outcome), blank=True)
 
     class Meta:
         indexes = [
@@ -139,7 +141,7 @@ class Setback(models.Model):
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     watch = models.CharField(max_length=40)
     key = models.CharField(max_length=100)
-    cause = models.CharField(max_length=20, choices=Cause.choices)
+    cause = models.CharField(max_length=20, choices=CurrentChoices(Cause))
     title = models.CharField(max_length=200)
     url = models.CharField(max_length=200)
     place_path = models.CharField(max_length=120)

@@ -7,6 +7,8 @@ import uuid
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.db.choices import CurrentChoices
+
 
 class ContactRecord(models.Model):
     """One attempt to reach a resident: who, when, how, and with what result. It holds no words.
@@ -34,8 +36,8 @@ class ContactRecord(models.Model):
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     person = models.ForeignKey("people.Person", on_delete=models.CASCADE, related_name="+")
     at = models.DateTimeField(db_index=True)
-    channel = models.CharField(max_length=8, choices=Channel.choices)
-    finding = models.CharField(max_length=8, choices=Finding.choices)
+    channel = models.CharField(max_length=8, choices=CurrentChoices(Channel))
+    finding = models.CharField(max_length=8, choices=CurrentChoices(Finding))
     actor = models.CharField(max_length=60, blank=True)
     source = models.CharField(max_length=20)
     source_uuid = models.UUIDField()

@@ -11,6 +11,7 @@ from django.db import models
 from django.utils.functional import Promise, cached_property
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.db.choices import CurrentChoices
 from mulin.core.people.choices import HukouArea, HukouKind, Relation, Sex
 from mulin.core.people.contact_models import ContactRecord as ContactRecord  # noqa: PLC0414
 from mulin.core.people.residence_models import Dwelling as Dwelling  # noqa: PLC0414
@@ -78,11 +79,13 @@ class Person(models.Model):
     phone = models.CharField(max_length=40, blank=True)
     birth_year = models.PositiveSmallIntegerField(null=True, blank=True)
     birth_date = models.DateField(null=True, blank=True)
-    sex = models.CharField(max_length=6, choices=Sex.choices, blank=True)
-    relation = models.CharField(max_length=20, choices=Relation.choices, blank=True)
+    sex = models.CharField(max_length=6, choices=CurrentChoices(Sex), blank=True)
+    relation = models.CharField(max_length=20, choices=CurrentChoices(Relation), blank=True)
     ethnicity = models.CharField(max_length=20, blank=True)  # shown only through `personal_details`
-    hukou_kind = models.CharField(max_length=12, choices=HukouKind.choices, blank=True)
-    hukou_area = models.CharField(max_length=6, choices=HukouArea.choices, blank=True, default="", db_default="")
+    hukou_kind = models.CharField(max_length=12, choices=CurrentChoices(HukouKind), blank=True)
+    hukou_area = models.CharField(
+        max_length=6, choices=CurrentChoices(HukouArea), blank=True, default="", db_default=""
+    )
     hukou_address = models.CharField(max_length=200, blank=True)
     source_key = models.CharField(max_length=80, blank=True, db_index=True)
     source_list = models.CharField(max_length=120, blank=True)
@@ -217,7 +220,7 @@ class Consent(models.Model):
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     person = models.ForeignKey(Person, on_delete=models.CASCADE, related_name="consents")
-    purpose = models.CharField(max_length=12, choices=Purpose.choices)
+    purpose = models.CharField(max_length=12, choices=CurrentChoices(Purpose))
     subject = models.CharField(max_length=40, blank=True)
     wording = models.CharField(max_length=300)
     given_at = models.DateTimeField()
@@ -300,15 +303,15 @@ class DataRequest(models.Model):
     person = models.ForeignKey(Person, on_delete=models.SET_NULL, null=True, blank=True, related_name="data_requests")
     delegate = models.ForeignKey(Person, on_delete=models.SET_NULL, null=True, blank=True, related_name="+")
     place_path = models.CharField(max_length=120, db_index=True)
-    kind = models.CharField(max_length=12, choices=Kind.choices)
-    channel = models.CharField(max_length=12, choices=Channel.choices)
-    proof = models.CharField(max_length=12, choices=Proof.choices)
+    kind = models.CharField(max_length=12, choices=CurrentChoices(Kind))
+    channel = models.CharField(max_length=12, choices=CurrentChoices(Channel))
+    proof = models.CharField(max_length=12, choices=CurrentChoices(Proof))
     # The text of the request.
     words = models.OneToOneField("records.Sealed", on_delete=models.PROTECT, null=True, related_name="+")
     asked_at = models.DateTimeField()
     due_on = models.DateField()
     recorded_by = models.CharField(max_length=60)
-    state = models.CharField(max_length=10, choices=State.choices, default=State.OPEN)
+    state = models.CharField(max_length=10, choices=CurrentChoices(State), default=State.OPEN)
     answered_at = models.DateTimeField(null=True, blank=True)
     answered_by = models.CharField(max_length=60, blank=True)
     reason = models.OneToOneField("records.Sealed", on_delete=models.PROTECT, null=True, related_name="+")

@@ -7,6 +7,7 @@ import uuid
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.db.choices import CurrentChoices
 from mulin.core.people.choices import DoorUse
 
 
@@ -18,7 +19,7 @@ class Dwelling(models.Model):
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     door = models.OneToOneField("places.Place", on_delete=models.CASCADE, related_name="dwelling")
-    use = models.CharField(max_length=8, choices=DoorUse.choices, blank=True)
+    use = models.CharField(max_length=8, choices=CurrentChoices(DoorUse), blank=True)
     owner = models.ForeignKey("people.Person", on_delete=models.SET_NULL, null=True, blank=True, related_name="+")
     corrected_by_hand = models.BooleanField(default=False)
 
@@ -60,6 +61,6 @@ class RecordReview(models.Model):
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     person = models.ForeignKey("people.Person", on_delete=models.CASCADE, related_name="+")
-    reason = models.CharField(max_length=12, choices=Reason.choices)
+    reason = models.CharField(max_length=12, choices=CurrentChoices(Reason))
     other_path = models.CharField(max_length=120, blank=True)
     opened_at = models.DateTimeField()

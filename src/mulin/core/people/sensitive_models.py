@@ -9,6 +9,8 @@ from django.db import models
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.db.choices import CurrentChoices
+
 SENSITIVE = "people.sensitive"  # the verb for marks, 民族 and identity numbers
 APPROVE = "marks.approve"
 
@@ -47,7 +49,7 @@ class MarkKind(models.Model):
     code = models.CharField(max_length=40, unique=True)
     place_path = models.CharField(max_length=120, db_index=True)
     name = models.CharField(max_length=20)
-    type = models.CharField(max_length=8, choices=Type.choices, default=Type.FLAG)
+    type = models.CharField(max_length=8, choices=CurrentChoices(Type), default=Type.FLAG)
     purpose = models.CharField(max_length=200)
     ground = models.CharField(max_length=200)
     months = models.PositiveSmallIntegerField()

@@ -7,6 +7,7 @@ import json
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.db.choices import CurrentChoices
 from mulin.core.records.models import Attachment, Sealed, Thread
 from mulin.core.takedowns.masking import format_placeholder
 
@@ -27,7 +28,7 @@ class Takedown(models.Model):
     thread = models.ForeignKey(Thread, on_delete=models.PROTECT, related_name="+")
     # Its own thread and those that held a copy; the public page of each says that something was hidden.
     affected_threads = models.ManyToManyField(Thread, related_name="+")
-    ground = models.CharField(max_length=20, choices=Ground.choices)
+    ground = models.CharField(max_length=20, choices=CurrentChoices(Ground))
     office = models.ForeignKey("places.Place", on_delete=models.PROTECT, related_name="+")
     # The hidden words by placeholder, as JSON. Sealed, because they are usually personal data.
     words = models.ForeignKey(Sealed, null=True, on_delete=models.PROTECT, related_name="+")

@@ -7,6 +7,8 @@ import uuid
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.db.choices import CurrentChoices
+
 
 class Category(models.TextChoices):
     """The kinds of event by which an office files its records."""
@@ -40,7 +42,7 @@ class Writeup(models.Model):
 
     thread = models.ForeignKey("records.Thread", on_delete=models.PROTECT, related_name="+")
     order = models.PositiveSmallIntegerField(default=0)
-    category = models.CharField(max_length=16, choices=Category.choices)
+    category = models.CharField(max_length=16, choices=CurrentChoices(Category))
     counts_as = models.CharField(max_length=60, blank=True)
     agreed = models.TextField(blank=True)  # what was agreed (议定事项), one point a line
     notified_on = models.DateField(null=True, blank=True)

@@ -8,6 +8,7 @@ from django.db import models
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.care.rules import codes
+from mulin.core.db.choices import CurrentChoices
 
 
 class Assessment(models.Model):
@@ -21,11 +22,13 @@ class Assessment(models.Model):
     person = models.ForeignKey("people.Person", on_delete=models.CASCADE, related_name="assessments")
     needs = models.CharField(max_length=120)
     tips = models.CharField(max_length=60, blank=True)  # what a visitor must know (`codes.TIPS`)
-    risk = models.PositiveSmallIntegerField(choices=codes.RISKS)
-    every = models.PositiveSmallIntegerField(choices=codes.VISIT_INTERVALS)  # days between two visits
+    risk = models.PositiveSmallIntegerField(choices=CurrentChoices(codes.RISKS))
+    every = models.PositiveSmallIntegerField(choices=CurrentChoices(codes.VISIT_INTERVALS))  # days between two visits
     slots = models.CharField(max_length=60, blank=True)  # when visits suit (`codes.SLOTS`)
-    dialect = models.CharField(max_length=10, choices=codes.DIALECTS, blank=True)
-    only_sex = models.CharField(max_length=1, choices=[("f", _("仅限女性")), ("m", _("仅限男性"))], blank=True)
+    dialect = models.CharField(max_length=10, choices=CurrentChoices(codes.DIALECTS), blank=True)
+    only_sex = models.CharField(
+        max_length=1, choices=CurrentChoices([("f", _("仅限女性")), ("m", _("仅限男性"))]), blank=True
+    )
     assessed_on = models.DateField()
     expires_on = models.DateField()
     assessed_by = models.CharField(max_length=60)
@@ -62,12 +65,12 @@ class Helper(models.Model):
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     person = models.OneToOneField("people.Person", on_delete=models.CASCADE, related_name="helper")
-    kind = models.CharField(max_length=10, choices=Kind.choices)
+    kind = models.CharField(max_length=10, choices=CurrentChoices(Kind))
     capacity = models.PositiveSmallIntegerField(default=1)
     skills = models.CharField(max_length=120, blank=True)
     dialects = models.CharField(max_length=40, blank=True)
     slots = models.CharField(max_length=60, blank=True)  # when the helper is free (`codes.SLOTS`)
-    sex = models.CharField(max_length=1, choices=[("f", _("女")), ("m", _("男"))], blank=True)
+    sex = models.CharField(max_length=1, choices=CurrentChoices([("f", _("女")), ("m", _("男"))]), blank=True)
     trained_until = models.DateField()
     added_at = models.DateTimeField()
     added_by = models.CharField(max_length=60)
@@ -105,7 +108,7 @@ class Ban(models.Model):
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     helper = models.ForeignKey(Helper, on_delete=models.CASCADE, related_name="bans")
     person = models.ForeignKey("people.Person", on_delete=models.CASCADE, related_name="+")
-    side = models.CharField(max_length=10, choices=Side.choices)
+    side = models.CharField(max_length=10, choices=CurrentChoices(Side))
     reason = models.OneToOneField("records.Sealed", on_delete=models.PROTECT, related_name="+")
     set_at = models.DateTimeField()
     set_by = models.CharField(max_length=60)

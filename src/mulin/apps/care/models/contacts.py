@@ -7,6 +7,8 @@ import uuid
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.db.choices import CurrentChoices
+
 
 class Contact(models.Model):
     """The named contact for every household of a place (干群零距离), between two dates.
@@ -25,7 +27,7 @@ class Contact(models.Model):
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     place = models.ForeignKey("places.Place", on_delete=models.PROTECT, related_name="+")
     place_path = models.CharField(max_length=120, db_index=True)
-    role = models.CharField(max_length=10, choices=Role.choices)
+    role = models.CharField(max_length=10, choices=CurrentChoices(Role))
     name = models.CharField(max_length=60)
     phone = models.CharField(max_length=40)
     hours = models.CharField(max_length=80, blank=True)  # when the contact is on duty, as typed
@@ -77,7 +79,7 @@ class Emergency(models.Model):
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     person = models.ForeignKey("people.Person", on_delete=models.CASCADE, related_name="+")
-    reason = models.CharField(max_length=10, choices=Reason.choices)
+    reason = models.CharField(max_length=10, choices=CurrentChoices(Reason))
     opened_by = models.CharField(max_length=60)
     opened_at = models.DateTimeField()
     until = models.DateTimeField()  # when the access ends

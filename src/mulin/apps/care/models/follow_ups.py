@@ -10,6 +10,7 @@ from django.db import models
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.care.rules.codes import NOT_MET
+from mulin.core.db.choices import CurrentChoices
 from mulin.core.people.models import ContactRecord, Person
 
 
@@ -46,7 +47,7 @@ class FollowUp(models.Model):
         MOOT = "moot", _("记录已更正，无需办理")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
-    kind = models.CharField(max_length=10, choices=Kind.choices)
+    kind = models.CharField(max_length=10, choices=CurrentChoices(Kind))
     pair = models.ForeignKey("care.Pair", on_delete=models.CASCADE, null=True, blank=True, related_name="follow_ups")
     contact = models.ForeignKey(ContactRecord, on_delete=models.CASCADE, null=True, blank=True, related_name="+")
     visit = models.ForeignKey("care.Visit", on_delete=models.CASCADE, null=True, blank=True, related_name="follow_ups")
@@ -54,7 +55,7 @@ class FollowUp(models.Model):
     raised_at = models.DateTimeField()
     done_at = models.DateTimeField(null=True, blank=True, db_index=True)
     done_by = models.CharField(max_length=60, blank=True)
-    result = models.CharField(max_length=10, choices=Result.choices, blank=True)
+    result = models.CharField(max_length=10, choices=CurrentChoices(Result), blank=True)
 
     @property
     def person(self) -> Person:

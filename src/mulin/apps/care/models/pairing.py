@@ -8,6 +8,8 @@ from datetime import date
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.db.choices import CurrentChoices
+
 
 class Run(models.Model):
     """A computed proposal of pairs, which a worker reviews before anybody is asked.
@@ -24,7 +26,7 @@ class Run(models.Model):
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     place_path = models.CharField(max_length=120, db_index=True)
-    state = models.CharField(max_length=10, choices=State.choices, default=State.PROPOSED)
+    state = models.CharField(max_length=10, choices=CurrentChoices(State), default=State.PROPOSED)
     # The helper whose leaving caused this run.
     left = models.ForeignKey("care.Helper", on_delete=models.SET_NULL, null=True, blank=True, related_name="+")
     found = models.TextField()  # the proposal
@@ -69,7 +71,7 @@ class Pair(models.Model):
     person = models.ForeignKey("people.Person", on_delete=models.CASCADE, related_name="care_pairs")
     run = models.ForeignKey(Run, on_delete=models.SET_NULL, null=True, blank=True, related_name="pairs")
     replaces = models.ForeignKey("self", on_delete=models.SET_NULL, null=True, blank=True, related_name="+")
-    state = models.CharField(max_length=10, choices=State.choices, default=State.PROPOSED)
+    state = models.CharField(max_length=10, choices=CurrentChoices(State), default=State.PROPOSED)
     walk = models.PositiveIntegerField(default=0)  # seconds
     # Estimated from addresses; used for ranking, never shown.
     walk_guessed = models.BooleanField(default=False, db_default=False)
@@ -78,7 +80,7 @@ class Pair(models.Model):
     home_yes_at = models.DateTimeField(null=True, blank=True)  # when the resident agreed
     began_at = models.DateTimeField(null=True, blank=True)
     ended_at = models.DateTimeField(null=True, blank=True)
-    end = models.CharField(max_length=10, choices=End.choices, blank=True)  # why it ended
+    end = models.CharField(max_length=10, choices=CurrentChoices(End), blank=True)  # why it ended
     next_due = models.DateField(null=True, blank=True)
     covers = models.ForeignKey("self", on_delete=models.SET_NULL, null=True, blank=True, related_name="stand_ins")
     first_on = models.DateField(null=True, blank=True)

@@ -9,6 +9,7 @@ from django.db.models import F, Q
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.care.rules import codes
+from mulin.core.db.choices import CurrentChoices
 
 
 class Visit(models.Model):
@@ -37,16 +38,16 @@ class Visit(models.Model):
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     pair = models.ForeignKey("care.Pair", on_delete=models.CASCADE, related_name="visits")
-    service = models.CharField(max_length=20, choices=codes.NEEDS)
-    state = models.CharField(max_length=10, choices=State.choices, default=State.PLANNED)
+    service = models.CharField(max_length=20, choices=CurrentChoices(codes.NEEDS))
+    state = models.CharField(max_length=10, choices=CurrentChoices(State), default=State.PLANNED)
     planned_at = models.DateTimeField()
     planned_by = models.CharField(max_length=60)
     starts_at = models.DateTimeField()
     ends_at = models.DateTimeField()
-    how = models.CharField(max_length=10, choices=How.choices, blank=True)  # how the arrival was reported
+    how = models.CharField(max_length=10, choices=CurrentChoices(How), blank=True)  # how the arrival was reported
     began_at = models.DateTimeField(null=True, blank=True)
     ended_at = models.DateTimeField(null=True, blank=True)
-    outcome = models.CharField(max_length=10, choices=codes.OUTCOMES, blank=True)
+    outcome = models.CharField(max_length=10, choices=CurrentChoices(codes.OUTCOMES), blank=True)
     began_by = models.CharField(max_length=36, blank=True)
     recorder = models.CharField(max_length=36, blank=True)
     confirmer = models.CharField(max_length=36, blank=True)

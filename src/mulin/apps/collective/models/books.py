@@ -12,6 +12,7 @@ from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
 from mulin import canon
+from mulin.core.db.choices import CurrentChoices
 from mulin.core.groups.models import GroupKind
 from mulin.core.records import money
 
@@ -72,7 +73,9 @@ class Books(Entered):
     group = models.OneToOneField("groups.Group", on_delete=models.PROTECT, related_name="books")
     place_path = models.CharField(max_length=120, db_index=True)
     # The length of a posting period.
-    months = models.PositiveSmallIntegerField(choices=[(3, _("每季度")), (1, _("每月（收支较多时）"))], default=3)
+    months = models.PositiveSmallIntegerField(
+        choices=CurrentChoices([(3, _("每季度")), (1, _("每月（收支较多时）"))]), default=3
+    )
     opened_on = models.DateField()
     next_on = models.DateField()
 
@@ -112,11 +115,11 @@ class Asset(Entered):
     place_path = models.CharField(max_length=120)
     code = models.CharField(max_length=40, blank=True)
     name = models.CharField(max_length=80)
-    kind = models.CharField(max_length=12, choices=Kind.choices)
+    kind = models.CharField(max_length=12, choices=CurrentChoices(Kind))
     area = models.PositiveBigIntegerField(default=0)
     fen = models.PositiveBigIntegerField(default=0)
     where = models.CharField(max_length=80, blank=True)  # the asset's location
-    state = models.CharField(max_length=8, choices=State.choices, blank=True)
+    state = models.CharField(max_length=8, choices=CurrentChoices(State), blank=True)
     keeper = models.CharField(max_length=40, blank=True)  # the custodian (保管人)
     note = models.CharField(max_length=200, blank=True)
     missing_on = models.DateField(null=True)  # the day an imported list no longer contained it
@@ -154,7 +157,7 @@ class Statement(Entered):
 
     thread = models.OneToOneField("records.Thread", on_delete=models.PROTECT, related_name="statement")
     books = models.ForeignKey(Books, on_delete=models.PROTECT, related_name="statements")
-    kind = models.CharField(max_length=8, choices=Kind.choices)
+    kind = models.CharField(max_length=8, choices=CurrentChoices(Kind))
     first = models.DateField()  # the first day of the period
     last = models.DateField()  # the last day of the period
     content = models.TextField()

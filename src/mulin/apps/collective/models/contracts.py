@@ -11,6 +11,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.collective.models.books import Asset, Books, Decided
 from mulin.apps.collective.rules import rent
+from mulin.core.db.choices import CurrentChoices
 from mulin.core.records.models import Thread
 
 TERMS = ("starts_on", "ends_on", "yearly", "months", "rise", "rise_years", "rise_fen", "adjustments")
@@ -72,21 +73,21 @@ class Contract(Decided):
     books = models.ForeignKey(Books, on_delete=models.PROTECT, related_name="contracts")
     place_path = models.CharField(max_length=120, db_index=True)
     assets = models.ManyToManyField(Asset, related_name="contracts")
-    state = models.CharField(max_length=8, choices=State.choices, default=State.DRAFT)
-    ground = models.CharField(max_length=12, choices=Ground.choices, default=Ground.RESOLUTION)
+    state = models.CharField(max_length=8, choices=CurrentChoices(State), default=State.DRAFT)
+    ground = models.CharField(max_length=12, choices=CurrentChoices(Ground), default=Ground.RESOLUTION)
     code = models.CharField(max_length=40, blank=True)
     what = models.CharField(max_length=120)
-    kind = models.CharField(max_length=12, choices=Asset.Kind.choices, blank=True)
+    kind = models.CharField(max_length=12, choices=CurrentChoices(Asset.Kind), blank=True)
     area = models.PositiveBigIntegerField(default=0)
     tenant = models.CharField(max_length=80)
     insider = models.CharField(max_length=120, blank=True)
-    found = models.CharField(max_length=10, choices=Found.choices, blank=True)  # how the tenant was selected
+    found = models.CharField(max_length=10, choices=CurrentChoices(Found), blank=True)  # how the tenant was selected
     # The number of the record that led to it, such as the contract it renews.
     because = models.CharField(max_length=24, blank=True)
     starts_on = models.DateField()
     ends_on = models.DateField()
     yearly = models.PositiveBigIntegerField()  # the first year's rent, in fen
-    months = models.PositiveSmallIntegerField(choices=MONTHS, default=12)  # between payments
+    months = models.PositiveSmallIntegerField(choices=CurrentChoices(MONTHS), default=12)  # between payments
     rise = models.PositiveSmallIntegerField(default=0)  # the rent increase, in hundredths of a per cent
     rise_years = models.PositiveSmallIntegerField(default=1)  # years between increases
     signed_on = models.DateField(null=True)
@@ -142,8 +143,8 @@ class Amendment(Decided):
 
     contract = models.ForeignKey(Contract, on_delete=models.PROTECT, related_name="amendments")
     order = models.PositiveSmallIntegerField()  # its sequence number within the contract
-    kind = models.CharField(max_length=12, choices=Kind.choices)
-    state = models.CharField(max_length=8, choices=State.choices, default=State.DRAFT)
+    kind = models.CharField(max_length=12, choices=CurrentChoices(Kind))
+    state = models.CharField(max_length=8, choices=CurrentChoices(State), default=State.DRAFT)
     first = models.DateField(null=True)
     fen = models.PositiveBigIntegerField(default=0)
     ends_on = models.DateField(null=True)

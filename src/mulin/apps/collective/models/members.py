@@ -6,6 +6,7 @@ from django.db import models
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.collective.models.books import Books, Decided, Entered
+from mulin.core.db.choices import CurrentChoices
 
 
 class Stake(Entered):
@@ -38,7 +39,7 @@ class Stake(Entered):
     ended = models.CharField(max_length=16, blank=True)  # the code of the reason why it ended
     ended_why = models.CharField(max_length=120, blank=True)  # the evidence for that reason
     account = models.CharField(max_length=32, blank=True)  # the member's bank account
-    kind = models.CharField(max_length=12, choices=Kind.choices, blank=True, default="")
+    kind = models.CharField(max_length=12, choices=CurrentChoices(Kind), blank=True, default="")
     household = models.CharField(max_length=40, blank=True, default="")
     payee = models.BooleanField(default=False)
     birth_year = models.PositiveSmallIntegerField(null=True)  # only for a member who is not a registered resident
@@ -80,7 +81,7 @@ class Payout(Decided):
 
     thread = models.OneToOneField("records.Thread", on_delete=models.PROTECT, related_name="payout")
     books = models.ForeignKey(Books, on_delete=models.PROTECT, related_name="payouts")
-    state = models.CharField(max_length=8, choices=State.choices, default=State.DRAFT)
+    state = models.CharField(max_length=8, choices=CurrentChoices(State), default=State.DRAFT)
     title = models.CharField(max_length=60)
     fen = models.PositiveBigIntegerField()
     reserve = models.PositiveBigIntegerField(default=0)  # the reserve fund (公积金), in fen
@@ -91,7 +92,7 @@ class Payout(Decided):
     odd = models.PositiveIntegerField(default=0)  # the fen left over after rounding every portion down
     proof = models.CharField(max_length=64, blank=True)  # a hash of the portions
     why = models.CharField(max_length=200, blank=True)
-    source = models.CharField(max_length=12, choices=Source.choices, blank=True, default="")
+    source = models.CharField(max_length=12, choices=CurrentChoices(Source), blank=True, default="")
     retained = models.PositiveBigIntegerField(default=0)
     unpaid = models.PositiveBigIntegerField(default=0)
 

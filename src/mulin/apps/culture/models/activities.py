@@ -10,6 +10,7 @@ from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
 from mulin.apps.culture.rules import formatting, kinds
+from mulin.core.db.choices import CurrentChoices
 
 UNKNOWN_LENGTH = timedelta(seconds=1)  # of a date that was recorded afterwards without its end
 
@@ -48,7 +49,7 @@ class Activity(models.Model):
     hoped = models.PositiveIntegerField(null=True, blank=True)  # the expected attendance
     outcome = models.TextField(blank=True)
 
-    stage = models.CharField(max_length=8, choices=Stage.choices, default=Stage.FITS)
+    stage = models.CharField(max_length=8, choices=CurrentChoices(Stage), default=Stage.FITS)
     places = models.PositiveIntegerField(null=True, blank=True)
     kept = models.PositiveIntegerField(default=0)
     closes_at = models.DateTimeField(null=True, blank=True)
@@ -155,7 +156,7 @@ class SignUp(models.Model):
     person = models.ForeignKey("people.Person", on_delete=models.SET_NULL, null=True, blank=True, related_name="+")
     name = models.CharField(max_length=120, blank=True)
     first = models.BooleanField(default=True)  # this person speaks for the party
-    state = models.CharField(max_length=8, choices=State.choices)
+    state = models.CharField(max_length=8, choices=CurrentChoices(State))
     kept = models.BooleanField(default=False)  # has a reserved place
     slips = models.PositiveSmallIntegerField(default=0)
     rank = models.PositiveIntegerField(null=True, blank=True)

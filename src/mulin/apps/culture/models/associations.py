@@ -6,6 +6,7 @@ from django.db import models
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.culture.rules import associations
+from mulin.core.db.choices import CurrentChoices
 
 
 class Association(models.Model):
@@ -43,9 +44,9 @@ class Association(models.Model):
 
     thread = models.OneToOneField("records.Thread", on_delete=models.PROTECT, related_name="+")
     group = models.OneToOneField("groups.Group", on_delete=models.PROTECT, related_name="association")
-    kind = models.CharField(max_length=10, choices=Kind.choices)
-    field = models.CharField(max_length=8, choices=Field.choices)
-    state = models.CharField(max_length=10, choices=State.choices, default=State.IDEA)
+    kind = models.CharField(max_length=10, choices=CurrentChoices(Kind))
+    field = models.CharField(max_length=8, choices=CurrentChoices(Field))
+    state = models.CharField(max_length=10, choices=CurrentChoices(State), default=State.IDEA)
     purpose = models.CharField(max_length=300)
     meets = models.CharField(max_length=120, blank=True)  # when and where it usually meets
     open_to = models.CharField(max_length=120, blank=True)  # who may join
@@ -89,7 +90,7 @@ class FilingRule(models.Model):
         FILED = associations.FILED, _("在街道备案")
         REGISTERED = associations.REGISTERED, _("在民政部门登记")
 
-    step = models.CharField(max_length=10, choices=Step.choices)
+    step = models.CharField(max_length=10, choices=CurrentChoices(Step))
     starts_on = models.DateField()
     members = models.PositiveIntegerField()  # the minimum number of members
     fen = models.PositiveBigIntegerField()  # the minimum funds

@@ -9,6 +9,7 @@ from django.db import models
 from django.utils.translation import gettext_lazy as _
 
 from mulin import canon
+from mulin.core.db.choices import CurrentChoices
 
 
 class Lesson(models.Model):
@@ -49,9 +50,9 @@ class Lesson(models.Model):
     captions = models.TextField(blank=True)
     film = models.CharField(max_length=80, blank=True)
     sound = models.CharField(max_length=80, blank=True)
-    state = models.CharField(max_length=10, choices=State.choices, default=State.DRAFT)
+    state = models.CharField(max_length=10, choices=CurrentChoices(State), default=State.DRAFT)
     note = models.CharField(max_length=200, blank=True)  # the reviewer's request for changes
-    problem = models.CharField(max_length=8, choices=Problem.choices, blank=True)
+    problem = models.CharField(max_length=8, choices=CurrentChoices(Problem), blank=True)
     writers = models.TextField(blank=True)
     shown = models.ManyToManyField("people.Person", related_name="+")
     published_at = models.DateTimeField(null=True, blank=True)

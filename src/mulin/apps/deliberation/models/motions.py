@@ -5,6 +5,8 @@ from __future__ import annotations
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.db.choices import CurrentChoices
+
 
 class Motion(models.Model):
     """A motion on an agenda item; `amends` is set on an amendment to another motion's text.
@@ -30,7 +32,7 @@ class Motion(models.Model):
     mover = models.ForeignKey("meetings.Attendance", on_delete=models.PROTECT, related_name="moved")
     seconder = models.ForeignKey("meetings.Attendance", on_delete=models.PROTECT, null=True, related_name="seconded")
     amends = models.ForeignKey("self", on_delete=models.PROTECT, null=True, related_name="amendments")
-    state = models.CharField(max_length=10, choices=State.choices)
+    state = models.CharField(max_length=10, choices=CurrentChoices(State))
     moved_at = models.DateTimeField()
     counted_at = models.DateTimeField(null=True, blank=True)
     entitled = models.PositiveIntegerField(default=0)
@@ -63,7 +65,7 @@ class Count(models.Model):
         SECRET = "secret", _("无记名票")
 
     motion = models.ForeignKey(Motion, on_delete=models.CASCADE, related_name="counts")
-    channel = models.CharField(max_length=8, choices=Channel.choices)
+    channel = models.CharField(max_length=8, choices=CurrentChoices(Channel))
     issued = models.PositiveIntegerField(null=True, blank=True)  # ballots handed out
     yes = models.PositiveIntegerField()
     no = models.PositiveIntegerField()

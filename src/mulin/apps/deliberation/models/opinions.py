@@ -6,6 +6,7 @@ from django.db import models
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.deliberation.models.room import Side
+from mulin.core.db.choices import CurrentChoices
 
 
 class Opinion(models.Model):
@@ -22,10 +23,10 @@ class Opinion(models.Model):
     meeting = models.ForeignKey("meetings.Meeting", on_delete=models.PROTECT, related_name="opinions")
     order = models.PositiveSmallIntegerField()  # the number of the agenda item
     seat = models.ForeignKey("meetings.Attendance", on_delete=models.PROTECT, related_name="opinions")
-    side = models.CharField(max_length=8, choices=Side.choices)
+    side = models.CharField(max_length=8, choices=CurrentChoices(Side))
     text = models.OneToOneField("records.Sealed", on_delete=models.PROTECT, related_name="+")
     at = models.DateTimeField()
-    answer = models.CharField(max_length=8, choices=Answer.choices, blank=True)
+    answer = models.CharField(max_length=8, choices=CurrentChoices(Answer), blank=True)
     reason = models.TextField(blank=True)
     answered_at = models.DateTimeField(null=True, blank=True)
 

@@ -7,6 +7,8 @@ from uuid import uuid4
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.db.choices import CurrentChoices
+
 
 class Resolution(models.Model):
     """A resolution under its own register number."""
@@ -27,7 +29,7 @@ class Resolution(models.Model):
     motion = models.OneToOneField("deliberation.Motion", on_delete=models.PROTECT, related_name="resolution")
     place_path = models.CharField(max_length=120, db_index=True)
     text = models.TextField()
-    state = models.CharField(max_length=10, choices=State.choices, db_index=True)
+    state = models.CharField(max_length=10, choices=CurrentChoices(State), db_index=True)
     passed_at = models.DateTimeField()
     posted_at = models.DateTimeField(null=True, blank=True)
     posted_where = models.CharField(max_length=200, blank=True)
@@ -92,10 +94,10 @@ class ResolutionObjection(models.Model):
     name = models.CharField(max_length=120, blank=True)
     phone = models.CharField(max_length=40, blank=True)
     text = models.OneToOneField("records.Sealed", on_delete=models.PROTECT, related_name="+")
-    channel = models.CharField(max_length=8, choices=Channel.choices)
+    channel = models.CharField(max_length=8, choices=CurrentChoices(Channel))
     at = models.DateTimeField()
     due_on = models.DateField()
-    answer = models.CharField(max_length=8, choices=Answer.choices, blank=True)
+    answer = models.CharField(max_length=8, choices=CurrentChoices(Answer), blank=True)
     reason = models.TextField(blank=True)
     answered_at = models.DateTimeField(null=True, blank=True)
 

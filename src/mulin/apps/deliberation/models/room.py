@@ -5,6 +5,8 @@ from __future__ import annotations
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.db.choices import CurrentChoices
+
 
 class Side(models.TextChoices):
     """The side that a speaker takes: for, against, or asking a question."""
@@ -28,8 +30,8 @@ class Speech(models.Model):
     meeting = models.ForeignKey("meetings.Meeting", on_delete=models.PROTECT, related_name="speeches")
     order = models.PositiveSmallIntegerField()  # the number of the agenda item
     seat = models.ForeignKey("meetings.Attendance", on_delete=models.PROTECT, related_name="speeches")
-    side = models.CharField(max_length=8, choices=Side.choices)
-    state = models.CharField(max_length=8, choices=State.choices)
+    side = models.CharField(max_length=8, choices=CurrentChoices(Side))
+    state = models.CharField(max_length=8, choices=CurrentChoices(State))
     asked_at = models.DateTimeField()
     spoke_at = models.DateTimeField(null=True, blank=True)
     seconds = models.PositiveIntegerField(default=0)

@@ -8,6 +8,7 @@ import uuid
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.db.choices import CurrentChoices
 from mulin.core.i18n import language
 from mulin.core.places.opening_hours import describe_opening_hours
 from mulin.core.places.opening_hours_parser import parse_opening_hours
@@ -106,7 +107,7 @@ class Report(models.Model):
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     facility = models.ForeignKey("places.Facility", on_delete=models.CASCADE, related_name="reports")
     place_path = models.CharField(max_length=120, db_index=True)
-    what = models.CharField(max_length=10, choices=ReportedProblem.choices)
+    what = models.CharField(max_length=10, choices=CurrentChoices(ReportedProblem))
     words = models.CharField(max_length=200, blank=True)  # the resident's own description
     at = models.DateTimeField()  # when it was reported
     looked_at = models.DateTimeField(null=True, blank=True)  # when staff checked it

@@ -12,6 +12,7 @@ from django.utils.translation import pgettext_lazy
 from mulin import canon
 from mulin.apps.press.rules import article_states
 from mulin.apps.press.rules.blocks import Block, load_article_blocks
+from mulin.core.db.choices import CurrentChoices
 from mulin.core.i18n.language import choose_localized_name
 
 
@@ -47,7 +48,7 @@ class Article(models.Model):
     thread = models.OneToOneField("records.Thread", on_delete=models.PROTECT, related_name="article")
     place = models.ForeignKey("places.Place", on_delete=models.PROTECT, related_name="+")
     place_path = models.CharField(max_length=120, db_index=True)
-    kind = models.CharField(max_length=8, choices=Kind.choices)
+    kind = models.CharField(max_length=8, choices=CurrentChoices(Kind))
     section = models.CharField(max_length=12, blank=True)
     title = models.CharField(max_length=120)
     title_en = models.CharField(max_length=200, blank=True)
@@ -55,7 +56,7 @@ class Article(models.Model):
     byline = models.CharField(max_length=60, blank=True)
     blocks = models.TextField(default="[]")
     version = models.PositiveIntegerField(default=1)
-    state = models.CharField(max_length=10, choices=State.choices, default=State.DRAFT)
+    state = models.CharField(max_length=10, choices=CurrentChoices(State), default=State.DRAFT)
     made_by = models.CharField(max_length=60)
     made_at = models.DateTimeField()
     publish_at = models.DateTimeField(null=True, blank=True)
@@ -131,7 +132,7 @@ class Review(models.Model):
 
     article = models.ForeignKey(Article, on_delete=models.CASCADE, related_name="reviews")
     revision = models.PositiveIntegerField()
-    verdict = models.CharField(max_length=10, choices=Verdict.choices)
+    verdict = models.CharField(max_length=10, choices=CurrentChoices(Verdict))
     note = models.CharField(max_length=500, blank=True)
     by = models.CharField(max_length=60)
     at = models.DateTimeField()
@@ -159,7 +160,7 @@ class Photo(models.Model):
     credit = models.CharField(max_length=40)
     focus_x = models.PositiveSmallIntegerField(default=50)
     focus_y = models.PositiveSmallIntegerField(default=40)
-    people = models.CharField(max_length=8, choices=People.choices)
+    people = models.CharField(max_length=8, choices=CurrentChoices(People))
     names = models.TextField(blank=True, default="")
     shown = models.ManyToManyField("people.Person", related_name="+")
     by = models.CharField(max_length=60)

@@ -9,6 +9,7 @@ from django.db import models
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.press.rules.issue_composition import PAGE_COUNTS, ComposedPiece, PieceEdit, load_newspaper_pieces
+from mulin.core.db.choices import CurrentChoices
 
 
 class Issue(models.Model):
@@ -41,7 +42,7 @@ class Issue(models.Model):
     pages = models.PositiveSmallIntegerField(default=0)
     seed = models.PositiveIntegerField(default=0)
     node_budget = models.PositiveIntegerField(default=12_000)
-    state = models.CharField(max_length=8, choices=State.choices, default=State.COLLECT)
+    state = models.CharField(max_length=8, choices=CurrentChoices(State), default=State.COLLECT)
     version = models.PositiveIntegerField(default=1)
     laid = models.PositiveIntegerField(default=0)
     laid_at = models.DateTimeField(null=True, blank=True)
@@ -157,7 +158,7 @@ class Output(models.Model):
         LARGE = "large", _("大字版")
 
     issue = models.ForeignKey(Issue, on_delete=models.CASCADE, related_name="outputs")
-    kind = models.CharField(max_length=8, choices=Kind.choices)
+    kind = models.CharField(max_length=8, choices=CurrentChoices(Kind))
     file = models.OneToOneField("records.Attachment", on_delete=models.PROTECT, related_name="+")
 
     class Meta:

@@ -7,6 +7,8 @@ import uuid
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.db.choices import CurrentChoices
+
 
 class Permit(models.Model):
     """A printing permit; printed issues refer to it, so a wrong one is retired and entered again."""
@@ -19,7 +21,7 @@ class Permit(models.Model):
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     place = models.ForeignKey("places.Place", on_delete=models.PROTECT, related_name="+")
-    kind = models.CharField(max_length=10, choices=Kind.choices)
+    kind = models.CharField(max_length=10, choices=CurrentChoices(Kind))
     name = models.CharField(max_length=12)
     number = models.CharField(max_length=40)
     starts_on = models.DateField()

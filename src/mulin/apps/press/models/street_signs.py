@@ -8,6 +8,7 @@ from django.db import models
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.press.rules import street_signs
+from mulin.core.db.choices import CurrentChoices
 
 
 class SignKind(models.TextChoices):
@@ -36,13 +37,13 @@ class Sign(models.Model):
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     place = models.ForeignKey("places.Place", on_delete=models.PROTECT, related_name="+")
     place_path = models.CharField(max_length=120, db_index=True)
-    kind = models.CharField(max_length=4, choices=SignKind.choices)
+    kind = models.CharField(max_length=4, choices=CurrentChoices(SignKind))
     name = models.CharField(max_length=40)
     lat_e7 = models.IntegerField()
     lon_e7 = models.IntegerField()
     heading = models.PositiveSmallIntegerField()
     needs = models.CharField(max_length=200)
-    state = models.CharField(max_length=8, choices=SignState.choices, default=SignState.PLANNED)
+    state = models.CharField(max_length=8, choices=CurrentChoices(SignState), default=SignState.PLANNED)
     installed_on = models.DateField(null=True, blank=True)
     arrows = models.TextField()
     computed_at = models.DateTimeField()

@@ -10,6 +10,7 @@ from django.db import models
 
 from mulin.apps.press.rules import working_method_file
 from mulin.apps.press.rules import working_methods as rules
+from mulin.core.db.choices import CurrentChoices
 from mulin.core.places.queries import find_subdistrict
 
 
@@ -29,7 +30,7 @@ class Method(models.Model):
     content = models.TextField()
     copied = models.TextField(blank=True)
     revision = models.PositiveSmallIntegerField(default=1)
-    state = models.CharField(max_length=10, choices=list(rules.STATES.items()), default=rules.DRAFT)
+    state = models.CharField(max_length=10, choices=CurrentChoices(rules.STATES), default=rules.DRAFT)
     home = models.CharField(max_length=120, blank=True)
     brought = models.TextField(blank=True)
 

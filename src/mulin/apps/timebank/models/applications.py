@@ -8,6 +8,7 @@ from django.db import models
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.timebank.models.helps import Service
+from mulin.core.db.choices import CurrentChoices
 
 
 class Relation(models.TextChoices):
@@ -45,15 +46,15 @@ class Application(models.Model):
         REFUSED = "refused", _("未同意")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
-    kind = models.CharField(max_length=10, choices=Kind.choices)
-    state = models.CharField(max_length=10, choices=State.choices, default=State.ASKED)
+    kind = models.CharField(max_length=10, choices=CurrentChoices(Kind))
+    state = models.CharField(max_length=10, choices=CurrentChoices(State), default=State.ASKED)
     person = models.ForeignKey("people.Person", on_delete=models.CASCADE, related_name="+")
     place_path = models.CharField(max_length=120, db_index=True)
     minutes = models.PositiveIntegerField()
     # The relative who receives a gift, or the heir.
     to = models.ForeignKey("people.Person", on_delete=models.SET_NULL, null=True, related_name="+")
-    relation = models.CharField(max_length=12, blank=True, choices=Relation.choices)
-    service = models.CharField(max_length=12, blank=True, choices=Service.choices)
+    relation = models.CharField(max_length=12, blank=True, choices=CurrentChoices(Relation))
+    service = models.CharField(max_length=12, blank=True, choices=CurrentChoices(Service))
     words = models.CharField(max_length=200, blank=True)  # the applicant's need or reason
     asked_at = models.DateTimeField()
     entered_by = models.CharField(max_length=60)

@@ -7,6 +7,8 @@ import uuid
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.db.choices import CurrentChoices
+
 ENTERED_AFTERWARDS = "事后补记"  # the `late_why` of help that was never booked
 
 
@@ -85,8 +87,8 @@ class Help(models.Model):
         OTHER = "other", _("服务情况与记录不符")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
-    state = models.CharField(max_length=10, choices=State.choices)
-    service = models.CharField(max_length=12, choices=Service.choices)
+    state = models.CharField(max_length=10, choices=CurrentChoices(State))
+    service = models.CharField(max_length=12, choices=CurrentChoices(Service))
     place_path = models.CharField(max_length=120, db_index=True)
     helper = models.ForeignKey("people.Person", on_delete=models.SET_NULL, null=True, related_name="+")
     # The recipient; empty when the help is for the community itself.
@@ -117,7 +119,7 @@ class Help(models.Model):
     unbooked = models.BooleanField(default=False, db_default=False)  # entered afterwards; its plan repeats its times
     occasion = models.CharField(max_length=32, blank=True, default="", db_default="")  # its day in the work log
     late_why = models.CharField(max_length=200, blank=True)  # why it was recorded after the legal deadline
-    objection = models.CharField(max_length=10, choices=Objection.choices, blank=True)
+    objection = models.CharField(max_length=10, choices=CurrentChoices(Objection), blank=True)
     objection_words = models.CharField(max_length=200, blank=True)
     objected_at = models.DateTimeField(null=True, db_index=True)  # empty again once it is answered
     answer = models.CharField(max_length=200, blank=True)  # the reply to the objection

@@ -6,6 +6,7 @@ from django.db import models
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.models.matters import Matter
+from mulin.core.db.choices import CurrentChoices
 
 
 class Category(models.Model):
@@ -39,7 +40,7 @@ class Decision(models.Model):
         CORRECTED = "corrected", _("事后修改")
 
     matter = models.ForeignKey(Matter, on_delete=models.CASCADE, related_name="decisions")
-    kind = models.CharField(max_length=10, choices=Kind.choices)
+    kind = models.CharField(max_length=10, choices=CurrentChoices(Kind))
     category = models.CharField(max_length=40)
     was = models.CharField(max_length=40, blank=True)  # what was suggested first, or what stood there before
     by = models.CharField(max_length=60)

@@ -11,6 +11,7 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.voice.models.rules import FIRST_RULES
 from mulin.apps.voice.models.voices import Voice
 from mulin.apps.voice.rules.state import IN_THE_PLAN
+from mulin.core.db.choices import CurrentChoices
 from mulin.core.i18n.language import format_short_date
 
 
@@ -236,7 +237,7 @@ class Evaluation(models.Model):
     rated_at = models.DateTimeField(null=True)
     comment = models.ForeignKey("records.Sealed", on_delete=models.PROTECT, null=True, related_name="+")
     for_unit = models.BooleanField(default=False)
-    how = models.CharField(max_length=10, choices=How.choices)
+    how = models.CharField(max_length=10, choices=CurrentChoices(How))
     by = models.CharField(max_length=60)
     at = models.DateTimeField()
 

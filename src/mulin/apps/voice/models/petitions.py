@@ -7,6 +7,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.models.voices import Voice
 from mulin.apps.voice.rules import petition as rules
+from mulin.core.db.choices import CurrentChoices
 
 
 class Petition(models.Model):
@@ -26,7 +27,7 @@ class Petition(models.Model):
         ANSWERED = rules.ANSWERED, _("已书面答复")
 
     voice = models.OneToOneField(Voice, on_delete=models.PROTECT, related_name="petition")
-    stage = models.CharField(max_length=20, choices=Stage.choices)
+    stage = models.CharField(max_length=20, choices=CurrentChoices(Stage))
     due_on = models.DateField(null=True)
     aside = models.TextField(blank=True)
 

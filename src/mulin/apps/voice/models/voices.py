@@ -12,6 +12,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.voice.rules.danger_words import Danger
 from mulin.apps.voice.rules.text_cleaning import is_recording_placeholder
 from mulin.apps.voice.rules.tickets import hide_confidential_caller, mask_caller_identity
+from mulin.core.db.choices import CurrentChoices
 
 
 class Channel(models.TextChoices):
@@ -73,8 +74,8 @@ class Voice(models.Model):
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     thread = models.OneToOneField("records.Thread", on_delete=models.PROTECT, related_name="voice")
     words = models.OneToOneField("records.Sealed", on_delete=models.PROTECT, related_name="voice")
-    kind = models.CharField(max_length=10, choices=VoiceKind.choices, default=VoiceKind.COMPLAINT)
-    channel = models.CharField(max_length=10, choices=Channel.choices)
+    kind = models.CharField(max_length=10, choices=CurrentChoices(VoiceKind), default=VoiceKind.COMPLAINT)
+    channel = models.CharField(max_length=10, choices=CurrentChoices(Channel))
     place = models.ForeignKey("places.Place", on_delete=models.PROTECT, related_name="voices")
     place_path = models.CharField(max_length=120, db_index=True)
     address = models.CharField(max_length=200, blank=True, default="")
@@ -92,7 +93,7 @@ class Voice(models.Model):
     heard_at = models.DateTimeField()
     recorded_at = models.DateTimeField()
     due_at = models.DateTimeField(null=True)
-    state = models.CharField(max_length=10, choices=State.choices, default=State.WAITING)
+    state = models.CharField(max_length=10, choices=CurrentChoices(State), default=State.WAITING)
     words_public = models.BooleanField(default=False)
     confirmed_at = models.DateTimeField(null=True)
     slip_mac = models.CharField(max_length=64, blank=True)  # the HMAC of the receipt's secret
@@ -284,7 +285,7 @@ class Sheet(models.Model):
         OWN = "own", _("补充、确认或撤回反映")
 
     code = models.CharField(max_length=9, unique=True)
-    form = models.CharField(max_length=10, choices=Form.choices)
+    form = models.CharField(max_length=10, choices=CurrentChoices(Form))
     place = models.ForeignKey("places.Place", on_delete=models.PROTECT, related_name="+")
     place_path = models.CharField(max_length=120, db_index=True)
     voice = models.ForeignKey(Voice, on_delete=models.PROTECT, null=True, related_name="sheets")

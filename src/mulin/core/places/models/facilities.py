@@ -7,6 +7,7 @@ import uuid
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.db.choices import CurrentChoices
 from mulin.core.i18n import language
 
 
@@ -62,7 +63,7 @@ class Facility(models.Model):
     phone = models.CharField(max_length=40, blank=True)
     hours = models.CharField(max_length=200, blank=True)
     capacity = models.PositiveIntegerField(null=True, blank=True)
-    step_free = models.CharField(max_length=3, choices=StepFree.choices, blank=True)
+    step_free = models.CharField(max_length=3, choices=CurrentChoices(StepFree), blank=True)
     key = models.CharField(max_length=80, blank=True, db_index=True)
     source = models.CharField(max_length=200)  # where the data comes from
     checked_on = models.DateField(null=True, blank=True)  # when the data was last checked

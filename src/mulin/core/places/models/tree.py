@@ -7,6 +7,7 @@ import uuid
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.db.choices import CurrentChoices
 from mulin.core.i18n.language import is_english_active
 from mulin.core.places import address
 
@@ -48,7 +49,7 @@ class Place(models.Model):
     """
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
-    kind = models.CharField(max_length=12, choices=Kind.choices)
+    kind = models.CharField(max_length=12, choices=CurrentChoices(Kind))
     parent = models.ForeignKey("self", on_delete=models.PROTECT, null=True, blank=True, related_name="children")
     code = models.CharField(max_length=20)
     path = models.CharField(max_length=120, unique=True)
@@ -59,7 +60,7 @@ class Place(models.Model):
     lat_e7 = models.IntegerField(null=True, blank=True)
     lon_e7 = models.IntegerField(null=True, blank=True)
     shape = models.TextField(blank=True)
-    estate = models.CharField(max_length=10, choices=Estate.choices, blank=True, default="", db_default="")
+    estate = models.CharField(max_length=10, choices=CurrentChoices(Estate), blank=True, default="", db_default="")
 
     class Meta:
         constraints = [models.UniqueConstraint(fields=["parent", "code"], name="place_code_among_siblings")]

@@ -7,6 +7,8 @@ import uuid
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.db.choices import CurrentChoices
+
 
 class Survey(models.Model):
     """One import of the walking network, stored whole as the engine's arrays in `data`; the newest applies.
@@ -38,7 +40,7 @@ class WayEdit(models.Model):
     """
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
-    kind = models.CharField(max_length=10, choices=EditKind.choices)
+    kind = models.CharField(max_length=10, choices=CurrentChoices(EditKind))
     place_path = models.CharField(max_length=120, db_index=True)
     name = models.CharField(max_length=80, blank=True)
     points = models.TextField()
