@@ -9,7 +9,7 @@ OURS    := --disable-pip-version-check --quiet --no-index --no-deps --no-build-i
 LOCKED  := -r requirements/run.lock -r requirements/build.lock
 BOTH    := --numprocesses 2  # both cores; tests/shares.py says which tests stay together
 DJHTML  := find src -name '*.html' | xargs $(BIN)/djhtml --tabwidth 2
-DATA    := tests/core tests/apps tests/laws tests/operations tests/checklist tests/district tests/demo tests/bench tests/project tests/promises tests/trust tests/mission/test_deciding.py
+ON_POSTGRES := $(BIN)/python tools/with_postgres.py $(BIN)/python -m pytest
 APP_TESTS = $(or $(wildcard $(addsuffix /$(APP),tests/apps tests/core tests/operations tests)),$(error There is no app named $(APP)))
 unexport PYTHONDONTWRITEBYTECODE  # where it is set, every process would compile all it imports again
 .DEFAULT_GOAL := help
@@ -29,13 +29,13 @@ wheels: | $(VENV)/bin/python  ## Put Mulin and all it needs into wheels/, for a 
 	rm -f wheels/*.whl
 	$(BIN)/python -m pip download --disable-pip-version-check --quiet --require-hashes --dest wheels $(LOCKED)
 	$(BIN)/python -m pip wheel $(OURS) --wheel-dir wheels .
-test: $(VENV)/dev  ## The quick tests, on SQLite with nothing but Python; one app: make test APP=sharing
-	$(BIN)/python -m pytest $(if $(APP),$(APP_TESTS)) -m "not full" $(BOTH)
-test-full: $(VENV)/dev  ## All the other tests: browser, installations, packages, then PostgreSQL
-	$(BIN)/python -m pytest -m full $(BOTH)
-	@$(MAKE) --no-print-directory postgres
-postgres: $(VENV)/dev  ## The data tests on PostgreSQL: the last part of `make test-full`
-	$(BIN)/python tools/with_postgres.py $(BIN)/python -m pytest $(DATA) -m "not browser and not once" $(BOTH)
+test: $(VENV)/dev  ## The tests without a database and every main path, with nothing but Python; all of one app: APP=sharing
+	$(BIN)/python -m pytest $(if $(APP),$(APP_TESTS) -m "not full",-m quick) $(BOTH)
+test-full: $(VENV)/dev  ## All the other tests, then on PostgreSQL those marked for it
+	$(BIN)/python -m pytest -m "not quick" $(BOTH)
+	$(ON_POSTGRES) tests -m "(postgresql or both_databases or main_path) and not browser and not once" $(BOTH)
+postgres: $(VENV)/dev  ## Every data test on PostgreSQL, for a release
+	$(ON_POSTGRES) tests -m "not browser and not once" $(BOTH)
 format: $(VENV)/dev  ## Format Python, templates and style sheets
 	$(BIN)/ruff format . && $(DJHTML) && $(BIN)/python tools/format_css.py
 check: $(VENV)/dev  ## Format, lint, layers, types
@@ -44,7 +44,7 @@ check: $(VENV)/dev  ## Format, lint, layers, types
 soak: $(VENV)/dev  ## Long random runs and hundreds of kills
 	MULIN_SOAK=1 $(BIN)/python -m pytest -m soak
 	MULIN_SOAK=1 $(BIN)/python -m pytest tests/pages/test_pages.py tests/project/test_url_access_by_role.py $(BOTH)
-	MULIN_SOAK=1 $(BIN)/python tools/with_postgres.py $(BIN)/python -m pytest $(filter-out tests/laws tests/trust,$(DATA)) tests/trust/test_database_restart.py tests/trust/test_migrations_over_rows.py tests/trust/test_concurrent_submissions.py -m "soak and not once"
+	MULIN_SOAK=1 $(ON_POSTGRES) tests/core tests/apps tests/operations tests/checklist tests/district tests/demo tests/bench tests/project tests/promises tests/trust/test_database_restart.py tests/trust/test_migrations_over_rows.py tests/trust/test_concurrent_submissions.py -m "soak and not once"
 chrome69: $(VENV)/dev  ## Open every page in Chrome 69, the engine of Qt 5.12 (Linux on x86-64, 330 MB)
 	test -d $(VENV)/qt || $(PIP) --target $(VENV)/qt -r requirements/chrome69.lock
 	CHROME69=$(VENV)/qt $(BIN)/python -m pytest tests/pages/test_chrome69.py

@@ -174,7 +174,7 @@ def _files_in_a_folder_of_their_own(settings: object, _folders: Iterator[Path]) 
 
 @pytest.fixture(autouse=True)
 def _quick_passwords(request: pytest.FixtureRequest, settings: Any) -> None:
-    """Quick tests hash passwords and PINs with little work. Full ones may share them with a real server."""
+    """Hash passwords and PINs with little work, except in `full` tests, which may share them with a real server."""
     if not request.node.get_closest_marker("full"):
         use_quick_hasher(settings)
 

@@ -12,18 +12,6 @@ ROOT = Path(__file__).parent.parent
 LINES = (ROOT / "docs/safeguards.md").read_text(encoding="utf-8").splitlines()
 _HEADING_ROW, *ROWS = [line for line in LINES if line.startswith("| ")]
 MARKS_THAT_LIMIT_RUNS = {"once", "browser", "soak", "postgresql"}
-ON_POSTGRESQL = (
-    "tests/core/",
-    "tests/apps/",
-    "tests/laws/",
-    "tests/operations/",
-    "tests/checklist/",
-    "tests/district/",
-    "tests/demo/",
-    "tests/bench/",
-    "tests/project/",
-    "tests/trust/",
-)
 
 
 def get_mark_names(test_or_module: object) -> set[str]:
@@ -39,7 +27,7 @@ def test_a_safeguard_has_its_test(row: str) -> None:
     assert named_tests
 
     for path, name in named_tests:
-        assert path.startswith(ON_POSTGRESQL)
         module = import_module(path.replace("/", "."))
         mark_names = get_mark_names(module) | get_mark_names(getattr(module, name))
+        assert "both_databases" in mark_names
         assert not mark_names & MARKS_THAT_LIMIT_RUNS

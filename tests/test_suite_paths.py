@@ -1,9 +1,10 @@
-"""The paths by which tests are selected and scheduled exist, so a renamed file cannot drop out unnoticed."""
+"""The paths and marks by which tests are selected and scheduled are whole, so nothing drops out unnoticed."""
 
 from __future__ import annotations
 
 import re
 
+from mulin.portal.practices.catalogue import PRACTICES
 from tests import shares, tiers
 from tests.child_processes import ROOT
 
@@ -25,3 +26,13 @@ def test_every_test_file_in_the_makefile_exists() -> None:
     files = re.findall(r"tests/[\w/]+\.py", (ROOT / "Makefile").read_text(encoding="utf-8"))
     assert len(files) > 5
     assert [file for file in files if not (ROOT / file).is_file()] == []
+
+
+def test_every_practice_has_a_main_path() -> None:
+    marked_codes = set()
+    for file in (ROOT / "tests").rglob("test_*.py"):
+        for arguments in re.findall(r"^@pytest\.mark\.main_path\((.*)\)", file.read_text("utf-8"), re.MULTILINE):
+            marked_codes.update(re.findall(r"\w+", arguments))
+
+    assert "timebank" in marked_codes
+    assert marked_codes == {practice.code for practice in PRACTICES}

@@ -1,4 +1,4 @@
-"""Measure the branch coverage of the quick tests. `make coverage` calls this.
+"""Measure the branch coverage of the tests that need only Python. `make coverage` calls this.
 
 Without an argument: one line for each app and each package of core. With an app: its files and their missing lines,
 measured with that app's tests alone.

@@ -201,6 +201,7 @@ def who_may(table: Mapping[Action, str]) -> Callable[[Callable[[Scene], None]], 
 
     def make_test(scenario: Callable[[Scene], None]) -> Callable[[], None]:
         @pytest.mark.django_db
+        @pytest.mark.both_databases  # only PostgreSQL takes the row locks that an action asks for
         @pytest.mark.usefixtures("_unset_paper")
         @override_settings(PASSWORD_HASHERS=["tests.fast_hasher.QuickArgon2"])
         def test() -> None:

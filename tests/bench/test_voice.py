@@ -16,7 +16,6 @@ def strip_size(figure_name: str) -> str:
 
 
 @pytest.mark.soak
-@pytest.mark.once
 @pytest.mark.usefixtures("requests_inside")  # keeps the test's database connection open across the bench's requests
 def test_a_crowd_is_whole_and_everything_is_measured() -> None:
     figures = list(voice.bench_voices_at_growing_sizes((150, 400), Options(quick=True)))

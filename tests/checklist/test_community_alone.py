@@ -47,6 +47,7 @@ def open_matter(unit: Group | None = None) -> str:
     return number
 
 
+@pytest.mark.main_path("basics")
 def test_the_checklist_invents_no_office_and_asks_for_no_community(secretary, django_capture_on_commit_callbacks):
     save_setup_step(secretary, "staff", lines="王芳 书记 稻香社区\n李明 社工")
     save_setup_step(secretary, "units", lines="安和物业 稻香社区")

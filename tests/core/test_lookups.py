@@ -7,7 +7,7 @@ from mulin.core.db.lookups import Below
 from mulin.core.places.models import Kind, Place
 from tests.core.street_setup import build
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.both_databases]
 
 
 @pytest.mark.parametrize("path", ["", "BG/", "BG/GH/", "BG/GH", "BG/G_/", "BG/%/", "XX/YY/"])

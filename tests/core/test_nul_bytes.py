@@ -10,6 +10,8 @@ from django.test import RequestFactory
 
 from mulin.core.web.pages import declare_page_access
 
+pytestmark = pytest.mark.both_databases
+
 
 @declare_page_access(everybody=True, post=True, program=True)
 def raise_data_error(_request: HttpRequest) -> HttpResponse:

@@ -313,6 +313,7 @@ def test_hourly_job_polls_every_street_and_page_queries_do_not_grow(start, offic
     assert len(queries_for_seven) <= len(queries_for_one)
 
 
+@pytest.mark.main_path("basics")
 def test_the_administrator_adds_a_street_in_the_browser(start, world):
     street = start("甲街道")
     steward = signed_in("gh-colleague", "steward", world.street)

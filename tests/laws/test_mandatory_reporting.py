@@ -120,6 +120,7 @@ def test_report_is_urgent_until_made_and_cannot_be_dismissed_afterwards(world: W
     assert "张警官" in signed_in("gh-colleague", "worker", world.gh).get(task.url, follow=True).text
 
 
+@pytest.mark.both_databases
 def test_only_a_colleague_can_dismiss_a_report(world: World) -> None:
     report = create_report(world, by=world.worker)
     with pytest.raises(Refusal, match="其他同事"):

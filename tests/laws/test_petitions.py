@@ -176,6 +176,7 @@ def test_the_printed_decision_tells_the_right_to_review(world: World) -> None:
         assert outsider.get(address).status_code == 404
 
 
+@pytest.mark.both_databases
 def test_neither_the_speaker_nor_staff_with_an_interest_handle_it(world: World) -> None:
     complaint = Complaint(world, "login:accused")
     accused = replace(world.clerk, ref="login:accused")

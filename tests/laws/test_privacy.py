@@ -155,6 +155,7 @@ def test_the_notice_shows_the_handler_every_store_and_a_local_retention_period(w
         assert str(text) in page
 
 
+@pytest.mark.both_databases
 def test_neither_its_author_nor_somebody_on_it_approves_a_sheet(world: World) -> None:
     sheet = create_sheet("access", world.clerk, staff=["login:named"])
     for ref in (world.clerk.ref, "login:named"):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import pytest
 from time_machine import TimeMachineFixture
 
 from tests.browsing import Page
@@ -17,6 +18,7 @@ from tests.mission.installation import (
 )
 
 
+@pytest.mark.main_path("associations")
 def test_an_association_is_filed_and_posts_its_account(site: Installation) -> None:
     form = site.open("/desk/associations/", WORKER).follow("新建社团")
     choir = form.press("新建社团", name="桂花合唱队", leader="贺敏", purpose="一起唱歌")
@@ -46,6 +48,7 @@ def hold_activity(site: Installation, time_machine: TimeMachineFixture, kind: st
     return site.open(activity.url, WORKER)
 
 
+@pytest.mark.main_path("activities")
 def test_a_festival_is_held_and_says_what_came_of_it(site: Installation, time_machine: TimeMachineFixture) -> None:
     festival = hold_activity(site, time_machine, "睦邻节", "桂花睦邻节")
     festival = festival.follow("填写活动总结").submit(outcome="两幢楼的邻居认识了。")
@@ -55,6 +58,7 @@ def test_a_festival_is_held_and_says_what_came_of_it(site: Installation, time_ma
     assert "两幢楼的邻居认识了。" in site.open(public_url, PASSER_BY).text
 
 
+@pytest.mark.main_path("activities")
 def test_a_course_ends_with_certificates(site: Installation, time_machine: TimeMachineFixture) -> None:
     course = hold_activity(site, time_machine, "科普大学课程", "手机课")
 
@@ -63,6 +67,7 @@ def test_a_course_ends_with_certificates(site: Installation, time_machine: TimeM
     assert certificates.content.startswith(b"%PDF")
 
 
+@pytest.mark.main_path("lessons")
 def test_a_lesson_is_reviewed_and_published(site: Installation) -> None:
     lesson = site.open("/desk/lessons/", WORKER).follow("新建课时").submit(title="防诈骗", text="不给陌生人转账。")
     lesson.follow("提交审核").submit()
@@ -71,6 +76,7 @@ def test_a_lesson_is_reviewed_and_published(site: Installation) -> None:
     assert "不给陌生人转账。" in site.open("/lessons/", PASSER_BY).follow("防诈骗").text
 
 
+@pytest.mark.main_path("notices", "newspaper")
 def test_an_article_reaches_the_website_and_the_newspaper(site: Installation) -> None:
     article = site.open("/desk/press/new/", WORKER).submit(title="路灯修好了", text="1幢门口的路灯修好了。")
     article.follow("提交审核").submit()
@@ -82,6 +88,7 @@ def test_an_article_reaches_the_website_and_the_newspaper(site: Installation) ->
     assert "1幢门口的路灯修好了。" in site.open("/newspaper/", PASSER_BY).follow("睦邻之声第 1 期").text
 
 
+@pytest.mark.main_path("identity")
 def test_a_community_chooses_its_identity_and_gets_the_print_files(site: Installation) -> None:
     identity = site.open("/desk/face/GH/", SECRETARY).press("启用标识", hue="65", motif="osmanthus")
 
@@ -89,6 +96,7 @@ def test_a_community_chooses_its_identity_and_gets_the_print_files(site: Install
     assert identity.follow("打印 A3").content.startswith(b"%PDF")
 
 
+@pytest.mark.main_path("methods")
 def test_a_working_method_is_published_and_taken_over(site: Installation) -> None:
     form = site.open("/desk/methods/new/", WORKER)
     needs = {"people": "一位社工", "cost": "一个下午"}

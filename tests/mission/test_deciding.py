@@ -1,4 +1,4 @@
-"""Meetings, an election and shared assets, each from start to end through the pages alone.
+"""Meetings, an election, a dispute and shared assets, each from start to end through the pages alone.
 
 These are rows 2, 3, 4, 6, 10, 18b and 20 of the table of practices in the mission statement of the project.
 
@@ -9,6 +9,7 @@ the boxes with these labels.
 
 from __future__ import annotations
 
+import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import Client
 from time_machine import TimeMachineFixture
@@ -27,6 +28,7 @@ from tests.new_street import read_word_text
 from tests.world import build_jpeg
 
 
+@pytest.mark.main_path("meetings")
 def test_a_hearing_answers_its_opinions_and_confirms_its_minutes(
     site: Installation, time_machine: TimeMachineFixture
 ) -> None:
@@ -59,6 +61,7 @@ def test_a_hearing_answers_its_opinions_and_confirms_its_minutes(
     assert "老人的车减半收费。" in public_page.text
 
 
+@pytest.mark.main_path("meetings")
 def test_the_service_centre_goes_from_a_members_words_to_an_appraisal_in_eleven_forms(
     site: Installation, time_machine: TimeMachineFixture
 ) -> None:
@@ -139,6 +142,7 @@ def count_papers(site: Installation, election_url: str, papers_label: str, votes
     site.open(election_url, SECRETARY).follow_main_button().submit(sheet1=signed_sheet)
 
 
+@pytest.mark.main_path("election")
 def test_the_branch_elects_its_secretary_after_an_open_recommendation(
     site: Installation, time_machine: TimeMachineFixture
 ) -> None:
@@ -172,6 +176,7 @@ def test_the_branch_elects_its_secretary_after_an_open_recommendation(
     assert "贺敏 书记 2027年1月20日 — 2032年1月19日" in site.open_branch().text  # a term of five years
 
 
+@pytest.mark.main_path("basics")
 def test_a_party_day_counts_in_the_branchs_year(site: Installation) -> None:
     form = site.open_branch().follow("补记")
     form.submit(category="party_day", title="清理楼道", day="2026-11-15", **form.choose(*PARTY_MEMBERS[:6]))
@@ -183,6 +188,7 @@ def test_a_party_day_counts_in_the_branchs_year(site: Installation) -> None:
     assert "未到人员|吕福生" in record
 
 
+@pytest.mark.main_path("collective")
 def test_a_collectives_rent_reaches_its_posted_account(site: Installation) -> None:
     books = site.open("/collective/", SECRETARY).follow("建账").submit(place="桂花社区", name="桂花经济合作社")
     books.follow("登记资产").submit(name="东街店面", kind="店面", area="60平方米")
@@ -194,3 +200,34 @@ def test_a_collectives_rent_reaches_its_posted_account(site: Installation) -> No
     books.follow("公布账目").submit()
 
     assert "12,000.00" in site.open(books.follow("预览公开页面").url, PASSER_BY).text
+
+
+@pytest.mark.main_path("governance")
+def test_residents_signatures_bring_a_meeting(site: Installation) -> None:
+    # A tenth of the ten adults is one signature, which the initiator gives.
+    form = site.open("/governance/GH/demand/", SECRETARY)
+    demand = form.submit(who="贺敏", topic="加装电梯")
+
+    public_page = site.open(demand.url, PASSER_BY)
+    assert "共 10，需 1，已签 1" in public_page.text
+    assert "最迟将于" in public_page.text
+    assert "贺敏" not in public_page.text
+    assert "加装电梯" in site.open("/desk/meetings/", SECRETARY).text
+
+
+@pytest.mark.main_path("mediation")
+def test_a_dispute_ends_in_an_agreement_that_is_kept(site: Installation) -> None:
+    form = site.open("/mediation/", SECRETARY).follow("登记纠纷")
+    case = form.submit(first="高立群", second="贺敏", text="楼上漏水", mediator="桂明月")
+    for party in (1, 2):
+        case = case.follow("登记答复").submit(party=party, answer="private")
+
+    case = case.follow("登记调解经过").submit(on="2026-12-01", text="双方都到了")
+    case = case.follow("起草协议").submit(text="重做防水", perform_by="2026-12-01")
+    case = case.follow("登记签字盖章").submit(parties=[1, 2], mediator="on", stamped="on", on="2026-12-01")
+    case = case.follow("登记送达").submit(parties=[1, 2])
+    case.follow("登记回访").submit(kept="yes", text="修好了")
+
+    closed_case = site.open("/mediation/?show=closed", SECRETARY).open_first_row()
+    assert "已履行，归档" in closed_case.text
+    assert "重做防水" in closed_case.text

@@ -7,6 +7,7 @@ Each test begins on 1 December 2026. The only residents are the ten `RESIDENTS`,
 
 from __future__ import annotations
 
+import pytest
 from django.urls import reverse
 from django.utils import timezone
 from time_machine import TimeMachineFixture
@@ -25,6 +26,7 @@ from tests.mission.installation import (
 )
 
 
+@pytest.mark.main_path("diary", "basics")
 def test_a_diary_entry_becomes_a_report_that_its_speaker_calls_solved(site: Installation) -> None:
     words = "高立群说，1幢门口的路灯不亮了。"
     diary = site.open("/desk/diary/", WORKER).press("保存", text=words, door="1幢101")
@@ -40,6 +42,7 @@ def test_a_diary_entry_becomes_a_report_that_its_speaker_calls_solved(site: Inst
     assert "1幢路灯不亮 反映人确认已解决" in site.open("/matters/", PASSER_BY).text
 
 
+@pytest.mark.main_path("briefs")
 def test_a_matter_is_carried_up_in_a_proposal_and_answered(site: Installation) -> None:
     site.open("/desk/say/", WORKER).press("保存", door="1幢101", name="高立群", words="河边的路太黑。")
     report = site.open(reverse("voice:pile"), WORKER).open_first_row()
@@ -58,6 +61,7 @@ def test_a_matter_is_carried_up_in_a_proposal_and_answered(site: Installation) -
     assert "列入明年的计划。" in public_text
 
 
+@pytest.mark.main_path("surveys")
 def test_a_survey_on_paper_is_published(site: Installation, time_machine: TimeMachineFixture) -> None:
     form = site.open("/desk/surveys/", OFFICE).follow("新增问卷")
     survey = form.submit(title="需要什么", purpose="定明年先办的事", place="桂花社区", closes_on="2026-12-20")
@@ -81,6 +85,7 @@ def test_a_survey_on_paper_is_published(site: Installation, time_machine: TimeMa
     assert "食堂 100%" in public_text
 
 
+@pytest.mark.main_path("distances")
 def test_the_four_distances_count_an_activity_that_was_written_up(
     site: Installation, time_machine: TimeMachineFixture
 ) -> None:

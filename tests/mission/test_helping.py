@@ -7,6 +7,7 @@ it at the given longitudes. There, 0.001 degree is 96 m.
 
 from __future__ import annotations
 
+import pytest
 from time_machine import TimeMachineFixture
 
 from tests.mission.installation import (
@@ -21,6 +22,7 @@ from tests.mission.installation import (
 )
 
 
+@pytest.mark.main_path("care", "timebank")
 def test_a_computed_pair_visits_and_the_hour_reaches_the_helpers_card(
     site: Installation, time_machine: TimeMachineFixture
 ) -> None:
@@ -52,6 +54,7 @@ def test_a_computed_pair_visits_and_the_hour_reaches_the_helpers_card(
     assert "1 小时" in card.text
 
 
+@pytest.mark.main_path("nearby")
 def test_an_uploaded_map_shows_who_cannot_walk_to_a_facility(site: Installation) -> None:
     site.add_activity_room()
     site.add_map("120.002", "120.018", "120.003")  # the two buildings, then the room, which is near the first
@@ -62,6 +65,7 @@ def test_an_uploaded_map_shows_who_cannot_walk_to_a_facility(site: Installation)
     assert "药店 10 人" in gaps  # a pharmacy is one of the default needs, and there is none
 
 
+@pytest.mark.main_path("nearby")
 def test_the_rooms_of_a_centre_are_computed_and_published(site: Installation) -> None:
     site.add_map("120.002", "120.018")
 
@@ -72,6 +76,7 @@ def test_the_rooms_of_a_centre_are_computed_and_published(site: Installation) ->
     assert "老年食堂" in site.open(study.url.removeprefix("/desk"), PASSER_BY).text
 
 
+@pytest.mark.main_path("sharing")
 def test_a_book_and_a_wheelchair_are_lent_and_returned(site: Installation) -> None:
     site.add_activity_room()
     stock = site.open("/desk/lend/", WORKER).submit(facility="桂花活动室", group="桂花社区居委会")
@@ -93,6 +98,7 @@ def test_a_book_and_a_wheelchair_are_lent_and_returned(site: Installation) -> No
     assert "借出中 0" in wheelchair_returned.text
 
 
+@pytest.mark.main_path("care")
 def test_a_villages_existing_pairs_are_imported_by_its_own_way_of_writing_doors(site: Installation) -> None:
     site.import_list(
         "people",

@@ -36,6 +36,8 @@ from mulin.operations.backup.refusals import Unusable
 from mulin.operations.backup.snapshot import locate_postgres_tool
 from tests.project.homes import SAID, SECOND, Town, populate_town
 
+pytestmark = pytest.mark.both_databases
+
 RULE = BackupRetention()
 
 

@@ -44,6 +44,8 @@ from mulin.core.records.writing import write_to_register
 from mulin.engines.text.tokens import index_terms
 from tests import world
 
+pytestmark = pytest.mark.both_databases
+
 NAME = "𠮷永𪚥芬"  # Extension B
 PHONE = "13799990417"
 IDENTITY = "330199190001019997"

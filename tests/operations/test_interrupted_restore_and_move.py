@@ -20,6 +20,8 @@ from tests import schema_dump
 from tests.cluster import empty_database
 from tests.project.homes import SAID, SECOND, Home, new_home, populate_town
 
+pytestmark = pytest.mark.both_databases
+
 PRODUCTION = {"MULIN_MODE": "production", "MULIN_SECRET_KEY": "k7Q-" * 16, "MULIN_HOSTS": "127.0.0.1"}
 # Takes a `KillPoint` and then a `mulin` command as its arguments; the process kills itself at that function.
 KILLED_COMMAND_SCRIPT = """

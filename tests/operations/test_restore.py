@@ -25,6 +25,8 @@ from mulin.operations.backup.backup_folder import BackupFolder, BackupRetention
 from mulin.operations.backup.command import create_backup_key
 from tests.project.homes import SAID, SECOND, Home, Town, new_home, populate_town
 
+pytestmark = pytest.mark.both_databases
+
 RULE = BackupRetention()
 # Runs in a restored installation and prints what it holds.
 LOOK = """

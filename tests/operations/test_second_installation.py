@@ -25,9 +25,7 @@ from tests.browsers import read_logins_once
 from tests.fast_hasher import use_quick_hasher
 from tests.trust.crawler import Form, Page, identify_page
 
-# The `once` mark leaves this out of the run on PostgreSQL. Links and wording do not depend on the database, and
-# tests/trust opens every page there.
-pytestmark = [pytest.mark.django_db, pytest.mark.full, pytest.mark.once, pytest.mark.usefixtures("_unset_paper")]
+pytestmark = [pytest.mark.django_db, pytest.mark.full, pytest.mark.usefixtures("_unset_paper")]
 
 PLACES = """类别,代号,名称,在哪里下面,电话
 社区,GH,桂花社区,,0571-88000001

@@ -23,6 +23,8 @@ from mulin.operations import nightly
 from mulin.operations.serving import peer_checks
 from mulin.operations.storage_settings import build_storage_settings
 
+pytestmark = pytest.mark.both_databases
+
 # Returns a number that must change whenever a feature is switched on or off, so that a process reloads its switches.
 # It is taken at import, because tests/conftest.py replaces the function.
 READ_VERSION = state._read_feature_switch_version

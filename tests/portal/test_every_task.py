@@ -290,7 +290,6 @@ def play(db: None, _unset_paper: None, time_machine: Any, settings: Any) -> Play
 
 
 @pytest.mark.full
-@pytest.mark.once
 @pytest.mark.parametrize("kind", CASES)
 def test_the_assignee_can_open_and_finish_the_task(kind: str, play: Play) -> None:
     case = CASES[kind]

@@ -59,7 +59,6 @@ def list_pages() -> Iterator[str]:
 @pytest.mark.parametrize(
     "role", ["passer-by", *(pytest.param(role, marks=pytest.mark.full) for role in ("resident", "unit", *ROLES))]
 )
-@pytest.mark.once
 def test_every_empty_page_has_a_purpose_and_a_first_step(role: str) -> None:
     client = sign_in_to_empty_street(role)
     incomplete_views = []

@@ -62,6 +62,7 @@ def record_attendance(world: World, days_ago: int) -> None:
     Attendance.objects.create(meeting=meeting, person=world.wang, name=world.wang.name, came_at=at)
 
 
+@pytest.mark.both_databases
 def test_dealings_page_lists_everything_newest_first(world: World) -> None:
     record_voice(world, "楼道的灯不亮", days_ago=9)
     plan_visit(world, days_ago=3)

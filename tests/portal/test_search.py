@@ -25,7 +25,7 @@ from tests import world
 from tests.browsers import signed_in
 from tests.markup import compact_markup
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.both_databases]
 
 
 @pytest.fixture

@@ -16,8 +16,6 @@ from mulin.operations import address_parsing, migrating
 from mulin.project.cli import main
 from tests.project.homes import Home
 
-pytestmark = pytest.mark.once
-
 # An installation made by an earlier commit, with its backups in the folder "backups-sqlite".
 ARCHIVE = Path(__file__).parents[1] / "promises/installations/8ddc5fb.tar.xz"
 

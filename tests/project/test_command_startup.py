@@ -12,7 +12,6 @@ from mulin.operations.django_setup import SLOW_LIBRARIES
 from mulin.project.cli import main
 from tests.project.homes import Home
 
-pytestmark = pytest.mark.once
 REAL = {"MULIN_MODE": "production", "MULIN_SECRET_KEY": "k7Q-" * 16, "MULIN_HOSTS": "mulin.example.cn"}
 
 

@@ -21,7 +21,6 @@ from mulin.core.web.pages import PageAccess
 from tests.browsers import read_logins_once, signed_in
 from tests.world import World, build_world
 
-pytestmark = pytest.mark.once  # whom a page admits is asked of no database
 CANARY = "只有社区能看的原话甲乙丙"
 NAME = "王桂芳"
 PHONE = "00000001001"

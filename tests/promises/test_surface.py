@@ -11,11 +11,11 @@ import pytest
 
 from tests.promises import surface
 
-pytestmark = pytest.mark.once
 # Django names the class of a field, and of its choices, by its import path.
 FIELDS = {"mulin.core.records.terms", "mulin.core.db.choices"}
 
 
+@pytest.mark.quick
 @pytest.mark.django_db
 @pytest.mark.parametrize("name", surface.SURFACES)
 def test_nothing_released_is_gone_or_changed(name: str) -> None:

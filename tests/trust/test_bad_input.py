@@ -132,7 +132,6 @@ HOSTILE: dict[str, tuple[Callable[[], bytes], str, str]] = {
 }  # fmt: skip
 
 
-@pytest.mark.once  # refused before anything is stored
 @pytest.mark.parametrize("kind", HOSTILE)
 def test_hostile_file_is_refused_with_a_message_and_the_typed_text_is_kept(
     unit: Client, number: str, kind: str

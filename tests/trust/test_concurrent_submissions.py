@@ -32,7 +32,7 @@ from mulin.core.refusals import Refusal
 from tests.trust.crawler import Form, Ground, build_form_values, submit_crawled_form
 from tests.world import World, build_jpeg, build_world
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.both_databases]
 
 Rows = dict[str, dict[object, tuple[object, ...]]]
 PRESSES = 8

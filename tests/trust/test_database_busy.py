@@ -24,7 +24,7 @@ from tests.browsers import signed_in
 from tests.trust.crawler import compute_table_checksums
 from tests.world import World, build_jpeg
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.both_databases]
 WORDS = "三楼的扶手松了，\r\n一只手扶不住 <b>"
 HIDDEN = re.compile(r'<input type="hidden" name="([^"]*)" value="([^"]*)"')
 

@@ -104,6 +104,7 @@ def post_report(client: Client) -> tuple[int, str]:
     return response.status_code, response.content.decode()
 
 
+@pytest.mark.both_databases
 @pytest.mark.django_db(transaction=True)
 @pytest.mark.parametrize("limit", LIMITS)
 def test_a_full_disk_says_so_and_keeps_what_was_typed(limit: Callable[[], AbstractContextManager[None]]) -> None:

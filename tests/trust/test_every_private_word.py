@@ -403,7 +403,6 @@ def test_no_page_shows_a_private_word_to_whom_the_gate_hides_its_row(ground: Gro
             assert "passer-by" not in readers, column_label
 
 
-@pytest.mark.once
 def test_every_column_with_words_about_people_is_planted_or_has_a_reason() -> None:
     """A new table joins by being part of somebody's copy (`personal_data.register`)."""
     text_columns = set()

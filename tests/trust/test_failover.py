@@ -41,7 +41,7 @@ from tests.trust.outages import lose_commit, make_read_only, refused, standby
 from tests.trust.test_database_busy import read_carried_form
 from tests.world import NOON, World, build_jpeg, build_world
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.both_databases]
 WORDS = "三楼的扶手松了 <b>"
 
 

@@ -118,7 +118,6 @@ def list_forbidden_code(text: str, where: str) -> Iterator[str]:
             yield f"{location} csrf_exempt"
 
 
-@pytest.mark.once
 def test_nothing_dangerous_in_any_module() -> None:
     faults = [
         fault

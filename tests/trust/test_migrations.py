@@ -16,6 +16,8 @@ from mulin.apps.mediation.models import Case
 from mulin.apps.mediation.rules import PHASES
 from mulin.core.db.choices import CurrentChoices
 
+pytestmark = pytest.mark.both_databases
+
 SOURCE = Path(__file__).resolve().parent.parent.parent / "src" / "mulin"
 
 # The risky operations that are allowed: "app/0002_name.py: Operation field" and why it may run on a database in use.
@@ -83,6 +85,7 @@ def list_risky_operations(text: str) -> Iterator[str]:
             yield f"{name} {read_keyword_text(node, 'name')}"
 
 
+@pytest.mark.quick
 @pytest.mark.django_db
 def test_no_migration_is_missing() -> None:
     call_command("makemigrations", "--check", "--dry-run", verbosity=0)

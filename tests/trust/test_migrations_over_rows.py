@@ -15,7 +15,7 @@ from tests import schema_dump
 from tests.project.homes import new_home
 from tests.trust.migration_round_trip import MigrationKey
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.both_databases]
 
 
 def undo_and_redo_migrations(last_kept_migrations: list[MigrationKey], folder: Path) -> dict[str, Any]:

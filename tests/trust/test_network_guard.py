@@ -75,7 +75,6 @@ def list_imported_modules(text: str) -> set[str]:
     return names | {name.partition(".")[0] for name in names}
 
 
-@pytest.mark.once
 def test_no_module_has_the_means_to_go_out() -> None:
     clients_by_module = {
         str(path.relative_to(SOURCE)): CLIENTS & list_imported_modules(path.read_text("utf-8"))

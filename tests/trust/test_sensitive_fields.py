@@ -86,7 +86,6 @@ def list_addresses(*keys: object) -> Iterator[str]:
 
 @pytest.mark.django_db
 @pytest.mark.full
-@pytest.mark.once
 def test_no_wrong_role_reads_a_mark_or_a_number(monkeypatch: pytest.MonkeyPatch) -> None:
     world = worlds.build_world()
     now = timezone.now()

@@ -18,6 +18,8 @@ from tests.child_processes import build_child_environment
 from tests.trust.servers import Answer, Visit, server
 from tests.world import build_world
 
+pytestmark = pytest.mark.both_databases
+
 PASSWORD = "院子里有三棵银杏树"
 WRONG = "登录名或密码错误"
 LOCKED = "尝试次数过多"

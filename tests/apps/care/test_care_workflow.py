@@ -103,6 +103,7 @@ def test_from_the_need_to_confirmed_help_and_the_next_visit(world: World, confir
     assert not list(checks.run_integrity_checks())
 
 
+@pytest.mark.both_databases
 def test_visit_cannot_be_confirmed_by_those_who_recorded_it(world: World, confirmed_help: list[HelpGiven]) -> None:
     record_need(world.wang, world.worker)
     enlist_as_helper(world.li, world.worker)

@@ -194,6 +194,7 @@ def test_emergency_access_opens_one_record_for_a_day_and_is_reviewed_by_another(
     assert gate.filter_visible(Emergency.objects.all(), world.clerk, "read").exists()
 
 
+@pytest.mark.both_databases
 def test_emergency_access_cannot_be_reviewed_by_its_opener(world: World) -> None:
     emergency_access = emergency.open_emergency_access(person=world.wang, reason="hurt", by=world.clerk, now=NOON)
     assert not contacts.select_emergency_accesses_to_review(world.clerk).exists()

@@ -82,6 +82,7 @@ def test_danger_task_stays_open_until_somebody_finishes_it(world: World, pair: P
     assert "社区已处理" in read_pending_news(world.li)
 
 
+@pytest.mark.both_databases
 def test_a_denied_visit_goes_to_somebody_who_did_not_record_it(world: World, pair: Pair) -> None:
     visit = plan_hour_visit(pair, world.worker)
     now = visit.ends_at
@@ -149,6 +150,7 @@ def test_undoing_a_death_restores_only_the_visits_it_cancelled(world: World, pai
     assert [follow_up.kind for follow_up in FollowUp.objects.filter(done_at=None)] == expected_kinds
 
 
+@pytest.mark.both_databases
 def test_worker_who_is_also_the_helper_cannot_check_their_own_work(world: World) -> None:
     helping_worker = replace(world.worker, person=str(world.li.uuid))
     record_need(world.wang, helping_worker)

@@ -38,6 +38,7 @@ def get_saved_minutes(resident: Person) -> int:
     return accounts.get_account_balance(Holder.objects.get(person=resident).account)
 
 
+@pytest.mark.both_databases
 def test_hours_cannot_be_approved_by_whoever_arranged_the_visit(world: World, visit: Visit) -> None:
     with pytest.raises(Refusal, match="安排"):
         claims.approve_help(row=Help.objects.get(uuid=visit.uuid), by=world.worker, now=NOW)

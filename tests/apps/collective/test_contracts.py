@@ -137,6 +137,7 @@ def test_one_lease_from_its_resolution_to_the_wall(village, keeper):
     assert anonymous_response.status_code == 404
 
 
+@pytest.mark.both_databases
 @verified
 def test_late_rent_is_shown_to_the_keeper_at_once_and_publicly_after_a_month(village, keeper):
     one_month_ago = rent.get_public_arrears_cutoff(day())
@@ -201,6 +202,7 @@ def test_long_and_cheap_lease_is_flagged_beside_comparable_ones(village):
     assert "租金偏低" not in read_public_page(usual_lease)
 
 
+@pytest.mark.both_databases
 @verified
 def test_a_board_member_rents_only_after_standing_aside(village):
     appoint_member(village.books.group, "荷大")

@@ -42,6 +42,7 @@ def sign_in_by_card(person) -> Client:
     return client
 
 
+@pytest.mark.main_path("activities")
 def test_a_class_from_the_counter_to_the_certificate(world):
     desk = signed_in("gh-worker", "worker", world.gh)
     hall = get_or_create_room("礼堂", 30)

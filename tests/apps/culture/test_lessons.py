@@ -244,7 +244,6 @@ def test_author_cannot_publish_own_lesson_and_unfinished_uploads_are_deleted(wor
         lessons.publish_lesson(number=number, by=world.clerk, now=NOON)
 
 
-@pytest.mark.once
 @pytest.mark.skipif(not ffmpeg.is_ffmpeg_installed(), reason="ffmpeg is not installed")
 @pytest.mark.full
 def test_ffmpeg_makes_a_film_and_an_mp3_step_by_step(

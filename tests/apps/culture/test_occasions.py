@@ -97,6 +97,7 @@ def test_corrected_attendance_is_not_shown_as_a_recipients_objection(world):
     assert shift.status_label == "点名册已更正，核查中"
 
 
+@pytest.mark.both_databases
 def test_hours_are_confirmed_by_neither_the_helper_nor_the_attendance_taker(world):
     course = Class(world.gh, by=world.worker, helpers=1, leader=world.li)
     sign_ups.sign_up_helpers(order=1, people=[world.li], **course.build_arguments())

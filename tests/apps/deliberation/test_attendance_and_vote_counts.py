@@ -193,6 +193,7 @@ def test_two_corrections_of_one_count_are_merged_figure_by_figure(evening: Eveni
     assert list(motion.counts.values_list("yes", "no", "abstain")) == [(3, 2, 1)]
 
 
+@pytest.mark.both_databases
 def test_mover_and_recused_member_cannot_record_the_count(evening: Evening) -> None:
     bring_motion_to_vote(evening)
     evening.post_act("aside", item=1, who="3")  # seat 3 is recused from the item, which leaves five voters
@@ -206,6 +207,7 @@ def test_mover_and_recused_member_cannot_record_the_count(evening: Evening) -> N
     assert Motion.objects.get().state == "passed"
 
 
+@pytest.mark.both_databases
 def test_candidate_cannot_record_the_count(evening: Evening) -> None:
     motion = bring_motion_to_vote(evening, "推选何小兰当楼长").uuid
     Login.objects.filter(username="gh-colleague").update(display_name="何小兰")

@@ -124,6 +124,7 @@ def test_revoking_during_posting_ends_objections_and_notifies_everybody(
     assert not list_integrity_findings()
 
 
+@pytest.mark.both_databases
 def test_nobody_answers_her_own_objection(story: Story, action_args: dict[str, Any]) -> None:
     li_uuid = str(Person.objects.get(name="李志强").uuid)
     li_by_card = Viewer(ref="login:card", person=li_uuid)

@@ -67,6 +67,7 @@ def test_person_signed_in_on_both_devices_has_one_seat_and_keeps_all_notes():
     assert first_guest_response["seat"] == second_guest_response["seat"]
 
 
+@pytest.mark.both_databases
 @pytest.mark.django_db(transaction=True)
 def test_two_devices_send_all_they_hold_at_the_same_moment():
     evening = create_evening()

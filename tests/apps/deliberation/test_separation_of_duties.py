@@ -66,6 +66,7 @@ def prepare_appraisal(story: Story) -> dict[str, Any]:
     return {"number": arguments["number"], "now": arguments["now"], "item": 1, "seat": seat, **SOLVED}
 
 
+@pytest.mark.both_databases
 def test_staff_who_entered_the_delivery_cannot_enter_the_evaluation(story: Story) -> None:
     deliver_commitment(story, build_staff_viewer("gh-worker"))
     with pytest.raises(Refusal, match="您曾代单位录入"):
@@ -80,6 +81,7 @@ def test_staff_who_entered_the_delivery_cannot_enter_the_evaluation(story: Story
     assert Matter.objects.get().outcome == "solved"
 
 
+@pytest.mark.both_databases
 def test_staff_who_entered_the_acceptance_cannot_enter_the_evaluation(story: Story) -> None:
     # A first round, in which no staff answer for the unit, ends as unsolved. That escalates the matter, so that it can
     # be accepted anew.
@@ -106,6 +108,7 @@ def test_staff_who_entered_the_acceptance_cannot_enter_the_evaluation(story: Sto
         )
 
 
+@pytest.mark.both_databases
 def test_staff_who_entered_the_delivery_cannot_enter_the_appraisal_at_a_meeting(story: Story) -> None:
     deliver_commitment(story, build_staff_viewer("gh-worker"))
     appraisal_args = prepare_appraisal(story) | {"duty": Duty.objects.get(number=story.matter).uuid}
@@ -117,6 +120,7 @@ def test_staff_who_entered_the_delivery_cannot_enter_the_appraisal_at_a_meeting(
     assert Evaluation.objects.get().how == "meeting"
 
 
+@pytest.mark.both_databases
 def test_staff_who_entered_the_delivery_cannot_evaluate_it_as_a_resident(story: Story) -> None:
     wang = Person.objects.get(name="王桂芳")
     Login.objects.filter(username="yx-worker").update(person=wang)
@@ -135,6 +139,7 @@ def test_staff_who_entered_the_delivery_cannot_evaluate_it_as_a_resident(story: 
         )
 
 
+@pytest.mark.both_databases
 def test_who_reported_a_duty_done_does_not_enter_its_appraisal(story: Story) -> None:
     duty = Duty.objects.get(number="").uuid  # the one that belongs to no matter
     actions.record_duty_done(number=story.resolution, duty=duty, text="数了", by=story.keeper, now=timezone.now())
@@ -142,6 +147,7 @@ def test_who_reported_a_duty_done_does_not_enter_its_appraisal(story: Story) -> 
         actions.record_duty_appraisal(by=story.keeper, duty=duty, **prepare_appraisal(story))
 
 
+@pytest.mark.both_databases
 def test_deliverer_signed_in_by_name_and_the_units_delegate_cannot_appraise(story: Story) -> None:
     Login.objects.filter(username="gh-worker").update(display_name="白小雨")
     deliver_commitment(story, build_staff_viewer("gh-worker"))
@@ -156,6 +162,7 @@ def test_deliverer_signed_in_by_name_and_the_units_delegate_cannot_appraise(stor
             actions.record_duty_appraisal(by=story.keeper, duty=duty.uuid, **judgement | {"seat": seat.uuid})
 
 
+@pytest.mark.both_databases
 def test_minutes_are_confirmed_only_by_those_who_signed(story: Story) -> None:
     # A login is matched to an attendee by name, so this makes the chair the writer of the minutes.
     Login.objects.filter(username="gh-worker").update(display_name="沈主任")

@@ -69,6 +69,7 @@ def test_the_same_entry_sent_again_is_one_entry(world: World) -> None:
     assert DiaryEntry.objects.get().place == world.door
 
 
+@pytest.mark.both_databases
 def test_entries_stand_in_the_order_in_which_things_were_heard(world: World) -> None:
     for minutes_ago in (3, 1, 2):
         diary_note = build_note(world, str(minutes_ago), heard_at=later(minutes=-minutes_ago))

@@ -139,6 +139,7 @@ def test_ballots_have_to_add_up_and_nobody_gets_one_without_signing_in(hall):
         ballot_boxes.begin_ballot_count(mixed=False, **hall.how)
 
 
+@pytest.mark.both_databases
 def test_an_open_difference_or_a_missing_ballot_blocks_the_result(hall):
     hall.nominate_seven().print_ballots().open(issued=41).create_table()
     hall.type("first", FOUR_WIN[:40])  # all but the last ballot
@@ -233,6 +234,7 @@ def test_candidate_withdrawn_after_printing_is_struck_and_too_few_void_the_vote(
     assert get_verdicts_by_name(hall)["冯三"] == "已退出"
 
 
+@pytest.mark.both_databases
 def test_counting_crew_member_has_one_seat_and_does_not_live_with_a_candidate(hall, world):
     mother = world.wang  # 王桂芳
     son = add_person(name="王小军", place=mother.place, birth_year=1975, by=SYSTEM, now=hall.now)
@@ -260,6 +262,7 @@ def test_counting_crew_member_has_one_seat_and_does_not_live_with_a_candidate(ha
         )
 
 
+@pytest.mark.both_databases
 def test_candidates_and_their_households_cannot_run_the_election(hall, world):
     """王桂芳 (`world.wang`) lives at `world.door`. A login without a resident's record is recognised by its name."""
     hall.nominate(world.wang)

@@ -148,7 +148,6 @@ def test_whoever_uses_anothers_code_is_noticed_and_only_the_scrutineer_undoes_it
     assert typists_response.status_code == 302
 
 
-@pytest.mark.once
 def test_the_notices_of_seven_candidates_and_two_votes_take_one_page_each(hall):
     hall.nominate_seven()
     # The third and the seventh, 冯三 and 黄七, are the women.
@@ -166,7 +165,6 @@ def test_the_notices_of_seven_candidates_and_two_votes_take_one_page_each(hall):
     assert {sheet.pages for sheet in sheets} == {1}
 
 
-@pytest.mark.once
 def test_the_result_of_four_boxes_and_two_votes_takes_one_page(town):
     for name in ("礼堂投票站", "东院流动票箱", "西院流动票箱", "北院流动票箱"):
         ballot_boxes.add_ballot_box(name=name, mobile="流动" in name, **town.how)
@@ -191,7 +189,6 @@ def test_the_result_of_four_boxes_and_two_votes_takes_one_page(town):
     assert typeset.sheet("poster", notice).pages == 1
 
 
-@pytest.mark.once
 @pytest.mark.full
 def test_a_rare_character_is_printed_or_named_before_printing(hall, world):
     rare_names = ["王堃", "王𬱖", "𠮷喆", "刘㛃", "阿依·木拉", "阿依古丽·买买提", "䶮文"]  # in stroke order
@@ -298,7 +295,6 @@ def test_no_page_sends_a_query_per_row(counting_town, world):
             assert client.get(path).status_code == 200
 
 
-@pytest.mark.once
 @pytest.mark.parametrize("language", ["zh-hans", "en"])
 def test_every_paper_can_be_made_and_only_private_ones_name_voters(counting_town, language):
     with translation.override(language):
@@ -335,7 +331,6 @@ def test_printing_a_list_of_voters_is_logged_for_those_on_it(counting_town, worl
         assert set(new_looks.values_list("subject", flat=True)) == expected_subjects, name
 
 
-@pytest.mark.once
 def test_ballots_differ_only_in_their_stubs(counting_town):
     ballots = voting.build_election_ballots(build_letterhead(counting_town), first=1)
     first, *_others, last = ballots

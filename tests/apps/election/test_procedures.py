@@ -142,6 +142,7 @@ def test_former_addresses_redirect(office):
     assert desk_response["Location"] == "/desk/procedures/party/"
 
 
+@pytest.mark.both_databases
 @pytest.mark.django_db(transaction=True)
 def test_stored_versions_move_to_the_procedures_and_back():
     now = timezone.now()

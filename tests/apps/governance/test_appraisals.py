@@ -94,6 +94,7 @@ def test_votes_that_a_colleague_corrected_survive_a_form_opened_before(town):
     assert list(Rating.objects.values_list("fit", "unfit")) == [(4, 2)]
 
 
+@pytest.mark.both_databases
 def test_a_committee_member_neither_supervises_nor_chairs_nor_counts(town):
     chair = appoint_supervisor(town.gh)
     sitting = Sitting(town.gh, "yearly_appraisal", "representative", listed=5)

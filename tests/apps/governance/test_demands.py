@@ -116,6 +116,7 @@ def test_owners_count_once_for_each_home_of_their_building(town, people):
     assert get_missing_signatures() == {"owners": 1}
 
 
+@pytest.mark.both_databases
 def test_the_committee_cannot_stop_a_demand(town, people):
     arguments = {"number": start_demand(town, people[0]), "reason": "辱骂他人", "now": NOW}
     with pytest.raises(Http404):

@@ -142,6 +142,7 @@ def test_party_reads_and_answers_only_their_own_part(town, case_args, wang):
     assert not queries.load_case_file(**case_args).get_latest_note("dispute")
 
 
+@pytest.mark.both_databases
 def test_party_or_household_member_neither_mediates_nor_keeps_the_file(town, case_args, wang):
     for recused_person in (wang, add_resident("王家属", town.door)):
         with pytest.raises(Refusal, match="不能担任调解员"):

@@ -39,6 +39,7 @@ def submit_article(world: World, kind: str) -> Article:
     return article_review.submit_article_for_review(uuid=article.uuid, by=world.worker, now=NOON)
 
 
+@pytest.mark.both_databases
 def test_an_urgent_notice_is_reviewed_the_same_day_by_somebody_else(world: World) -> None:
     other_reviewer = get_other_reviewer(world)
     notice = submit_article(world, "notice")
@@ -76,6 +77,7 @@ def test_story_and_returned_notice_cannot_be_published_as_urgent(world: World) -
         article_review.publish_urgent_notice(uuid=article.uuid, by=world.worker, now=NOON)
 
 
+@pytest.mark.both_databases
 def test_a_correction_waits_for_somebody_else(world: World) -> None:
     article = publish_article(world)
     articles.correct_article(
@@ -93,6 +95,7 @@ def test_a_correction_waits_for_somebody_else(world: World) -> None:
         article_review.confirm_published_article(uuid=article.uuid, by=world.clerk, now=NOON)
 
 
+@pytest.mark.both_databases
 def test_who_added_a_photo_does_not_publish_the_article(world: World) -> None:
     article = submit_article(world, "story")
     photo_details = photos.PhotoDetails(alt="灯", credit="李敏")
@@ -102,6 +105,7 @@ def test_who_added_a_photo_does_not_publish_the_article(world: World) -> None:
         article_review.approve_article(uuid=article.uuid, by=world.clerk, now=NOON)
 
 
+@pytest.mark.both_databases
 def test_who_rewrote_a_piece_does_not_print_it(world: World) -> None:
     other_reviewer = get_other_reviewer(world)
     tomorrow = later(days=1)

@@ -40,6 +40,7 @@ def list_findings() -> list[str]:
     return [f"{finding.where}: {finding.what}" for finding in checks.run_integrity_checks()]
 
 
+@pytest.mark.both_databases
 def test_article_is_not_public_until_somebody_else_approves_it(world: World) -> None:
     article = create_draft(world)
     article_review.submit_article_for_review(uuid=article.uuid, by=world.worker, now=NOON)

@@ -72,7 +72,6 @@ def test_logo_too_similar_to_another_communitys_is_refused(world: World) -> None
     choose_logo(**{**other_community, "motif": "tea"})  # type: ignore[arg-type]
 
 
-@pytest.mark.once
 def test_the_print_shop_gets_everything_in_one_parcel(world: World) -> None:
     """The kit has a plate for each building, floor and indoor facility of the community, and its street signs.
 

@@ -13,6 +13,7 @@ from tests.world import build_world
 pytestmark = pytest.mark.django_db
 
 
+@pytest.mark.main_path("basics")
 def test_an_audit_is_submitted_approved_by_a_colleague_and_filed():
     street = build_world().street
     author = signed_in("office-1", "office", street)

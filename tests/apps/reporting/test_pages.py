@@ -11,6 +11,7 @@ from tests.world import build_world
 pytestmark = pytest.mark.django_db
 
 
+@pytest.mark.main_path("basics")
 def test_a_report_is_noted_and_then_reported_or_dismissed_by_a_colleague():
     place = build_world().gh
     worker = signed_in("gh-worker", "worker", place)

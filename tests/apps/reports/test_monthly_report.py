@@ -222,6 +222,7 @@ def read_table_texts(table) -> list[list[str]]:
     return [[cell.text for cell in row.cells] for row in table.rows]
 
 
+@pytest.mark.main_path("basics")
 def test_the_document_holds_the_figures_of_the_page(world: World, office: Client) -> None:
     document = fetch_document(office)
     figures = []

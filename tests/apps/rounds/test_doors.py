@@ -78,6 +78,7 @@ def test_the_targets_on_offer_are_counted_without_repeating_a_query(street: NewS
         assert "独居（2 人）" in rounds.open(f"new/{kind}/").text
 
 
+@pytest.mark.main_path("rounds")
 def test_a_door_is_knocked_on_once_for_all_rounds(street: NewStreet) -> None:
     welfare = start_round(street, "welfare", "高立群", "贺敏")
     check = start_round(street, "check", "高立群", "程嘉敏")

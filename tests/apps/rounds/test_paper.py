@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from datetime import timedelta
 
+import pytest
 from time_machine import TimeMachineFixture
 
 from mulin.apps.rounds.models import Attempt
@@ -23,6 +24,7 @@ from tests.round_pages import answer_door, list_walk, open_stop_door, read_table
 __all__ = ["street"]
 
 
+@pytest.mark.both_databases
 def test_the_sheet_is_in_walking_order_and_reveals_neither_a_rounds_title_nor_who_is_tagged(street: NewStreet) -> None:
     mark_as_alone("钱美芳")
     start_round(street, "check", "钱美芳", "贺敏", title="低保户核对")

@@ -69,6 +69,7 @@ def form(street: NewStreet) -> Page:
     return upload_form(street)
 
 
+@pytest.mark.main_path("rounds", "sheets")
 def test_four_grid_workers_complete_the_offices_own_file(
     street: NewStreet, form: Page, time_machine: TimeMachineFixture
 ) -> None:

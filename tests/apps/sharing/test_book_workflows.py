@@ -89,6 +89,7 @@ def test_lending_a_book_that_is_still_out_returns_it_first(town: Town) -> None:
     assert list_loan_states() == [("王桂芳", "back"), ("李志强", "out")]
 
 
+@pytest.mark.both_databases
 @pytest.mark.django_db(transaction=True)
 def test_of_two_simultaneous_borrowers_one_gets_the_book_and_the_other_waits() -> None:
     """A book that was lent less than five seconds ago is not returned first; the second borrower joins its queue.

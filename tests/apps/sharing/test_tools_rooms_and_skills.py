@@ -166,6 +166,7 @@ def test_weekly_reservation_must_be_confirmed_each_quarter(town: Town) -> None:
     }
 
 
+@pytest.mark.both_databases
 def test_child_cannot_borrow_a_vehicle_and_keeper_cannot_decide_own_request(town: Town) -> None:
     tricycle = town.add_item("电动三轮车", town.village, kind="vehicle")
     child = town.add_resident("小满", town.now.year - 15)

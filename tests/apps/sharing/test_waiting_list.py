@@ -78,6 +78,7 @@ def test_the_30_days_of_a_kept_book_begin_when_it_is_fetched(town: Town) -> None
     assert read_state_and_due_date(loan) == ("out", "2027-04-07")
 
 
+@pytest.mark.both_databases
 def test_each_station_has_its_own_queue_in_the_order_of_asking(town: Town) -> None:
     city_copy = town.add_item("老街")
     village_copy = town.add_item("老街", town.village)

@@ -51,6 +51,7 @@ AGED = build_sheet(
 )
 
 
+@pytest.mark.main_path("sheets")
 def test_title_and_headings_fill_a_list(worker, roll):
     page = worker.upload(AGED, "补贴名册.xlsx")
 

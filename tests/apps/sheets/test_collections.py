@@ -47,6 +47,7 @@ def list_tasks(viewer) -> list[str]:
     return [task.kind.name for task in list_tasks_starting_with("sheets", viewer, now=timezone.now())]
 
 
+@pytest.mark.main_path("sheets")
 def test_lists_are_joined_as_they_were_reported(office, worker, other, world, roll):
     page = send_form_to_communities(office, ALONE)
 

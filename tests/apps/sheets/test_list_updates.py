@@ -55,6 +55,7 @@ def fill_in_june(world) -> bytes:
         return type_into(desk.download(), D3="620001", D4="620002", D5="620003", D6="620004")
 
 
+@pytest.mark.main_path("sheets")
 def test_next_months_file_is_one_press_after_its_upload(world, roll, worker):
     june_file = fill_in_june(world)
     # 周德明 moves away. 吴月娥 gets a birthday on 1 July, so that she is a year older than in June's file. Her identity

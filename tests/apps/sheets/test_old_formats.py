@@ -83,7 +83,6 @@ def test_without_libreoffice_the_page_and_the_check_give_advice(worker, monkeypa
 
 
 @pytest.mark.full
-@pytest.mark.once
 @needs_libreoffice
 def test_an_xls_form_goes_back_as_xls(worker):
     worker.upload(libreoffice.convert_office_file(LIST, "xlsx", "xls"), "残疾人.xls")
@@ -96,7 +95,6 @@ def test_an_xls_form_goes_back_as_xls(worker):
 
 
 @pytest.mark.full
-@pytest.mark.once
 @needs_libreoffice
 def test_a_doc_form_is_filled(worker):
     form = build_document("残疾人名单", ["序号 姓名", "_ _", "_ _"], "填表人：")
@@ -107,7 +105,6 @@ def test_a_doc_form_is_filled(worker):
 
 
 @pytest.mark.full
-@pytest.mark.once
 @needs_libreoffice
 def test_a_web_page_under_an_excel_name_is_converted_without_following_its_links(worker):
     requests = []

@@ -23,8 +23,6 @@ from openpyxl.worksheet.datavalidation import DataValidation
 from tests.apps.sheets.form_filling import build_sheet, read_rows, read_text
 from tests.apps.sheets.test_count_tables import JUNE
 
-pytestmark = pytest.mark.once
-
 
 @pytest.mark.parametrize(
     ("rows", "merges", "figures"),

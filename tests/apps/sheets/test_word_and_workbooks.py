@@ -25,8 +25,6 @@ from tests.apps.sheets.form_filling import build_document, build_workbook, read_
 from tests.apps.sheets.test_count_tables import JUNE
 from tests.world import NOON
 
-pytestmark = pytest.mark.once
-
 HOUSEHOLD = build_document("入户登记表", ["户主姓名 _ 性别 _", "姓名 与户主关系 性别 年龄", "_ _ _ _", "_ _ _ _"], JUNE)
 
 

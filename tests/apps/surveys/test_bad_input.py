@@ -228,6 +228,7 @@ def test_answer_can_be_replaced_by_phone_but_not_on_the_web(world: World, survey
     assert survey_queries.list_valid_answers(survey).get().values == '{"q1":[2]}'
 
 
+@pytest.mark.both_databases
 @pytest.mark.django_db(transaction=True)
 def test_one_code_at_the_same_moment_counts_once() -> None:
     world = build_world()

@@ -24,6 +24,8 @@ from mulin.core.refusals import Refusal
 from tests.apps.surveys import surveys
 from tests.world import build_world, later
 
+pytestmark = pytest.mark.both_databases
+
 THREAD_COUNT = 40
 
 

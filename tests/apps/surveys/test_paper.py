@@ -23,7 +23,6 @@ from tests.browsers import signed_in
 from tests.world import World, later
 
 
-@pytest.mark.once
 @pytest.mark.parametrize("paper", ["", "large"])
 def test_forms_of_the_drawn_households_are_printed_uncached(world: World, paper: str) -> None:
     surveys.create_households(20)
@@ -141,7 +140,6 @@ def photograph_first_page(pdf: bytes, folder: Path, *, turned: float) -> bytes:
     return buffer.getvalue()
 
 
-@pytest.mark.once
 @pytest.mark.parametrize("turned", [0, 6, 180])
 @pytest.mark.parametrize("paper", ["", "large"])
 def test_a_photo_of_a_form_leads_to_the_stack_with_its_code(

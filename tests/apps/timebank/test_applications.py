@@ -196,6 +196,7 @@ def test_an_heir_stores_no_more_than_allowed(world: World, card: Holder, monkeyp
     assert not list_findings()
 
 
+@pytest.mark.both_databases
 def test_a_wrong_entry_is_taken_back_by_a_colleague_and_a_debt_is_paid_or_let_off(world: World, card: Holder) -> None:  # noqa: F811
     # Li gives Wang 100 minutes, of which she uses 90.
     application = applications.create_card_application(

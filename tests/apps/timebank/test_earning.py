@@ -162,6 +162,7 @@ def test_batch_approval_judges_each_help_separately(world: World) -> None:
     assert not list_findings()
 
 
+@pytest.mark.both_databases
 def test_nobody_who_had_a_part_approves(world: World) -> None:
     help_session = create_planned_help(world)
     helping.record_help_given(
@@ -371,6 +372,7 @@ def test_ledger_refusals_state_their_reason(world: World) -> None:
     assert not list_findings()
 
 
+@pytest.mark.both_databases
 def test_mutual_help_is_held_for_review(world: World) -> None:
     claims.approve_help(row=create_confirmed_help(world), by=world.colleague, now=later(days=2))
     returned_help = create_confirmed_help(

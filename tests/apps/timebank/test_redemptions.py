@@ -101,6 +101,7 @@ def test_hours_stay_on_the_card_when_the_help_falls_through(
     assert whole_balance.state == "asked"
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize(("counts", "next_task"), [(False, "hours.asked"), (True, "hours.approve")])
 def test_objection_after_payment_returns_the_hours(
     world: World, card: Holder, booked_help: Help, next_task: str, *, counts: bool

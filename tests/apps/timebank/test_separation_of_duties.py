@@ -24,6 +24,7 @@ pytestmark = pytest.mark.django_db
 NOW = later(days=3)
 
 
+@pytest.mark.both_databases
 def test_arranger_cannot_approve_even_after_the_help_was_rearranged(world: World) -> None:
     help_arranged_by_worker = create_planned_help(world)
     plan = HelpPlan("visit", helper=world.li, recipient=world.wang, starts=later(hours=30), ends=later(hours=31))
@@ -72,6 +73,7 @@ def test_two_workers_and_the_office_can_finish_a_corrected_record(world: World) 
     assert answered_help.objected_at is None
 
 
+@pytest.mark.both_databases
 def test_a_keeper_does_not_audit_her_own_card(world: World, card: Holder) -> None:
     keeper_and_holder = replace(world.clerk, person=str(world.li.uuid))
     transfers.donate_minutes_to_public_pool(holder=card, minutes=30, by=world.worker, now=NOW, key="given")
@@ -85,6 +87,7 @@ def test_a_keeper_does_not_audit_her_own_card(world: World, card: Holder) -> Non
         accounts.freeze_or_thaw_account(row=card, kind="thaw", by=keeper_and_holder, now=NOW)
 
 
+@pytest.mark.both_databases
 @pytest.mark.usefixtures("card")
 def test_each_community_signs_its_own_line(world: World) -> None:
     """The office draws up a settlement, each community signs its own line, and the office then posts it.

@@ -115,6 +115,7 @@ def test_matters_are_asked_for_answered_and_merged_all_or_none(world: World, wor
     assert list(checks.run_integrity_checks()) == []
 
 
+@pytest.mark.both_databases
 def test_lists_sort_and_give_only_the_ticked_rows(world: World, worker: Client) -> None:
     matter_b, matter_a, matter_c = open_matters(world, "b", "a", "c")
 

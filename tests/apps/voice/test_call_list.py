@@ -63,6 +63,7 @@ def test_phone_number_is_shown_with_the_questions(town: Town, caller: Client) ->
     assert page.index("tel:00000001001") < page.index("本人不愿评价") < page.index("这件事解决了吗")
 
 
+@pytest.mark.both_databases
 def test_tries_are_counted_once_and_order_the_list(town: Town, caller: Client, time_machine) -> None:
     """The order is: call-backs that are due, the ordinary calls by fewest tries, later call-backs, and refusals."""
     for _press in range(2):

@@ -21,6 +21,8 @@ from mulin.core.records.models import Entry
 from tests.child_processes import start_nursery
 from tests.world import NOON, World, build_world
 
+pytestmark = pytest.mark.both_databases
+
 NUMBER = re.compile(r"[A-Z]{2}-\d{4}-\d{6}-\d")
 
 

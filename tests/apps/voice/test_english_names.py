@@ -53,7 +53,6 @@ def test_history_is_shown_in_english_but_hashed_in_chinese(number: str) -> None:
     assert asked_entry.payload["to_name"] == UNIT
 
 
-@pytest.mark.once
 @pytest.mark.django_db
 @pytest.mark.full
 def test_what_is_done_in_english_is_hashed_in_chinese() -> None:

@@ -78,6 +78,7 @@ def record_evaluation(world: World, voice: str, *, solved: bool) -> Matter:
     return evaluations.record_evaluation(voice=voice, **answers, how="phone", by=world.callback, now=later(hours=6))
 
 
+@pytest.mark.main_path("basics")
 @pytest.mark.parametrize("promises", [(), ("换灯",), ("换灯", "修扶手")])
 def test_the_unit_finishes_in_four_presses(world: World, promises: tuple[str, ...]) -> None:
     number = create_assigned_matter(world)

@@ -40,6 +40,7 @@ def build_intake_fields(world: World, **more: str) -> dict[str, str]:
     }
 
 
+@pytest.mark.main_path("basics")
 def test_voice_goes_from_the_counter_to_an_evaluated_result(world: World) -> None:
     # The worker takes it down at the counter.
     worker = signed_in("gh-worker", "worker", world.gh)
@@ -128,6 +129,7 @@ def test_voice_goes_from_the_counter_to_an_evaluated_result(world: World) -> Non
     assert list(checks.run_integrity_checks()) == []
 
 
+@pytest.mark.main_path("basics")
 def test_reporting_without_an_account_gives_one_slip_that_only_that_browser_opens(world: World) -> None:
     resident = Client()
     form = {"community": str(world.gh.pk), "door": "3-201", "words": "水压小", "kind": "complaint", "key": "k"}

@@ -34,6 +34,7 @@ def record_paper_voice(world: World, door_text: str, words: str, name: str = "")
     return receipt.voice.thread.number
 
 
+@pytest.mark.both_databases
 def test_slips_are_printed_in_walking_order_and_anonymous_ones_can_be_left_out(world: World) -> None:
     anonymous_number = record_paper_voice(world, "", "垃圾桶没有人倒")
     upper_floor_number = record_paper_voice(world, "3-1001", "楼上的王大爷半夜唱歌", "赵一")

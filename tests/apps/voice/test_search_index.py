@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import pytest
 from django.core.management import call_command
 from django.db import connection
 from django.utils import timezone
@@ -15,6 +16,8 @@ from mulin.core.records import checks
 from mulin.core.records import search as search_index
 from mulin.core.records.models import Findable
 from tests.world import World
+
+pytestmark = pytest.mark.both_databases
 
 
 def record_voice(world: World, words: str, **more: object) -> Voice:

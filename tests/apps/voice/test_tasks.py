@@ -47,6 +47,7 @@ def test_a_delivered_matter_waits_for_its_judgement(world: World, number: str) -
     assert list_task_due_days(world.worker, days=3) == {}  # this worker recorded the report
 
 
+@pytest.mark.both_databases
 def test_worker_who_asked_for_an_extension_cannot_approve_it(world: World, number: str) -> None:
     unit_actions.make_commitment(number=number, what="换灯", due=date(2026, 3, 5), by=world.unit, now=later(hours=2))
     unit_actions.propose_commitment_date(

@@ -33,6 +33,7 @@ def type_ticket(client: Client, world: World, **more: str) -> str:
     return page.url.split("/")[-2]
 
 
+@pytest.mark.main_path("basics")
 def test_a_ticket_is_typed_in_replied_to_and_extended(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
     tomorrow = timezone.localdate() + timedelta(days=1)

@@ -43,6 +43,7 @@ def read_stored_sessions() -> str:
     return " ".join(texts)
 
 
+@pytest.mark.main_path("basics")
 def test_the_qr_code_moves_into_the_session_and_the_pin_opens(client, issued):
     response = client.get("/card/", {"t": issued.token, "next": "/in/looks/"})
 

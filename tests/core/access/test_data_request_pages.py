@@ -169,6 +169,7 @@ def test_a_refusal_needs_words_and_can_be_printed(wang, worker):
     assert response.status_code == 404
 
 
+@pytest.mark.main_path("basics")
 def test_erasure_shows_first_what_goes_and_is_pressed_by_who_may(wang, worker, secretary):
     data_request = create_request(worker, wang, "erasure")
     url = f"/desk/rights/{data_request.uuid}/"

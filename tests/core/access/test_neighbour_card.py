@@ -186,6 +186,7 @@ def test_only_workers_of_the_residents_place_issue_cards(town, now):
         actions.issue_neighbour_card(town.wang, by=town.by, now=now)
 
 
+@pytest.mark.both_databases
 @pytest.mark.django_db(transaction=True)
 def test_parallel_guesses_have_five_tries_together(town, now):
     issued = issue_card(town, now)

@@ -78,6 +78,7 @@ print(sum(hits))
 """
 
 
+@pytest.mark.both_databases
 @pytest.mark.django_db(transaction=True)
 @pytest.mark.full
 def test_two_server_processes_share_one_counter():

@@ -66,6 +66,7 @@ def test_protected_page_redirects_to_sign_in_and_keeps_next(client, worker):
     assert "/in/staff/?next=%2Fin%2Fpassword%2F" in client.get(response.url).content.decode()
 
 
+@pytest.mark.main_path("basics")
 def test_worker_sets_up_a_second_factor_at_first_sign_in(client, worker):
     old_session_key = client.session.session_key
 

@@ -84,6 +84,7 @@ def test_link_is_made_once_per_form_only_for_a_unit_that_answers_and_not_by_the_
         actions.create_unit_sign_in_link(town.unit, by=town.by, now=now)
 
 
+@pytest.mark.both_databases
 @pytest.mark.django_db(transaction=True)
 def test_only_one_of_two_simultaneous_redemptions_succeeds(town, now):
     issued = actions.create_unit_sign_in_link(town.unit, by=town.at_counter, now=now)

@@ -14,6 +14,8 @@ from mulin.core.people.models import Person
 from tests.browsers import signed_in
 from tests.world import build_world
 
+pytestmark = pytest.mark.both_databases
+
 ROLL = "姓名,门牌,出生年份\n" + "".join(f"居民{index:02},3-{index + 201},{1930 + index}\n" for index in range(40))
 CONFIRMATION_FORM = {
     # The column that each field is read from.

@@ -32,6 +32,8 @@ from tests.browsers import signed_in
 from tests.child_processes import start_nursery
 from tests.world import NOON, build_world
 
+pytestmark = pytest.mark.both_databases
+
 BATCH_SIZE = 10
 TOTAL_ROWS = 70
 

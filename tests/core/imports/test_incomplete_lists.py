@@ -11,7 +11,7 @@ from mulin.core.imports.plan import ImportRow, Wrong
 from mulin.core.imports.roll.person_columns import join_address_cells
 from tests.core.imports.import_runner import prepare_draft
 
-pytestmark = [pytest.mark.django_db, pytest.mark.once]
+pytestmark = pytest.mark.django_db
 
 
 def read_columns(draft):

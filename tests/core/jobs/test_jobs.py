@@ -28,6 +28,8 @@ from mulin.core.jobs.work import JobRun, LostLease
 from mulin.core.refusals import Refusal
 from tests.core.jobs.counting_job import KIND, count_row, enqueue_counting_job, list_row_counts, register_counting_job
 
+pytestmark = pytest.mark.both_databases
+
 NOW = timezone.now()
 
 

@@ -10,6 +10,8 @@ from mulin.core.jobs.models import Job, State
 from tests.child_processes import start_nursery
 from tests.core.jobs.counting_job import enqueue_counting_job, list_row_counts, register_counting_job
 
+pytestmark = pytest.mark.both_databases
+
 
 def kill_workers_and_check(times: int, home: Path) -> None:
     """Kill `times` workers one after another, then let a last one finish the job.

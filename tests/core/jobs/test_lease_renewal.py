@@ -28,6 +28,8 @@ from tests.core.jobs.counting_job import (
     write_line,
 )
 
+pytestmark = pytest.mark.both_databases
+
 SOON = timedelta(minutes=5)
 
 

@@ -10,6 +10,7 @@ from __future__ import annotations
 import io
 
 import openpyxl
+import pytest
 from django.utils import timezone
 
 from mulin.core.access.models import Look
@@ -139,6 +140,7 @@ def test_chosen_columns_are_saved_with_the_view_and_exported(street):
     assert default_headings == ["姓名", "社区", "门牌", "电话", "出生年份", "编号"]
 
 
+@pytest.mark.both_databases
 def test_doors_sort_by_their_numbers(street):
     import_list(street, "姓名,门牌\n甄一心,3-1001\n禹二喜,3-99\n")
 

@@ -88,6 +88,7 @@ def test_of_a_series_only_the_times_that_collide_are_named() -> None:
         bookings.require_rooms_free(series, seats=30)
 
 
+@pytest.mark.both_databases
 @pytest.mark.django_db(transaction=True)
 def test_only_one_of_two_simultaneous_calls_gets_the_room() -> None:
     world = build_world()

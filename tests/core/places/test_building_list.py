@@ -18,6 +18,7 @@ def read_building_rows(browser, **query):
     return [[cell.exported for _column, cell in row.cells] for row in table_rows]
 
 
+@pytest.mark.both_databases
 def test_buildings_stand_in_walking_order_with_those_who_live_there():
     town = build()
     make_place(town.gh, "building", "10", "10幢")

@@ -51,6 +51,7 @@ def decide_as_colleague(world: World, disposal_list: Appraisal, *, agreed: bool)
     archive_disposal.decide_disposal_list(row=disposal_list, agreed=agreed, by=colleague, now=DUE)
 
 
+@pytest.mark.both_databases
 def test_archives_go_when_two_people_agreed(world: World) -> None:
     number = create_answered_voice(world, "灯坏了")
     run_nightly_disposal()

@@ -69,7 +69,6 @@ def test_what_is_too_long_silent_or_no_sound_is_named(tools: str) -> None:
 
 
 @pytest.mark.full
-@pytest.mark.once
 @pytest.mark.parametrize("name", FORMATS)
 def test_each_format_is_measured_and_converted(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     options, content_type = FORMATS[name]
@@ -99,7 +98,6 @@ def test_each_format_is_measured_and_converted(name: str, tmp_path: Path, monkey
 
 
 @pytest.mark.full
-@pytest.mark.once
 def test_compressed_silence_and_a_film_without_sound_are_refused(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

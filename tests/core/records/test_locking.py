@@ -10,6 +10,8 @@ from mulin.core.places.models import Place
 from mulin.core.records.locking import lock_row
 from tests.core.street_setup import build
 
+pytestmark = pytest.mark.both_databases
+
 
 @pytest.mark.django_db(transaction=True)
 def test_waiting_caller_gets_the_row_with_its_new_parent() -> None:

@@ -16,7 +16,7 @@ from mulin.core.records.sealed_texts import erase_sealed_text, store_sealed_text
 from mulin.core.records.writing import build_entry_hash_input, write_to_register
 from tests.world import NOON, later
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.both_databases]
 
 
 def write_entries(count: int = 3) -> Thread:

@@ -16,7 +16,7 @@ from mulin.core.records.models import Entry, Thread
 from mulin.core.records.writing import write_to_register
 from tests.world import NOON
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.both_databases]
 LINES = 12
 COLUMNS = ("verb", "actor", "on_behalf_of", "payload", "hash", "previous", "at", "thread_id")
 

@@ -10,7 +10,7 @@ from mulin.core.records import search
 from mulin.core.records.models import Findable, Sealed
 from mulin.engines.text.tokens import normal
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.both_databases]
 
 COMMON = "的一是在不了有和人这中大为上个国我以要他"
 OTHERS = "路灯坏楼道垃圾水电abcZ019，。！ 　\n𠮷𪚥𫝀𰻝😀👵🏻‍é①Ａ"

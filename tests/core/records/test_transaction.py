@@ -19,7 +19,7 @@ from mulin.core.records.transaction import FoldedTransaction, action_transaction
 from mulin.core.records.writing import EntryData, RegisterWriter, load_thread_entries, write_to_register
 from mulin.core.refusals import Refusal, require
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.both_databases]
 NOW = datetime(2026, 3, 2, 2, tzinfo=UTC)
 KEEPER = Viewer(ref="login:keeper")
 STRANGER = Viewer(ref="login:stranger")

@@ -11,6 +11,8 @@ import pytest
 
 from mulin.core.records import vacuum
 
+pytestmark = pytest.mark.both_databases
+
 
 def count_rows_in_main_file(file: Path) -> int:
     """Count rows without the WAL. `cp` makes the copy, because closing the file here would drop SQLite's locks."""

@@ -193,6 +193,7 @@ def test_words_taken_down_in_five_apps_are_at_no_public_address(world: World) ->
     assert list_findings() == []
 
 
+@pytest.mark.main_path("basics")
 def test_a_worker_hides_a_note_and_its_photo_from_the_record(world: World) -> None:
     number = open_named_matter(world, title="夜间麻将声")
     finish_with_note(world, number, f"已上门，电话{PHONE}")

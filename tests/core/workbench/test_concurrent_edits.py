@@ -23,6 +23,8 @@ from tests.apps.culture.activity_setup import Class
 from tests.new_street import street as street  # noqa: PLC0414 - a fixture
 from tests.roll_pages import get_person, open_record
 
+pytestmark = pytest.mark.both_databases
+
 OPENED = {
     "title": "讲座",
     "day": date(2026, 12, 1),

@@ -27,6 +27,8 @@ from tests.browsers import signed_in
 from tests.markup import compact_markup
 from tests.world import World
 
+pytestmark = pytest.mark.both_databases
+
 People = dict[str, Person]
 
 

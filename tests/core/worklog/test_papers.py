@@ -182,7 +182,6 @@ def test_an_offices_own_word_form_is_filled_from_an_event(street: NewStreet) -> 
 
 
 @pytest.mark.full
-@pytest.mark.once
 def test_libreoffice_opens_the_record_and_the_summary(street: NewStreet, tmp_path: Path) -> None:
     record = type_in_a_month(street).follow("下载台账")
     summary = street.open("/desk/worklog/summary/?save=docx&letterhead=on")

@@ -47,6 +47,7 @@ def read_minutes(record: Page) -> str:
     return record.open("?do=minutes").main.xpath(".//textarea")[0].text
 
 
+@pytest.mark.main_path("basics")
 def test_yesterdays_talk_is_one_form_and_becomes_a_held_meeting(street: NewStreet) -> None:
     notes = {"note-0": "1幢的车棚没有插座。\n物业介绍了方案。", "note-1": "贺敏反映，坡道结冰。", "report-1": "on"}
 

@@ -311,7 +311,6 @@ def test_english_documents_have_no_chinese_labels(name, piece, english, chinese)
     assert english not in chinese_text
 
 
-@pytest.mark.once
 @pytest.mark.parametrize(("name_count", "kept_with_signatures"), [(11, "第3次投票"), (46, "这次投票有效")])
 def test_a_poster_that_runs_on_keeps_tables_with_their_headings_and_signatures_with_words(
     name_count, kept_with_signatures

@@ -27,7 +27,7 @@ from openpyxl.worksheet.datavalidation import DataValidation
 from tests.engines.workbook import test_documents, test_filling
 from tests.engines.workbook.forms import draw_document, draw_workbook
 
-pytestmark = [pytest.mark.full, pytest.mark.once]
+pytestmark = pytest.mark.full
 CSV = "csv:Text - txt - csv (StarCalc):44,34,76"  # commas, quotes, UTF-8
 
 

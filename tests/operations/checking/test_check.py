@@ -27,6 +27,8 @@ from mulin.operations.checking.finding import UNSAFE, WARNING, Finding
 from mulin.project.cli import main
 from tests import world
 
+pytestmark = pytest.mark.both_databases
+
 SOURCE = Path(__file__).resolve().parents[3] / "src" / "mulin"
 NOW = timezone.now()
 

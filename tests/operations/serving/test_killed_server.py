@@ -23,6 +23,8 @@ from tests.core.jobs.counting_job import enqueue_counting_job, register_counting
 from tests.live_server import Server, list_child_pids, run_live_server
 from tests.world import build_world
 
+pytestmark = pytest.mark.both_databases
+
 # Residents type these two into the form and into the address. Neither may reach the server's log.
 CANARY = "只有她自己说的话"
 ASKED = "typedintotheaddress"

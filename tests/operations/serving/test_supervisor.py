@@ -15,8 +15,6 @@ import pytest
 from mulin.operations.serving import supervisor
 from mulin.operations.serving.supervisor import SupervisedProcess
 
-pytestmark = pytest.mark.once
-
 
 def test_a_child_that_keeps_dying_is_started_after_longer_and_longer_pauses() -> None:
     child = SupervisedProcess([sys.executable, "-c", "raise SystemExit(3)"])

@@ -50,7 +50,6 @@ def simulate_days(seed: int, days: int) -> ListeningStreet:
     return street
 
 
-@pytest.mark.once
 def test_residents_know_the_current_plans_and_lose_no_turn_unnotified() -> None:
     """A turn (an offered place or a reserved book) may lapse, but only after a deadline that the resident was told.
 

@@ -147,7 +147,6 @@ def assert_auditor_finds_planted_faults(simulation: Simulation) -> None:
     assert list(table_auditor.find_self_approvals())
 
 
-@pytest.mark.once
 def test_every_open_step_has_an_owner_and_everybody_is_notified() -> None:
     simulation = Simulation(seed=20, days=180)
 

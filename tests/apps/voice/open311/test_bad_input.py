@@ -165,7 +165,6 @@ def test_a_broken_accept_gets_xml(client_of: MakeClient, accept: str, kind: str)
     assert answer.kind == f"{kind}; charset=utf-8"
 
 
-@pytest.mark.once
 @pytest.mark.parametrize(
     ("body", "kind"),
     [
