@@ -345,3 +345,19 @@ def test_queries_do_not_grow_with_tasks_that_are_passed_on(world: World) -> None
     for writer in (WORKER, COLLEAGUE, SECRETARY, COLLEAGUE):
         deliver_matter(world, writer=writer)
     assert count_desk_queries() == count_for_one_task
+
+
+def test_the_list_of_own_matters_follows_the_tasks_handler(world: World) -> None:
+    number = open_unassigned_matter(world)
+
+    def list_handlers() -> list[str]:
+        pages = {name: sign_in(world, name).get("/desk/matters/?flag=mine") for name in (WORKER, COLLEAGUE, SECRETARY)}
+        return [name for name, page in pages.items() if number in page.text]
+
+    assert list_handlers() == [WORKER]
+
+    record_absence(world, absent=WORKER, stand_in=COLLEAGUE, march_days=(3, 9))
+    assert list_handlers() == [COLLEAGUE]
+
+    post_assignment(world, f"voice.assign {number}", SECRETARY)
+    assert list_handlers() == [SECRETARY]

@@ -103,9 +103,11 @@ def test_each_filter_keeps_exactly_its_rows(world: World) -> None:
 
     worker = signed_in("gh-worker", "worker", world.gh)
     assert list_titles(worker, "") == ["a", "b", "c"]
-    # A matter is "mine" if the viewer opened it or assigned it.
+    # A matter is "mine" if the viewer opened it or assigned it, and no colleague has its task.
     assert list_titles(worker, "flag=mine") == ["a", "b", "c"]
-    assert list_titles(office, "flag=mine") == []
+    # Nobody holds a role in the other community, so the task of "d" has passed on to the office.
+    assert "自动转交" in office.get("/desk/tasks/?view=mine").text
+    assert list_titles(office, "flag=mine") == ["d"]
 
     tabs = {str(view.label): view.count for view in worker.get(LIST).context["listing"].views}
     assert tabs == {

@@ -13,6 +13,9 @@ type watches, for a test that checks that none is forgotten.
 
 from __future__ import annotations
 
+from collections import defaultdict
+from collections.abc import Callable
+from dataclasses import replace
 from datetime import datetime, timedelta
 from functools import partial
 from typing import Any
@@ -23,10 +26,13 @@ from django.db.models.functions import Cast, Coalesce, Concat
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.rounds.models import ROUND_PERMISSION, Reply, Round
+from mulin.apps.rounds.models import ROUND_PERMISSION, Reply, Round, Stop
 from mulin.apps.rounds.queries.stops import select_open_stops, select_stops
 from mulin.core import gate
+from mulin.core.access.task_assignment import find_claimed_keys, split_task_keys
 from mulin.core.gate import Viewer
+from mulin.core.places.grids import GridMap
+from mulin.core.places.queries import get_community_path
 from mulin.core.records import tasks
 from mulin.core.records.tasks import TaskType
 
@@ -66,20 +72,51 @@ def _select_replies(viewer: Viewer, _now: datetime, *, needs_help: bool) -> Quer
     return gate.filter_visible(Reply.objects.filter(needs_help=needs_help), viewer, "list")
 
 
+_VISIT = TaskType(
+    "rounds.visit",
+    _("上门任务"),
+    ROUND_PERMISSION,
+    lambda viewer, _now: select_open_stops(viewer).exclude(round__kind=Round.Kind.PAIRING),
+    day="round__due_on",
+    url=_build_door_url,
+    pile_url=partial(reverse, "rounds:doors"),
+    covers=("rounds.Round.due_on",),
+    icon="door-open",
+    **STOP_COLUMNS,
+)
+
+
+def _group_stops_with_one_handler(stops: QuerySet[Stop]) -> dict[str, list[int]]:
+    """Group the ids of stops that must have the same handler, under the task key of the first of each group.
+
+    These are the stops of one round in one grid, except those that somebody has claimed or was assigned.
+    """
+    rows = list(stops.values_list("pk", STOP_COLUMNS["key"], "round", STOP_COLUMNS["place"]))
+    claimed_keys = find_claimed_keys(_VISIT, [key for _pk, key, _round_id, _path in rows])
+    grids = GridMap()
+
+    first_keys: dict[object, str] = {}
+    stop_ids_by_key = defaultdict[str, list[int]](list)
+    for pk, key, round_id, path in rows:
+        group = key if key in claimed_keys else (round_id, get_community_path(path), grids.find_grid(path))
+        stop_ids_by_key[first_keys.setdefault(group, key)].append(pk)
+    return stop_ids_by_key
+
+
+def list_own_stop_ids(select: Callable[[Viewer], QuerySet[Stop]], viewer: Viewer, now: datetime) -> list[int]:
+    """Return those of the selected stops whose task is the viewer's, or would be if the stop were still open."""
+    # A round has thousands of stops, so the handler is looked up for only one of each group.
+    stop_ids_by_key = _group_stops_with_one_handler(select(viewer))
+    first_ids = [stop_ids[0] for stop_ids in stop_ids_by_key.values()]
+    kind = replace(_VISIT, rows=lambda colleague, _now: select(colleague).filter(pk__in=first_ids))
+
+    own_keys, _colleagues_keys = split_task_keys(list(tasks.load_tasks_of_type(kind, viewer, now)), viewer, now)
+    return [pk for key, stop_ids in stop_ids_by_key.items() if key in own_keys for pk in stop_ids]
+
+
 def register_tasks() -> None:
     tasks.register(
-        TaskType(
-            "rounds.visit",
-            _("上门任务"),
-            ROUND_PERMISSION,
-            lambda viewer, _now: select_open_stops(viewer).exclude(round__kind=Round.Kind.PAIRING),
-            day="round__due_on",
-            url=_build_door_url,
-            pile_url=partial(reverse, "rounds:doors"),
-            covers=("rounds.Round.due_on",),
-            icon="door-open",
-            **STOP_COLUMNS,
-        ),
+        _VISIT,
         TaskType(
             "rounds.pairing",
             _("评估并安排结对"),

@@ -25,11 +25,12 @@ from mulin.core.access.absences import load_absences
 from mulin.core.access.capabilities import ASSIGN, ROLES
 from mulin.core.access.models import TakenTask
 from mulin.core.access.viewers import load_staff
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.parsing import parse_uuid
 from mulin.core.places.grids import GridMap
 from mulin.core.records.models import Entry
-from mulin.core.records.tasks import Task, find_listed_tasks
+from mulin.core.records.tasks import Task, TaskType, find_listed_tasks
 
 
 @dataclass(frozen=True)
@@ -60,6 +61,16 @@ class Assignee:
     supervised: bool = False  # the assignee works at a lower level than the viewer, who may assign them tasks
     ref: str = field(default="", compare=False)
 
+    @property
+    def is_mine(self) -> bool:
+        """Whether the task is the viewer's: it is in her name, or she last worked on it. Every "mine" asks this."""
+        return self.is_viewer or self.worked
+
+    @property
+    def is_handler(self) -> bool:
+        """Whether a particular worker is in charge of the task; one that merely falls to a head is nobody's yet."""
+        return self.grid or self.passed_on or not self.head
+
 
 class _Ground(Enum):
     """Why somebody is a candidate for a task."""
@@ -88,7 +99,17 @@ class _Claim(NamedTuple):
 
 def compute_task_hash(task: Task) -> str:
     """Return the hash that identifies a task; its key may identify a person, so only the hash is stored."""
-    return hashlib.sha256(f"{task.kind.name} {task.key}".encode()).hexdigest()
+    return _hash_task_key(task.kind, task.key)
+
+
+def _hash_task_key(kind: TaskType, key: str) -> str:
+    return hashlib.sha256(f"{kind.name} {key}".encode()).hexdigest()
+
+
+def find_claimed_keys(kind: TaskType, keys: Iterable[str]) -> set[str]:
+    """Return the keys of those of a type's tasks that somebody has claimed or was assigned."""
+    claimed_hashes = set(TakenTask.objects.values_list("mark", flat=True))
+    return {key for key in keys if _hash_task_key(kind, key) in claimed_hashes}
 
 
 def _get_task_thread_number(task: Task) -> str:
@@ -347,6 +368,20 @@ def find_task_assignees(
 
     roster = _Roster(viewer, today, now or timezone.now())
     return assignees | _choose_assignees_of_shared_tasks(shared_tasks, roster)
+
+
+def split_task_keys(tasks: Sequence[Task], viewer: Viewer, now: datetime) -> tuple[set[str], set[str]]:
+    """Return the keys of the viewer's own tasks (我的 on 待办), and those of the tasks that a colleague handles."""
+    assignees = find_task_assignees(tasks, viewer, to_local_date(now), now)
+    own_keys = set()
+    colleagues_keys = set()
+    for task in tasks:
+        assignee = assignees[compute_task_hash(task)]
+        if assignee.is_mine:
+            own_keys.add(task.key)
+        elif assignee.is_handler:
+            colleagues_keys.add(task.key)
+    return own_keys, colleagues_keys
 
 
 def may_assign_task(viewer: Viewer, task: Task) -> bool:

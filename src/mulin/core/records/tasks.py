@@ -197,12 +197,13 @@ def is_always_listed_task(kind: TaskType) -> bool:
     return kind.name.startswith(owner.lasting)
 
 
-def list_open_tasks(viewer: Viewer, *, now: datetime, only: str = "") -> list[Task]:
-    """Return the viewer's open tasks, or `only` one type: urgent first, then today's appointments, then by due date."""
+def list_open_tasks(viewer: Viewer, *, now: datetime, only: str | tuple[str, ...] = "") -> list[Task]:
+    """Return the viewer's open tasks, or `only` some types: urgent first, then today's appointments, then by date."""
     verbs = {"", *(grant.verb for grant in viewer.grants)}  # "": a type that asks for no permission
     task_types = [kind for kind in _KINDS.values() if kind.verb in verbs]
     if only:
-        task_types = [kind for kind in task_types if kind.name == only]
+        names = (only,) if isinstance(only, str) else only
+        task_types = [kind for kind in task_types if kind.name in names]
 
     # Leave out a type whose feature is off for the viewer, and below, a task whose feature is off at its place.
     switches = get_feature_switches()
@@ -215,7 +216,7 @@ def list_open_tasks(viewer: Viewer, *, now: datetime, only: str = "") -> list[Ta
 
     tasks = []
     for kind in task_types:
-        for task in _load_tasks_of_type(kind, viewer, now):
+        for task in load_tasks_of_type(kind, viewer, now):
             is_enabled = is_always_listed_task(kind) or switches.is_enabled_for(kind.name, viewer, task.place)
             if not is_enabled or (kind.verb, task.key) in recused:
                 continue
@@ -331,7 +332,8 @@ def _defer_task_until_feature_enabled(task: Task, switches: FeatureSwitches) -> 
     return replace(task, due=enabled_since, ends=None) if task.due < enabled_since else task
 
 
-def _load_tasks_of_type(kind: TaskType, viewer: Viewer, now: datetime) -> Iterator[Task]:
+def load_tasks_of_type(kind: TaskType, viewer: Viewer, now: datetime) -> Iterator[Task]:
+    """Yield a task for each of a type's rows, without applying feature switches, recusals or `refine`."""
     rows = kind.rows(viewer, now)
     # A type's columns may name expressions that its `rows` adds with `alias()`. A bare `none()` does not have those.
     if isinstance(rows, EmptyQuerySet):

@@ -113,9 +113,7 @@ class TaskItem:
     @property
     def is_mine(self) -> bool:
         """Return whether the viewer claimed the task, was assigned it, runs its grid or last worked on it."""
-        is_in_viewers_name = self.hand.is_viewer
-        viewer_last_worked_on_it = self.hand.worked  # `worked` is never set for a colleague's work
-        return is_in_viewers_name or viewer_last_worked_on_it
+        return self.hand.is_mine
 
     @property
     def awaits_viewer(self) -> bool:
@@ -138,9 +136,7 @@ class TaskItem:
     @property
     def has_handler(self) -> bool:
         """Return whether a particular worker is in charge of the task, so that the table shows their name."""
-        is_with_grid_worker = self.hand.grid
-        was_passed_on_to_head = self.hand.passed_on
-        return is_with_grid_worker or was_passed_on_to_head or _is_claimed_or_worked_on(self.hand)
+        return self.hand.is_handler
 
     @property
     def handover_note(self) -> str:

@@ -14,9 +14,11 @@ from django.db.models import Q, QuerySet
 from django.db.models.functions import Coalesce
 from django.http import QueryDict
 from django.urls import reverse
+from django.utils import timezone
 
 from mulin.apps.rounds.models import Channel, Round, Stop
 from mulin.apps.rounds.queries.stops import RELATED, select_open_stops, select_stops
+from mulin.apps.rounds.tasks import list_own_stop_ids
 from mulin.core.gate import Viewer
 from mulin.core.parsing import parse_typed_date, parse_uuid
 from mulin.core.places.grids import GridMap
@@ -116,14 +118,15 @@ class Walk:
     def _open_stops(self) -> QuerySet[Stop]:
         return select_open_stops(self.viewer)
 
+    def _select_running_stops(self, viewer: Viewer) -> QuerySet[Stop]:
+        """Return the stops, open or done, of the rounds that are under way, as the viewer or a colleague sees them."""
+        running_rounds = Round.objects.filter(pk__in=self._open_stops.values("round"))
+        return self._select_door_stops(select_stops(viewer).filter(round__in=running_rounds))
+
     @cached_property
     def _own_filter(self) -> Q:
-        """The stops of rounds assigned to the viewer, and those of unassigned rounds in the viewer's grids."""
-        own_grids = {str(grid.uuid) for grid in self.grid_map.by_path.values() if grid.worker == self.viewer.ref}
-        in_grids = Q(pk__in=[])  # matches nothing
-        for grid in own_grids:
-            in_grids |= self.grid_map.build_condition(grid, "path")
-        return Q(round__handler=self.viewer.ref) | (Q(round__handler="") & in_grids)
+        """The stops whose handler on 待办 is the viewer."""
+        return Q(pk__in=list_own_stop_ids(self._select_running_stops, self.viewer, timezone.now()))
 
     @cached_property
     def scope(self) -> str:
@@ -144,8 +147,7 @@ class Walk:
 
     def list_doors(self) -> list[Door]:
         """Return the doors of the rounds that are under way."""
-        running_rounds = Round.objects.filter(pk__in=self._open_stops.values("round"))
-        stops = self.filter_stops(select_stops(self.viewer).filter(round__in=running_rounds))
+        stops = self.filter_stops(self._select_running_stops(self.viewer))
         home_kind = Coalesce("person__place__kind", "place__kind")
         columns: list[Any] = ["pk", "uuid", "round_id", "outcome", "is_open", "path", "person", home_kind]
         rows = stops.order_by("pk").values_list(*columns)

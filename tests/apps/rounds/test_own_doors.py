@@ -1,0 +1,126 @@
+"""A worker's own doors are those whose task she handles: on 待办, on the walk, on paper and on her phone.
+
+In `street`, which starts on 28 December 2026, the worker 王芳 has the grid of doors 101 and 102, and her colleague 李娜
+that of 103. Door 201 is in no grid.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from datetime import timedelta
+from typing import Any
+from urllib.parse import urlencode
+from uuid import uuid4
+
+import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
+from django.urls import reverse
+from time_machine import TimeMachineFixture
+
+from mulin.core.access.models import Login
+from mulin.core.places.models import Grid, Place
+from tests.apps.rounds.test_doors import ALL_WELL
+from tests.contact_pages import read_last_visit
+from tests.grids import add_grid
+from tests.new_street import NOW, NewStreet, street
+from tests.round_pages import answer_door, list_walk, open_stop_door, start_round
+
+__all__ = ["street"]
+
+DOORS = {"高立群": "101", "贺敏": "102", "段建军": "103", "程嘉敏": "201"}
+
+
+@pytest.fixture(autouse=True)
+def _cold_wave(street: NewStreet) -> None:
+    for name, role, codes in (("第1网格", "worker", ("101", "102")), ("第2网格", "colleague", ("103",))):
+        add_grid(street.community, name, *Place.objects.filter(code__in=codes), worker=get_ref(street, role))
+    start_round(street, "welfare", *DOORS, role="secretary")
+
+
+def get_ref(street: NewStreet, role: str) -> str:
+    return f"login:{street.logins[role].uuid}"
+
+
+def download_pack(street: NewStreet, role: str) -> Any:
+    walk = street.open("/desk/rounds/doors/", role)
+    return json.loads(walk.client.get(walk.main.xpath("//@data-pack")[0]).content)
+
+
+def list_own_doors(street: NewStreet, role: str) -> list[str]:
+    """Return the numbers of a worker's doors, which must be the same on 待办, the walk, its sheet and the phone."""
+    tasks = street.open("/desk/tasks/?view=mine&kind=rounds.visit", role).text
+    on_todo = [number for name, number in DOORS.items() if name in tasks]
+
+    assert list_walk(street, role) == on_todo
+    assert re.findall(r"3幢(\d+)", street.open("/desk/rounds/doors/?print=1", role).text) == on_todo
+    assert [door["label"].removeprefix("3幢") for door in download_pack(street, role)["doors"]] == on_todo
+    return on_todo
+
+
+def send_worker_on_leave(street: NewStreet) -> None:
+    logins = {"login": street.logins["worker"].uuid, "stand_in": street.logins["colleague"].uuid}
+    street.open("/in/away/?do=absence").submit(starts_on="2026-12-28", ends_on="2026-12-29", **logins)
+
+
+def test_a_stand_in_has_the_doors_of_both_until_the_leave_ends(
+    street: NewStreet, time_machine: TimeMachineFixture
+) -> None:
+    send_worker_on_leave(street)
+    assert list_own_doors(street, "colleague") == ["101", "102", "103"]
+    assert list_walk(street, "worker", "?grid=mine") == []
+
+    answer_door(open_stop_door(street, "高立群", "colleague"), ALL_WELL)
+    assert list_walk(street, "colleague", "?state=done") == ["101"]
+
+    time_machine.move_to(NOW + timedelta(days=2))
+    street.sign_everybody_out()
+    assert list_own_doors(street, "colleague") == ["103"]
+    assert list_own_doors(street, "worker") == ["102"]
+
+
+def test_a_stand_in_without_a_grid_has_only_the_absent_workers_doors(street: NewStreet) -> None:
+    Grid.objects.filter(name="第2网格").update(worker="")
+
+    send_worker_on_leave(street)
+
+    assert list_own_doors(street, "colleague") == ["101", "102"]
+
+
+@pytest.mark.parametrize(("name", "kept", "own"), [("高立群", "102", "101"), ("贺敏", "101", "102")])
+def test_an_assigned_door_changes_walks(street: NewStreet, name: str, kept: str, own: str) -> None:
+    tasks = street.open("/desk/tasks/?kind=rounds.visit")
+    (token,) = tasks.main.xpath(".//tbody/tr[contains(., $name)]//input/@value", name=name)
+
+    tasks.open(f"?{urlencode({'do': 'assign', 'id': token})}").submit(assignee=get_ref(street, "colleague"))
+
+    assert list_own_doors(street, "colleague") == [own, "103"]
+    assert list_own_doors(street, "worker") == [kept]
+
+
+def test_the_calls_of_a_colleague_who_has_left_go_to_the_grids_worker(street: NewStreet) -> None:
+    start_round(street, "call", "段建军", handler=get_ref(street, "worker"))
+    answer_door(open_stop_door(street, "段建军", kind="welfare"), ALL_WELL | {"结果": "没见到"})
+    assert list_walk(street, "colleague", "?grid=mine") == []
+
+    Login.objects.filter(pk=street.logins["worker"].pk).update(is_active=False)
+
+    assert list_walk(street, "colleague", "?grid=mine&state=missed") == ["103"]
+
+
+def test_a_stand_ins_answers_from_her_phone_are_taken_after_the_leave(
+    street: NewStreet, time_machine: TimeMachineFixture
+) -> None:
+    send_worker_on_leave(street)
+    pack = download_pack(street, "colleague")
+    stop = pack["doors"][0]["sections"][0]["stop"]
+    fields = {"stop": stop, f"{stop}-well": "还好", f"{stop}-heating": "正常", f"{stop}-answered-by": "met"}
+    time_machine.move_to(NOW + timedelta(days=2))
+    street.sign_everybody_out()
+
+    envelope = {"owner": pack["owner"], "uuid": uuid4(), "heard_at": 0, "sent_at": 2 * 24 * 3600 * 1000}
+    envelope["fields"] = SimpleUploadedFile("fields", urlencode(fields).encode())
+    response = street.open("/desk/", "colleague").client.post(reverse("rounds:send"), envelope)
+
+    assert response.json() == {"remarks": ""}
+    assert read_last_visit(street, "高立群") == "2 天前"
