@@ -57,6 +57,14 @@ def type_cell(table: Page, name: str, column: str, value: str, was: str = "") ->
     return response.json()["results"][0]
 
 
+def press_row_button(table: Page, name: str, label: str) -> Page:
+    """Open a round's table again, and press a button in the row that has this text."""
+    page = table.open(table.url)
+    path = ".//tbody/tr[contains(., $name)]//button[starts-with(normalize-space(), $label)]/@formaction"
+    (url,) = page.main.xpath(path, name=name, label=label)
+    return Page(page.client, url, {"do": ""})
+
+
 def read_table(table: Page) -> dict[str, str]:
     """Open a round's table again and return the text of each row by its first cell."""
     page = table.open(table.url)

@@ -138,7 +138,7 @@ def test_two_phones_return_in_either_order_after_a_death_and_a_merge(
         ("蒋宝林", "reached"),  # 704, second phone
     ]
     assert Answer.objects.count() == 10  # two for each of the five doors that opened
-    assert ContactRecord.objects.count() == 6
+    assert list(ContactRecord.objects.values_list("channel", flat=True)) == ["visit"] * 6
     # A stop is one resident on the round. The merge joins those of 703 and 704, and 701 stays despite the death.
     assert Stop.objects.filter(outcome="reached").count() == 3
     # The answer 不舒服 (unwell) at 702 counts as a need for help.
@@ -156,6 +156,7 @@ def test_saving_opens_the_next_door_and_dialling_keeps_the_answers(phones: list[
 
     for question in page.locator(".question").all():
         question.locator("label", has_text="正常").click()
+    page.locator("label", has_text="联系上本人").click()
     page.click("button[name=call]")
     page.wait_for_selector("[data-number] a:has-text('13700137000')")
     page.click(".knock .button--primary")

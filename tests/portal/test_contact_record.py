@@ -63,9 +63,14 @@ def test_note_without_a_visit_result_is_not_a_visit(street: NewStreet) -> None:
 @pytest.mark.parametrize(
     ("text", "result"),
     [
-        ("一切都好", "seen"),
-        ("水管漏了，已联系物业", "seen"),
-        ("没有人来看她，陪她聊了半小时", "seen"),
+        ("见到本人，一切都好", "seen"),
+        ("没有人来看她，本人说想找人聊聊", "seen"),
+        ("一切都好", ""),
+        ("水管漏了，已联系物业", ""),
+        ("没有人来看她，陪她聊了半小时", ""),
+        ("见到她儿子，说她都好", ""),
+        ("见到本人的儿子", ""),
+        ("一直无法见到本人", ""),
         ("敲门没人应", "missed"),
         ("家里没人", "missed"),
         ("无人在家，留了字条", "missed"),
@@ -74,7 +79,8 @@ def test_note_without_a_visit_result_is_not_a_visit(street: NewStreet) -> None:
         ("打电话不接，敲门也没动静", "missed"),
         ("电话打不通", "unanswered"),
         ("手机关机", "unanswered"),
-        ("电话联系，说都好", "called"),
+        ("电话联系，本人说都好", "called"),
+        ("电话联系，说都好", ""),
         ("敲门没人应，后来在楼下见到", ""),
         ("邻居说去女儿家了", ""),
     ],
@@ -105,9 +111,34 @@ def test_a_visit_belongs_to_the_person_and_not_to_the_flat(street: NewStreet) ->
     assert read_last_visit(street, "新住户") == "无走访记录"
     assert read_last_visit(street, "贺敏") == "无走访记录"
 
-    open_door(street, "101").follow("登记走访").submit(text="两位都在，挺好")
-    assert read_last_visit(street, "高小明") == "今天"
-    assert read_last_visit(street, "新住户") == "今天"
+
+def test_a_visit_to_a_shared_flat_counts_only_for_the_one_who_is_said_to_have_been_met(street: NewStreet) -> None:
+    son = add_resident(street, "钱小明", number="302", birth_year=1980)
+    mark_as_alone("钱美芳")
+    note_visit(street, "钱美芳", result="missed")
+
+    entry = open_door(street, "302").follow("登记走访").submit(result="seen", text="儿子开的门，没看到钱美芳")
+    assert "未记到个人" in entry.text
+    assert list_urgent_tasks(street) == [("钱美芳", "未联系上")]
+    assert [read_last_visit(street, name) for name in ("钱美芳", "钱小明")] == ["无走访记录", "无走访记录"]
+
+    entry.follow("关联居民").submit(household="", person=[str(son.uuid)])
+    entry.follow("关联居民").submit(household="", person=[str(son.uuid), str(get_person("钱美芳").uuid)])
+    assert list_urgent_tasks(street) == [("钱美芳", "未联系上")]
+    assert [read_last_visit(street, name) for name in ("钱美芳", "钱小明")] == ["无走访记录", "今天"]
+
+    entry.follow("关联居民").submit(household="", person=[str(get_person("钱美芳").uuid)])
+    assert list_urgent_tasks(street) == []
+
+
+def test_a_relatives_good_news_in_a_note_does_not_end_the_alarm(street: NewStreet) -> None:
+    mark_as_alone("钱美芳")
+    note_visit(street, "钱美芳", result="missed")
+
+    saved_page = note_visit(street, "钱美芳", text="儿子来领棉被，说她挺好")
+
+    assert "无法判断是否见到本人" in saved_page.text
+    assert list_urgent_tasks(street) == [("钱美芳", "未联系上")]
 
 
 def test_a_visit_written_for_the_wrong_door_moves_to_the_right_one(street: NewStreet) -> None:

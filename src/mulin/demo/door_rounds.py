@@ -39,7 +39,7 @@ def _answer_stop(stop: Stop, turn: int) -> StopInput:
     else:
         values = list(HOME_ANSWERS[turn % len(HOME_ANSWERS)])
     answers = {question.key: AnswerInput(value) for question, value in zip(stop.round.questions, values, strict=True)}
-    return StopInput(stop.uuid, answers=answers)
+    return StopInput(stop.uuid, answers=answers, met=True)
 
 
 def seed_door_rounds(stage: DemoContext, code: str, now: datetime) -> None:

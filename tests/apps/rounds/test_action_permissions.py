@@ -64,6 +64,7 @@ def test_planning(s: Scene) -> None:
     {
         attempts.record_door_visit: WORKER,
         attempts.record_stop_outcomes: WORKER,
+        attempts.record_stop_met: WORKER,
         corrections.set_answer: WORKER,
         corrections.resolve_answer: WORKER,
         corrections.withdraw_attempt: WORKER,
@@ -83,6 +84,7 @@ def test_answering(s: Scene) -> None:
     do(attempts.record_door_visit, visit=visit)
     do(corrections.resolve_answer, answer=Answer.objects.get(), accept=False)
     do(corrections.set_answer, stop=stop, question=round_.questions[0], value="不愿回答")
+    do(attempts.record_stop_met, stop=stop)
 
 
 @who_may(

@@ -19,7 +19,15 @@ from tests.contact_pages import list_urgent_tasks, mark_as_alone, read_last_visi
 from tests.grids import add_grid
 from tests.new_street import NOW, NewStreet, street
 from tests.roll_pages import read_columns
-from tests.round_pages import answer_door, list_walk, open_stop_door, read_table, start_round, type_cell
+from tests.round_pages import (
+    answer_door,
+    list_walk,
+    open_stop_door,
+    press_row_button,
+    read_table,
+    start_round,
+    type_cell,
+)
 
 __all__ = ["street"]
 
@@ -39,7 +47,7 @@ def test_the_sheet_is_in_walking_order_and_reveals_neither_a_rounds_title_nor_wh
 
     welfare_line, *check_lines = lines
     # Only the question that 高立群 has not answered yet is printed.
-    assert welfare_line == "3幢101 高立群 取暖、用水正常吗？ □ 正常 □ 需要帮助 □ 不愿回答 □ 无人在家"
+    assert welfare_line == "3幢101 高立群 取暖、用水正常吗？ □ 正常 □ 需要帮助 □ 不愿回答 □ 联系上本人 □ 无人在家"
     # The question is blank for 钱美芳, who is tagged as living alone, just as for 贺敏, who is not.
     for line in check_lines:
         assert "独居 □ 是 □ 否 □ 不愿回答" in line
@@ -101,8 +109,11 @@ def test_an_old_sheet_gets_its_day_and_does_not_undo_a_newer_correction(
 
     assert read_columns("高立群") == {"contact": "高小明"}
     assert read_columns("贺敏") == {"contact": "贺军"}
-    assert read_last_visit(street, "高立群") == "2 天前"
     assert "待核实" in read_table(table)["贺敏"]
+
+    assert read_last_visit(street, "高立群") == "无走访记录"
+    press_row_button(table, "高立群", "联系上本人")
+    assert read_last_visit(street, "高立群") == "2 天前"
 
 
 def test_the_table_counts_each_grid_and_each_state(street: NewStreet) -> None:

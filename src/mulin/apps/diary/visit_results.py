@@ -13,8 +13,9 @@ _NOT_REACHED = re.compile(
     r"未遇|敲不开|叫不应|不开门|打不通|联系不上|[没无]有?(?:回应|应答|动静)|(?:敲门|门铃)[不没未]应|[关停]机|扑了?个?空|"
     r"(?:^|[\s，。；、人都也])[不没]在家"
 )
-_MAY_BE_AWAY = re.compile(r"[不没]在|外出|出门|住院|回老家|走亲戚|去.{1,4}家了|邻居说|门锁着|锁着门")
 _REACHED = re.compile(r"见到|见着|见了|打通了|联系上了|[都还很挺]好|不错|正常|聊|(?<![不没])在家|本人说")
+# Any other good news may come from a relative or a neighbour.
+_MET_IN_PERSON = re.compile(r"(?:^|[\s，。；！,.;!])(?:已?见到了?本人|本人说)(?![的家])")
 _BY_PHONE = re.compile(r"^\W*(?:打|通)?了?电话|电话(?:联系|问候|回访|询问)")  # the contact itself was a call
 _PHONE_WORD = re.compile(r"电话|手机|打通|打不通|[关停]机")
 _DOOR_WORD = re.compile(r"门|敲|家|见")
@@ -35,6 +36,6 @@ def infer_visit_result(text: str) -> str:
     if says_missed:
         is_call = _PHONE_WORD.search(text) and not _DOOR_WORD.search(text)
         return VisitResult.UNANSWERED if is_call else VisitResult.MISSED
-    if _MAY_BE_AWAY.search(remaining_text) and not says_reached:
+    if not _MET_IN_PERSON.search(text):
         return ""
     return VisitResult.CALLED if _BY_PHONE.search(text) else VisitResult.SEEN

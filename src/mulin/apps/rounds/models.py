@@ -91,6 +91,16 @@ class Round(models.Model):
         return translate_wording(self.purpose) or self.get_kind_display()
 
     @property
+    def visits_residents(self) -> bool:
+        """Whether the targets are residents or their homes, so that somebody can be met in person."""
+        return self.target not in {self.Target.SHOPS, self.Target.BUILDINGS}
+
+    @property
+    def met_label(self) -> str:
+        """The words with which a worker states that the answers came from the target itself."""
+        return str(_("联系上本人") if self.target == self.Target.PEOPLE else _("联系上住户"))
+
+    @property
     def takes_replies(self) -> bool:
         """Whether residents can answer by themselves; they cannot confirm their own hand-outs."""
         is_about_residents = self.kind != self.Kind.HANDOUT and self.target != self.Target.BUILDINGS
@@ -159,6 +169,9 @@ class Attempt(models.Model):
 
     Workers can also type answers into the round's table, which has a row for each stop and a column for each question.
     Every answer needs an attempt, so one is created if none fits, and is marked `from_table`.
+
+    An attempt that is REACHED has got answers from somebody. Its `channel` says whether that was the resident in person
+    (`contacts.choose_channel`).
     """
 
     class Outcome(models.TextChoices):

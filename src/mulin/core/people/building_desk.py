@@ -21,6 +21,7 @@ from mulin.core.people import profile, queries
 from mulin.core.people.badges import Badge, list_resident_badges
 from mulin.core.people.cells import build_record_visit_link, describe_days_ago
 from mulin.core.people.choices import DoorUse
+from mulin.core.people.contacts import find_last_household_visits
 from mulin.core.people.facts import Condition, Selection
 from mulin.core.people.floor_plan import arrange_doors_by_floor
 from mulin.core.people.models import Merge, Person
@@ -95,6 +96,7 @@ def _build_door_cells(
 ) -> list[DoorCell]:
     people = [person for household in residents_by_door.values() for person in household]
     visits = profile.find_last_visits(people, viewer, now)
+    household_visits = find_last_household_visits(people, viewer)
     open_matters = profile.find_open_cases(people, viewer)
     dwellings = gate.filter_visible(Dwelling.objects.filter(door__parent=building), viewer, "list")
     uses = {dwelling.door_id: dwelling.get_use_display() for dwelling in dwellings.exclude(use=DoorUse.OWNER_OCCUPIED)}
@@ -102,7 +104,8 @@ def _build_door_cells(
     cells = []
     for door in gate.filter_visible(building.children.filter(kind=Kind.DOOR), viewer, "list").defer("shape"):
         household = residents_by_door.get(door.pk, [])
-        last_visit = max((visits[person.pk] for person in household if person.pk in visits), default=None)
+        visit_times = [times.get(person.pk) for times in (visits, household_visits) for person in household]
+        last_visit = max(filter(None, visit_times), default=None)
         if last_visit:
             days = (to_local_date(now) - to_local_date(last_visit)).days
             tone = _get_visit_tone(days)

@@ -53,7 +53,7 @@ def _list_contact_history(person: Person, viewer: Viewer, limit: int) -> Iterato
         yield HistoryItem(
             at=record.at,
             what=record.get_channel_display(),
-            text=record.get_finding_display(),
+            text=record.finding_text,
             stands=names.get(record.actor, ""),  # the item's status line shows who made the contact
             url=url,
             icon="phone" if record.channel == Channel.CALL else "door-open",
@@ -62,7 +62,7 @@ def _list_contact_history(person: Person, viewer: Viewer, limit: int) -> Iterato
 
 def _list_summary_parts(scope: SummaryScope) -> Iterator[SummaryPart]:
     in_scope = scope.build_filter(at="at", path="person__place_path", actor=Q(actor=scope.viewer.ref))
-    attempts = ContactRecord.objects.filter(in_scope, channel__in=(Channel.VISIT, Channel.CALL))
+    attempts = ContactRecord.objects.filter(in_scope, channel__in=(Channel.VISIT, Channel.HOUSEHOLD, Channel.CALL))
     columns = ("channel", "actor", "at", "person", "person__place_path", "person__place__kind")
 
     # What one worker records at one door on one day is one visit; a resident without a door counts as a door.
@@ -82,7 +82,7 @@ def _list_summary_parts(scope: SummaryScope) -> Iterator[SummaryPart]:
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     for record in _select_workers_contacts(person).order_by("at", "pk"):
-        yield PersonalDataRow(record.at, record.get_channel_display(), record.get_finding_display(), _("走访记录"))
+        yield PersonalDataRow(record.at, record.get_channel_display(), record.finding_text, _("走访记录"))
 
 
 def _erase_contacts(person: Person, by: Viewer, now: datetime) -> ErasureResult:

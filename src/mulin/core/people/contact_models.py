@@ -19,12 +19,14 @@ class ContactRecord(models.Model):
     """
 
     class Channel(models.TextChoices):
-        """The way in which a resident was contacted."""
+        """The way in which a resident was contacted; the last two do not say that it was the resident in person."""
 
         VISIT = "visit", _("上门走访")
         CALL = "call", _("电话联系")
         HELPER = "helper", _("帮扶人走访")
         MESSAGE = "message", _("本人填写")
+        HOUSEHOLD = "home", _("走访本户")
+        NOTED = "noted", _("仅登记情况")
 
     class Finding(models.TextChoices):
         """The result of an attempt to reach a resident."""
@@ -46,3 +48,24 @@ class ContactRecord(models.Model):
 
     class Meta:
         constraints = [models.UniqueConstraint(fields=["source_uuid", "person"], name="one_contact_of_a_source")]
+
+    @property
+    def is_in_person(self) -> bool:
+        """Whether the resident was reached in person."""
+        return self.channel in PERSONAL_CHANNELS and self.finding != self.Finding.MISSED
+
+    @property
+    def finding_text(self) -> str:
+        """The result in words, which say "reached" only of the resident in person."""
+        if self.finding == self.Finding.REACHED and not self.is_in_person:
+            return str(_("未确认联系上本人"))
+        return self.get_finding_display()
+
+
+# Only a contact by one of these ends an alarm or is the resident's own visit.
+PERSONAL_CHANNELS = (
+    ContactRecord.Channel.VISIT,
+    ContactRecord.Channel.CALL,
+    ContactRecord.Channel.HELPER,
+    ContactRecord.Channel.MESSAGE,
+)

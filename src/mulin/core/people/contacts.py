@@ -14,20 +14,36 @@ from mulin.core import gate
 from mulin.core.events import ContactsChanged, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people.access_log import log_person_access
+from mulin.core.people.contact_models import PERSONAL_CHANNELS
 from mulin.core.people.models import ContactRecord, Person
 
 CONTACT_PERMISSION = "care.work"
 CALL_SOURCE = "people"  # of a call that is noted on the resident's own record
 Channel = ContactRecord.Channel
 Finding = ContactRecord.Finding
+IN_PERSON = Q(channel__in=PERSONAL_CHANNELS) & ~Q(finding=Finding.MISSED)
 _REPLACED_FIELDS = ("at", "channel", "finding", "actor", "checks_safety", "private")
 _read_replaced_fields = attrgetter(*_REPLACED_FIELDS)
+
+
+def choose_channel(way: str, *, is_stated: bool, people_count: int) -> str:
+    """Return the channel under which to record that something was learnt about residents in this way.
+
+    It is a contact in person only if somebody has stated that, and of one resident. A visit to several is one to their
+    home, as nobody knows who opened the door. Everything else, such as a relative's answer, is merely noted.
+    """
+    if is_stated and people_count <= 1:
+        return way
+    if is_stated and way == Channel.VISIT:
+        return Channel.HOUSEHOLD
+    return Channel.NOTED
 
 
 def replace_contacts(source_uuids: Collection[UUID], records: Iterable[ContactRecord], now: datetime) -> None:
     """Make these unsaved records the only ones of their source rows, in the caller's transaction.
 
-    A record that stays keeps its key, so that an alarm which points to it stays too.
+    A record that stays keeps its key, so that an alarm which points to it stays too. What is merely noted is no
+    contact, and gets a record only to raise a call for help.
     """
     stored = {
         (contact.source_uuid, contact.person_id): contact
@@ -39,7 +55,8 @@ def replace_contacts(source_uuids: Collection[UUID], records: Iterable[ContactRe
     for record in records:
         earlier = stored.pop((record.source_uuid, record.person_id), None)
         if earlier is None:
-            added.append(record)
+            if record.channel != Channel.NOTED or record.finding == Finding.NEEDS_HELP:
+                added.append(record)
         elif _read_replaced_fields(earlier) != _read_replaced_fields(record):
             record.pk = earlier.pk
             changed.append(record)
@@ -57,8 +74,14 @@ def replace_contacts(source_uuids: Collection[UUID], records: Iterable[ContactRe
 
 def _select_visits(viewer: Viewer) -> QuerySet[ContactRecord]:
     """Return the visible contacts at which a resident was seen at home."""
-    visits = ContactRecord.objects.filter(channel__in=(Channel.VISIT, Channel.HELPER)).exclude(finding=Finding.MISSED)
+    visits = ContactRecord.objects.filter(IN_PERSON, channel__in=(Channel.VISIT, Channel.HELPER))
     return gate.filter_visible(visits, viewer, "list")
+
+
+def find_last_household_visits(people: Sequence[Person], viewer: Viewer) -> dict[int, datetime]:
+    """Return, by resident's primary key, the last visit to their home that does not say who was met."""
+    visits = ContactRecord.objects.filter(person__in=people, channel=Channel.HOUSEHOLD)
+    return dict(gate.filter_visible(visits, viewer, "list").values_list("person").annotate(Max("at")))
 
 
 def find_last_visits(people: Sequence[Person], viewer: Viewer, now: datetime) -> list[tuple[int, datetime]]:

@@ -20,7 +20,7 @@ from mulin.apps.care.queries.risk import is_at_risk
 from mulin.core.dates import to_local_date
 from mulin.core.events import ContactsChanged
 from mulin.core.gate import SYSTEM
-from mulin.core.people.contacts import Channel, Finding
+from mulin.core.people.contacts import IN_PERSON, Channel, Finding
 from mulin.core.people.models import ContactRecord, Person
 
 Kind = FollowUp.Kind
@@ -55,8 +55,8 @@ def on_contacts_changed(event: ContactsChanged) -> None:
     # A private record stands for a diary note that only its author may see, so it neither raises nor ends an alarm.
     contacts = ContactRecord.objects.filter(person__in=people, private=False)
 
-    # Each of these maps a person's id to the time of the last successful contact.
-    successful_contacts = contacts.exclude(finding=Finding.MISSED).values_list("person")
+    # Each of these maps a person's id to the time of the last contact in person.
+    successful_contacts = contacts.filter(IN_PERSON).values_list("person")
     last_reached = dict(successful_contacts.annotate(Max("at")))
     last_reached_by_staff = dict(successful_contacts.exclude(channel=Channel.HELPER).annotate(Max("at")))
 
@@ -78,7 +78,7 @@ def on_contacts_changed(event: ContactsChanged) -> None:
 
 def _update_search(search: FollowUp, reached_at: datetime | None, now: datetime) -> None:
     """End the search for somebody who was reached since, and reopen it if that contact was taken back."""
-    is_corrected = search.contact is not None and search.contact.finding == Finding.REACHED
+    is_corrected = search.contact is not None and search.contact.is_in_person
     was_reached_since = reached_at is not None and reached_at >= search.missed_at
     is_found = is_corrected or was_reached_since
 

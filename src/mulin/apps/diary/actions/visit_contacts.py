@@ -7,7 +7,7 @@ from datetime import datetime
 from django.db.models import F
 
 from mulin.apps.diary.models import DiaryEntry, VisitResult
-from mulin.core.people.contacts import Channel, Finding, replace_contacts
+from mulin.core.people.contacts import IN_PERSON, Channel, Finding, choose_channel, replace_contacts
 from mulin.core.people.models import ContactRecord, Person
 from mulin.core.people.queries import list_current_residents
 from mulin.core.places.models import Kind
@@ -19,14 +19,15 @@ CONTACTS: dict[str, tuple[str, str]] = {
     VisitResult.CALLED: (Channel.CALL, Finding.REACHED),
     VisitResult.UNANSWERED: (Channel.CALL, Finding.MISSED),
 }
+_ALARMING_RESULTS = (VisitResult.MISSED, VisitResult.UNANSWERED, VisitResult.NEEDS_HELP)
 
 
 def tag_visited_people(entry: DiaryEntry, person: Person | None) -> None:
     """Tag a new visit with the residents who were visited.
 
     `person` is the resident from whose page the entry was begun, if any. That resident is tagged, unless the visit was
-    at another door than their own. Otherwise a visit at a door tags the residents there whom its text names, or all of
-    them if it names none.
+    at another door than their own. Otherwise a visit at a door tags all residents there. Names in its text narrow that
+    only if the result may raise an alarm: a name in the text does not say who was met.
     """
     is_at_door = entry.place.kind == Kind.DOOR
     is_at_another_door = person is not None and is_at_door and person.place_id != entry.place_id
@@ -35,26 +36,31 @@ def tag_visited_people(entry: DiaryEntry, person: Person | None) -> None:
     elif is_at_door:
         residents = list(list_current_residents().filter(place=entry.place))
         named_residents = [resident for resident in residents if resident.name in entry.text]
-        entry.people.add(*(named_residents or residents))
+        is_narrowed = named_residents and entry.visit_result in _ALARMING_RESULTS
+        entry.people.add(*(named_residents if is_narrowed else residents))
 
 
 def update_entry_contacts(entry: DiaryEntry, now: datetime) -> None:
     """Write a contact for everybody whom a visit tags. Colleagues learn who, when and the result, never the words.
 
     The finding NEEDS_HELP raises an alarm, and a household should raise only one. So the eldest person whose age is
-    known gets that finding, and the others count as reached.
+    known gets that finding. Somebody who was met in person stays so when others are tagged afterwards.
     """
     records = []
     if entry.visit_result:
-        channel, visit_finding = CONTACTS[entry.visit_result]
+        way, visit_finding = CONTACTS[entry.visit_result]
         finding_for_others = Finding.REACHED if visit_finding == Finding.NEEDS_HELP else visit_finding
-        oldest_first = entry.people.order_by(F("birth_year").asc(nulls_last=True), "pk")
+        oldest_first = list(entry.people.order_by(F("birth_year").asc(nulls_last=True), "pk"))
+        met_ids = set(ContactRecord.objects.filter(IN_PERSON, source_uuid=entry.uuid).values_list("person", flat=True))
+        shared_channel = choose_channel(way, is_stated=True, people_count=len(oldest_first))
+
         for index, person in enumerate(oldest_first):
+            is_about_person = visit_finding == Finding.MISSED or person.pk in met_ids
             records.append(
                 ContactRecord(
                     person=person,
                     at=entry.heard_at,
-                    channel=channel,
+                    channel=way if is_about_person else shared_channel,
                     finding=visit_finding if index == 0 else finding_for_others,
                     actor=entry.author,
                     source="diary",

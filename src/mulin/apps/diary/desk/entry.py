@@ -172,7 +172,7 @@ def _build_diary_entry_actions(request: Request, entry: DiaryEntry, now: datetim
             _("登记走访结果"),
             lambda form: actions.set_visit_result(result=form.cleaned_data["result"], **action_arguments),
             partial(VisitResultForm, initial={"result": entry.visit_result}),
-            note=_("同事可查看日期和结果，看不到日记内容。"),
+            note=_("同事可查看日期和结果，看不到日记内容。关联了多位居民的，不算联系上其中某一位。"),
             button=_("保存"),
             icon="door-open",
             frequent=True,

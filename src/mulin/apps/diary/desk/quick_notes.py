@@ -57,13 +57,16 @@ def _find_visited_person(visit: str, viewer: Viewer) -> Person | None:
 
 def _describe_saved_visit(entry: DiaryEntry, *, was_inferred: bool) -> str:
     """Say what a visit note has put into the contact record, or why it has put nothing there."""
-    names = _("、").join(person.name for person in entry.people.all())
+    people = list(entry.people.all())
+    names = _("、").join(person.name for person in people)
     if not names:
         return _("未找到该门牌的居民，暂未计为走访。")
     if not entry.visit_result:
         return _("无法判断是否见到本人，暂未计为走访。请打开该记录，登记走访结果。")
 
     values = {"names": names, "result": entry.get_visit_result_display()}
+    if len(people) > 1 and entry.visit_result in {VisitResult.SEEN, VisitResult.CALLED}:
+        return _("该户有多位居民（%(names)s），未记到个人。请打开该记录，在“关联居民”中只保留联系上的本人。") % values
     if was_inferred:
         return _("已根据内容记为：%(names)s，%(result)s。如有误，请修改走访结果。") % values
     return _("已记为走访：%(names)s，%(result)s。") % values

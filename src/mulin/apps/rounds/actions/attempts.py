@@ -18,10 +18,11 @@ from mulin.apps.rounds.actions.answers import AnswerInput, AnswerWriter
 from mulin.apps.rounds.actions.projection import refresh_stops
 from mulin.apps.rounds.models import ROUND_PERMISSION, Attempt, Channel, Round, Stop
 from mulin.apps.rounds.queries.roll_values import get_asked_facts
-from mulin.apps.rounds.queries.stops import RELATED, find_kept_stop
+from mulin.apps.rounds.queries.stops import RELATED, find_kept_stop, load_people_at_stops, load_progress
 from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.actions.marks import confirm_resident_marks_still_true
+from mulin.core.people.contacts import choose_channel
 from mulin.core.people.fact_editing import get_mark_code
 from mulin.core.people.models import Mark, Person
 from mulin.core.places.permission import require_permission_at
@@ -58,11 +59,15 @@ class VisitTime:
 
 @dataclass(frozen=True)
 class StopInput:
-    """The result of a visit at one stop, with the answers by the key of their question."""
+    """The result of a visit at one stop, with the answers by the key of their question.
+
+    `met` states that the stop's resident was reached in person. Answers alone do not say so.
+    """
 
     stop_uuid: UUID
     outcome: str = Outcome.REACHED
     answers: Mapping[str, AnswerInput] = field(default_factory=dict)
+    met: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -95,6 +100,12 @@ def lock_stops(stop_uuids: Iterable[UUID], viewer: Viewer) -> dict[UUID, Stop]:
     stops_to_lock = Stop.objects.filter(pk__in=[stop.pk for stop in kept_stops.values()])
     list(stops_to_lock.order_by("pk").select_for_update().values_list("pk"))
     return kept_stops
+
+
+def _choose_attempt_channel(way: str, outcome: str, people: Sequence[Person], *, met: bool) -> str:
+    if outcome != Outcome.REACHED:
+        return way
+    return choose_channel(way, is_stated=met, people_count=len(people))
 
 
 def record_door_visit(*, visit: DoorVisit, by: Viewer, now: datetime, strict: bool = True) -> list[str]:
@@ -137,8 +148,10 @@ def _record_attempt(
     stop: Stop, entry: StopInput, visit: DoorVisit, by: Viewer, now: datetime, *, strict: bool
 ) -> list[str]:
     require(entry.outcome in Outcome.values, _("请选择结果。"))
+    people = load_people_at_stops([stop])[stop.pk]
+    channel = _choose_attempt_channel(visit.channel, entry.outcome, people, met=entry.met)
     attempt = Attempt.objects.create(
-        stop=stop, visit=visit.uuid, at=visit.time.at, channel=visit.channel, outcome=entry.outcome, recorded_by=by.ref
+        stop=stop, visit=visit.uuid, at=visit.time.at, channel=channel, outcome=entry.outcome, recorded_by=by.ref
     )
 
     facts = get_asked_facts(stop.round.questions)
@@ -166,17 +179,20 @@ def _confirm_checked_marks(stops: Sequence[Stop], by: Viewer, now: datetime) -> 
 def record_stop_outcomes(
     *, stops: Sequence[Stop], outcome: str, by: Viewer, now: datetime, day: date | None = None, channel: str = ""
 ) -> int:
-    """Record one result without answers for several stops, and return for how many; those that are done stay."""
+    """Record one result without answers for several stops, and return for how many; those that are done stay.
+
+    REACHED states a contact only in a round without questions. In any other it says that nothing has changed.
+    """
     time = VisitTime.from_day(day, now)
     with transaction.atomic():
         locked_stops = lock_stops((stop.uuid for stop in stops), by)
-        unfinished_stops = Stop.objects.filter(pk__in=[stop.pk for stop in locked_stops.values()]).exclude(
-            outcome=Stop.Outcome.REACHED
-        )
+        current_stops = Stop.objects.filter(pk__in=[stop.pk for stop in locked_stops.values()])
+        unfinished_stops = list(current_stops.exclude(outcome=Stop.Outcome.REACHED).select_related(*RELATED))
+        people = load_people_at_stops(unfinished_stops)
 
         chosen_channel = channel or Channel.VISIT
         attempts = []
-        for stop in unfinished_stops.select_related("round"):
+        for stop in unfinished_stops:
             # A PAIRING round lists candidates for care. Its stop is done when the resident becomes a care recipient,
             # so the only result to note by hand is that no care is needed.
             is_pairing = stop.round.kind == Round.Kind.PAIRING
@@ -184,7 +200,8 @@ def record_stop_outcomes(
             require(outcome in allowed_outcomes, _("请选择结果。"))
 
             is_call = stop.round.kind == Round.Kind.CALL
-            own_channel = Channel.CALL if is_call else chosen_channel
+            way = Channel.CALL if is_call else chosen_channel
+            own_channel = _choose_attempt_channel(way, outcome, people[stop.pk], met=not stop.round.questions)
             attempts.append(
                 Attempt(stop=stop, visit=uuid4(), at=time.at, channel=own_channel, outcome=outcome, recorded_by=by.ref)
             )
@@ -194,3 +211,15 @@ def record_stop_outcomes(
             _confirm_checked_marks([attempt.stop for attempt in attempts], by, now)
         refresh_stops((attempt.stop_id for attempt in attempts), now, [attempt.visit for attempt in attempts])
     return len(attempts)
+
+
+def record_stop_met(*, stop: Stop, by: Viewer, now: datetime, day: date | None = None, channel: str = "") -> None:
+    """Record that a stop's resident was reached in person, as a paper sheet says whose answers have been typed."""
+    way = Channel.CALL if stop.round.kind == Round.Kind.CALL else channel or Channel.VISIT
+    visit = DoorVisit(time=VisitTime.from_day(day, now), stops=[StopInput(stop.uuid, met=True)], channel=way)
+
+    with transaction.atomic():
+        locked_stops = list(lock_stops([stop.uuid], by).values())
+        is_unconfirmed = any(progress.lacks_contact for progress in load_progress(locked_stops).values())
+        require(is_unconfirmed, _("该记录已被处理，请刷新页面。"))
+        record_door_visit(visit=visit, by=by, now=now)

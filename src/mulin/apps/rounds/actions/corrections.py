@@ -106,12 +106,11 @@ def _is_undo_of_answer(roll: RollField | None, answer: Answer, value: str) -> bo
     return False
 
 
-def _get_or_create_attempt(
-    progress: StopProgress, day: date | None, channel: str, by: Viewer, now: datetime
-) -> Attempt:
+def _get_or_create_attempt(progress: StopProgress, day: date | None, by: Viewer, now: datetime) -> Attempt:
     """Return the attempt to which an answer typed into the table belongs, creating one if none fits.
 
-    That is the stop's latest attempt that reached somebody. If `day` is given, it must be of that day.
+    That is the stop's latest attempt that reached somebody. If `day` is given, it must be of that day. A new one
+    is no contact, since a cell does not say who gave the answer.
     """
     for attempt in reversed(progress.attempts):
         is_on_day = day is None or day == to_local_date(attempt.at)
@@ -123,7 +122,7 @@ def _get_or_create_attempt(
         stop=progress.stop,
         visit=uuid4(),
         at=VisitTime.from_day(day, now).at,
-        channel=channel,
+        channel=Channel.NOTED,
         outcome=Attempt.Outcome.REACHED,
         recorded_by=by.ref,
         from_table=True,
@@ -161,7 +160,6 @@ def set_answer(
     by: Viewer,
     now: datetime,
     day: date | None = None,
-    channel: str = Channel.VISIT,
 ) -> list[str]:
     """Store what a worker typed into a cell of the table, and return the remarks to show.
 
@@ -193,7 +191,7 @@ def set_answer(
             _mark_answers_replaced(earlier_answers)
         else:
             _mark_answers_replaced(_list_superseded_answers(earlier_answers, is_fact=is_fact))
-            attempt = _get_or_create_attempt(progress, day, channel, by, now)
+            attempt = _get_or_create_attempt(progress, day, by, now)
             writer = AnswerWriter(
                 attempt,
                 stop.uuid,

@@ -10,14 +10,13 @@ from collections.abc import Collection, Iterable
 from datetime import datetime
 from uuid import UUID
 
-from mulin.apps.rounds.models import Attempt, Round, Stop
+from mulin.apps.rounds.models import Attempt, Channel, Round, Stop
 from mulin.apps.rounds.queries.stops import RELATED, load_people_at_stops, load_progress
 from mulin.core.people.contacts import Finding, replace_contacts
 from mulin.core.people.models import ContactRecord
 from mulin.core.records.locking import bulk_save_locked_rows
 
 _COMPUTED_FIELDS = ["outcome", "noted_at", "noted_by", "has_conflict", "receipt_count"]
-_FINDING_RANKS = {Finding.MISSED: 0, Finding.REACHED: 1, Finding.NEEDS_HELP: 2}
 
 
 def refresh_stops(stop_ids: Iterable[int], now: datetime, visits: Collection[UUID] = ()) -> None:
@@ -42,28 +41,34 @@ def refresh_stops(stop_ids: Iterable[int], now: datetime, visits: Collection[UUI
         _update_contacts(visits, now)
 
 
+def _rank_attempt(attempt: Attempt) -> int:
+    """Rank what the attempts of one visit say of a person: met, not found, somebody was at home, or nothing."""
+    if attempt.outcome == Attempt.Outcome.MISSED:
+        return 2
+    return {Channel.NOTED: 0, Channel.HOUSEHOLD: 1}.get(Channel(attempt.channel), 3)
+
+
 def _update_contacts(visits: Collection[UUID], now: datetime) -> None:
-    """Write one contact for each person of a visit, however many rounds it served; the gravest finding counts."""
+    """Write one contact for each person of a visit, however many rounds it served."""
     attempts = Attempt.objects.filter(visit__in=visits).exclude(outcome=Attempt.Outcome.SKIPPED)
     stops = list(Stop.objects.filter(pk__in=attempts.values("stop")).select_related(*RELATED))
     progress = load_progress(stops)
     people = load_people_at_stops(stops)
 
     contacts: dict[tuple[UUID, int], ContactRecord] = {}
-    for attempt in attempts.order_by("pk"):
+    for attempt in sorted(attempts.order_by("pk"), key=_rank_attempt, reverse=True):
         stop_progress = progress[attempt.stop_id]
-        finding = Finding.MISSED if attempt.outcome == Attempt.Outcome.MISSED else Finding.REACHED
-
         for position, person in enumerate(people[attempt.stop_id]):
             person_id = person.merged_into_id or person.pk
             contact = contacts.setdefault((attempt.visit, person_id), _build_contact(attempt, person_id))
+            contact.checks_safety |= stop_progress.stop.round.kind == Round.Kind.WELFARE
+
             # A household that needs help raises one alarm, in the name of its eldest.
             is_eldest = position == 0
-            raises_alarm = is_eldest and stop_progress.needs_help(attempt)
-            own_finding = Finding.NEEDS_HELP if raises_alarm else finding
-            if _FINDING_RANKS[own_finding] > _FINDING_RANKS[Finding(contact.finding)]:
-                contact.finding = own_finding
-            contact.checks_safety |= stop_progress.stop.round.kind == Round.Kind.WELFARE
+            if is_eldest and stop_progress.needs_help(attempt):
+                if contact.finding == Finding.MISSED:  # so it was somebody else who asked for help
+                    contact.channel = Channel.NOTED
+                contact.finding = Finding.NEEDS_HELP
 
     replace_contacts(visits, contacts.values(), now)
 
@@ -73,7 +78,7 @@ def _build_contact(attempt: Attempt, person_id: int) -> ContactRecord:
         person_id=person_id,
         at=attempt.at,
         channel=attempt.channel,
-        finding=Finding.MISSED,
+        finding=Finding.MISSED if attempt.outcome == Attempt.Outcome.MISSED else Finding.REACHED,
         actor=attempt.recorded_by,
         source="rounds",
         source_uuid=attempt.visit,

@@ -16,7 +16,7 @@ from mulin.apps.rounds.actions.attempts import DoorVisit, StopInput, VisitTime, 
 from mulin.apps.rounds.actions.rounds import add_stop
 from mulin.apps.rounds.models import ROUND_PERMISSION, Channel, Reply, Round, Stop
 from mulin.apps.rounds.queries.roll_values import get_asked_facts
-from mulin.apps.rounds.queries.stops import build_resident_filter
+from mulin.apps.rounds.queries.stops import build_resident_filter, load_people_at_stops
 from mulin.apps.rounds.queries.targets import Target
 from mulin.apps.rounds.rules.consequences import Consequence
 from mulin.apps.rounds.sealing import open_value, seal_value
@@ -120,12 +120,15 @@ def confirm_reply(*, reply: Reply, by: Viewer, now: datetime) -> list[str]:
     if reply.stop is None:
         raise Refusal(_("请先指定填写人。"))
 
+    # Anybody can write under any name through the link, and a reply by card may have been assigned to somebody else.
+    residents = load_people_at_stops([reply.stop])[reply.stop.pk]
+    is_own_reply = reply.by_card and any(clean_typed_name(person.name) == reply.name for person in residents)
     visit = DoorVisit(
         uuid=reply.uuid,
         # A detail of the resident's record that a colleague changed after `known_at` is not overwritten.
         time=VisitTime(at=reply.received_at, known_at=reply.received_at),
         channel=Channel.MESSAGE,
-        stops=[StopInput(reply.stop.uuid, answers=read_reply(reply))],
+        stops=[StopInput(reply.stop.uuid, answers=read_reply(reply), met=is_own_reply)],
     )
     with transaction.atomic():
         deleted_count, _by_model = Reply.objects.filter(pk=reply.pk).delete()

@@ -17,7 +17,7 @@ from django.utils.translation import gettext_lazy, ngettext
 
 from mulin.apps.rounds.actions.corrections import set_answer
 from mulin.apps.rounds.models import Attempt, Round, Stop
-from mulin.apps.rounds.queries.doors import read_channel, read_day
+from mulin.apps.rounds.queries.doors import read_day
 from mulin.apps.rounds.queries.roll_values import RollValues, get_asked_facts, load_roll_values
 from mulin.apps.rounds.queries.stops import RELATED, load_people_at_stops, load_progress, log_round_access
 from mulin.apps.rounds.rules.answer_parsing import LONGEST_ANSWER
@@ -38,6 +38,7 @@ from mulin.core.workbench.action_pages import Text
 Outcome = Attempt.Outcome
 MOST_NAMES = 3
 _UNDO = ""  # posted in place of an outcome, it makes the round's view withdraw the stop's last attempt
+MET = "met"  # posted in place of an outcome, it states that the resident was reached in person
 _STYLES = {Stop.Outcome.REACHED: "tag tag--brand", Stop.Outcome.SKIPPED: "tag"}
 
 
@@ -46,7 +47,7 @@ def name_outcomes(round_: Round) -> dict[str, Text]:
     if round_.kind == Round.Kind.PAIRING:
         return {Outcome.SKIPPED: _("不需要")}
     if round_.kind == Round.Kind.CALL:
-        outcomes = {Outcome.REACHED: _("已接通"), Outcome.MISSED: _("未接通"), Outcome.SKIPPED: _("无需致电")}
+        outcomes = {Outcome.REACHED: _("已接通本人"), Outcome.MISSED: _("未接通"), Outcome.SKIPPED: _("无需致电")}
     elif round_.questions:
         outcomes = {Outcome.REACHED: _("无变化"), Outcome.MISSED: _("无人在家"), Outcome.SKIPPED: _("无需上门")}
     else:
@@ -119,7 +120,7 @@ class RoundColumns:
             ]
 
         place = Column(gettext_lazy("门牌"), lambda row: Cell(row.stop.home, href=self._build_stop_url(row.stop)))
-        if self.round.target in {Round.Target.SHOPS, Round.Target.BUILDINGS}:
+        if not self.round.visits_residents:
             return [place]
         residents = Column(gettext_lazy("住户"), lambda row: _("、").join(map(str, row.people[:MOST_NAMES])))
         return [place, residents]
@@ -132,16 +133,8 @@ class RoundColumns:
         return load_roll_values([stop], self.viewer, self.now, log=False).get_cell_value(stop, question, answer)
 
     def _write_cell(self, question: RoundQuestion, stop: Stop, value: str) -> str:
-        query = self.request.GET
-        remarks = set_answer(
-            stop=stop,
-            question=question,
-            value=value,
-            day=read_day(query),
-            channel=read_channel(query),
-            by=self.viewer,
-            now=self.now,
-        )
+        day = read_day(self.request.GET)
+        remarks = set_answer(stop=stop, question=question, value=value, day=day, by=self.viewer, now=self.now)
         return "".join(remarks)
 
     def _list_cell_choices(self, question: RoundQuestion) -> list[tuple[str, Text]]:
@@ -241,6 +234,9 @@ class RoundColumns:
         query["outcome"] = outcome
         return Cell(label, post=f"{self.request.path}?{query.urlencode()}")
 
+    def _build_contact_cell(self, row: StopRow) -> Cell:
+        return self._build_post_cell(row, self.round.met_label, MET) if row.progress.lacks_contact else Cell()
+
     def _build_assessment_cell(self, row: StopRow) -> Cell:
         if not row.is_open:
             return Cell()
@@ -262,6 +258,8 @@ class RoundColumns:
             is_skip_with_questions = outcome == Outcome.SKIPPED and self.round.questions
             if not is_skip_with_questions:
                 cells.append((label, partial(self._build_button_cell, outcome)))
+        if self.round.questions and self.round.visits_residents:
+            cells.append((self.round.met_label, self._build_contact_cell))
         return [Column(label, build_cell, exported=False) for label, build_cell in cells]
 
     def list_columns(self) -> list[Column]:

@@ -131,6 +131,7 @@ def download_pack(request: Request) -> HttpResponse:
                 "url": walk.build_door_url(door_stops[0].uuid),
                 "state": states[path],
                 "onePress": is_one_press_door(door_stops),
+                "asksNothing": not any(stop.round.questions for stop in door_stops),
                 "sections": sections,
             }
         )

@@ -55,6 +55,7 @@ class PrintedStop:
     door: str
     name: str
     phone: str
+    met_label: str  # of the box for a contact in person, if the line has one
     questions: list[PrintedQuestion]
 
 
@@ -114,7 +115,9 @@ def _build_printed_stops(
                 name = stop_people[0].name if stop_people else ""
                 person_facts = facts_by_person.get(stop.person_id, {}) if stop.person_id else {}
                 phone = str(person_facts.get(PHONE) or "")
-                lines_by_target[target] = PrintedStop(door_names_by_path[stop.home.path], name, phone, questions=[])
+                met_label = stop.round.met_label if stop.round.questions and stop.round.visits_residents else ""
+                door_name = door_names_by_path[stop.home.path]
+                lines_by_target[target] = PrintedStop(door_name, name, phone, met_label, questions=[])
             lines_by_target[target].questions.extend(_list_printed_questions(answer_sheet, progress_by_stop[stop.pk]))
 
     return list(lines_by_target.values())

@@ -20,9 +20,9 @@ from django.utils.http import urlencode
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
-from mulin.apps.rounds.actions.attempts import record_stop_outcomes
+from mulin.apps.rounds.actions.attempts import record_stop_met, record_stop_outcomes
 from mulin.apps.rounds.actions.corrections import withdraw_attempt
-from mulin.apps.rounds.desk.columns import RoundColumns, name_outcomes
+from mulin.apps.rounds.desk.columns import MET, RoundColumns, name_outcomes
 from mulin.apps.rounds.desk.printing import render_sheet
 from mulin.apps.rounds.desk.round_actions import build_round_actions
 from mulin.apps.rounds.desk.rounds import TITLE
@@ -302,6 +302,10 @@ class RoundPage:
     def _record_outcome(self, stop: Stop, outcome: str) -> str:
         """Record a stop's outcome, and return the words that tell the worker what was recorded."""
         query = self.request.GET
+        if outcome == MET:
+            record_stop_met(stop=stop, day=read_day(query), channel=read_channel(query), by=self.viewer, now=self.now)
+            return self.round.met_label
+
         was_recorded = record_stop_outcomes(
             stops=[stop],
             outcome=outcome,

@@ -28,6 +28,7 @@ from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.questions import MANY, NUMBER
 
 MOST_BUTTONS = 8  # more choices become a drop-down
+MET = "met"
 
 
 class TypedAnswerField(forms.CharField):
@@ -69,6 +70,7 @@ class AnswerSheet:
     `roll_texts` has the roll's values for the listed questions, as display text.
     `roll_digests` has a digest of the roll's value for each question about a fact.
     `one_press` means that the page's submit button itself answers "unchanged" to the listed questions.
+    `met_label` is the choice that states a contact in person, and `presumes_met` ticks it beforehand.
     """
 
     questions: Sequence[RoundQuestion]
@@ -78,6 +80,8 @@ class AnswerSheet:
     earlier_answers: Mapping[str, str] = field(default_factory=dict)
     one_press: bool = False
     by_resident: bool = False
+    met_label: str = ""
+    presumes_met: bool = False
 
 
 @dataclass(frozen=True)
@@ -124,6 +128,10 @@ class AnswersForm(forms.Form):
             (Attempt.Outcome.SKIPPED, _("无需上门")),
         ]
         self.fields["result"] = _build_radio_field(_("结果"), results)
+
+        sources = [(MET, sheet.met_label), ("other", _("他人代答或代领"))]
+        self.fields["answered-by"] = _build_radio_field(_("联系情况"), sources)
+        self.initial["answered-by"] = MET if sheet.presumes_met else ""
 
         for question in sheet.questions:
             self._add_answer_fields(question, sheet.facts.get(question.fact))
@@ -221,6 +229,11 @@ class AnswersForm(forms.Form):
     def asked_questions(self) -> list[QuestionFields]:
         """The questions that are asked one by one."""
         return self._list_question_fields(on_roll=False)
+
+    @property
+    def answered_by(self) -> forms.BoundField:
+        """The choice of who gave the answers; the dash keeps its name apart from the keys of questions."""
+        return self["answered-by"]
 
     @property
     def has_changes(self) -> bool:

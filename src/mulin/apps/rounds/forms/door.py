@@ -19,8 +19,8 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.rounds.actions.answers import AnswerInput
 from mulin.apps.rounds.actions.attempts import DoorVisit, Outcome, StopInput, VisitTime
-from mulin.apps.rounds.forms.answers import AnswersForm, AnswerSheet
-from mulin.apps.rounds.models import Channel, Stop
+from mulin.apps.rounds.forms.answers import MET, AnswersForm, AnswerSheet
+from mulin.apps.rounds.models import Channel, Round, Stop
 from mulin.apps.rounds.queries.roll_values import RollValues, compute_value_digest, get_asked_facts
 from mulin.apps.rounds.queries.stops import RELATED
 from mulin.apps.rounds.rules.progress import StopProgress
@@ -52,11 +52,25 @@ class DoorSection:
     form: AnswersForm
 
 
+def _get_target(stop: Stop) -> tuple[int | None, int | None]:
+    """Return what tells the targets at one door apart: a person, a household, or neither for the door itself."""
+    return stop.person_id, stop.household_id
+
+
+def _presumes_met(stop: Stop) -> bool:
+    """Return whether a stop's page offers 联系上本人 ticked, because its questions ask the resident how she is."""
+    return stop.round.kind == Round.Kind.WELFARE and stop.person_id is not None
+
+
 def is_one_press_door(stops: Sequence[Stop]) -> bool:
     """Return whether one press of the submit button can complete a door, because no question needs an answer.
 
-    An optional question about a fact only invites a correction of the roll's value, and may be left blank.
+    An optional question about a fact only invites a correction of the roll's value, and may be left blank. A stop
+    without questions asks whether its target was met, which a button can say only if it says nothing else.
     """
+    if any(not stop.round.questions for stop in stops):
+        has_questions = any(stop.round.questions for stop in stops)
+        return not has_questions and len(set(map(_get_target, stops))) == 1
     return all(question.fact and question.optional for stop in stops for question in stop.round.questions)
 
 
@@ -92,7 +106,10 @@ def list_door_sheets(stops: Sequence[Stop], roll: RollValues) -> list[AnswerShee
             question for question in stop.asked_questions if (stop.person_id, question.fact) not in asked_facts
         ]
         asked_facts |= {(stop.person_id, question.fact) for question in questions if question.fact}
-        sheets.append(replace(build_answer_sheet(stop, roll, questions), one_press=one_press))
+        sheet = build_answer_sheet(stop, roll, questions)
+        sheets.append(
+            replace(sheet, one_press=one_press, met_label=stop.round.met_label, presumes_met=_presumes_met(stop))
+        )
     return sheets
 
 
@@ -159,25 +176,44 @@ class SentDoor:
                 answers_by_stop[stop.pk].setdefault(question.key, shared_answer)
         return answers_by_stop
 
+    def _states_contact(self, section: DoorSection, *, has_answers: bool) -> bool:
+        """Return whether the page says in a section that its target was reached in person."""
+        stops = [other.stop for other in self.sections]
+        if not section.stop.round.questions:
+            if result := section.form.read_text("result"):
+                return result == Outcome.REACHED
+            return self.pressed_button == ALL_UNCHANGED and is_one_press_door(stops)
+
+        # A tick that was there beforehand says nothing without answers, or against the button for "nobody is at home".
+        is_said_to_be_out = self.pressed_button == NOBODY_HOME and len(set(map(_get_target, stops))) == 1
+        if _presumes_met(section.stop) and (is_said_to_be_out or not has_answers):
+            return False
+        return section.form.read_text("answered-by") == MET
+
     def _list_stop_inputs(self) -> list[StopInput]:
         """Return the outcome of each stop; a stop about which the page says nothing is left out."""
         answers = self._read_answers()
-        people_who_answered = {section.stop.person_id for section in self.sections if answers[section.stop.pk]}
+        met_targets = {
+            _get_target(section.stop)
+            for section in self.sections
+            if self._states_contact(section, has_answers=bool(answers[section.stop.pk]))
+        }
 
         inputs = []
         for section in self.sections:
             stop = section.stop
             result = section.form.read_text("result")
-            # A round without questions only has to reach the person, which an answer in another round proves.
-            is_reached_in_other_round = not stop.round.questions and stop.person_id in people_who_answered
+            met = _get_target(stop) in met_targets
+            # A round without questions only has to reach the person, which may be stated in another round.
+            is_reached_in_other_round = not stop.round.questions and met
 
             if answers[stop.pk]:
-                inputs.append(StopInput(stop.uuid, Outcome.REACHED, answers[stop.pk]))
+                inputs.append(StopInput(stop.uuid, Outcome.REACHED, answers[stop.pk], met=met))
             elif result in Outcome.values:
-                inputs.append(StopInput(stop.uuid, result))
+                inputs.append(StopInput(stop.uuid, result, met=met))
             elif is_reached_in_other_round or self.pressed_button == ALL_UNCHANGED:
-                inputs.append(StopInput(stop.uuid, Outcome.REACHED))
-            elif self.pressed_button == NOBODY_HOME and stop.person_id not in people_who_answered:
+                inputs.append(StopInput(stop.uuid, Outcome.REACHED, met=met))
+            elif self.pressed_button == NOBODY_HOME and not met:
                 inputs.append(StopInput(stop.uuid, Outcome.MISSED))
         return inputs
 

@@ -82,6 +82,12 @@ class StopProgress:
         return Stop.Outcome.UNANSWERED if is_visit_owed else Stop.Outcome.MISSED
 
     @property
+    def lacks_contact(self) -> bool:
+        """Whether something is noted for the stop although nobody has stated a contact."""
+        channels = {attempt.channel for attempt in self.attempts if attempt.outcome == Attempt.Outcome.REACHED}
+        return channels == {Channel.NOTED}
+
+    @property
     def deciding_attempt(self) -> Attempt | None:
         """The latest attempt at which somebody was reached, or else the latest of all."""
         reached_attempts = [attempt for attempt in self.attempts if attempt.outcome == Attempt.Outcome.REACHED]

@@ -99,7 +99,7 @@
     button.classList.add("button--primary"); // the page's own filled button is gone now
     if (door.onePress) {
       button.value = "unchanged";
-      button.textContent = button.dataset.unchanged;
+      button.textContent = door.asksNothing ? button.dataset.reached : button.dataset.unchanged;
     }
   }
 
@@ -118,7 +118,8 @@
 
   async function save(form, pressed) {
     const formData = new FormData(form), token = formData.get("csrfmiddlewaretoken");
-    const isAnswered = [...form.querySelectorAll("section :checked, section [type=text]")].some((input) => input.value.trim());
+    const isAnswered = [...form.querySelectorAll("section :checked, section [type=text]")]
+      .some((input) => input.value.trim() && !input.closest("[data-answered-by]"));
     if (pressed === "save" && !isAnswered) { complain(form, words.blank); return; }
     formData.set("do", pressed);
 
