@@ -60,9 +60,9 @@ def read_households(number: str) -> list[tuple[str, dict[str, str]]]:
     return list(households.values())
 
 
-def save_cell(page: Page, name: str, column: str, value: str, was: str = "") -> dict[str, str]:
-    """Send one cell of the residents' list as its script does, and return the result."""
-    changes = json.dumps([[str(get_person(name).uuid), column, value, was]])
+def save_cell(page: Page, name: str, column: str, value: str, was: str = "", *, token: str = "") -> dict[str, str]:
+    """Send one cell of the residents' list as its script does, and return the result; an undo has a `token`."""
+    changes = json.dumps([[str(get_person(name).uuid), column, value, was, token]])
     data = {"do": "cells", "changes": changes}
     response = page.client.post("/desk/people/", data, headers={"Accept": "application/json"})
     return response.json()["results"][0]

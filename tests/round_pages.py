@@ -48,11 +48,11 @@ def answer_door(door: Page, answers: dict[str, str], **more: Any) -> Page:
     return door.send(do=button.get("value"), **pick_answers(door, answers), **more)
 
 
-def type_cell(table: Page, name: str, column: str, value: str, was: str = "") -> dict[str, str]:
+def type_cell(table: Page, name: str, column: str, value: str, was: str = "", *, token: str = "") -> dict[str, str]:
     """Send one cell of a round's table as its script does, and return the result."""
     round_uuid = table.url.split("/")[3]  # /desk/rounds/<uuid>/
     stop = Stop.objects.get(person__name=name, round__uuid=round_uuid)
-    data = {"do": "cells", "changes": json.dumps([[str(stop.uuid), column, value, was]])}
+    data = {"do": "cells", "changes": json.dumps([[str(stop.uuid), column, value, was, token]])}
     response = table.client.post(table.url, data, headers={"Accept": "application/json"})
     return response.json()["results"][0]
 

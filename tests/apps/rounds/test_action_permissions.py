@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import partial
 
-from mulin.apps.rounds.actions import attempts, corrections, replies, rounds
+from mulin.apps.rounds.actions import attempts, cell_undo, corrections, replies, rounds
 from mulin.apps.rounds.actions.answers import AnswerInput
 from mulin.apps.rounds.actions.attempts import DoorVisit, StopInput, VisitTime
 from mulin.apps.rounds.actions.rounds import RoundTerms
@@ -66,6 +66,7 @@ def test_planning(s: Scene) -> None:
         attempts.record_stop_outcomes: WORKER,
         attempts.record_stop_met: WORKER,
         corrections.set_answer: WORKER,
+        cell_undo.restore_cell: WORKER,
         corrections.resolve_answer: WORKER,
         corrections.withdraw_attempt: WORKER,
     }
@@ -83,7 +84,14 @@ def test_answering(s: Scene) -> None:
     visit = DoorVisit(time=VisitTime(at=s.now, known_at=s.now), stops=[stale_input])
     do(attempts.record_door_visit, visit=visit)
     do(corrections.resolve_answer, answer=Answer.objects.get(), accept=False)
-    do(corrections.set_answer, stop=stop, question=round_.questions[0], value="不愿回答")
+
+    cell = {"stop": stop, "question": round_.questions[0]}
+    before = cell_undo.take_cell_snapshot(**cell, viewer=s.worker, now=s.now)
+    do(corrections.set_answer, **cell, value="不愿回答")
+    after = cell_undo.take_cell_snapshot(**cell, viewer=s.worker, now=s.now)
+    do(cell_undo.restore_cell, **cell, before=before, after=after)
+
+    do(corrections.set_answer, **cell, value="不愿回答")
     do(attempts.record_stop_met, stop=stop)
 
 

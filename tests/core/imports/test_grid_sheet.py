@@ -89,6 +89,18 @@ def test_the_same_sheet_again_changes_nothing_and_the_first_is_undone_whole(stre
     assert not Place.objects.filter(name__startswith="3幢5").exists()
 
 
+def test_the_undo_restores_the_telephone_numbers_of_owners(street):
+    heading = "姓名,门牌,房东,房东电话\n"
+    import_list(street, f"{heading}罗小军,3-502,钱有房,13800000009\n禹大成,3-501,,\n")
+    result_page = import_list(street, f"{heading}罗小军,3-502,钱有房,13700000003\n冉来顺,3-501,禹大成,13700000004\n")
+    phones = Person.records.filter(name__in=["钱有房", "禹大成"]).values_list("name", "phone")
+    assert dict(phones) == {"钱有房": "13700000003", "禹大成": "13700000004"}
+
+    undo_import(result_page)
+
+    assert dict(phones.all()) == {"钱有房": "13800000009", "禹大成": ""}
+
+
 def test_a_later_list_splits_a_stored_household_and_the_undo_joins_it_again(street):
     import_list(street, "姓名,门牌,出生年份\n禹大成,3-501,1950\n冉来顺,3-501,1985\n")
 

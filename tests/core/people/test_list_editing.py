@@ -8,6 +8,7 @@ is the value that the editor saw. `read_columns` returns a resident's values in 
 from __future__ import annotations
 
 import io
+from unittest.mock import ANY
 
 import openpyxl
 import pytest
@@ -44,7 +45,7 @@ def test_a_cell_is_saved_and_emptied(street):
     page = open_list(street)
 
     result = save_cell(page, "贺敏", "mark.remark", " 晚上7点后在家 ")
-    assert result == {"value": "晚上7点后在家", "text": "晚上7点后在家"}
+    assert result == {"value": "晚上7点后在家", "text": "晚上7点后在家", "token": ANY}
     assert read_columns("贺敏") == {"remark": "晚上7点后在家"}
 
     save_cell(page, "贺敏", "mark.remark", "", was="晚上7点后在家")

@@ -83,7 +83,7 @@ def fetch_current_rows(model: type[Model], keys: Iterable[int]) -> Iterator[tupl
 
     remaining_keys = iter(keys)
     while batch := list(islice(remaining_keys, BATCH)):
-        rows = model._default_manager.filter(pk__in=batch)
+        rows = model._base_manager.filter(pk__in=batch)  # the default manager of `Person` leaves out guests
         for pk, path, *values in rows.values_list("pk", path_lookup, *columns):
             yield pk, str(path), tuple(values)
 
@@ -117,9 +117,10 @@ class ImportJournal:
         self._made: dict[type[Model], dict[int, None]] = {}  # the inner dictionary is an ordered set of keys
 
     def track_changes(self, model: type[Model], keys: Iterable[int]) -> None:
-        """Remember the current values of rows that are about to be changed."""
+        """Remember the current values of rows that are about to be changed, except those that the import created."""
         values_by_pk = self._before.setdefault(model, {})
-        untracked_keys = [key for key in keys if key not in values_by_pk]
+        created_keys = self._made.get(model, {})
+        untracked_keys = [key for key in keys if key not in values_by_pk and key not in created_keys]
         for pk, _path, values in fetch_current_rows(model, untracked_keys):
             values_by_pk[pk] = values
 

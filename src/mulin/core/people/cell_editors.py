@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import replace
 from typing import Any
 
 from django.utils import timezone
@@ -14,9 +15,11 @@ from mulin.core.people.actions.marks import LONGEST_VALUE, set_resident_column
 from mulin.core.people.choices import DoorUse
 from mulin.core.people.fact_editing import write_fact
 from mulin.core.people.facts import YES, Fact
+from mulin.core.people.facts.marks import PREFIX
 from mulin.core.people.marks import read_column_values
 from mulin.core.people.models import SENSITIVE, MarkKind, Person
 from mulin.core.people.residence_models import Dwelling
+from mulin.core.people.side_values import SideValues, read_side_values, restore_side_values
 from mulin.core.places.models import Kind, Place
 from mulin.core.workbench import CellEditor
 
@@ -28,14 +31,25 @@ def _get_editable_resident(person: Person, viewer: Viewer, verb: str) -> Person 
     return None
 
 
+def _add_side_values(editor: CellEditor, fact_key: str, viewer: Viewer) -> CellEditor:
+    """Return an editor of a resident's fact whose undo also restores what is stored beside the cell's value."""
+
+    def restore(person: Person, value: str, before: SideValues, after: SideValues) -> None:
+        with restore_side_values(person, fact_key, before, after, viewer=viewer, now=timezone.now()):
+            editor.write(person, value)
+
+    return replace(editor, snapshot=lambda person: read_side_values(person, fact_key), restore=restore)
+
+
 def build_detail_editor(fact: Fact, viewer: Viewer) -> CellEditor:
     """Build the editor of a personal detail that has choices."""
-    return CellEditor(
+    editor = CellEditor(
         subject=lambda person: _get_editable_resident(person, viewer, "people.edit"),
         read=lambda person: str(getattr(person, fact.column)),
         write=lambda person, value: write_fact(person, fact, value, viewer, timezone.now()),
         choices=[(choice.code, choice.label) for choice in fact.choices],
     )
+    return _add_side_values(editor, fact.key, viewer)
 
 
 def build_mark_editor(kind: MarkKind, viewer: Viewer) -> CellEditor:
@@ -56,7 +70,8 @@ def build_mark_editor(kind: MarkKind, viewer: Viewer) -> CellEditor:
         set_resident_column(person=person, kind=kind.code, value=value, by=viewer, now=timezone.now())
 
     choices = [(YES, _("是"))] if kind.is_flag else ()
-    return CellEditor(subject=get_subject, read=read_mark, write=write_mark, choices=choices, max_length=LONGEST_VALUE)
+    editor = CellEditor(get_subject, read=read_mark, write=write_mark, choices=choices, max_length=LONGEST_VALUE)
+    return _add_side_values(editor, f"{PREFIX}.{kind.code}", viewer)
 
 
 def build_door_use_editor(get_door: Callable[[Any], Place | None], viewer: Viewer) -> CellEditor:

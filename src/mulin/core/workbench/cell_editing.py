@@ -6,6 +6,7 @@ Every change names the value that it replaces, so neither an edit nor its undo o
 from __future__ import annotations
 
 import json
+from collections import Counter
 from collections.abc import Callable
 from functools import partial
 from typing import Any, NamedTuple
@@ -15,7 +16,7 @@ from django.contrib import messages
 from django.core.exceptions import BadRequest, ValidationError
 from django.db import transaction
 from django.db.models import Model
-from django.http import HttpResponse, JsonResponse
+from django.http import HttpRequest, HttpResponse, JsonResponse
 from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 
@@ -24,6 +25,7 @@ from mulin.core.refusals import Changed, Refusal, require
 from mulin.core.workbench.action_pages import Action
 from mulin.core.workbench.columns import CellEditor, Column
 from mulin.core.workbench.list_request import FILL_COLUMN, ListRequest
+from mulin.core.workbench.undo_tokens import open_snapshots, seal_snapshots
 
 SAVE_CELLS = "cells"
 UNDO_SESSION_KEY = "list_undo"
@@ -31,20 +33,28 @@ MAX_CHANGES = 1000
 
 
 class CellChange(NamedTuple):
-    """A new value for the cell of a row, by its key, in the column of this name; `was` is the value it replaces."""
+    """A new value for the cell of a row, by its key, in the column of this name; `was` is the value it replaces.
+
+    An undo has the `token` that its edit was given, if that changed more than the value.
+    """
 
     key: str
     column: str
     value: str
     was: str
+    token: str = ""
 
 
 class CellWrite(NamedTuple):
-    """A cell's value before and after a change, and what its editor has to say about it."""
+    """A cell's value before and after a change, and what its editor has to say about it.
+
+    `snapshots` are the editor's from before and after, if they differ.
+    """
 
     old: str
     stored: str
     remark: str
+    snapshots: tuple[Any, Any] | None = None
 
 
 class CellConflict(Changed):
@@ -78,10 +88,36 @@ def _write_cell(editor: CellEditor, subject: Model, value: str, expected_value: 
         if expected_value is not None and old not in {expected_value, value}:
             raise CellConflict(editor, old, value)
 
-        outcome = editor.write(locked, value) if old != value else None
+        if old == value:
+            return CellWrite(old, old, "")
+
+        before = editor.snapshot(locked)
+        outcome = editor.write(locked, value)
         remark = outcome if isinstance(outcome, str) else ""
-        stored = editor.read(_lock_subject(subject))  # read again, to see what the editor really stored
-        return CellWrite(old, stored, remark)
+
+        written = _lock_subject(subject)  # read again, to see what the editor really stored
+        after = editor.snapshot(written)
+        return CellWrite(old, editor.read(written), remark, (before, after) if before != after else None)
+
+
+def _restore_cell(editor: CellEditor, subject: Model, change: CellChange, snapshots: tuple[Any, Any]) -> CellWrite:
+    """Take back the edit between two snapshots, if the cell still holds the value that the edit left."""
+    before, after = snapshots
+    with transaction.atomic():
+        locked = _lock_subject(subject)
+        old = editor.read(locked)
+        if old == change.value and editor.snapshot(locked) == before:  # the undo was sent twice
+            return CellWrite(old, old, "")
+        if old != change.was or editor.restore is None:
+            raise CellConflict(editor, old, change.value)
+
+        outcome = editor.restore(locked, change.value, before, after)
+        remark = outcome if isinstance(outcome, str) else ""
+        return CellWrite(old, editor.read(_lock_subject(subject)), remark)
+
+
+def _build_undo_token(list_request: ListRequest, key: str, column: Column, write: CellWrite) -> str:
+    return seal_snapshots(list_request, key, column.name, write.snapshots) if write.snapshots else ""
 
 
 def _parse_changes(text: str) -> list[CellChange]:
@@ -114,8 +150,12 @@ def _apply_change(list_request: ListRequest, row: Any, change: CellChange) -> di
 
     try:
         storable_text = change.value.encode("utf-8", "replace").decode()  # JSON may hold lone surrogates
-        value = _build_value_field(column, editor).clean(storable_text)
-        _old, stored, remark = _write_cell(editor, subject, value, expected_value=change.was)
+        if change.token:
+            snapshots = open_snapshots(list_request, change.key, change.column, change.token)
+            write = _restore_cell(editor, subject, change._replace(value=storable_text), snapshots)
+        else:
+            value = _build_value_field(column, editor).clean(storable_text)
+            write = _write_cell(editor, subject, value, expected_value=change.was)
     except ValidationError as error:
         return {"error": " ".join(error.messages)}
     except CellConflict as conflict:
@@ -123,10 +163,29 @@ def _apply_change(list_request: ListRequest, row: Any, change: CellChange) -> di
     except Refusal as refusal:
         return {"error": str(refusal)}
 
-    result = {"value": stored, "text": editor.describe(stored)}
-    if remark:
-        result["remark"] = remark
+    result = {"value": write.stored, "text": editor.describe(write.stored)}
+    if write.remark:
+        result["remark"] = write.remark
+    if token := _build_undo_token(list_request, change.key, column, write):
+        result["token"] = token
     return result
+
+
+def _report_undo(request: HttpRequest, results: list[dict[str, str]]) -> None:
+    """Say how many cells were restored, and what was not and why."""
+    failures = [result for result in results if "error" in result]
+    if undone_count := len(results) - len(failures):
+        messages.success(request, _("已撤销 %(n)s 项修改。") % {"n": undone_count})
+
+    # Only a conflict comes with the cell's value.
+    if conflict_count := sum("value" in failure for failure in failures):
+        messages.warning(request, _("%(n)s 项此后又被修改，未撤销。") % {"n": conflict_count})
+    counts_by_reason = Counter(failure["error"] for failure in failures if "value" not in failure)
+    for reason, count in counts_by_reason.items():
+        messages.warning(request, _("%(n)s 项未撤销：%(reason)s") % {"n": count, "reason": reason})
+
+    for remark in dict.fromkeys(result["remark"] for result in results if "remark" in result):
+        messages.warning(request, remark)
 
 
 def save_posted_cells(list_request: ListRequest) -> HttpResponse:
@@ -140,12 +199,7 @@ def save_posted_cells(list_request: ListRequest) -> HttpResponse:
     if not request.accepts("text/html"):
         return JsonResponse({"results": results})
 
-    failed_count = sum("error" in result for result in results)
-    undone_count = len(results) - failed_count
-    if undone_count:
-        messages.success(request, _("已撤销 %(n)s 项修改。") % {"n": undone_count})
-    if failed_count:
-        messages.warning(request, _("%(n)s 项此后又被修改，未撤销。") % {"n": failed_count})
+    _report_undo(request, results)
 
     back = request.POST.get("back", "")
     back_path, _question_mark, _query = back.partition("?")
@@ -189,11 +243,14 @@ def _build_fill_action(list_request: ListRequest, column: Column, editor: CellEd
         remarks: list[str] = []
         with transaction.atomic():
             for subject in sorted(key_by_subject, key=lambda subject: subject.pk):
-                old, stored, remark = _write_cell(editor, subject, form.cleaned_data["value"], expected_value=None)
-                if remark:
-                    remarks.append(remark)
-                if old != stored:
-                    undo.append(CellChange(key_by_subject[subject], column.name, value=old, was=stored))
+                write = _write_cell(editor, subject, form.cleaned_data["value"], expected_value=None)
+                if write.remark:
+                    remarks.append(write.remark)
+
+                key = key_by_subject[subject]
+                token = _build_undo_token(list_request, key, column, write)
+                if token or write.old != write.stored:
+                    undo.append(CellChange(key, column.name, value=write.old, was=write.stored, token=token))
 
         messages.success(list_request.request, _("已修改 %(n)s 项。") % {"n": len(undo)})
         for remark in dict.fromkeys(remarks):

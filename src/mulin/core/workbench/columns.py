@@ -103,6 +103,10 @@ class CellEditor:
     returns the subject's value as text, and `write` stores a text or raises `Refusal`; both get it locked and fresh.
     A text that `write` returns is shown to the user.
     A cell shows its value, or with `choices` that value's label.
+
+    An undo writes the earlier value again. If that is not enough, because `write` stores more than `read` returns,
+    `snapshot` returns the rest as JSON. `restore` is then called in place of `write`, with the snapshots from before
+    and after the edit as further arguments. It puts everything back, or raises `Refusal`.
     """
 
     subject: Callable[[Any], Model | None]
@@ -110,6 +114,8 @@ class CellEditor:
     write: Callable[[Any, str], object]
     choices: Sequence[tuple[str, Text]] = ()
     max_length: int = 200
+    snapshot: Callable[[Any], Any] = lambda _subject: None
+    restore: Callable[[Any, str, Any, Any], object] | None = None
 
     def describe(self, value: str) -> str:
         """Return a value as its cell shows it."""

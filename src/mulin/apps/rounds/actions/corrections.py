@@ -15,7 +15,7 @@ CONFLICT and REFUSED are the `UNRESOLVED` states, which wait for a worker.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from datetime import date, datetime
 from uuid import uuid4
 
@@ -38,14 +38,15 @@ from mulin.core.people.fact_editing import mask_fact_text
 from mulin.core.refusals import Refusal, catch_refusal, require
 
 
-def _lock_stop(stop: Stop, by: Viewer) -> Stop:
+def lock_stop(stop: Stop, by: Viewer) -> Stop:
+    """Lock and reload a stop at which the viewer may record answers."""
     locked_stop = lock_stops([stop.uuid], by).get(stop.uuid)
     if locked_stop is None:
         raise Refusal(_("该行已删除。"))
     return locked_stop
 
 
-def _find_roll_field(stop: Stop, key: str, by: Viewer, now: datetime) -> RollField | None:
+def find_roll_field(stop: Stop, key: str, by: Viewer, now: datetime) -> RollField | None:
     """Return the roll's field that a stop's question asks for, or None if its answers stay with the round."""
     questions = [question for question in stop.round.questions if question.key == key]
     facts = get_asked_facts(questions)
@@ -56,25 +57,27 @@ def _find_roll_field(stop: Stop, key: str, by: Viewer, now: datetime) -> RollFie
     return RollField(stop, question, facts[question.fact], by, now)
 
 
+def describe_kept_reports(answers: Iterable[Answer]) -> list[str]:
+    """Return a remark for each report that was made from an answer, and stays when that is taken back."""
+    remark = _("诉求 %(number)s 仍保留，如不需要，请到该诉求中撤回。")
+    return [remark % {"number": answer.report_number} for answer in answers if answer.report_number]
+
+
 def _withdraw_answers(stop: Stop, answers: Sequence[Answer], by: Viewer, now: datetime) -> list[str]:
     """Take answers out of the roll again, the latest first; return what could not be undone."""
     remarks = []
     for answer in reversed(answers):
         if answer.state == Answer.State.APPLIED:
-            roll = _find_roll_field(stop, answer.question, by, now)
-            if roll and not roll.revert(answer):
-                remarks.append(
-                    _("档案中的“%(question)s”后来又被修改过，因此未恢复原值。") % {"question": roll.question.title}
-                )
-        if answer.report_number:
-            remarks.append(_("诉求 %(number)s 仍保留，如不需要，请到该诉求中撤回。") % {"number": answer.report_number})
-    return remarks
+            roll = find_roll_field(stop, answer.question, by, now)
+            if roll and (remark := roll.revert(answer)):
+                remarks.append(remark)
+    return [*remarks, *describe_kept_reports(answers)]
 
 
 def withdraw_attempt(*, attempt: Attempt, by: Viewer, now: datetime) -> list[str]:
     """Take back an attempt with its answers, its contact and its alarm; return what could not be undone."""
     with transaction.atomic():
-        stop = _lock_stop(attempt.stop, by)
+        stop = lock_stop(attempt.stop, by)
         answers = list(Answer.objects.filter(attempt=attempt.pk).order_by("pk"))
         remarks = _withdraw_answers(stop, answers, by, now)
 
@@ -91,10 +94,7 @@ def _read_text_before_answer(roll: RollField, answer: Answer) -> str:
 
 
 def _is_undo_of_answer(roll: RollField | None, answer: Answer, value: str) -> bool:
-    """Return whether `value` was sent by the table's undo button, to take back an answer about a fact.
-
-    That button sends no flag. It only submits the text that the cell showed before, so that text is what is looked for.
-    """
+    """Return whether `value` is the text that a fact's cell showed before an answer, which takes that answer back."""
     if roll is None:
         return False
 
@@ -165,8 +165,7 @@ def set_answer(
 
     There are three cases:
 
-    - In a fact's cell, the text that it showed before the latest answer undoes that answer. This is what the table's
-      undo button sends.
+    - In a fact's cell, the text that it showed before the latest answer undoes that answer.
     - Otherwise, an empty `value` takes all the question's answers back. This is refused for a fact.
     - Any other value is a new answer.
 
@@ -174,10 +173,10 @@ def set_answer(
     """
     visit_time = VisitTime.from_day(day, now)
     with transaction.atomic():
-        stop = _lock_stop(stop, by)
+        stop = lock_stop(stop, by)
         progress = load_progress([stop])[stop.pk]
         earlier_answers = [answer for answer in progress.answers if answer.question == question.key]
-        roll = _find_roll_field(stop, question.key, by, now)
+        roll = find_roll_field(stop, question.key, by, now)
         is_fact = roll is not None
         # Each visit has entries in the residents' contact record, which `refresh_stops` computes again below.
         visit_uuids = {attempt.visit for attempt in progress.attempts}
@@ -207,12 +206,12 @@ def set_answer(
             remarks = writer.remarks
             visit_uuids.add(attempt.visit)
 
-        _delete_emptied_table_attempts(stop)
+        delete_emptied_table_attempts(stop)
         refresh_stops([stop.pk], now, visit_uuids)
     return remarks
 
 
-def _delete_emptied_table_attempts(stop: Stop) -> None:
+def delete_emptied_table_attempts(stop: Stop) -> None:
     """Delete the attempts that were made only to hold answers typed into the table, and hold none any more."""
     answered_attempts = Answer.objects.filter(attempt__stop=stop, replaced=False).values("attempt")
     stop.attempts.filter(from_table=True).exclude(pk__in=answered_attempts).delete()
@@ -236,12 +235,12 @@ def resolve_answer(*, answer: Answer, accept: bool, by: Viewer, now: datetime) -
     answer has no value that could be written, so it is dismissed whatever `accept` says.
     """
     with transaction.atomic():
-        stop = _lock_stop(answer.attempt.stop, by)
+        stop = lock_stop(answer.attempt.stop, by)
         stored_answer = Answer.objects.filter(pk=answer.pk, state__in=UNRESOLVED, replaced=False).first()
         if stored_answer is None:
             raise Refusal(_("该记录已被处理，请刷新页面。"))
 
-        roll = _find_roll_field(stop, stored_answer.question, by, now)
+        roll = find_roll_field(stop, stored_answer.question, by, now)
         if stored_answer.state == Answer.State.REFUSED:
             stored_answer.replaced = True
         elif accept and roll:

@@ -10,6 +10,7 @@ from datetime import datetime
 from typing import NamedTuple
 
 from django.db import transaction
+from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.models import Answer, Stop
 from mulin.apps.rounds.queries.roll_values import load_roll_values
@@ -22,7 +23,8 @@ from mulin.core.people.actions.dwellings import update_dwelling
 from mulin.core.people.actions.marks import confirm_resident_marks_still_true
 from mulin.core.people.fact_editing import find_fact_change_time, get_mark_code, write_fact
 from mulin.core.people.facts import NO, Fact, FactType
-from mulin.core.refusals import catch_refusal
+from mulin.core.people.side_values import SideValues, read_side_values, restore_side_values
+from mulin.core.refusals import Changed, catch_refusal
 
 
 class FactChange(NamedTuple):
@@ -31,6 +33,15 @@ class FactChange(NamedTuple):
     given: str
     before: str = ""
     after: str = ""
+    side_before: SideValues | None = None  # None in the answers of releases that did not keep them
+    side_after: SideValues | None = None
+
+
+class RollSnapshot(NamedTuple):
+    """A fact's text in the roll, and what is stored beside it."""
+
+    text: str
+    side_values: SideValues
 
 
 class RollField:
@@ -95,22 +106,47 @@ class RollField:
             marks = self.stop.person.marks.in_force_on(to_local_date(self.now)).filter(kind=code)
             confirm_resident_marks_still_true(marks=list(marks), by=self.viewer, now=self.now)
 
+    def take_snapshot(self) -> RollSnapshot:
+        """Return all that an answer may change in the roll."""
+        person = self.stop.person
+        return RollSnapshot(self.read(), read_side_values(person, self.fact.key) if person else {})
+
     def apply(self, answer: Answer, given: str) -> None:
         """Store a text in the roll and remember in the answer what it replaced; the caller saves the answer."""
-        before = self.read()
+        before = self.take_snapshot()
         with transaction.atomic():
             self._write(given)
+        after = self.take_snapshot()
+
         answer.state = Answer.State.APPLIED
-        answer.sealed = seal_value(FactChange(given, before, self.read()))
+        answer.sealed = seal_value(FactChange(given, before.text, after.text, before.side_values, after.side_values))
 
-    def revert(self, answer: Answer) -> bool:
-        """Give the roll back what an answer replaced, and return whether that was done.
+    def restore(self, before: RollSnapshot, after: RollSnapshot) -> None:
+        """Take back the change between two snapshots; raise `Changed` if the roll has changed again."""
+        if self.read() != after.text:
+            raise Changed(_("相关内容此后又被修改，无法恢复原值。"))
 
-        It fails if the value has changed again, the answer cannot be decrypted, or the roll refuses the old value.
-        """
-        with catch_refusal(), transaction.atomic():
+        person = self.stop.person
+        if person is None or not before.side_values:
+            self._write(before.text)
+            return
+        with restore_side_values(
+            person, self.fact.key, before.side_values, after.side_values, viewer=self.viewer, now=self.now
+        ):
+            self._write(before.text)
+
+    def revert(self, answer: Answer) -> str:
+        """Give the roll back what an answer replaced; return a remark if that was not, or perhaps not wholly, done."""
+        with catch_refusal() as caught, transaction.atomic():
             change = FactChange(*open_value(answer.sealed))
-            if self.read() == change.after:
-                self._write(change.before)
-                return True
-        return False
+            before = RollSnapshot(change.before, change.side_before or {})
+            self.restore(before, RollSnapshot(change.after, change.side_after or {}))
+
+        words = {"question": self.question.title, "reason": caught.why}
+        if isinstance(caught.refusal, Changed):
+            return _("档案中的“%(question)s”后来又被修改过，因此未恢复原值。") % words
+        if caught.refusal:
+            return _("档案中的“%(question)s”未恢复原值：%(reason)s") % words
+        if change.side_before is None and self.take_snapshot().side_values:
+            return _("随“%(question)s”一并修改的电话、日期等未能恢复，请核对居民档案。") % words
+        return ""

@@ -15,6 +15,7 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
+from mulin.apps.rounds.actions.cell_undo import CellSnapshot, restore_cell, take_cell_snapshot
 from mulin.apps.rounds.actions.corrections import set_answer
 from mulin.apps.rounds.models import Attempt, Round, Stop
 from mulin.apps.rounds.queries.doors import read_day
@@ -137,6 +138,12 @@ class RoundColumns:
         remarks = set_answer(stop=stop, question=question, value=value, day=day, by=self.viewer, now=self.now)
         return "".join(remarks)
 
+    def _restore_cell(
+        self, question: RoundQuestion, stop: Stop, _value: str, before: CellSnapshot, after: CellSnapshot
+    ) -> str:
+        remarks = restore_cell(stop=stop, question=question, before=before, after=after, by=self.viewer, now=self.now)
+        return "".join(remarks)
+
     def _list_cell_choices(self, question: RoundQuestion) -> list[tuple[str, Text]]:
         """Return a cell's options followed by "unsure" and "declined" where allowed, or [] if the cell is typed."""
         if question.fact in self.facts:
@@ -162,6 +169,8 @@ class RoundColumns:
             write=partial(self._write_cell, question),
             choices=self._list_cell_choices(question),
             max_length=LONGEST_ANSWER,
+            snapshot=lambda stop: take_cell_snapshot(stop, question, self.viewer, self.now),
+            restore=partial(self._restore_cell, question),
         )
 
         def build_cell(row: StopRow) -> Cell:

@@ -275,11 +275,15 @@ class DoorPage:
         if attempts is None:
             raise Refusal(_("该记录已撤回。"))
 
+        remarks = []
         with transaction.atomic():
             for attempt in attempts:
-                for remark in withdraw_attempt(attempt=attempt, by=self.viewer, now=self.now):
-                    messages.warning(self.request, remark)
-        messages.success(self.request, _("已撤销。"))
+                remarks += withdraw_attempt(attempt=attempt, by=self.viewer, now=self.now)
+
+        if remarks:
+            messages.warning(self.request, _("上门记录已撤回，但请注意：") + "".join(remarks))
+        else:
+            messages.success(self.request, _("已撤销。"))
 
     def _resolve(self, answer_uuid: UUID | None, *, accept: bool) -> None:
         answers = self._find_answer_group(answer_uuid)

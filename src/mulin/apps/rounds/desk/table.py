@@ -38,6 +38,7 @@ from mulin.core.exports.disclosure import Disclosure
 from mulin.core.i18n.language import format_short_date
 from mulin.core.places.grid_filters import GridListing
 from mulin.core.places.grids import NO_GRID, get_grid_title
+from mulin.core.refusals import Refusal
 from mulin.core.web.charts import render_meter
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_message
@@ -296,7 +297,10 @@ class RoundPage:
 
     def _withdraw_last_attempt(self, stop: Stop) -> str:
         last_attempt = stop.attempts.order_by("pk").last()
-        remarks = withdraw_attempt(attempt=last_attempt, by=self.viewer, now=self.now) if last_attempt else []
+        if last_attempt is None:
+            raise Refusal(_("该行没有可撤回的记录。"))
+
+        remarks = withdraw_attempt(attempt=last_attempt, by=self.viewer, now=self.now)
         return " ".join([_("已撤回"), *remarks])
 
     def _record_outcome(self, stop: Stop, outcome: str) -> str:

@@ -41,8 +41,8 @@
     }
   }
 
-  async function post(cell, value, was) {
-    const changes = JSON.stringify([[cell.parentElement.dataset.key, cell.dataset.column, value, was]]);
+  async function post(cell, value, was, token = "") {
+    const changes = JSON.stringify([[cell.parentElement.dataset.key, cell.dataset.column, value, was, token]]);
     try {
       const cookie = document.cookie.match(/(?:^|; )(?:__Host-)?csrf=([^;]+)/); // newer than the page's if she has signed in again
       const headers = { "X-CSRFToken": cookie ? cookie[1] : words.token, Accept: "application/json" };
@@ -62,7 +62,7 @@
       showError(cell, result.error);
       for (const other of cellsOf(table)) other.classList.toggle("editable--saved", other === cell && !result.error);
       if (result.error) return;
-      saved.push({ cell, was, value: result.value });
+      saved.push({ cell, was, value: result.value, token: result.token });
       status.textContent = `${words.saved}${describe(cell)} → ${result.text || words.blank} ${result.remark || ""}`.trim();
       undoButton.hidden = false;
     });
@@ -72,11 +72,11 @@
     queue = queue.then(async () => {
       const last = saved.pop();
       if (!last) return;
-      const result = await post(last.cell, last.was, last.value);
+      const result = await post(last.cell, last.was, last.value, last.token);
       if ("value" in result) takeStoredValue(last.cell, result);
       if (result.error === words.failed) saved.push(last);
       last.cell.classList.remove("editable--saved");
-      status.textContent = result.error || `${words.undone}${describe(last.cell)} → ${result.text || words.blank}`;
+      status.textContent = result.error || `${words.undone}${describe(last.cell)} → ${result.text || words.blank} ${result.remark || ""}`.trim();
       if (!saved.length && document.activeElement === undoButton) linkOf(last.cell).focus();
       undoButton.hidden = !saved.length;
     });

@@ -1,0 +1,95 @@
+"""Undoing an edit of a cell in a round's table, from snapshots of what the cell stands for.
+
+The text that the cell showed is not enough: it masks numbers, omits notes, and shows 不愿回答 in place of
+the roll's value.
+"""
+
+from __future__ import annotations
+
+import json
+from datetime import datetime
+from typing import Any
+
+from django.core import serializers
+from django.db import transaction
+from django.db.models import QuerySet
+from django.utils.translation import gettext as _
+
+from mulin.apps.rounds.actions.corrections import (
+    delete_emptied_table_attempts,
+    describe_kept_reports,
+    find_roll_field,
+    lock_stop,
+)
+from mulin.apps.rounds.actions.projection import refresh_stops
+from mulin.apps.rounds.actions.roll_updates import RollSnapshot
+from mulin.apps.rounds.models import Answer, Attempt, Stop
+from mulin.apps.rounds.rules.questions import RoundQuestion
+from mulin.core.gate import Viewer
+from mulin.core.refusals import Changed
+
+Rows = list[dict[str, Any]]  # as Django serialises them
+CellSnapshot = dict[str, Any]  # the `Rows` of "answers" and "attempts", and for a fact a `RollSnapshot` under "roll"
+
+
+def _list_answers_in_force(stop: Stop, question: RoundQuestion) -> QuerySet[Answer]:
+    return Answer.objects.filter(attempt__stop=stop, question=question.key, replaced=False)
+
+
+def _serialize_rows(rows: QuerySet[Any]) -> Rows:
+    # Django's JSON format would cut off the microseconds, by which answers are ordered.
+    as_json: Rows = json.loads(json.dumps(serializers.serialize("python", rows.order_by("pk")), default=str))
+    return as_json
+
+
+def _list_keys(rows: Rows) -> list[int]:
+    return [row["pk"] for row in rows]
+
+
+def _save_rows(rows: Rows) -> None:
+    for row in serializers.deserialize("python", rows):
+        row.save()
+
+
+def take_cell_snapshot(stop: Stop, question: RoundQuestion, viewer: Viewer, now: datetime) -> CellSnapshot:
+    """Return what an edit of a cell may change."""
+    roll = find_roll_field(stop, question.key, viewer, now)
+    return {
+        "answers": _serialize_rows(_list_answers_in_force(stop, question)),
+        "attempts": _serialize_rows(Attempt.objects.filter(stop=stop)),
+        "roll": list(roll.take_snapshot()) if roll else None,
+    }
+
+
+def restore_cell(
+    *, stop: Stop, question: RoundQuestion, before: CellSnapshot, after: CellSnapshot, by: Viewer, now: datetime
+) -> list[str]:
+    """Take back the edit between two snapshots of a cell, or raise `Refusal`; return the remarks to show."""
+    with transaction.atomic():
+        stop = lock_stop(stop, by)
+        answers = _list_answers_in_force(stop, question)
+        if _serialize_rows(answers) != after["answers"]:
+            raise Changed(_("相关内容此后又被修改，无法恢复原值。"))
+
+        # An edit that empties a row deletes its attempt. One that a worker has withdrawn since must stay withdrawn.
+        _save_rows([row for row in before["attempts"] if row["pk"] not in _list_keys(after["attempts"])])
+        visits_by_attempt = dict(Attempt.objects.filter(stop=stop).values_list("pk", "visit"))
+        if any(row["fields"]["attempt"] not in visits_by_attempt for row in before["answers"]):
+            raise Changed(_("相关内容此后又被修改，无法恢复原值。"))
+
+        roll = find_roll_field(stop, question.key, by, now)
+        if roll and before["roll"] != after["roll"]:
+            roll.restore(RollSnapshot(*before["roll"]), RollSnapshot(*after["roll"]))
+
+        new_answers = answers.exclude(pk__in=_list_keys(before["answers"]))
+        earlier_reports = [row["fields"]["report_number"] for row in before["answers"]]
+        remarks = describe_kept_reports(new_answers.exclude(report_number__in=earlier_reports))
+        if roll:
+            new_answers.delete()
+        else:
+            new_answers.update(replaced=True)  # they still know their reports, so that none is registered twice
+        _save_rows(before["answers"])
+
+        delete_emptied_table_attempts(stop)
+        refresh_stops([stop.pk], now, set(visits_by_attempt.values()))
+    return remarks
