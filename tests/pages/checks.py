@@ -8,7 +8,7 @@ import re
 from urllib.parse import urlsplit
 
 from axe_playwright_python.sync_playwright import Axe
-from playwright.sync_api import ConsoleMessage, Error, Page
+from playwright.sync_api import ConsoleMessage, Page
 
 SOAK = bool(os.environ.get("MULIN_SOAK"))
 # Every window gets this once (conftest.py), so that 570 KB are not sent and compiled again for each page.
@@ -253,17 +253,12 @@ def check_page(page: Page, url: str, size: str, *, status: int = 200, **options:
         if "Content Security Policy" in message.text or "Content-Security-Policy" in message.text:
             complaints.append(message.text)
 
-    def on_error(thrown: Error) -> None:
-        complaints.append(str(thrown))
-
     page.on("console", on_console)
-    page.on("pageerror", on_error)
     try:
         response = page.goto(url)
         page_faults = list_page_faults(page, size, **options) + complaints
     finally:  # the window is used for the next page
         page.remove_listener("console", on_console)
-        page.remove_listener("pageerror", on_error)
 
     assert response is not None
     assert response.status == status, f"{url} answers {response.status}"

@@ -21,6 +21,7 @@ from tests.fast_hasher import use_quick_hasher
 from tests.pages import samples
 from tests.pages.checks import AXE
 from tests.pages.offline_phone import CONTEXT
+from tests.pages.script_errors import collect_script_errors
 from tests.snapshot import Snapshot, take_snapshot
 
 # The whole browser works too, but it draws toolbars that nobody sees: five seconds more at each start.
@@ -38,6 +39,23 @@ WINDOWS: dict[str, ViewportSize] = {
     "l": {"width": 390, "height": 844},
     "xl": {"width": 320, "height": 640},
 }
+
+
+@pytest.fixture(scope="session")
+def script_errors() -> Iterator[list[str]]:
+    """Yield what scripts have thrown during the running test, in any window of any browser."""
+    with collect_script_errors() as errors:
+        yield errors
+
+
+@pytest.fixture(autouse=True)
+def _no_script_failed(script_errors: list[str]) -> Iterator[None]:
+    """Fail a test in which a script threw an error or left a rejected promise unhandled."""
+    yield
+    errors = list(script_errors)
+    script_errors.clear()
+
+    assert not errors, "a script failed:\n" + "\n".join(errors)
 
 
 @pytest.fixture(scope="session")

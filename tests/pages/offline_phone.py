@@ -64,7 +64,7 @@ class Phone:
         return self.context.pages[0]
 
     def sign_in(self, name: str) -> None:
-        client = signed_in(name, "worker", street.Place.objects.get(path="BG/GH/"))
+        client = signed_in(name, "worker", street.Place.objects.get(code="GH"))
         cookies = [
             {"name": cookie_name, "value": morsel.value, "url": self.url}
             for cookie_name, morsel in client.cookies.items()

@@ -11,12 +11,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from django.core.cache import cache
 from playwright.sync_api import Dialog, Playwright
 from pytest_django.live_server_helper import LiveServer
 
 from mulin.apps.diary.models import DiaryEntry
-from tests import world as street
+from tests.pages.installations import on_both_installations, town
 from tests.pages.offline_phone import (
     HOME,
     Phone,
@@ -29,13 +28,7 @@ from tests.pages.offline_phone import (
     write_online,
 )
 
-
-@pytest.fixture
-def town(live_server: LiveServer) -> Iterator[LiveServer]:
-    cache.clear()
-    street.build_world()
-    yield live_server
-    cache.clear()
+__all__ = ["town"]
 
 
 @pytest.fixture
@@ -49,6 +42,7 @@ def phone(
 
 @pytest.mark.browser
 @pytest.mark.django_db(transaction=True)
+@on_both_installations
 @pytest.mark.parametrize("entry_count", [4, pytest.param(40, marks=pytest.mark.soak)])
 def test_entries_survive_a_dead_connection_and_a_killed_browser(phone: Phone, entry_count: int) -> None:
     # The diary is opened once with a connection, so that the phone keeps it, and then again without.

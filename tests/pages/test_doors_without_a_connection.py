@@ -22,8 +22,8 @@ from mulin.core.people import actions as people
 from mulin.core.people.models import ContactRecord, Person
 from mulin.core.places.actions import get_or_create_door
 from mulin.core.places.models import Place
+from tests.pages.installations import ONE_COMMUNITY, SUB_DISTRICT, town
 from tests.pages.offline_phone import Phone, cut_off
-from tests.pages.test_diary_without_a_connection import town
 
 __all__ = ["town"]
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
@@ -50,7 +50,7 @@ def phones(
 
 def start_round(kind: str) -> None:
     now = timezone.now()
-    community = Place.objects.get(path="BG/GH/")
+    community = Place.objects.get(code="GH")
     for name, number in DOORS.items():
         door = get_or_create_door(community=community, text=f"3-{number}", by=SYSTEM, now=now)
         people.add_person(name=name, place=door, birth_year=1940, phone="13700137000", by=SYSTEM, now=now)
@@ -88,7 +88,12 @@ def wait_for_arrivals(page: Page, count: int) -> None:
     page.wait_for_selector("[data-door-outbox]", state="hidden")
 
 
-@pytest.mark.parametrize("order", [(0, 1), (1, 0)], ids=["first_phone_first", "second_phone_first"])
+@pytest.mark.parametrize(
+    ("order", "town"),
+    [((0, 1), SUB_DISTRICT), ((1, 0), SUB_DISTRICT), ((0, 1), ONE_COMMUNITY)],
+    ids=["first_phone_first", "second_phone_first", ONE_COMMUNITY],
+    indirect=["town"],
+)
 def test_two_phones_return_in_either_order_after_a_death_and_a_merge(
     phones: list[Phone], order: tuple[int, int]
 ) -> None:

@@ -7,6 +7,7 @@ from playwright.sync_api import Page
 
 from mulin.apps.diary.models import DiaryEntry
 from mulin.apps.voice.models import Voice
+from tests.pages.installations import on_both_installations
 from tests.pages.offline_phone import Phone, cut_off, wait_for_store_value
 from tests.pages.test_diary_without_a_connection import phone, town
 from tests.world import build_jpeg
@@ -28,6 +29,7 @@ def submit_report(page: Page, text: str) -> None:
     page.click("form[data-note] .button--primary")
 
 
+@on_both_installations
 def test_report_with_a_refused_photo_is_corrected_and_sent(phone: Phone) -> None:
     phone.sign_in("gh-worker")
     page = phone.page()
@@ -51,6 +53,7 @@ def test_report_with_a_refused_photo_is_corrected_and_sent(phone: Phone) -> None
     assert voice.thread.number in page.inner_text("[data-arrived]")
 
 
+@on_both_installations
 def test_a_report_made_without_a_connection_is_sent_from_the_first_page(phone: Phone) -> None:
     phone.sign_in("gh-worker")
     page = phone.page()
@@ -75,3 +78,34 @@ def test_a_report_made_without_a_connection_is_sent_from_the_first_page(phone: P
     voice = Voice.objects.get()
     assert voice.words.text == "扶手松了"
     assert voice.thread.attachments.count() == 1
+
+
+@on_both_installations
+def test_a_note_waits_on_the_open_page_until_the_connection_is_back(phone: Phone) -> None:
+    phone.sign_in("gh-worker")
+    page = phone.page()
+    page.goto(f"{phone.url}/desk/diary/note/")
+    page.get_by_text("无网络也可记录").wait_for()
+
+    cut_off(page)
+    page.fill("[name=text]", "楼道里记的一句话")
+    page.click("form[data-note] .button--primary")
+    page.wait_for_selector("[data-drafts] li:has-text('楼道里记的一句话')")
+    phone.context.set_offline(False)
+    page.wait_for_selector("[data-arrived] a")
+
+    entry = DiaryEntry.objects.get()
+    assert (entry.text, entry.place.code) == ("楼道里记的一句话", "GH")
+
+
+def test_offline_use_is_not_promised_if_the_script_did_not_start(phone: Phone) -> None:
+    phone.sign_in("gh-worker")
+    page = phone.page()
+    page.route("**/static/diary/note.js", lambda route: route.abort())
+    page.route("**/static/voice/diary.js", lambda route: route.abort())
+
+    for path in ("note/", "note/offline/", "offline/"):
+        page.goto(f"{phone.url}/desk/diary/{path}")
+        text = page.inner_text("main")
+        assert "保存" in text
+        assert "无网络" not in text, path

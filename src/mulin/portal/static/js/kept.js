@@ -82,8 +82,20 @@ window.kept = (() => {
     return send;
   }
 
+  // A field's choices as [value, label], for a shell to offer. Where there is nothing to choose, the field is a hidden input.
+  const listChoices = (field) => (field.options ? [...field.options].map((option) => [option.value, option.textContent]) : [[field.value, ""]]);
+  function offerChoices(select, choices, chosen) {
+    select.replaceChildren(...choices.map(([value, label]) => new Option(label, value, value === chosen, value === chosen)));
+    select.closest(".field").hidden = choices.length < 2;
+  }
+
+  // Called once a page's script keeps what is saved. Until then the page must not say that it works without a connection.
+  function promiseOfflineUse() {
+    for (const promise of document.querySelectorAll("[data-offline-promise]")) promise.hidden = false;
+  }
+
   return {
-    put, drop, get, of, uuid, sender,
+    put, drop, get, of, uuid, sender, listChoices, offerChoices, promiseOfflineUse,
     note: (name, value) => run("state", "readwrite", (store) => (value === undefined ? store.delete(name) : store.put(value, name))),
     noted: (name) => run("state", "readonly", (store) => store.get(name)),
   };

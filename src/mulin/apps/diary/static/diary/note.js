@@ -14,7 +14,7 @@
   let who;
   try { who = await store.noted("who"); } catch { warn("storage"); return; } // missing or forbidden: a plain form
   if (say.owner && form) {
-    const communities = [...form.elements.community.options].map((one) => [one.value, one.textContent]);
+    const communities = store.listChoices(form.elements.community);
     who = { ...(who && who.owner === say.owner ? who : {}), owner: say.owner, communities, community: form.elements.community.value };
     if (who.name) await store.note("who", who);
   }
@@ -147,8 +147,7 @@
     }));
 
     if (!say.owner) {
-      fields.community.replaceChildren(...who.communities.map(([value, textContent]) => node("option", { value, textContent })));
-      if (who.communities.some(([value]) => value === who.community)) fields.community.value = who.community;
+      store.offerChoices(fields.community, who.communities, who.community);
       form.querySelector("[data-community]").hidden = who.communities.length < 2;
       const asked = new URLSearchParams(location.search); // a visit's note, opened just as the connection went
       if (asked.has("visit")) fill({ values: { door: asked.get("door") || "", visit: asked.get("visit") }, photos: [] });
@@ -176,6 +175,7 @@
       saving = true;
       try { await save(); } finally { saving = false; }
     });
+    store.promiseOfflineUse();
     form.dataset.open = "yes";
   }
 })();

@@ -7,19 +7,18 @@
   const warn = (lack) => { box.querySelector(`[data-lacks="${lack}"]`).hidden = false; };
   const store = window.kept, list = box.querySelector("[data-drafts]"), line = box.querySelector("[data-standing]");
   const NAMES = ["text", "door", "heard_at", "community", "way", "whom", "due_on", "follow_on"];
-  let who, after = []; // the writings that what is in the form replaces
-  try { who = say.owner ? await remember() : await store.noted("who"); } catch { warn("storage"); return; } // missing or forbidden: a plain form
+  const { community } = form.elements;
+  let who = say.owner && { owner: say.owner, name: say.name, communities: store.listChoices(community), community: community.value };
+  let after = []; // the writings that what is in the form replaces
+  try {
+    if (who) await store.note("who", who);
+    else who = await store.noted("who");
+  } catch { warn("storage"); return; } // missing or forbidden: a plain form
   if (say.owner && "serviceWorker" in navigator && isSecureContext) {
     navigator.serviceWorker.register(say.worker, { scope: say.scope }).then(() => navigator.serviceWorker.ready)
       .then(() => { box.dataset.ready = "yes"; }, () => warn("worker"));
   } else if (say.owner) warn("worker");
 
-  async function remember() {
-    const options = [...form.elements.community.options].map((one) => [one.value, one.textContent]);
-    const known = { owner: say.owner, name: say.name, communities: options, community: form.elements.community.value };
-    await store.note("who", known);
-    return known;
-  }
   const local = (at) => new Date(at - at.getTimezoneOffset() * 60000).toISOString().slice(0, 16);
   function moment(typed) { // Safari 13 reads "2026-12-16T10:00" as UTC
     const [year, month, ...rest] = typed.split(/\D/).map(Number);
@@ -93,8 +92,7 @@
 
   if (!who) { tell(say.never); line.hidden = false; form.hidden = true; return; }
   if (!say.owner) {
-    form.elements.community.replaceChildren(...who.communities.map(([value, textContent]) => node("option", { value, textContent })));
-    form.elements.community.value = who.community;
+    store.offerChoices(community, who.communities, who.community);
     box.querySelector("[data-whose]").textContent = say.whose.replace("{name}", who.name);
   }
   const more = form.querySelector("details");
@@ -126,6 +124,7 @@
     send();
   });
   await show();
+  store.promiseOfflineUse();
   box.dataset.open = "yes";
   send();
 })();
