@@ -151,6 +151,9 @@ def test_follower_is_notified_after_a_merge_and_can_unfollow(world: World) -> No
     resident.post(reverse("voice:thread", args=[first]), {"do": "unfollow"})
     assert not Follow.objects.exists()
 
+    repeated = resident.post(reverse("voice:thread", args=[first]), {"do": "unfollow"}, follow=True)
+    assert "王桂芳没有关注此事，无需取消。" in repeated.text
+
 
 def test_worker_follows_for_a_resident_and_erasure_ends_it(world: World) -> None:
     number = create_matter(world, "楼道灯")

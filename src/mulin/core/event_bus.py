@@ -12,21 +12,20 @@ from typing import Any, TypeVar
 from mulin.core.registry import Registry
 
 Event = TypeVar("Event")
-_handlers: Registry[type[Any], tuple[Callable[[Any], None], ...]] = Registry()
+_handlers: Registry[type[Any], tuple[Callable[[Any], object], ...]] = Registry()
 
 
-def subscribe(kind: type[Event], handler: Callable[[Event], None]) -> None:
+def subscribe(kind: type[Event], handler: Callable[[Event], object]) -> None:
     """Subscribe a handler to an event class; subscribing the same handler again changes nothing."""
     if handler not in list_event_handlers(kind):
         _handlers.add(kind, (*list_event_handlers(kind), handler))
 
 
-def list_event_handlers(kind: type[Any]) -> tuple[Callable[[Any], None], ...]:
+def list_event_handlers(kind: type[Any]) -> tuple[Callable[[Any], object], ...]:
     """Return the handlers subscribed to an event class."""
     return _handlers.get(kind, ())
 
 
-def publish_event(event: object) -> None:
-    """Call every handler of the event at once, in the current transaction."""
-    for handler in list_event_handlers(type(event)):
-        handler(event)
+def publish_event(event: object) -> list[object]:
+    """Call every handler of the event at once, in the current transaction, and return what they returned."""
+    return [handler(event) for handler in list_event_handlers(type(event))]

@@ -468,7 +468,10 @@ class PeopleMoved:
 
 @dataclass(frozen=True)
 class ConsentWithdrawn:
-    """Event: a person withdrew consent, for the item numbered `subject` or, if that is empty, for everything."""
+    """Event: a person withdrew consent, for the item numbered `subject` or, if that is empty, for everything.
+
+    A handler returns True if it ended something, since an app may act on a consent that is not on the person's record.
+    """
 
     person: str
     purpose: str

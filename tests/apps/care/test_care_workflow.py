@@ -256,6 +256,10 @@ def test_assessment_needs_consent_and_withdrawing_it_ends_the_pair(world: World)
     record_need(world.wang, world.worker)
     enlist_as_helper(world.li, world.worker)
     (pair,) = pair_everybody(world)
+    assert withdraw_consent(person=world.wang, purpose="care", subject="GH-2", by=world.worker, now=later(days=1)) == 0
+    pair.refresh_from_db()
+    assert not pair.end
+
     withdraw_consent(person=world.wang, purpose="care", by=build_card_viewer(world.wang), now=later(days=1))
     pair.refresh_from_db()
     assert (pair.state, pair.end) == ("ended", "consent")

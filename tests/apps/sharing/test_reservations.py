@@ -119,6 +119,14 @@ def test_three_requests_for_tools_are_open_at_once_and_a_weekly_one_counts_once(
     assert refusal_of(town.reserve, ladder, wang, "2027-03-05") == ""
 
 
+def test_a_request_that_was_lent_out_meanwhile_is_not_called_cancelled(town: Town) -> None:
+    book = town.add_item("老街")
+    request = town.request_book(book, town.world.wang)
+    town.lend(book, town.world.wang)
+
+    assert "未能取消" in refusal_of(waiting_list.cancel_loan_request, loan=request, **town.how)
+
+
 def test_a_day_is_missed_once_the_last_copy_is_promised_and_counts_once(town: Town) -> None:
     ladder = town.add_item("梯子", kind="tool", count=2)
     wang = town.world.wang

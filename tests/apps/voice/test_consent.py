@@ -59,6 +59,19 @@ def open_matter_and_list_quotes(world: World, voice: Voice) -> list[str]:
     return [quote.text for quote in build_matter_page(matter, now=timezone.now()).quotes]
 
 
+def test_consent_given_on_the_slip_is_withdrawn_by_its_number_once(world: World) -> None:
+    voice = record_voice(world, world.wang, public=True)
+    worker = signed_in("gh-worker", "worker", world.gh)
+    url = f"/desk/people/{world.wang.uuid}/withdraw/"
+    typed = {"purpose": "words", "subject": voice.thread.number}
+
+    assert f"已撤回编号 {voice.thread.number} 的授权" in worker.post(url, typed, follow=True).text
+    assert not Voice.objects.get().words_public
+    assert world.wang.consents.get().withdrawn_at is not None
+
+    assert "未撤回任何授权" in worker.post(url, typed, follow=True).text
+
+
 def test_public_words_are_removed_when_consent_is_withdrawn_at_the_counter(world: World) -> None:
     voice = record_voice(world, world.wang, public=True)
     other_voice = record_voice(world, world.li, public=True)

@@ -326,6 +326,26 @@ def test_one_press_withdraws_a_consent(wang, resident_browser):
     assert "报上可以写我" not in read_text(resident_browser.get("/me/"))
 
 
+def test_a_resident_is_told_when_there_was_nothing_to_withdraw(wang, resident_browser):
+    text = read_text(resident_browser.post("/me/withdraw/", {"purpose": "photo", "subject": ""}, follow=True))
+
+    assert "您目前没有这项授权，无需撤回。" in text
+    assert "已撤回" not in text
+
+
+def test_a_resident_is_told_what_stands_and_all_words_means_all(wang, resident_browser):
+    for subject in ("", "GH-1", "GH-2"):
+        people.record_consent(
+            person=wang, purpose="words", subject=subject, wording="好", by=SYSTEM, now=timezone.now()
+        )
+
+    page = resident_browser.post("/me/withdraw/", {"purpose": "words", "subject": "GH-1"}, follow=True)
+    assert "您还有 2 项同类授权仍然有效" in read_text(page)
+
+    resident_browser.post("/me/withdraw/", {"purpose": "words"})
+    assert not Consent.objects.filter(withdrawn_at=None).exists()
+
+
 def test_resident_makes_a_request_by_card_and_sees_the_answer(town, wang, worker, resident_browser):
     assert resident_browser.get("/me/ask/copy/").status_code == 404
 

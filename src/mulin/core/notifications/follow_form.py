@@ -47,6 +47,13 @@ class FollowButtonState:
     done: bool = False
 
 
+def _unfollow_thread(request: Request, thread: Thread, person: Person) -> None:
+    if following.unfollow_thread(thread=thread, person=person, by=request.viewer):
+        messages.success(request, _("已取消关注，不再通知%(name)s。") % {"name": person.name})
+    else:
+        messages.warning(request, _("%(name)s没有关注此事，无需取消。") % {"name": person.name})
+
+
 def _follow_thread(request: Request, thread: Thread, person: Person, *, going_on: bool) -> None:
     """Have a person follow a matter or sign up for a meeting, and say so on the page."""
     is_meeting = thread.kind == "meeting"
@@ -80,8 +87,7 @@ def handle_follow_form(request: Request, thread: Thread, *, going_on: bool) -> F
         with refusal_as_form_error(form):
             person = resolve_person_field(form, "who", viewer) if is_worker else Person.objects.get(uuid=viewer.person)
             if form.cleaned_data["do"] == "unfollow":
-                following.unfollow_thread(thread=thread, person=person, by=viewer)
-                messages.success(request, _("已取消关注，不再通知%(name)s。") % {"name": person.name})
+                _unfollow_thread(request, thread, person)
             else:
                 _follow_thread(request, thread, person, going_on=going_on)
             return FollowButtonState(form, is_meeting, going_on, done=True)

@@ -41,10 +41,11 @@ def follow_thread(*, thread: Thread, person: Person, by: Viewer, now: datetime, 
     Follow.objects.update_or_create(thread=thread, person=person, defaults=columns)
 
 
-def unfollow_thread(*, thread: Thread, person: Person, by: Viewer) -> None:
-    """Stop notifying a resident about a thread."""
+def unfollow_thread(*, thread: Thread, person: Person, by: Viewer) -> bool:
+    """Stop notifying a resident about a thread; return whether the resident had followed it."""
     _require_self_or_worker(by, person)
-    list_thread_subscriptions([thread.number]).filter(person=person).delete()
+    deleted_count, _counts_by_model = list_thread_subscriptions([thread.number]).filter(person=person).delete()
+    return deleted_count > 0
 
 
 def list_thread_subscriptions(numbers: Collection[str], *, gone_too: bool = False) -> QuerySet[Follow]:

@@ -1,8 +1,8 @@
 """Pure rules that decide from dated records whether a person has consented.
 
 A consent counts for its subject (or in general) from when it was given until it is withdrawn. A
-delegate's consent counts only if the delegation covered that purpose on that day. Under 14, only a
-guardian's consent counts.
+withdrawal for one subject also takes that subject out of an earlier general consent. A delegate's consent counts
+only if the delegation covered that purpose on that day. Under 14, only a guardian's consent counts.
 """
 
 from __future__ import annotations
@@ -25,6 +25,7 @@ class GivenConsent:
     subject: str = ""
     withdrawn_at: datetime | None = None
     given_by: str = ""
+    was_given: bool = True  # False for a withdrawal that had no consent of its own to end
 
 
 @dataclass(frozen=True)
@@ -81,13 +82,19 @@ def _is_withdrawn(consent: GivenConsent, now: datetime) -> bool:
     return consent.withdrawn_at is not None and consent.withdrawn_at <= now
 
 
+def _is_subject_taken_out(person: ConsentFacts, consent: GivenConsent, subject: str, now: datetime) -> bool:
+    """Return whether the person withdrew one subject alone after giving a consent."""
+    withdrawals = [other for other in person.agreed if not other.was_given and other.purpose == consent.purpose]
+    return any(other.subject == subject and consent.given_at < other.given_at <= now for other in withdrawals)
+
+
 def has_valid_consent(person: ConsentFacts, purpose: str, subject: str, now: datetime) -> bool:
     """Return whether the person's consent to a purpose, and to the given item if any, is valid now."""
     may_be_child = may_be_under_14(person.birth_year, to_local_date(now), person.birth_date)
     for consent in person.agreed:
         if not _is_consent_to(consent, purpose, subject) or consent.given_at > now:
             continue
-        if _is_withdrawn(consent, now):
+        if _is_withdrawn(consent, now) or _is_subject_taken_out(person, consent, subject, now):
             continue
 
         if consent.given_by:

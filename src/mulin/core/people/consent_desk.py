@@ -5,6 +5,7 @@ from __future__ import annotations
 from functools import partial
 from uuid import UUID
 
+from django.contrib import messages
 from django.http import HttpResponse
 from django.utils import timezone
 from django.utils.translation import gettext as _
@@ -15,6 +16,7 @@ from mulin.core.people import actions, disambiguation, queries
 from mulin.core.people.forms import ConsentForm, ConsentWithdrawalForm, DelegationForm
 from mulin.core.people.models import Delegation, Person
 from mulin.core.people.record_desk import build_person_action_page_header, get_person_or_404
+from mulin.core.refusals import FieldRefusal, require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, serve_action
 
@@ -49,14 +51,30 @@ def revoke_consent(request: Request, uuid: UUID) -> HttpResponse:
     def withdraw_consent_from_form(form: ConsentWithdrawalForm) -> None:
         purpose = form.cleaned_data["purpose"]
         subject = form.cleaned_data["subject"] or None
-        actions.withdraw_consent(person=person, purpose=purpose, subject=subject, by=request.viewer, now=timezone.now())
+        withdrawn_count = actions.withdraw_consent(
+            person=person, purpose=purpose, subject=subject, by=request.viewer, now=timezone.now()
+        )
+
+        if subject is None:
+            require(withdrawn_count, _("未撤回任何授权：该居民没有这一类别的有效授权。请核对授权内容。"))
+            messages.success(request, _("授权已撤回，立即生效。"))
+            return
+
+        if not withdrawn_count:
+            why = _("未撤回任何授权：该编号下没有这项授权。如需撤回该类别的全部授权，请清空编号后再提交。")
+            raise FieldRefusal(field="subject", why=why)
+
+        messages.success(request, _("已撤回编号 %(number)s 的授权，其他事项不受影响。") % {"number": subject})
+        if standing_count := queries.count_standing_consents(person, purpose):
+            warning = _("该类别仍有 %(n)s 项授权有效。如本人要求全部停止，请不填编号再撤回一次。")
+            messages.warning(request, warning % {"n": standing_count})
 
     action = Action(
         _("撤回授权"),
         withdraw_consent_from_form,
         partial(ConsentWithdrawalForm, initial={name: request.GET.get(name, "") for name in ("purpose", "subject")}),
         note=_("撤回后，将立即停止依据该授权公开信息、联系本人或登记资料。居民以后可以重新授权。"),
-        success=_("授权已撤回，立即生效。"),
+        success="",
     )
     return serve_action(request, build_person_action_page_header(person), action)
 
@@ -101,10 +119,19 @@ def terminate_delegation(request: Request, uuid: UUID) -> HttpResponse:
     )
     gate.require_permission(request.viewer, "people.edit", delegation.principal)
 
+    def end_delegation(_form: object) -> None:
+        now = timezone.now()
+        ended = actions.end_delegation(delegation=delegation, by=request.viewer, now=now)
+        if ended.starts_on > to_local_date(now):
+            warning = _("该委托尚未开始，只能缩短为 %(day)s 当天有效，此后失效。")
+            messages.warning(request, warning % {"day": ended.starts_on.isoformat()})
+        else:
+            messages.success(request, _("委托已终止，今天之后失效。"))
+
     action = Action(
         _("终止委托"),
-        lambda _form: actions.end_delegation(delegation=delegation, by=request.viewer, now=timezone.now()),
+        end_delegation,
         note=_("对%(name)s的委托将于今天结束，已代办的事项仍然有效。") % {"name": delegation.delegate.name},
-        success=_("委托已终止，今天之后失效。"),
+        success="",
     )
     return serve_action(request, build_person_action_page_header(delegation.principal), action)

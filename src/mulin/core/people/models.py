@@ -233,7 +233,7 @@ class Consent(models.Model):
 
     @property
     def was_given(self) -> bool:
-        """Whether the person ever agreed; a row without a wording only records that they refuse calls."""
+        """Whether the person ever agreed; a row without a wording only records a withdrawal, as of calls."""
         return bool(self.wording)
 
 

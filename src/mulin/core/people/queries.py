@@ -336,6 +336,7 @@ def load_person_consent_data(person: Person) -> ConsentFacts:
             subject=given.subject,
             withdrawn_at=given.withdrawn_at,
             given_by=str(given.given_by.uuid) if given.given_by else "",
+            was_given=given.was_given,
         )
         for given in person.consents.select_related("given_by")
     )
@@ -361,6 +362,11 @@ def list_data_requests(viewer: Viewer) -> QuerySet[DataRequest]:
 def has_consented(person: Person, purpose: str, *, now: datetime, subject: str = "") -> bool:
     """Return whether a person's consent to a purpose and subject is valid now."""
     return consent.has_valid_consent(load_person_consent_data(person), purpose, subject, now)
+
+
+def count_standing_consents(person: Person, purpose: str) -> int:
+    """Return how many of a person's consents to a purpose are not withdrawn."""
+    return person.consents.filter(purpose=purpose, withdrawn_at=None).count()
 
 
 def has_withdrawn_consent(person: Person, purpose: str, *, now: datetime, subject: str = "") -> bool:

@@ -28,6 +28,7 @@ from mulin.core.events import ConsentWithdrawn, PeopleMoved, PersonLeft, PersonS
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people.availability import BusyPeriod, require_helpers_available
 from mulin.core.people.models import Person, Purpose
+from mulin.core.people.queries import has_consented
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import get_community_path
 from mulin.core.records.sealed_texts import store_sealed_text
@@ -163,9 +164,18 @@ def end_pairs_of_departed_people(*, now: datetime) -> int:
     return len(pairs)
 
 
-def _on_consent_withdrawn(event: ConsentWithdrawn) -> None:
-    if event.purpose == Purpose.CARE:
-        end_care_for_person(person=Person.objects.get(uuid=event.person), end=Pair.End.CONSENT, now=event.at)
+def _on_consent_withdrawn(event: ConsentWithdrawn) -> bool:
+    if event.purpose != Purpose.CARE:
+        return False
+
+    person = Person.objects.get(uuid=event.person)
+    if event.subject and has_consented(person, Purpose.CARE, now=event.at):
+        return False  # her care rests on her general consent, which a withdrawal for one number leaves standing
+
+    is_assessed = Assessment.objects.filter(person=person, ended_at=None).exists()
+    has_care = is_assessed or Pair.objects.filter(person=person, state__in=OPEN).exists()
+    end_care_for_person(person=person, end=Pair.End.CONSENT, now=event.at)
+    return has_care
 
 
 def _on_person_left(event: PersonLeft) -> None:

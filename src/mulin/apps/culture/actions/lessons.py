@@ -228,13 +228,15 @@ def withdraw_lesson_recordings(lessons: QuerySet[Lesson], *, now: datetime) -> i
     return len(numbers)
 
 
-def on_consent_withdrawn(event: ConsentWithdrawn) -> None:
+def on_consent_withdrawn(event: ConsentWithdrawn) -> bool:
     """Remove the lesson recordings that show a person who withdrew consent to photos."""
-    if event.purpose == Purpose.PHOTO:
-        lessons = Lesson.objects.filter(shown__uuid=event.person)
-        if event.subject:
-            lessons = lessons.filter(thread__number=event.subject)
-        withdraw_lesson_recordings(lessons, now=event.at)
+    if event.purpose != Purpose.PHOTO:
+        return False
+
+    lessons = Lesson.objects.filter(shown__uuid=event.person)
+    if event.subject:
+        lessons = lessons.filter(thread__number=event.subject)
+    return withdraw_lesson_recordings(lessons, now=event.at) > 0
 
 
 def list_recording_names(*, published: bool) -> set[str]:

@@ -230,16 +230,22 @@ def remove_person_name_from_articles(person: Person, *, now: datetime, subject: 
         redact_article(uuid=article.uuid, photos=(), names=[person.name], now=now)
 
 
-def on_consent_withdrawn(event: ConsentWithdrawn) -> None:
+def on_consent_withdrawn(event: ConsentWithdrawn) -> bool:
     """Remove the praise, names or photos that were published under a withdrawn consent."""
     if event.purpose == Purpose.NEWS:
         praise = Praise.objects.filter(person__uuid=event.person)
         if event.subject:
             praise = praise.filter(article__thread__number=event.subject)
+        has_praise = praise.filter(declined=False).exists()
         take_down_praise_articles(praise, now=event.at)
         remove_person_name_from_articles(Person.objects.get(uuid=event.person), subject=event.subject, now=event.at)
-    elif event.purpose == Purpose.PHOTO:
+        return has_praise
+
+    if event.purpose == Purpose.PHOTO:
         photos = Photo.objects.filter(shown__uuid=event.person).select_related("file__thread", "article")
         if event.subject:
             photos = photos.filter(file__thread__number=event.subject)
-        remove_person_photos(Person.objects.get(uuid=event.person), list(photos), by=SYSTEM, now=event.at)
+        found_photos = list(photos)
+        remove_person_photos(Person.objects.get(uuid=event.person), found_photos, by=SYSTEM, now=event.at)
+        return bool(found_photos)
+    return False

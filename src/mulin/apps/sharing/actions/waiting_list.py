@@ -273,6 +273,8 @@ def cancel_loan_request(*, loan: Loan, by: Viewer, now: datetime, whole_series: 
         loan = lock_loan(loan, by, now, allow_borrower=True)
         waiting_dates = Loan.objects.filter(series=loan.series, state__in=WAITING_STATES)
         dates_to_cancel = list(waiting_dates if whole_series else waiting_dates.filter(pk=loan.pk))
+        # A request that is dropped already is as the user wants it, as after a second press.
+        require(dates_to_cancel or loan.state == State.DROPPED, _("该申请已不在等待中，未能取消。请刷新页面查看。"))
         if not is_actor_this_person(loan.person, by):
             require_no_competing_request(dates_to_cancel, by, now)
 

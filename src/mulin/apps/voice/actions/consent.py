@@ -24,20 +24,22 @@ def require_guardian_consent(person: Person | None, now: datetime, number: str =
         raise Refusal(_("本人未满十四周岁，公开原话须经监护人同意，请先登记监护人的委托和同意。"))
 
 
-def on_consent_withdrawn(event: ConsentWithdrawn) -> None:
+def on_consent_withdrawn(event: ConsentWithdrawn) -> bool:
     """Unpublish a person's words when consent is withdrawn, however the consent was given."""
     if event.purpose != Purpose.WORDS:
-        return
+        return False
 
     voices = Voice.objects.filter(speaker__uuid=event.person, words_public=True).select_related("thread")
     if event.subject:
         voices = voices.filter(thread__number=event.subject)
 
     with write_to_register(by=Viewer(ref=event.by), now=event.at, on_behalf_of=event.person) as writer:
-        for voice in voices.order_by("pk"):
+        public_voices = list(voices.order_by("pk"))
+        for voice in public_voices:
             voice.words_public = False
             voice.save(update_fields=["words_public"])
             writer.add_entry(voice.thread, "consent_withdrawn", {})
+    return bool(public_voices)
 
 
 def set_voice_publication_consent(*, number: str, public: bool, by: Viewer, now: datetime) -> Voice:

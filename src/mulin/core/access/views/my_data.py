@@ -80,9 +80,14 @@ def withdraw_my_consent(request: Request) -> HttpResponse:
     """Withdraw one of the signed-in resident's consents with a single click."""
     viewer, person = _get_viewer_and_resident(request)
     purpose = request.POST.get("purpose", "")
-    subject = request.POST.get("subject", "")
-    actions.withdraw_consent(person=person, purpose=purpose, subject=subject, by=viewer, now=timezone.now())
-    messages.success(request, _("已撤回授权，即时生效。"))
+    subject = request.POST.get("subject")  # without one, all of the purpose is withdrawn
+    if actions.withdraw_consent(person=person, purpose=purpose, subject=subject, by=viewer, now=timezone.now()):
+        messages.success(request, _("已撤回授权，即时生效。"))
+    else:
+        messages.warning(request, _("您目前没有这项授权，无需撤回。"))
+
+    if standing_count := queries.count_standing_consents(person, purpose):
+        messages.warning(request, _("您还有 %(n)s 项同类授权仍然有效，可以在下方撤回。") % {"n": standing_count})
     return redirect("access:me")
 
 

@@ -15,7 +15,7 @@ from mulin.core.events import ConsentWithdrawn, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people import consent
 from mulin.core.people.models import Consent, Person, Purpose
-from mulin.core.people.queries import load_person_consent_data
+from mulin.core.people.queries import has_consented, load_person_consent_data
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.refusals import Refusal
 
@@ -114,7 +114,7 @@ def withdraw_consent(*, person: Person, purpose: str, by: Viewer, now: datetime,
     """Withdraw a person's consents to a purpose, or only those for one subject, and return how many.
 
     A withdrawal is never refused. `ConsentWithdrawn` is published in the same transaction, also where the
-    consent was given elsewhere (on a paper slip).
+    consent was given elsewhere (on a paper slip); such a consent counts as one. With 0, nothing has changed.
     """
     _require_self_or_editor(by, person)
     clean_subject = None if subject is None else collapse_whitespace(subject)
@@ -127,8 +127,16 @@ def withdraw_consent(*, person: Person, purpose: str, by: Viewer, now: datetime,
         has_recorded_consent = consents.filter(subject=withdrawn_subject).exists()
         count = consents.update(withdrawn_at=now)
 
+        # Published even if no row changed: an app may hold a consent of its own for this purpose.
+        has_ended_something = any(
+            publish_event(ConsentWithdrawn(str(person.uuid), purpose, withdrawn_subject, by.ref, now))
+        )
+
         # Unlike the other purposes, calls need no consent and stop only if a withdrawal is on record.
-        if purpose == Purpose.CONTACT and not has_recorded_consent:
+        refuses_calls = purpose == Purpose.CONTACT and not has_recorded_consent
+        ends_unrecorded_consent = has_ended_something and not count
+        narrows_general_consent = count and clean_subject and has_consented(person, purpose, now=now)
+        if refuses_calls or ends_unrecorded_consent or narrows_general_consent:
             Consent.objects.create(
                 person=person,
                 purpose=purpose,
@@ -138,7 +146,5 @@ def withdraw_consent(*, person: Person, purpose: str, by: Viewer, now: datetime,
                 recorded_by=by.ref,
                 withdrawn_at=now,
             )
-
-        # Published even if no row changed: an app may hold a consent of its own for this purpose.
-        publish_event(ConsentWithdrawn(str(person.uuid), purpose, withdrawn_subject, by.ref, now))
+            return max(count, 1)
     return count
