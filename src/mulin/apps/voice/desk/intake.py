@@ -42,7 +42,7 @@ from mulin.core.i18n.language import format_short_date
 from mulin.core.people.models import Person
 from mulin.core.places.actions import get_or_create_door
 from mulin.core.places.models import Place
-from mulin.core.places.queries import get_community_path, list_communities
+from mulin.core.places.queries import get_community_path, is_community_alone, list_communities
 from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_form_error
@@ -169,6 +169,8 @@ def save_intake_form(
 
 
 def get_default_community_path(viewer: Viewer) -> str:
+    if is_community_alone():  # the form's field is hidden, so it must be right also for a role at the top of the tree
+        return str(list_communities().get().path)
     return next((grant.path for grant in viewer.grants if grant.verb == "voice.record"), "")
 
 
