@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import io
+import os
 import random
 import signal
 from collections.abc import Iterable
@@ -15,6 +16,7 @@ from mulin.demo import things_at_events as events
 from mulin.demo import things_indoors as indoors
 from mulin.demo import things_outdoors as outdoors
 from mulin.demo.drawing import GLOW, Brush, ObjectPainter
+from mulin.operating_system import exit_with_parent
 
 SIZE = (1600, 1200)  # drawn twice as large as it is kept
 MAX_OBJECTS = 3
@@ -179,12 +181,18 @@ def _draw_houses(brush: Brush, *, is_dark: bool) -> None:
 
 def prerender_photos(captions_and_salts: Iterable[tuple[str, str]]) -> None:
     """Start drawing the photos for (caption, salt) pairs in a second process, which exits when done."""
-    # The child ignores Ctrl-C, so only the main process handles the interrupt.
-    pool = ProcessPoolExecutor(1, initializer=signal.signal, initargs=(signal.SIGINT, signal.SIG_IGN))
+    pool = ProcessPoolExecutor(1, initializer=_tie_to_parent)
     _pending_photos.update(
         {(caption, salt): pool.submit(_render_photo, caption, salt) for caption, salt in captions_and_salts}
     )
     pool.shutdown(wait=False)
+
+
+def _tie_to_parent() -> None:
+    """Leave Ctrl-C to the process that started this one, and end with it."""
+    signal.signal(signal.SIGINT, signal.SIG_IGN)
+    signal.signal(signal.SIGTERM, signal.SIG_DFL)
+    exit_with_parent(os.getppid())
 
 
 def get_demo_photo(caption: str, salt: str = "") -> bytes:
