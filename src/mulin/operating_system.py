@@ -191,7 +191,7 @@ def cancel_alarm() -> None:
         signal.setitimer(signal.ITIMER_REAL, 0)
 
 
-def kill_process_tree(process: subprocess.Popen[bytes]) -> None:
+def kill_process_tree(process: subprocess.Popen[bytes] | subprocess.Popen[str]) -> None:
     """Kill a process that was started with `start_new_session`, and the processes that it started."""
     if sys.platform == "win32":
         subprocess.run(["taskkill", "/F", "/T", "/PID", str(process.pid)], capture_output=True, check=False)  # noqa: S603, S607

@@ -17,23 +17,16 @@ import pytest
 
 from mulin.core.places.models import Place
 from mulin.demo import build, command
+from mulin.operations.desktop.children import ADDRESS
 from mulin.operations.serving import ports
 from mulin.project.cli import parser
 from tests.demo.conftest import Home
+from tests.demo.running_command import build_environment, start_small_demo
+from tests.live_server import list_child_pids
 
 
 def build_demo_command(*arguments: str) -> list[str]:
     return [sys.executable, "-m", "mulin", "demo", *arguments]
-
-
-def build_environment(home: Path, mode: str = "demo") -> dict[str, str]:
-    inherited_variables = {name: value for name, value in os.environ.items() if name != "DATABASE_URL"}
-    return {
-        **inherited_variables,
-        "MULIN_HOME": str(home),
-        "MULIN_MODE": mode,
-        "DJANGO_SETTINGS_MODULE": "mulin.project.settings",
-    }
 
 
 def test_options_are_parsed() -> None:
@@ -108,6 +101,36 @@ def test_existing_demo_is_served_until_ctrl_c(demo_home: Home, tmp_path: Path) -
         process.wait(30)
 
     assert process.returncode == 0
+
+
+def test_ctrl_c_during_a_rebuild_leaves_the_former_demo_and_no_process(demo_home: Home, tmp_path: Path) -> None:
+    home = shutil.copytree(demo_home.database.parent, tmp_path / "served")
+    former_database = (home / "mulin.sqlite3").stat()
+    with start_small_demo(home, "--fresh") as demo:
+        output = demo.read_until("units and accounts")
+        assert ADDRESS.findall(output) == [f"{demo.site}/tour/"]  # where `mulin start` leads the browser
+        assert (home / "mulin.building").exists()
+        [builder_pid] = list_child_pids(demo.process.pid)
+
+        demo.process.send_signal(signal.SIGINT)
+        assert demo.process.wait(60) == 130
+
+    assert not Path(f"/proc/{builder_pid}").exists()
+    assert list(home.glob("*.building*")) == []
+    assert (home / "mulin.sqlite3").stat().st_ino == former_database.st_ino
+
+
+def test_killed_builder_fails_the_command(tmp_path: Path) -> None:
+    with start_small_demo(tmp_path) as demo:
+        demo.read_until("units and accounts")
+        [builder_pid] = list_child_pids(demo.process.pid)
+        os.kill(builder_pid, signal.SIGKILL)
+        demo.read_until("was killed")
+
+        demo.process.send_signal(signal.SIGINT)  # or the page would tell of it for some seconds more
+        assert demo.process.wait(60) == 1
+
+    assert list(tmp_path.glob("*.building*")) == []
 
 
 def _wait_for_status(address: str) -> int:

@@ -228,6 +228,21 @@ def test_it_can_be_built_into_the_database_of_the_run(head_of_separate_build: He
     assert Matter.objects.filter(outcome=Outcome.SOLVED).count() >= 3
 
 
+@pytest.mark.postgresql
+@pytest.mark.django_db
+def test_an_interrupted_build_leaves_postgresql_empty(monkeypatch: pytest.MonkeyPatch) -> None:
+    def interrupt(*_args: object, **_words: object) -> None:
+        assert not build.is_database_empty()
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr(build, "migrate_database", lambda: None)  # the database of the run has its tables
+    monkeypatch.setattr(year, "seed_demo_year", interrupt)
+    with pytest.raises(KeyboardInterrupt):
+        build.build_demo(build.DemoOptions(TODAY, residents=60, communities=("CP",)))
+
+    assert build.is_database_empty()
+
+
 @pytest.mark.once
 @pytest.mark.django_db
 def test_a_build_that_does_not_verify_fails_loudly(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from django.conf import settings
-from django.db import connection, connections
+from django.db import connection, connections, transaction
 
 from mulin.core import gc_tuning
 from mulin.core.dates import start_of_day
@@ -191,15 +191,15 @@ def seed_database(options: DemoOptions, *, progress: Progress = _ignore_progress
 
         def report_month_progress(night: datetime) -> None:
             share = (night - start) / year_length
-            # From 12 to 88. The end weighs more: most pairs, courses and elections fall into the last weeks.
-            percent_done = 12 + int(50 * share + 26 * share**8)
-            progress(f"一年的工作 · work of {night:%Y-%m}", percent_done)
+            # From 12 to 82. The end weighs more: most pairs, courses and elections fall into the last weeks.
+            percent_done = 12 + int(50 * share + 20 * share**8)
+            progress(f"{night.year}年{night.month}月的工作 · work of {night:%Y-%m}", percent_done)
 
         year.seed_demo_year(stage, selected_stories, showcase=options.showcase, progress=report_month_progress)
 
         info = DemoInfo(options.today, options.seed, Person.objects.count(), stage.action_count)
         now = start_of_day(options.today) + year.MORNING
-        progress("档案和台账 · records and work log", 90)
+        progress("档案和台账 · records and work log", 84)
         personal_details.seed_resident_details(stage, seed=options.seed, now=now)
         settle_old_attention_marks(now)
         grids.seed_grids_and_saved_lists(stage, now)
@@ -209,11 +209,11 @@ def seed_database(options: DemoOptions, *, progress: Progress = _ignore_progress
         idempotency.store_form_token_result(BUILT_KEY, info.text)
 
     if options.verify:
-        progress("核对数据 · verifying", 96)
+        progress("核对数据 · verifying", 97)
         if findings := list(checks.run_integrity_checks()):
             raise DemoIsWrong("\n".join(f"{finding.where}: {finding.what}" for finding in findings[:20]))
 
-    progress("完成 · done", 100)
+    progress("保存数据 · saving", 99)
     return info
 
 
@@ -226,8 +226,7 @@ def use_scratch_database(target: Path, files: Path) -> Iterator[None]:
     database_settings: dict[str, Any] = connections["default"].settings_dict
     original_settings = dict(database_settings)
     original_media_root = settings.MEDIA_ROOT
-    scratch_database = target.with_suffix(".building")
-    scratch_files = files.with_name(files.name + ".building")
+    scratch_database, scratch_files = _get_scratch_paths(target, files)
     _delete_database_and_media(scratch_database, scratch_files)
     connections.close_all()
 
@@ -253,6 +252,21 @@ def use_scratch_database(target: Path, files: Path) -> Iterator[None]:
         database_settings.update(original_settings)
         settings.MEDIA_ROOT = original_media_root
         _delete_database_and_media(scratch_database, scratch_files)
+
+
+def _get_scratch_paths(database: Path, files: Path) -> tuple[Path, Path]:
+    return database.with_suffix(".building"), files.with_name(files.name + ".building")
+
+
+def _get_demo_paths() -> tuple[Path, Path]:
+    """Return the SQLite file and the media folder of the settings."""
+    return Path(str(connection.settings_dict["NAME"])), Path(settings.MEDIA_ROOT)
+
+
+def discard_unfinished_demo() -> None:
+    """Delete what a killed build has left on SQLite; PostgreSQL rolls it back by itself."""
+    if connection.vendor == "sqlite":
+        _delete_database_and_media(*_get_scratch_paths(*_get_demo_paths()))
 
 
 def _delete_database_and_media(database: Path, files: Path) -> None:
@@ -282,11 +296,10 @@ def reduce_garbage_collection() -> Iterator[None]:
 
 @reduce_garbage_collection()
 def build_demo(options: DemoOptions, *, progress: Progress = _ignore_progress) -> DemoInfo:
-    """Build the demo from nothing: in a scratch file on SQLite, otherwise directly in the empty database."""
+    """Build the whole demo or none of it: in a scratch file on SQLite, otherwise in one transaction."""
     progress("建立数据库 · database", 0)
     if connection.vendor == "sqlite":
-        target = Path(str(connection.settings_dict["NAME"]))
-        files = Path(settings.MEDIA_ROOT)
+        target, files = _get_demo_paths()
         target.parent.mkdir(parents=True, exist_ok=True)
         with use_scratch_database(target, files):
             migrate_database()
@@ -296,4 +309,5 @@ def build_demo(options: DemoOptions, *, progress: Progress = _ignore_progress) -
     if not is_database_empty():
         raise DemoIsWrong("数据库不是空的，无法写入演示数据。 The database is not empty.")
 
-    return seed_database(options, progress=progress)
+    with transaction.atomic():
+        return seed_database(options, progress=progress)

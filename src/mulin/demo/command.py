@@ -3,18 +3,25 @@
 from __future__ import annotations
 
 import argparse
+import logging
 import os
+import signal
 import sys
+import threading
 import time
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from typing import TYPE_CHECKING
 
 from mulin.operations.backup.console import print_line
-from mulin.operations.django_setup import prepare
+from mulin.operations.django_setup import NotReady, prepare
 
 if TYPE_CHECKING:
-    from mulin.demo.build import DemoInfo
+    from mulin.demo.build import DemoInfo, Progress
+    from mulin.demo.early_tour import BuildState
 
 WIDTH = 30
+FAILURE_SHOWN_SECONDS = 10  # for which the tour tells of a failed build before the command ends
 
 
 class ProgressLines:
@@ -39,7 +46,7 @@ def run_demo_command(args: argparse.Namespace) -> int:
     # Imported here because Django can only be set up after MULIN_MODE is set.
     from django.db import connection, connections
 
-    from mulin.demo import build, newspaper_issues
+    from mulin.demo import build, builder, newspaper_issues
 
     demo_info = build.find_installed_demo()
     problem = _describe_database_problem(demo_info, rebuild=args.fresh, sqlite=connection.vendor == "sqlite")
@@ -49,11 +56,14 @@ def run_demo_command(args: argparse.Namespace) -> int:
     if demo_info is not None and not args.fresh:
         _migrate_old_demo()
         print_line(_describe_existing_demo(demo_info, args))
+    elif args.builder_of:
+        _build_demo(args, builder.become_builder(args.builder_of))
+        return 0
+    elif args.no_serve:
+        with _report_build_in_terminal(verified=True) as progress:
+            _build_demo(args, progress)
     else:
-        try:
-            _build_demo_and_print_summary(args)
-        except build.DemoIsWrong as error:
-            return _print_error(f"演示数据未通过核对。 The demo data failed verification.\n{error}")
+        return _serve_while_building(args)
 
     if args.newspapers:
         print_line(newspaper_issues.print_year_of_issues(f"http://127.0.0.1:{args.port}"))
@@ -99,13 +109,78 @@ def _migrate_old_demo() -> None:
         call_command("migrate", verbosity=0, interactive=False)
 
 
-def _build_demo_and_print_summary(args: argparse.Namespace) -> None:
+def _serve_while_building(args: argparse.Namespace) -> int:
+    """Serve the tour at once, and the demo from the same server when it is built; return only if the build fails."""
+    from django.db import connections
+
+    from mulin.demo import builder, newspaper_issues
+    from mulin.demo.early_tour import BuildState
+    from mulin.operations.serving import one_process, ports, web
+
+    for stop_signal in one_process.STOP_SIGNALS:
+        signal.signal(stop_signal, signal.default_int_handler)
+
+    connections.close_all()  # the builder replaces the database's file
+    port = ports.find_free_port(args.port)
+    site = f"http://{ports.LOOPBACK}:{port}"
+    state = BuildState()
+    _start_server_thread(f"{ports.LOOPBACK}:{port}", state)
+    print_line(f"现在即可打开导览。 The tour is open: {site}/tour/")
+
+    try:
+        _follow_builder(args, state)
+    except builder.BuildFailedError as error:
+        state.failure = str(error)
+        with suppress(KeyboardInterrupt):
+            sys.stderr.write(f"{error}\n")
+            time.sleep(FAILURE_SHOWN_SECONDS)
+        return error.exit_status
+
+    if args.newspapers:
+        state.stage = "印制社区报 · printing newspapers"
+        print_line(newspaper_issues.print_year_of_issues(site))
+
+    web.load_application()
+    newspaper_issues.enqueue_latest_issue(port)
+    connections.close_all()
+    with one_process.run_worker_thread():
+        state.is_ready = True
+        print_line(format_welcome_message(port))
+        while True:
+            time.sleep(1)  # Ctrl-C ends a sleep on Windows too, but not the wait for a thread
+
+
+def _start_server_thread(bind: str, state: BuildState) -> None:
+    from django.core.wsgi import get_wsgi_application
+
+    from mulin.operations.serving import one_process, sizes
+
+    logging.getLogger("django.request").addFilter(state.is_worth_logging)
+    server = one_process.create_server(state.wrap(get_wsgi_application()), bind, sizes.get_thread_count())
+    threading.Thread(target=server.run, name="server", daemon=True).start()
+
+
+def _follow_builder(args: argparse.Namespace, state: BuildState) -> None:
+    """Have a second process build the demo, and show its progress in the terminal and on the tour."""
+    from mulin.demo import builder
+
+    options = [f"--seed={args.seed}", f"--residents={args.residents}", *(["--fresh"] if args.fresh else [])]
+    with _report_build_in_terminal(verified=False) as show_in_terminal:
+
+        def show_progress(stage: str, hundredths: int) -> None:
+            state.stage = stage
+            state.hundredths = hundredths
+            show_in_terminal(stage, hundredths)
+
+        builder.run_builder(options, show_progress)
+
+
+def _build_demo(args: argparse.Namespace, progress: Progress) -> None:
     from django.utils import timezone
 
     from mulin.core.dates import to_local_date
     from mulin.demo import build, pictures, year
 
-    started = time.monotonic()
     end_time = year.compute_demo_end_time(timezone.now())
     # A demo that is served is verified by its worker at once, as last night's job.
     options = build.DemoOptions(
@@ -116,18 +191,35 @@ def _build_demo_and_print_summary(args: argparse.Namespace) -> None:
         showcase=args.residents >= build.RESIDENTS,  # whoever asks for fewer wants a quick build
     )
 
-    print_line("正在生成演示数据，约需两三分钟。 Building the demo, which takes two or three minutes.")
     pictures.prerender_photos(build.list_needed_demo_photos(options))
-    is_terminal = sys.stderr.isatty()
-    progress = _draw_progress_bar if is_terminal else ProgressLines()
-    info = build.build_demo(options, progress=progress)
-    if is_terminal:
-        sys.stderr.write("\r" + " " * 86 + "\r")  # erase the progress bar
+    try:
+        build.build_demo(options, progress=progress)
+    except build.DemoIsWrong as error:
+        raise NotReady(f"演示数据未通过核对。 The demo data failed verification.\n{error}") from error
 
-    seconds = time.monotonic() - started
-    chinese_verdict = "核对无误，" if options.verify else ""
-    english_verb = "Built and verified" if options.verify else "Built"
-    print_line(
+
+@contextmanager
+def _report_build_in_terminal(*, verified: bool) -> Iterator[Progress]:
+    """Announce a build, yield the report of its progress, and print the size of the demo when it is built."""
+    from mulin.demo import build
+
+    started = time.monotonic()
+    print_line("正在生成演示数据，约需两三分钟。 Building the demo, which takes two or three minutes.")
+    is_terminal = sys.stderr.isatty()
+    try:
+        yield _draw_progress_bar if is_terminal else ProgressLines()
+    finally:
+        if is_terminal:
+            sys.stderr.write("\r" + " " * 86 + "\r")  # erase the progress bar
+
+    if info := build.find_demo_info():
+        print_line(_describe_new_demo(info, time.monotonic() - started, verified=verified))
+
+
+def _describe_new_demo(info: DemoInfo, seconds: float, *, verified: bool) -> str:
+    chinese_verdict = "核对无误，" if verified else ""
+    english_verb = "Built and verified" if verified else "Built"
+    return (
         f"演示数据已生成：{info.residents} 位居民，{info.actions} 次操作，{chinese_verdict}用时 {seconds:.0f} 秒。\n"
         f"{english_verb}: {info.residents} residents, {info.actions} actions, {seconds:.0f} s."
     )

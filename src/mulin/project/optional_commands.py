@@ -20,6 +20,7 @@ def add_demo_parser(commands: Any) -> None:
     parser.add_argument(
         "--newspapers", action="store_true", help="print four issues of the demo's newspaper, one for each quarter"
     )
+    parser.add_argument("--builder-of", type=int, default=0, help=argparse.SUPPRESS)  # the builder of that process
     parser.set_defaults(run=_run_demo)
 
 

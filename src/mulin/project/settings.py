@@ -155,6 +155,7 @@ MIDDLEWARE = [
     "django.middleware.http.ConditionalGetMiddleware",
     "csp.middleware.CSPMiddleware",
     "django.middleware.clickjacking.XFrameOptionsMiddleware",
+    *([] if PRODUCTION else ["mulin.demo.early_tour.EarlyTourMiddleware"]),  # before all that need the database
     "mulin.core.access.sessions.SessionMiddleware",
     "mulin.portal.preferences.PreferencesMiddleware",
     "django.middleware.common.CommonMiddleware",

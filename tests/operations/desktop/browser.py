@@ -74,6 +74,14 @@ class Browser:
         """Return the fields of a form that is only a button."""
         return {"csrfmiddlewaretoken": self.page.tree.xpath("//input[@name='csrfmiddlewaretoken']/@value")[0]}
 
+    def wait_until_available(self, address: str) -> Page:
+        """Open an address again and again, until it no longer answers 503."""
+        deadline = time.monotonic() + PATIENCE
+        while self.open(address).status == 503:
+            assert time.monotonic() < deadline, self.page.text
+            time.sleep(1)
+        return self.page
+
     def wait(self) -> Page:
         """Follow a page that reloads itself, until one does not."""
         deadline = time.monotonic() + PATIENCE

@@ -211,5 +211,6 @@ def test_the_first_page_leads_to_the_demo(windows: Computer) -> None:
         browser.submit(do="demo")
 
         assert browser.wait().url.endswith("/tour/"), browser.page.text
-        assert browser.open("/matters/").status == 200
+        assert "正在生成演示数据" in browser.page.text
+        assert browser.wait_until_available("/matters/").status == 200
     assert not (windows.home / "mulin.sqlite3").exists()

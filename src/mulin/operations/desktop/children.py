@@ -10,7 +10,8 @@ from pathlib import Path
 
 from mulin.operations.backup.console import print_line
 
-ADDRESS = re.compile(r"(?:Mulin is ready:|Tour \(en\))\s+(http\S+)")  # as the server and the demo print it
+# As the server prints it, a demo that is being built, and one that is built.
+ADDRESS = re.compile(r"(?:Mulin is ready:|The tour is open:|Tour \(en\))\s+(http\S+)")
 LONGEST_LOG = 10 * 2**20  # bytes
 STOP_SECONDS = 20
 LINES_OF_CAUSE = 8

@@ -110,7 +110,7 @@ class Launcher:
         return self.start_server()
 
     def start_demo(self) -> str:
-        """Build the demo in a folder of its own, start it, and return its address."""
+        """Start the demo in a folder of its own, and return its tour's address, which shows a build's progress."""
         demo = self.servers.get("demo")
         if demo and demo.is_running():
             return demo.address

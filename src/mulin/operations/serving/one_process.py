@@ -6,7 +6,8 @@ import logging
 import signal
 import sys
 import threading
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from typing import Any
 
 import waitress
@@ -16,6 +17,7 @@ from mulin.operations.serving.peer_checks import WorkerPresence
 from mulin.operations.serving.web import load_application
 
 STOP_DELAY_SECONDS = 2  # for the page that announces it
+STOP_SIGNALS = (signal.SIGINT, signal.SIGTERM)  # a script's background process starts with SIGINT ignored
 
 
 def create_server(application: Any, bind: str, threads: int) -> Any:
@@ -33,18 +35,27 @@ def create_server(application: Any, bind: str, threads: int) -> Any:
 def serve_in_one_process(bind: str, on_ready: Callable[[], None], presence: WorkerPresence | None = None) -> None:
     """Answer requests and run jobs until Ctrl-C or SIGTERM."""
     server = create_server(load_application(), bind, sizes.get_thread_count())
+    with run_worker_thread(presence):
+        try:
+            on_ready()
+            server.run()
+        finally:
+            server.close()
+
+
+@contextmanager
+def run_worker_thread(presence: WorkerPresence | None = None) -> Iterator[None]:
+    """Run jobs beside the block, which Ctrl-C or SIGTERM ends with exit status 0."""
     stop = threading.Event()
     worker_thread = threading.Thread(target=worker.run_worker_loop, args=(stop, presence), name="worker", daemon=True)
-    for stop_signal in (signal.SIGINT, signal.SIGTERM):  # a script's background process starts with SIGINT ignored
+    for stop_signal in STOP_SIGNALS:
         signal.signal(stop_signal, lambda *_: sys.exit(0))
 
     try:
         worker_thread.start()
-        on_ready()
-        server.run()
+        yield
     finally:
         stop.set()
-        server.close()
         worker_thread.join(worker.STOP_GRACE_SECONDS)
 
 
