@@ -28,6 +28,24 @@ def test_a_trend_has_bars_and_lines_on_one_scale() -> None:
     assert "style=" not in svg
 
 
+def test_a_begun_month_is_a_hollow_bar_that_the_lines_do_not_fall_to() -> None:
+    labels = ["11月", "12月", "1月"]
+    svg = render_trend_chart("每月", labels, bars=[8, 8, 2], dashed=[4, 4, 0], solid=[6, 6, 0], so_far="截至1月1日")
+
+    # The three months are centred on x = 120, 272 and 424.
+    assert re.findall(r'points="([^"]+)"', svg) == ["120,146 272,146", "120,85 272,85"]
+    assert re.findall(r'chart__bar--begun" x="(\d+)" y="(\d+)"', svg) == [("414", "207")]
+    assert 'aria-label="每月 (1月 截至1月1日)"' in svg
+    assert ">截至1月1日</text>" in svg
+
+
+def test_a_sparkline_does_not_fall_to_a_begun_month() -> None:
+    svg = render_sparkline("每月", [4, 4, 0], says="4, 4, 0", so_far="截至1月1日")
+    assert '<polyline points="4,4 60,4"' in svg
+    assert '<circle class="spark__begun" cx="116" cy="26"' in svg
+    assert "<desc>4, 4, 0 (截至1月1日)</desc>" in svg
+
+
 def test_a_line_above_every_bar_stays_inside_the_chart() -> None:
     svg = render_trend_chart("每月", ["1月"], bars=[1], dashed=[200], solid=[0])
     assert 'points="272,24"' in svg  # y = 24 is the top of the scale

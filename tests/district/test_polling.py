@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import csv
 import io
+import re
 import time
 from datetime import timedelta
 from typing import NamedTuple
@@ -355,5 +356,6 @@ def test_the_overview_draws_each_streets_months_and_counts_those_that_answer(sta
     assert "共 2 个街道，1 个应答正常" in page.text
 
     drawn_sparkline, missing_sparkline = (sparkline for _row, sparkline, _cells in page.context["rows"])
-    assert "<desc>0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 7</desc>" in drawn_sparkline
+    assert re.search(r"<desc>0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 7 \(截至\d+月\d+日\)</desc>", drawn_sparkline)
+    assert 'class="chart__begun"' in page.text
     assert missing_sparkline == "—"

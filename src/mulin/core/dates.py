@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from datetime import date, datetime, time, timedelta
 from zoneinfo import ZoneInfo
 
 from dateutil.relativedelta import relativedelta
 
 ZONE = ZoneInfo("Asia/Shanghai")
+_FIRST_DAYS_OF_MONTH = 7
 
 
 def to_local_date(at: datetime) -> date:
@@ -72,3 +74,30 @@ def last_day_of_month(day: date) -> date:
     '2028-02-29'
     """
     return shift_month(day, 1) - timedelta(days=1)
+
+
+def choose_default_month(today: date, has_records: Callable[[date], bool]) -> date:
+    """Return the first day of the month that a page shows when none is asked for.
+
+    In its first week a month has next to nothing to show, so the page stays with the month before, unless that has
+    nothing either. `has_records` is given a month's first day.
+
+    >>> [choose_default_month(date(2027, 1, day), lambda first: True).isoformat() for day in (7, 8)]
+    ['2026-12-01', '2027-01-01']
+    """
+    last_month = shift_month(today, -1)
+    if today.day <= _FIRST_DAYS_OF_MONTH and has_records(last_month):
+        return last_month
+    return shift_month(today, 0)
+
+
+def choose_default_year(today: date, has_records: Callable[[int], bool]) -> int:
+    """Return the year that a page shows when none is asked for: in January the year before, if that has records.
+
+    >>> [choose_default_year(day, lambda year: True) for day in (date(2027, 1, 31), date(2027, 2, 1))]
+    [2026, 2027]
+    """
+    last_year = today.year - 1
+    if today.month == 1 and has_records(last_year):
+        return last_year
+    return today.year

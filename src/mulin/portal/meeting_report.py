@@ -26,9 +26,10 @@ from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.matter import Outcome, Phase
 from mulin.apps.voice.table import iter_commitment_export_rows, iter_matter_export_rows
 from mulin.core import gate
-from mulin.core.dates import start_of_day, to_local_date
+from mulin.core.dates import choose_default_year, start_of_day, to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import Viewer
+from mulin.core.i18n.begun_periods import format_so_far
 from mulin.core.meetings.models import AgendaItem, Attendance, Capacity, Meeting
 from mulin.core.meetings.queries import HELD_STATES
 from mulin.core.meetings.views import listing as listing_of_meetings
@@ -193,8 +194,9 @@ def compute_meeting_statistics(meetings: QuerySet[Meeting]) -> dict[str, Meeting
 def _get_requested_year(request: Request, today: date) -> int:
     text = request.GET.get("year", "")
     is_year = text.isascii() and text.isdecimal() and len(text) == 4
-    year = int(text) if is_year else today.year
-    return min(max(year, FIRST_YEAR), today.year + 1)
+    if not is_year:
+        return choose_default_year(today, lambda year: list_meetings_held(request.viewer, year).exists())
+    return min(max(int(text), FIRST_YEAR), today.year + 1)
 
 
 def _list_viewer_places(viewer: Viewer) -> list[Place]:
@@ -235,6 +237,7 @@ def show_yearly_meeting_report(request: Request) -> HttpResponse:
 
     listing = Listing(
         title=_("%(year)s年会议统计") % {"year": year},
+        subtitle=format_so_far(today) if year == today.year else "",
         parent=Link(listing_of_meetings.TITLE, reverse("meetings:desk")),
         rows=rows,
         columns=[

@@ -26,15 +26,18 @@ from mulin.apps.timebank.paper import build_letterhead, format_local_date, forma
 from mulin.apps.timebank.queries.helps import parse_year
 from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.core import gate
-from mulin.core.dates import end_of_day, start_of_day, to_local_date
+from mulin.core.dates import choose_default_year, end_of_day, start_of_day, to_local_date
 from mulin.core.exports.disclosure import Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.groups.models import Membership, Office
+from mulin.core.i18n.begun_periods import mark_begun_year
 from mulin.core.meetings.models import Attendance, Meeting
 from mulin.core.people.models import Person, Proof
 from mulin.core.people.queries import get_signed_in_resident
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.engines import typeset
+
+_PARTS_THAT_BEGIN_ANEW = ("courses", "activities", "visits_made", "visits_had", "loans", "service", "party", "meetings")
 
 
 def build_resident_yearly_summary(person: Person, today: date, year: int | None = None) -> dict[str, Any]:
@@ -73,6 +76,7 @@ def build_resident_yearly_summary(person: Person, today: date, year: int | None 
         "courses": [attended for attended in attended_activities if attended.activity.traits.learning],
         "activities": [attended for attended in attended_activities if not attended.activity.traits.learning],
         "year": year,
+        "title": mark_begun_year(_("我的 %(year)s 年") % {"year": year}, year, today),
         "ended": year < today.year,
         "visits_made": visits.filter(pair__helper__person=person).count(),
         "visits_had": visits.filter(pair__person=person).count(),
@@ -151,9 +155,8 @@ def _render_yearly_summary_pdf(request: Request, person: Person, now: datetime) 
             steps = [typeset.Step(text, when, "line") for text, when in lines]
             blocks += [typeset.Heading(heading), typeset.Steps(steps)]
 
-    title = _("我的 %(year)s 年") % {"year": summary["year"]}
     document = typeset.LargePrint(
-        title=title, blocks=blocks, printed=to_local_date(now), **build_letterhead(person.place_path)
+        title=summary["title"], blocks=blocks, printed=to_local_date(now), **build_letterhead(person.place_path)
     )
     discloses = Disclosure([person.uuid], "hours", gettext_noop("打印给本人"))
     return render_pdf_response("large_print", document, file="year", place_path=person.place_path, discloses=discloses)
@@ -165,7 +168,14 @@ def show_my_yearly_summary(request: Request) -> HttpResponse:
     """Show the signed-in resident's own duties, learning and service in a year."""
     person = get_signed_in_resident(request.viewer)
     today = to_local_date(timezone.now())
-    summary = build_resident_yearly_summary(person, today, parse_year(request.GET.get("year", ""), today))
+
+    def has_records(year: int) -> bool:
+        summary = build_resident_yearly_summary(person, today, year)
+        return any(summary[part] for part in _PARTS_THAT_BEGIN_ANEW)
+
+    requested_year = request.GET.get("year", "")
+    year = parse_year(requested_year, today) if requested_year else choose_default_year(today, has_records)
+    summary = build_resident_yearly_summary(person, today, year)
 
     # A duplicate that was merged into the resident's record may be older than the record that was kept.
     duplicates_added_at = Person.records.filter(merged_into=person).values_list("added_at", flat=True)

@@ -8,7 +8,7 @@ from html import escape
 from django.utils.functional import Promise
 from django.utils.safestring import SafeString, mark_safe
 
-from mulin.apps.reports.month_summary import get_comparison_headings
+from mulin.apps.reports.month_summary import get_earlier_month_headings
 from mulin.apps.reports.queries.month_report import ReportLine
 from mulin.apps.voice.rules.month import Month
 
@@ -46,8 +46,7 @@ def render_community_comparison_rows(
 ) -> SafeString:
     """Render one table row per community, with last month's and last year's value below each figure."""
     escaped_heads = [escape(head) for head in heads]
-    _this_month, *earlier_periods = get_comparison_headings()
-    period_heads = [escape(head) for head in earlier_periods]
+    period_heads = [escape(head) for head in get_earlier_month_headings()]
     html_parts = []
     for name, lines in rows:
         title = escape(name)

@@ -56,6 +56,8 @@ def _add_summary_section(document: Document, report: MonthReport, place_name: st
     _add_numbered_heading(document, _("本月概要"), number=1)
     for number, line in enumerate(summary.build_summary_sentences(report, place_name), 1):
         add_body_paragraph(document, f"{number}. {line}")
+    if not report.has_month_ended:
+        document.add_paragraph(_("本月尚未结束；上月和去年同月为全月数据。"), style=SMALL)
 
     for number, chart in enumerate(summary.build_summary_charts(report), 1):
         try:
@@ -138,11 +140,12 @@ def add_month_report(document: Document, report: MonthReport, *, place_name: str
                 (DocxCell(line.full_label), *_build_comparison_cells(line, report.month, site))
                 for line in section.lines
             ]
-            add_table(document, [_("指标"), *summary.get_comparison_headings()], rows, widths=(7, 2, 2, 2))
+            add_table(document, [_("指标"), *summary.get_comparison_headings(report)], rows, widths=(7, 2, 2, 2))
         _add_report_section_details(document, report, section.code, site)
 
     if report.community_rows:
-        _add_numbered_heading(document, _("各社区"), number=len(report.sections) + 2)
+        heading = summary.mark_report_month(_("各社区"), report)
+        _add_numbered_heading(document, heading, number=len(report.sections) + 2)
         _add_community_table(document, report, site)
 
 
@@ -189,7 +192,7 @@ def _add_rates_table(document: Document, report: MonthReport, site: str) -> None
         )
         for kind, (name, formatted_rates), rate in zip(RateKind, comparisons, report.rates, strict=True)
     ]
-    heads = [_("比例"), *summary.get_comparison_headings(), _("达标数"), _("总数"), _("未答复或未评价")]
+    heads = [_("比例"), *summary.get_comparison_headings(report), _("达标数"), _("总数"), _("未答复或未评价")]
     add_table(document, heads, shares, widths=(2.2, 3.4, 3.4, 3.4, 1.7, 1.4, 2.2))
 
 

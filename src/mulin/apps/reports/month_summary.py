@@ -13,6 +13,7 @@ from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.month import Month
 from mulin.apps.voice.rules.rates import Rate
 from mulin.core.dates import to_local_date
+from mulin.core.i18n.begun_periods import mark_begun_month
 from mulin.core.i18n.language import format_short_date
 from mulin.core.places.queries import is_community_alone
 from mulin.core.practices.state import get_feature_switches
@@ -36,9 +37,19 @@ class BarChart(NamedTuple):
     bars: list[ChartBar]
 
 
-def get_comparison_headings() -> tuple[str, str, str]:
-    """Return the column headings for this month, last month and the same month last year."""
-    return _("本月"), _("上月"), _("去年同月")
+def mark_report_month(name: str, report: MonthReport) -> str:
+    """Return the name of something that covers a report's month, marked if that month has not ended."""
+    return mark_begun_month(name, report.month.first, to_local_date(report.made_at))
+
+
+def get_earlier_month_headings() -> tuple[str, str]:
+    """Return the column headings for last month and the same month last year."""
+    return _("上月"), _("去年同月")
+
+
+def get_comparison_headings(report: MonthReport) -> tuple[str, str, str]:
+    """Return the column headings for a report's month and for the two that it is compared with."""
+    return mark_report_month(_("本月"), report), *get_earlier_month_headings()
 
 
 def format_rate_for_table(rate: Rate) -> str:
@@ -131,10 +142,7 @@ def _describe_units_with_overdue_matters(report: MonthReport) -> str:
 def build_summary_sentences(report: MonthReport, place_name: str) -> list[str]:
     """Summarise a monthly report in ten self-contained sentences."""
     month = report.month
-    today = to_local_date(report.made_at)
-    month_name = dateformat.format(month.first, _("Y年n月"))
-    if month.start <= report.made_at < month.end:
-        month_name = _("%(month)s（截至%(day)s）") % {"month": month_name, "day": format_short_date(today, today)}
+    month_name = mark_report_month(dateformat.format(month.first, _("Y年n月")), report)
 
     measure_words = {
         "heard": pgettext("earlier requests", "%(n)s条"),
@@ -187,7 +195,7 @@ def build_summary_charts(report: MonthReport) -> list[BarChart]:
     for what, name in names.items():
         total = report.get_total_line(what)
         periods = zip(
-            get_comparison_headings(), (month, *month.compared), (total.n, *total.compared_counts), strict=True
+            get_comparison_headings(report), (month, *month.compared), (total.n, *total.compared_counts), strict=True
         )
         for heading, bar_month, count in periods:
             if count is not None:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from datetime import datetime
+from datetime import date, datetime
 from typing import Any, NamedTuple
 
 from django.urls import reverse
@@ -19,7 +19,8 @@ from mulin.apps.reports.queries.overview import TOTAL, LateUnit, Overview, Perio
 from mulin.apps.voice.models import Channel
 from mulin.apps.voice.queries.matters import to_last_second
 from mulin.apps.voice.rules.rates import Rate
-from mulin.core.dates import to_local_date
+from mulin.core.dates import choose_default_month, to_local_date
+from mulin.core.i18n.begun_periods import format_so_far, mark_begun_month
 from mulin.core.i18n.language import choose_localized_name
 from mulin.core.places.queries import is_community_alone
 from mulin.core.practices.state import get_feature_switches
@@ -92,13 +93,27 @@ class OverviewPanels:
         self.now = now
         self.links = OverviewLinks(place)
         self.month = Period(overview.year.months[-1:])  # the current month, which is the last of the twelve
+        self.today = to_local_date(now)
+        self.table_month = self._choose_table_month()
         self.column_headings = [
-            _("本月受理"),
+            _("本月受理") if self.table_month == self.month else _("上月受理"),
             str(STATE_NAMES["running"]),
             str(STATE_NAMES["late"]),
             _("按时办结率"),
             _("解决率"),
         ]
+
+    def _choose_table_month(self) -> Period:
+        """Return the month whose new matters the table counts: this one if it was asked for, else the default."""
+        if self.overview.period == self.month:
+            return self.month
+
+        months = {month.first: month for month in self.overview.year.months}
+
+        def has_matters(first: date) -> bool:
+            return self.overview.monthly["opened", TOTAL, months[first].number] > 0
+
+        return Period((months[choose_default_month(self.today, has_matters)],))
 
     def _describe_longest_delay(self, units: Sequence[LateUnit]) -> str:
         # `unit.since` is the first moment of being overdue, so a matter due on 5 May has the midnight that begins
@@ -106,7 +121,7 @@ class OverviewPanels:
         last_second_in_time = to_last_second(min((unit.since for unit in units), default=None))
         if last_second_in_time is None:
             return ""
-        days = (to_local_date(self.now) - to_local_date(last_second_in_time)).days
+        days = (self.today - to_local_date(last_second_in_time)).days
         if not days:
             return _("不到 1 天")
         return ngettext("最长 %(n)s 天", "最长 %(n)s 天", days) % {"n": days}
@@ -135,7 +150,10 @@ class OverviewPanels:
         overview = self.overview
         month_note = ""
         if overview.period != self.month:
-            month_note = _("本月 %(n)s") % {"n": overview.list_monthly_counts("opened")[-1]}
+            *_earlier_counts, last_month_count, this_month_count = overview.list_monthly_counts("opened")
+            month_note = _("本月 %(n)s") % {"n": this_month_count}
+            if self.table_month != self.month:
+                month_note = _("上月 %(n)s") % {"n": last_month_count}
 
         opened_url = self.links.build_figure_url("opened", overview.period)
         completion, solved = self._build_completion_and_solved_rates(TOTAL)
@@ -163,24 +181,27 @@ class OverviewPanels:
             figures = [
                 LinkedFigure(heading, count, link) for heading, count, link in zip(headings, counts, links, strict=True)
             ]
-            rows.append((dateformat.format(month.first, _("Y年n月")), figures))
+            name = dateformat.format(month.first, _("Y年n月"))
+            rows.append((mark_begun_month(name, month.first, self.today), figures))
 
         description = _("每月受理、办结、解决的数量；数字见下方数据表")
         opened, delivered, solved = series
-        chart = render_trend_chart(description, labels, bars=opened, dashed=delivered, solid=solved)
+        so_far = format_so_far(self.today)
+        chart = render_trend_chart(description, labels, bars=opened, dashed=delivered, solid=solved, so_far=so_far)
         return {"chart": chart, "heads": headings, "rows": rows}
 
     def build_group_row(self, group: str, name: Text, href: str = "") -> GroupRow:
         """Return the table row of one community or category, or of the total."""
         opened = self.overview.list_monthly_counts("opened", group)
         opened_heading, running_heading, late_heading, *_rate_headings = self.column_headings
+        month_count = self.overview.monthly["opened", group, self.table_month.months[0].number]
         numbers = [
-            LinkedFigure(opened_heading, opened[-1], self.links.build_figure_url("opened", self.month, group)),
+            LinkedFigure(opened_heading, month_count, self.links.build_figure_url("opened", self.table_month, group)),
             self._build_matter_count_for_state("running", group, running_heading),
             self._build_matter_count_for_state("late", group, late_heading),
             *self._build_completion_and_solved_rates(group),
         ]
-        sparkline = render_sparkline(name, opened, says=", ".join(map(str, opened)))
+        sparkline = render_sparkline(name, opened, says=", ".join(map(str, opened)), so_far=format_so_far(self.today))
         return GroupRow(name, href, sparkline, numbers)
 
     def build_overdue_unit_rows(self) -> list[LinkedFigure]:
@@ -243,10 +264,10 @@ class OverviewPanels:
 
 
 def list_overview_export_rows(
-    overview: Overview, group_heading: Text, groups: Sequence[tuple[str, Text]]
+    overview: Overview, group_heading: Text, groups: Sequence[tuple[str, Text]], today: date
 ) -> Iterator[list[object]]:
     """Yield the overview's table as spreadsheet rows, each rate with the two counts behind it."""
-    period = f"{overview.period.first_day}–{overview.period.last_day}"
+    period = f"{overview.period.first_day}–{today}"  # its last month has only begun
     rate_headings = ("应办结", "按时办结", "按时办结率", "有评价", "居民确认解决", "解决率", "未评价")
     yield [
         str(group_heading),

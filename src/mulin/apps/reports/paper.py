@@ -7,7 +7,7 @@ from datetime import date, datetime
 
 from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
-from django.utils import dateformat
+from django.utils import dateformat, timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext, pgettext
 
@@ -16,6 +16,7 @@ from mulin.apps.reports.queries.brief import Attempt, BriefEvidence, TimelineEve
 from mulin.apps.reports.queries.brief_sentences import build_brief_sentences
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.rules.state import RoundResult
+from mulin.apps.voice.views.rates import format_month_so_far
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.exports.pdf_response import render_pdf_response
@@ -117,7 +118,8 @@ def _build_brief_sections(brief: Brief, evidence: BriefEvidence) -> Iterator[typ
         )
 
     if evidence.months:
-        rows = [[dateformat.format(month.first, _("Y年n月")), str(count)] for month, count in evidence.months]
+        today = timezone.localdate()
+        rows = [[format_month_so_far(month.number, today), str(count)] for month, count in evidence.months]
         yield typeset.Section(_("每月反映次数"), "bars", rows)
 
     if evidence.events:

@@ -24,7 +24,7 @@ from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries.rates import PARTS
 from mulin.apps.voice.queries.status_labels import get_public_status
 from mulin.apps.voice.rules.rates import RateKind
-from mulin.apps.voice.views.rates import format_month_name, parse_month_parameter
+from mulin.apps.voice.views.rates import format_month_name, format_month_so_far, parse_month_parameter
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.places.queries import clean_public_place_path, list_communities
@@ -97,8 +97,9 @@ def build_brief_context(brief: Brief, *, now: datetime) -> dict[str, Any]:
     category_bars = [
         (name, count, build_drill_down_url("matters", category=code)) for code, name, count in evidence.categories
     ]
+    today = timezone.localdate()
     month_bars = [
-        (format_month_name(month.number), count, build_drill_down_url("voices", month=month.number))
+        (format_month_so_far(month.number, today), count, build_drill_down_url("voices", month=month.number))
         for month, count in evidence.months
     ]
     return {

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime, timedelta
+from datetime import date, datetime, timedelta
 from typing import Any
 from uuid import UUID
 
@@ -23,9 +23,10 @@ from mulin.apps.sharing.queries import loans, scanning, stations, yearly_totals
 from mulin.apps.sharing.rules.call_numbers import CLASSES
 from mulin.apps.sharing.rules.lending_terms import get_requested_loan_period
 from mulin.core import gate
-from mulin.core.dates import to_local_date
+from mulin.core.dates import choose_default_year, to_local_date
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.groups.queries import list_groups_managed_by
+from mulin.core.i18n.begun_periods import mark_begun_year
 from mulin.core.i18n.language import format_short_date
 from mulin.core.people.models import Person
 from mulin.core.places import bookings, opening_hours
@@ -277,13 +278,18 @@ def list_my_loans(request: Request) -> HttpResponse:
 @declare_page_access(everybody=True)
 def show_lending_totals(request: Request) -> HttpResponse:
     """Show what each community lent and borrowed in a year."""
-    this_year = timezone.localdate().year
-    earlier_years = {str(year): year for year in range(this_year - _YEARS_OF_TOTALS, this_year)}
-    year = earlier_years.get(request.GET.get("year", ""), this_year)
+
+    def has_loans(year: int) -> bool:
+        return yearly_totals.list_loans_in_period(date(year, 1, 1), date(year, 12, 31)).exists()
+
+    today = timezone.localdate()
+    offered_years = {str(year): year for year in range(today.year - _YEARS_OF_TOTALS, today.year + 1)}
+    year = offered_years.get(request.GET.get("year", "")) or choose_default_year(today, has_loans)
 
     context = {
         "year": year,
-        "this": this_year,
+        "this": today.year,
+        "year_title": mark_begun_year(_("%(year)s 年借用次数") % {"year": year}, year, today),
         "sums": yearly_totals.compute_annual_lending_totals(year),
         "least": yearly_totals.MIN_PUBLISHED_COUNT,
         "ways": (_("城区借给农村"), _("农村借给城区")),

@@ -19,6 +19,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY, Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.groups.models import Group
+from mulin.core.i18n.begun_periods import mark_begun_year
 from mulin.core.people.models import Person
 from mulin.core.places.queries import find_subdistrict, list_communities
 from mulin.engines import typeset
@@ -93,7 +94,7 @@ def render_yearly_hours_poster(request: HttpRequest, year: int, *, today: date) 
     day_code = last_seal.code if last_seal else ""
     poster = typeset.Poster(
         kind=_("爱心储蓄卡"),
-        title=_("%(year)s 年度账目") % {"year": year},
+        title=mark_begun_year(_("%(year)s 年度账目") % {"year": year}, year, today),
         blocks=blocks,
         day=today,
         link=request.build_absolute_uri(f"{reverse('timebank:bank')}?year={year}"),

@@ -110,6 +110,10 @@ class _BranchRecords:
         return QuarterCount(held_count, due_count, tuple(empty_months), url)
 
 
+def list_quarters(year: int) -> list[Period]:
+    return [get_period_of_day(date(year, month, 1), QUARTER) for month in (1, 4, 7, 10)]
+
+
 def build_party_year(branch: Group, year: int, viewer: Viewer, today: date) -> list[PartyYearRow]:
     """Return the table of a branch's year, each month under the rules that were in force when it began."""
     query = EventQuery(viewer=viewer, first_day=date(year, 1, 1), last_day=date(year, 12, 31), group=branch)
@@ -117,7 +121,7 @@ def build_party_year(branch: Group, year: int, viewer: Viewer, today: date) -> l
     memberships = list(gate.filter_visible(branch.memberships.all(), viewer, "list"))
     records = _BranchRecords(branch, queries.list_events(query), memberships, versions, today)
 
-    quarters = [get_period_of_day(date(year, month, 1), QUARTER) for month in (1, 4, 7, 10)]
+    quarters = list_quarters(year)
     latest_rules = _get_rules_on(versions, min(today, date(year, 12, 31)))
 
     rows = []

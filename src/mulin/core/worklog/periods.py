@@ -13,6 +13,7 @@ from django.utils.translation import gettext_lazy
 from mulin.core import parsing
 from mulin.core.dates import add_months
 from mulin.core.groups.actions import require_plausible_year
+from mulin.core.i18n.begun_periods import mark_begun_period
 from mulin.core.i18n.language import is_english_active
 from mulin.core.refusals import require
 
@@ -22,6 +23,7 @@ QUARTER = "quarter"
 YEAR = "year"
 MONTHS = {MONTH: 1, QUARTER: 3, YEAR: 12}
 QUARTER_NUMERALS = "一二三四"
+PERIOD_PARAMETERS = ("period", "from", "to")
 
 PERIOD_LABELS = {
     WEEK: gettext_lazy("本周"),
@@ -64,6 +66,12 @@ class Period:
     def title(self) -> str:
         """Return the period's name in the user's language."""
         return f"{self.first:%Y-%m-%d} – {self.last:%Y-%m-%d}" if is_english_active() else self.name
+
+    def format_title_so_far(self, today: date) -> str:
+        """Return the title, marked if the period has not ended; chosen days that end today say so themselves."""
+        if not self.unit and self.last == today:
+            return self.title
+        return mark_begun_period(self.title, self.first, self.last, today)
 
     @property
     def query(self) -> dict[str, str]:
@@ -119,6 +127,11 @@ def build_period(first: date, last: date) -> Period:
         if (whole_period.first, whole_period.last) == (first, last):
             return whole_period
     return Period(first, last)
+
+
+def is_period_requested(query: Mapping[str, Any]) -> bool:
+    """Return whether a query names a period or days."""
+    return any(query.get(name) for name in PERIOD_PARAMETERS)
 
 
 def parse_requested_period(query: Mapping[str, Any], today: date) -> Period:

@@ -21,6 +21,7 @@ from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.exports.list_download import build_spreadsheet_response
+from mulin.core.i18n.begun_periods import format_so_far, mark_begun_month
 from mulin.core.records.indicator_definitions import DISTANCES
 from mulin.core.records.rates import Rate
 from mulin.core.web.charts import render_sparkline, render_trend_chart
@@ -93,15 +94,16 @@ def _build_matter_statistics_cells(counts: Counter[str] | None, min_sample_size:
     return cells
 
 
-def _render_monthly_sparkline(figures: StreetFigures, year: Period) -> str:
+def _render_monthly_sparkline(figures: StreetFigures, year: Period, today: date) -> str:
     """Render a sub-district's monthly matters as a sparkline, or a dash if a missing month would misalign it."""
     if any(month.text not in figures.months for month in year.months):
         return UNKNOWN
     opened_counts = [figures.months[month.text]["opened"] for month in year.months]
-    return render_sparkline(figures.street.title, opened_counts, says=", ".join(map(str, opened_counts)))
+    says = ", ".join(map(str, opened_counts))
+    return render_sparkline(figures.street.title, opened_counts, says=says, so_far=format_so_far(today))
 
 
-def _build_trend_context(totals: DistrictTotals, year: Period) -> dict[str, Any]:
+def _build_trend_context(totals: DistrictTotals, year: Period, today: date) -> dict[str, Any]:
     """Build the monthly trend chart and table; a month that no sub-district sent is omitted, not drawn as zero."""
     months = [month for month in year.months if totals.sum_month(month.text, "opened") is not None]
     if not months:
@@ -110,13 +112,14 @@ def _build_trend_context(totals: DistrictTotals, year: Period) -> dict[str, Any]
     opened, delivered, solved = ([totals.sum_month(month.text, name) or 0 for month in months] for name in TREND)
     labels = [dateformat.format(month.first, pgettext("month of a chart", "n月")) for month in months]
     description = _("每月受理、办结、解决的数量；数字见下方数据表")
-    chart = render_trend_chart(description, labels, bars=opened, dashed=delivered, solid=solved)
+    so_far = format_so_far(today) if months[-1] == year.months[-1] else ""
+    chart = render_trend_chart(description, labels, bars=opened, dashed=delivered, solid=solved, so_far=so_far)
 
     table_rows = []
     for index, month in enumerate(months):
         counts = (opened[index], delivered[index], solved[index])
         missing_streets = [row.street.title for row in totals.rows if month.text not in row.months]
-        table_rows.append((month.text, counts, missing_streets))
+        table_rows.append((mark_begun_month(month.text, month.first, today), counts, missing_streets))
     return {"chart": chart, "rows": table_rows}
 
 
@@ -223,12 +226,12 @@ def _describe_data_gaps(totals: DistrictTotals, streets_missing_an_indicator: Se
     return "；".join(parts) or "齐全"
 
 
-def _build_overview_export(totals: DistrictTotals, period: Period) -> Iterator[list[object]]:
+def _build_overview_export(totals: DistrictTotals, period: Period, today: date) -> Iterator[list[object]]:
     """Yield the spreadsheet's rows: the headings, one row for each sub-district, and the total."""
     streets = [row.street for row in totals.rows]
     month, indicators = combine_resident_closeness_indicators(streets)
     columns = _list_indicator_columns(indicators)
-    period_text = f"{period.first_day}–{period.last_day}"
+    period_text = f"{period.first_day}–{today}"  # its last month has only begun
 
     yield [
         "街道",
@@ -282,13 +285,16 @@ def show_district_overview(request: Request) -> HttpResponse:
     """Show every sub-district's figures in the fixed order, with the district totals."""
     require_district_access(request.viewer)
     now = timezone.now()
+    today = to_local_date(now)
     streets = list(list_active_streets(request.viewer))
     span = next((span for span in SPANS if str(span) == request.GET.get("span")), PAGE_SPAN)
     period = Period.ending_this_month(now, span)
-    min_sample_size = get_minimum_sample_size(to_local_date(now))
+    min_sample_size = get_minimum_sample_size(today)
 
     totals = sum_street_figures(streets, [month.text for month in period.months], now)
-    file = build_spreadsheet_response(request, TITLE, lambda: _build_overview_export(totals, period), discloses=NOBODY)
+    file = build_spreadsheet_response(
+        request, TITLE, lambda: _build_overview_export(totals, period, today), discloses=NOBODY
+    )
     if file:
         return file
 
@@ -313,7 +319,7 @@ def show_district_overview(request: Request) -> HttpResponse:
             Cell(row.street.last_status.get("version", UNKNOWN)),
             *(build_nightly_job_cell(row.street, name) for name in ("backup", "verification")),
         ]
-        street_rows.append((row, _render_monthly_sparkline(row, year), cells))
+        street_rows.append((row, _render_monthly_sparkline(row, year, today), cells))
 
     context = {
         "title": TITLE,
@@ -325,7 +331,7 @@ def show_district_overview(request: Request) -> HttpResponse:
         "heads": headings,
         "headline": list(zip(headings, total_cells, strict=True)),
         "total": total_cells,
-        "trend": _build_trend_context(totals, year),
+        "trend": _build_trend_context(totals, year, today),
         "categories": categories[:CATEGORIES_SHOWN],
         "more_categories": categories[CATEGORIES_SHOWN:],
         "rows": street_rows,

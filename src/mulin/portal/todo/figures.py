@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import datetime, timedelta
+from datetime import date, datetime, timedelta
+from functools import cache
 from typing import Any, NamedTuple
 
 from django.db.models import Count, Min, Q
@@ -16,7 +17,7 @@ from mulin.apps.voice.queries import voices
 from mulin.apps.voice.queries.cached_counts import get_cached_count
 from mulin.apps.voice.queries.matters import build_state_condition
 from mulin.apps.voice.rules.matter import JUDGING, LIVE, Outcome, Phase
-from mulin.core.dates import start_of_day, to_local_date
+from mulin.core.dates import choose_default_month, end_of_day, last_day_of_month, start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.practices.state import get_feature_switches
 from mulin.portal.todo.rows import TaskItem, filter_tasks_by_named_preset
@@ -96,10 +97,15 @@ def _count_matters_by_state(viewer: Viewer, now: datetime) -> dict[str, Any]:
         **count_by_state,
     )
 
-    solved_this_month = Matter.objects.filter(
-        scope, outcome=Outcome.SOLVED, closed_at__gte=start_of_day(today.replace(day=1))
-    )
-    return voice_counts | matter_counts | {"solved": solved_this_month.exclude(phase=Phase.MERGED).count()}
+    solved_matters = Matter.objects.filter(scope, outcome=Outcome.SOLVED).exclude(phase=Phase.MERGED)
+
+    @cache
+    def count_solved(first: date) -> int:
+        month_end = end_of_day(last_day_of_month(first))
+        return solved_matters.filter(closed_at__gte=start_of_day(first), closed_at__lt=month_end).count()
+
+    month = choose_default_month(today, lambda first: count_solved(first) > 0)
+    return voice_counts | matter_counts | {"solved": count_solved(month), "solved_month": month}
 
 
 def _list_dashboard_matter_counts(viewer: Viewer, now: datetime) -> list[DashboardFigure]:
@@ -120,6 +126,14 @@ def _list_dashboard_matter_counts(viewer: Viewer, now: datetime) -> list[Dashboa
 
     def build_matter_list_url(**query: object) -> str:
         return reverse("voice:desk", query=query)
+
+    month = counts["solved_month"]
+    if month == today.replace(day=1):
+        solved_label = _("本月已解决")
+        solved_url = build_matter_list_url(state="solved", closed_from=month)
+    else:
+        solved_label = _("上月已解决")
+        solved_url = build_matter_list_url(state="solved", closed_from=month, closed_to=last_day_of_month(month))
 
     return [
         DashboardFigure(
@@ -144,10 +158,5 @@ def _list_dashboard_matter_counts(viewer: Viewer, now: datetime) -> list[Dashboa
             build_matter_list_url(state="judging"),
             _("已办结 %(n)s") % {"n": counts["done"]},
         ),
-        DashboardFigure(
-            _("本月已解决"),
-            counts["solved"],
-            build_matter_list_url(state="solved", closed_from=today.replace(day=1)),
-            _("经居民确认"),
-        ),
+        DashboardFigure(solved_label, counts["solved"], solved_url, _("经居民确认")),
     ]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from datetime import date
 from functools import partial
 from typing import Any
 
@@ -39,10 +40,11 @@ from mulin.apps.voice.rules.month import Month, parse_month
 from mulin.apps.voice.rules.rates import RateKind
 from mulin.apps.voice.views.rates import format_month_name
 from mulin.core import gate
-from mulin.core.dates import to_local_date
+from mulin.core.dates import choose_default_month
 from mulin.core.exports.disclosure import NOBODY, mark_as_download
 from mulin.core.exports.spreadsheets import build_csv
 from mulin.core.exports.word import DOCX_CONTENT_TYPE
+from mulin.core.gate import Viewer
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import COMMUNITIES, get_community_path, list_path_prefixes
 from mulin.core.refusals import Changed
@@ -85,21 +87,31 @@ def _build_requested_report(request: Request, text: str) -> tuple[MonthReport, P
     return build_month_report(month, communities, request.viewer, now=timezone.now()), place
 
 
-def _render_report_section_rows(lines: list[ReportLine], month: Month) -> SafeString:
+def _render_report_section_rows(lines: list[ReportLine], report: MonthReport) -> SafeString:
     """Render a section's table rows: each figure beside last month's and last year's."""
-    months = (month, *month.compared)
+    months = (report.month, *report.month.compared)
     rows = []
     for line in lines:
         counts = (line.n, *line.compared_counts)
         urls = [line.build_rows_url(line_month) for line_month in months]
         rows.append((line.full_label, list(zip(counts, urls, strict=True))))
-    return render_community_rows(summary.get_comparison_headings(), rows)
+    return render_community_rows(summary.get_comparison_headings(report), rows)
+
+
+def choose_default_report_month(viewer: Viewer, today: date) -> str:
+    """Return the month whose figures are shown when none is asked for, as it is written in URLs."""
+
+    def has_voices(first: date) -> bool:
+        in_month = figures.build_voices_in_month_filter(Month(int(f"{first:%Y%m}")))
+        return Voice.objects.filter(in_month, viewer.build_scope_filter(COMMUNITY)).exists()
+
+    return f"{choose_default_month(today, has_voices):%Y-%m}"
 
 
 @declare_page_access(verb=COMMUNITY)
 def redirect_to_current_month(request: Request) -> HttpResponse:
-    """Redirect to the current month's report."""
-    address = reverse("reports:month", args=[f"{to_local_date(timezone.now()):%Y-%m}"])
+    """Redirect to the current month's report, or in its first days to the one that is now to be handed in."""
+    address = reverse("reports:month", args=[choose_default_report_month(request.viewer, timezone.localdate())])
     if place := request.GET.get("place"):
         return redirect(f"{address}?{urlencode({'place': place})}")
     return redirect(address)
@@ -199,8 +211,9 @@ def show_month_report(request: Request, text: str) -> HttpResponse:
         "sees_street": viewer.can(COMMUNITY, subdistrict_path),
         "ten": summary.build_summary_sentences(report, place.title),  # the summary's ten sentences
         "pictures": charts,
-        "sections": [(section, _render_report_section_rows(section.lines, month)) for section in report.sections],
-        "heads": summary.get_comparison_headings(),
+        "sections": [(section, _render_report_section_rows(section.lines, report)) for section in report.sections],
+        "heads": summary.get_comparison_headings(report),
+        "communities_title": summary.mark_report_month(_("各社区"), report),
         "shares": rate_rows,
         "late": [(row, summary.describe_office_follow_up(row)) for row in report.overdue_matters],
         "decided": decided_rows,

@@ -137,7 +137,7 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
 
     def list_export_rows() -> Iterator[list[object]]:
         groups = _list_communities_or_categories(overview, places, home)
-        return list_overview_export_rows(overview, group_heading, [*groups, (TOTAL, total_label)])
+        return list_overview_export_rows(overview, group_heading, [*groups, (TOTAL, total_label)], to_local_date(now))
 
     if file := build_spreadsheet_response(request, title, list_export_rows, discloses=NOBODY):
         return file

@@ -10,7 +10,7 @@ from django.utils.http import urlencode
 from django.utils.translation import gettext as _
 from django.utils.translation import npgettext
 
-from mulin.apps.reports.desk.month import parse_report_month_and_place
+from mulin.apps.reports.desk.month import choose_default_report_month, parse_report_month_and_place
 from mulin.apps.reports.map_svg import render_map_svg
 from mulin.apps.reports.models import Topic
 from mulin.apps.reports.queries.month import get_month_figures
@@ -19,6 +19,7 @@ from mulin.apps.reports.queries.overview import OFFICE
 from mulin.apps.reports.rules.map_drawing import MapCommunity, build_map_legend, lay_out_community_map
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.rules.month import parse_month
+from mulin.apps.voice.views.rates import format_month_so_far
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.web.bar_charts import render_bar_list
@@ -31,7 +32,8 @@ def show_street_map(request: Request) -> HttpResponse:
     viewer = request.viewer
     requested_month = request.GET.get("month", "")
     now = timezone.now()
-    month_text = requested_month if parse_month(requested_month) else f"{to_local_date(now):%Y-%m}"
+    today = to_local_date(now)
+    month_text = requested_month if parse_month(requested_month) else choose_default_report_month(viewer, today)
     month, _place, places = parse_report_month_and_place(request, month_text)
 
     category = request.GET.get("category", "")
@@ -58,6 +60,7 @@ def show_street_map(request: Request) -> HttpResponse:
     layout = lay_out_community_map(communities, topic_marks)
     context = {
         "month": month,
+        "month_name": format_month_so_far(month.number, today),
         "category": category,
         "categories": categories.get_current_category_names(),
         "drawing": render_map_svg(layout, _("各社区位置及事项数量，数据见下方列表")),

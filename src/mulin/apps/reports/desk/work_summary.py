@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from datetime import date
+from functools import cache
 from operator import attrgetter
 from urllib.parse import urlencode
 
@@ -15,7 +17,7 @@ from mulin.apps.reports import month_docx
 from mulin.apps.reports.desk.month import parse_report_month_and_place
 from mulin.apps.reports.queries.month_report import build_month_report
 from mulin.apps.reports.work_summary import WorkSummary, build_summary_document, compose_work_summary
-from mulin.core.dates import to_local_date
+from mulin.core.dates import choose_default_month, to_local_date
 from mulin.core.exports import word
 from mulin.core.exports.disclosure import NOBODY, mark_as_download
 from mulin.core.places.models import Place
@@ -29,6 +31,7 @@ from mulin.core.worklog.periods import (
     Period,
     get_named_period,
     get_period_of_day,
+    is_period_requested,
     parse_requested_period,
 )
 from mulin.core.worklog.queries import PERMISSION
@@ -89,7 +92,17 @@ def show_work_summary(request: Request) -> HttpResponse:
     street = find_subdistrict()
     if street is None:
         raise Http404
-    summary = compose_work_summary(period, place or street, viewer, now, own_work=place is None)
+
+    @cache
+    def compose_summary(days: Period) -> WorkSummary:
+        return compose_work_summary(days, place or street, viewer, now, own_work=place is None)
+
+    def has_work(first: date) -> bool:
+        return bool(compose_summary(get_period_of_day(first, MONTH)).paragraphs)
+
+    if not is_period_requested(request.GET):
+        period = get_period_of_day(choose_default_month(today, has_work), MONTH)
+    summary = compose_summary(period)
 
     if "save" in request.GET and summary.paragraphs:
         return _download_summary(request, summary, period, place)
@@ -104,6 +117,7 @@ def show_work_summary(request: Request) -> HttpResponse:
     context = {
         "summary": summary,
         "period": period,
+        "period_title": period.format_title_so_far(today),
         "periods": period_tabs,
         "place_key": place_key,
         "place_choices": [*((choice.path, choice.title) for choice in places), (OWN, _("本人"))],

@@ -27,6 +27,7 @@ from mulin.core.groups import actions as groups
 from mulin.core.groups.models import Group, GroupKind, Membership
 from mulin.core.groups.queries import list_group_memberships
 from mulin.core.groups.table import build_member_export_rows
+from mulin.core.i18n.begun_periods import mark_begun_year
 from mulin.core.people.call_button import build_call_cell
 from mulin.core.places.list_filters import build_community_filter
 from mulin.core.places.queries import get_community_title
@@ -41,12 +42,14 @@ def _select_volunteer_teams(viewer: Viewer) -> QuerySet[Group]:
 
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION)
 def list_volunteer_teams(request: Request) -> HttpResponse:
-    """List the volunteer teams with this year's totals; the totals cannot be sorted, to avoid a ranking."""
+    """List the volunteer teams with a year's totals; the totals cannot be sorted, to avoid a ranking."""
     viewer = request.viewer
-    year = to_local_date(timezone.now()).year
+    today = to_local_date(timezone.now())
+    year = totals.choose_year_of_totals(request.GET.get("year", ""), today)
+    other_year = today.year - 1 if year == today.year else today.year
     listing = Listing(
         title=gettext_lazy("义工联合会"),
-        subtitle=_("%(year)s 年，按社区排列，不分先后") % {"year": year},
+        subtitle=mark_begun_year(_("%(year)s 年，按社区排列，不分先后") % {"year": year}, year, today),
         rows=_select_volunteer_teams(viewer),
         prepare=partial(totals.compute_team_totals, year),
         filters=[
@@ -63,6 +66,7 @@ def list_volunteer_teams(request: Request) -> HttpResponse:
             Column(_("服务时长"), lambda row: format_minutes(row.total.minutes), numeric=True),
         ],
         export=Export(NOBODY, partial(export_team_rows, year=year)),
+        links=[Link(_("查看 %(before)s 年") % {"before": other_year}, f"?year={other_year}")],
         primary=Link(_("登记义工队"), reverse("group-new"), "plus") if viewer.can_somewhere("places.edit") else "",
         empty=_("暂无义工队"),
     )
@@ -96,10 +100,10 @@ def list_team_members(request: Request, uuid: UUID) -> HttpResponse:
 
         return Action(_("登记退队"), remove_selected_members, note=_("个人储蓄卡里的时长不受影响。"))
 
+    year_figures = {"year": today.year, "times": team_total.times, "time": format_minutes(team_total.minutes)}
     listing = Listing(
         title=team.title,
-        subtitle=_("%(year)s 年服务次数：%(times)s，时长：%(time)s")
-        % {"year": today.year, "times": team_total.times, "time": format_minutes(team_total.minutes)},
+        subtitle=mark_begun_year(_("%(year)s 年服务次数：%(times)s，时长：%(time)s") % year_figures, today.year, today),
         parent=Link(_("义工联合会"), reverse("timebank:teams")),
         rows=list_group_memberships(team, today, viewer=viewer),
         filters=[SearchFilter(_("姓名"), ["person__name"])],

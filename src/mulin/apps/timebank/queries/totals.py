@@ -13,7 +13,8 @@ from django.db.models import Count, Exists, OuterRef, Q, QuerySet, Sum
 
 from mulin.apps.timebank import ledger_store
 from mulin.apps.timebank.models import Account, Holder, Posting
-from mulin.core.dates import end_of_day, start_of_day
+from mulin.apps.timebank.queries.helps import parse_year
+from mulin.core.dates import choose_default_year, end_of_day, start_of_day
 from mulin.core.groups.models import Group, Membership
 from mulin.core.people.models import Person
 from mulin.core.places.queries import get_community_path, list_communities
@@ -62,6 +63,15 @@ class HoursTotal:
     def publishable(self) -> HoursTotal | None:
         """Return this total, or None if so few people helped that one could be identified."""
         return self if self.helpers >= MIN_PUBLIC_HELPERS else None
+
+
+def choose_year_of_totals(requested: str, today: date) -> int:
+    """Return the year that a page of totals is asked for, or else its default."""
+    if requested:
+        return parse_year(requested, today)
+    return choose_default_year(
+        today, lambda year: select_credited_postings(date(year, 1, 1), date(year, 12, 31)).exists()
+    )
 
 
 def compute_yearly_help_totals(year: int) -> tuple[HoursTotal | None, list[tuple[str, HoursTotal]]]:

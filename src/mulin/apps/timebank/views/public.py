@@ -8,6 +8,7 @@ from django.http import HttpResponse
 from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.utils import timezone
+from django.utils.translation import gettext as _
 
 from mulin import canon
 from mulin.apps.timebank import group_paper, paper
@@ -21,6 +22,7 @@ from mulin.apps.timebank.queries.rules import summarise_rule_set
 from mulin.apps.timebank.rules.laws import list_legal_requirements
 from mulin.core import gate
 from mulin.core.dates import to_local_date
+from mulin.core.i18n.begun_periods import mark_begun_year
 from mulin.core.people import certificates
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import INVALID_FORM_STATUS
@@ -30,13 +32,15 @@ from mulin.core.web.submit import INVALID_FORM_STATUS
 def show_timebank_overview(request: Request) -> HttpResponse:
     """Show the time bank's yearly totals, its current rules, and how to check the ledger."""
     today = to_local_date(timezone.now())
-    year = parse_year(request.GET.get("year", ""), today)
+    year = totals.choose_year_of_totals(request.GET.get("year", ""), today)
     rule_set = RuleSet.objects.filter(starts_on__lte=today).order_by("-starts_on").first()
     overall_total, community_totals = totals.compute_yearly_help_totals(year)
 
     context = {
         "year": year,
+        "year_title": mark_begun_year(_("%(year)s 年互助情况") % {"year": year}, year, today),
         "before": year - 1,
+        "after": year + 1 if year < today.year else None,
         "whole": overall_total,
         "places": community_totals,
         "pool": totals.get_public_pool_balance(),

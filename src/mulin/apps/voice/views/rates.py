@@ -21,6 +21,7 @@ from mulin.apps.voice.rules.month import Month
 from mulin.apps.voice.rules.rates import RateKind, list_months_backwards_from
 from mulin.core.dates import to_local_date
 from mulin.core.groups.models import Group
+from mulin.core.i18n.begun_periods import mark_begun_month
 from mulin.core.places.models import Place
 from mulin.core.places.queries import clean_public_place_path, list_communities
 from mulin.core.web.pages import Request, declare_page_access
@@ -51,6 +52,11 @@ def format_month_name(month: int) -> str:
     """Format a month number such as 202611 as a localised name, such as 2026年11月."""
     year, month_of_year = divmod(month, 100)
     return dateformat.format(date(year, month_of_year, 1), _("Y年n月"))
+
+
+def format_month_so_far(month: int, today: date) -> str:
+    """Format a month number as the name above its figures, which is marked if the month has not ended."""
+    return mark_begun_month(format_month_name(month), Month(month).first, today)
 
 
 def get_current_month(now: datetime) -> int:
@@ -142,7 +148,8 @@ def _describe_rate_groups(by: str, rates_by_group: dict[Any, RateSet]) -> dict[A
         return {code: _RateGroup(categories.get_category_name(code), {"category": code}) for code in rates_by_group}
 
     months = sorted(rates_by_group, reverse=True)
-    return {month: _RateGroup(format_month_name(month), {"month": month}) for month in months}
+    today = timezone.localdate()
+    return {month: _RateGroup(format_month_so_far(month, today), {"month": month}) for month in months}
 
 
 def _build_rate_table_rows(by: str, rates_by_group: dict[Any, RateSet], link_params: LinkParams) -> list[RateTableRow]:
@@ -183,7 +190,7 @@ def show_public_performance_rates(request: Request) -> HttpResponse:
         "link": urlencode(link_params),
         "page": Paginator(table_rows, ROWS).get_page(request.GET.get("page")),
         "of_what": _describe_rate_filters(scope),
-        "month": format_month_name(scope.months[0]) if "month" in link_params else "",
+        "month": format_month_so_far(scope.months[0], to_local_date(now)) if "month" in link_params else "",
         "span": link_params.get("span"),
         "spans": SPANS,
         "by": by,
@@ -215,7 +222,7 @@ def show_rounds_counted_in_rate(request: Request) -> HttpResponse:
         "part": part,
         "parts": PARTS,
         "of_what": _describe_rate_filters(scope),
-        "months": [format_month_name(earliest_month), format_month_name(latest_month)],
+        "months": [format_month_so_far(month, to_local_date(now)) for month in (earliest_month, latest_month)],
         "link": urlencode(link_params),
         "now": now,
     }

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from datetime import date
 
 from django.http import HttpResponse
 from django.urls import reverse
@@ -11,8 +12,10 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
+from mulin.core.dates import choose_default_month, last_day_of_month
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.forms.fields import TokenForm
+from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
 from mulin.core.places.queries import list_permitted_places
 from mulin.core.refusals import catch_refusal
@@ -28,16 +31,17 @@ from mulin.core.worklog.models import Category, PartyForm
 from mulin.core.worklog.periods import (
     MONTH,
     PERIOD_LABELS,
+    PERIOD_PARAMETERS,
     Period,
     get_named_period,
     get_period_of_day,
+    is_period_requested,
     parse_requested_period,
 )
 from mulin.core.worklog.sources import PARTY_DAY, Event, EventQuery
 from mulin.core.worklog.views.writeup import TITLE
 
 SHOWN_PERIODS = ("week", "month", "last_month", "quarter", "year")
-PERIOD_PARAMETERS = ("period", "from", "to")
 
 
 def _build_file_cell(event: Event, *, present: str, lacking: str, is_lacking: bool) -> Cell:
@@ -136,25 +140,41 @@ def _build_tabs(list_request: ListRequest, selected_events: Sequence[Event]) -> 
     ]
 
 
+def _choose_default_period(viewer: Viewer, today: date) -> Period:
+    """Return this month, or in its first days last month and those days, so that a new record is never out of sight."""
+
+    def has_events(first: date) -> bool:
+        return bool(queries.list_events(EventQuery(viewer=viewer, first_day=first, last_day=last_day_of_month(first))))
+
+    this_month = get_period_of_day(today, MONTH)
+    first_day = choose_default_month(today, has_events)
+    return this_month if first_day == this_month.first else Period(first_day, today)
+
+
 @declare_page_access(verb=queries.PERMISSION, post=True)
 def list_work_log(request: Request) -> HttpResponse:
     """List the events of a period with what their files lack, and pack them on request."""
     today = timezone.localdate()
     period = get_period_of_day(today, MONTH)
-    with catch_refusal():  # the date filter shows what is wrong
-        period = parse_requested_period(request.GET, today)
+    if is_period_requested(request.GET):
+        with catch_refusal():  # the date filter shows what is wrong
+            period = parse_requested_period(request.GET, today)
+        summary_query = period.query
+    else:
+        period = _choose_default_period(request.viewer, today)
+        summary_query = get_period_of_day(period.first, MONTH).query  # a summary is of one month
 
     events = queries.list_events(EventQuery(viewer=request.viewer, first_day=period.first, last_day=period.last))
     places = list(list_permitted_places(request.viewer, queries.PERMISSION))
     listing = Listing(
         title=TITLE,
-        subtitle=period.title,
+        subtitle=period.format_title_so_far(today),
         rows=events,
         columns=_list_columns(with_places=len(places) > 1),
         filters=_list_filters(request, places),
         export=Export(NOBODY),
         links=[
-            Link(_("生成工作总结"), reverse("reports:summary", query=period.query), "file-text"),
+            Link(_("生成工作总结"), reverse("reports:summary", query=summary_query), "file-text"),
             Link(_("补记走访"), reverse("care:visits", query={"do": "past"}), "door-open"),
         ],
         primary=Link(_("补记"), reverse("worklog:new"), "plus"),
