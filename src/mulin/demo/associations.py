@@ -227,7 +227,7 @@ def _seed_choir_rehearsals(stage: DemoContext) -> Timeline:
 def _seed_annual_financial_reports(stage: DemoContext) -> Timeline:
     """Publish last year's accounts on 1 January for every association that must publish them."""
     year = stage.today.year
-    yield (now := start_of_day(date(year, 1, 1)) + timedelta(hours=7))
+    yield (now := min(start_of_day(date(year, 1, 1)) + timedelta(hours=7), stage.end))
     due_associations = Association.objects.filter(queries.build_annual_account_due_filter(year - 1)).order_by("pk")
     for number in due_associations.values_list("thread__number", flat=True):
         associations.post_annual_account(

@@ -312,5 +312,5 @@ def seed_lending(stage: DemoContext, communities: set[str]) -> Iterator[datetime
         lines=[*books[NEW:], *seeder.build_equipment_lines()], by=SYSTEM, now=now
     )
 
-    yield (now := start_of_day(stage.today) + timedelta(hours=7))
+    yield (now := min(start_of_day(stage.today) + timedelta(hours=7), stage.end))
     seeder.seed_current_state(copies, books[:NEW], now)

@@ -70,6 +70,7 @@ class DemoOptions:
     communities: Collection[str] | None = None
     verify: bool = True
     showcase: bool = False
+    end: datetime | None = None  # the moment of `today` at which the history ends, by default 7:30
 
 
 @dataclass(frozen=True)
@@ -182,7 +183,8 @@ def seed_database(options: DemoOptions, *, progress: Progress = _ignore_progress
         progress("单位和账号 · units and accounts", 8)
         groups = units.create_demo_units(demo_places, start)
         demo_staff = staff.create_demo_staff(demo_places, groups, now=start)
-        stage = DemoContext(places=demo_places, people=residents, staff=demo_staff, today=options.today)
+        end = options.end or start_of_day(options.today) + year.MORNING
+        stage = DemoContext(places=demo_places, people=residents, staff=demo_staff, today=options.today, end=end)
         stage.action_count += 2 * len(stage.staff.viewers)  # each login counts as created and given its role
         stage.action_count += units.seed_report_routing_rules(
             demo_places, groups, by=stage.staff.get_office_member(0), now=start
@@ -198,7 +200,7 @@ def seed_database(options: DemoOptions, *, progress: Progress = _ignore_progress
         year.seed_demo_year(stage, selected_stories, showcase=options.showcase, progress=report_month_progress)
 
         info = DemoInfo(options.today, options.seed, Person.objects.count(), stage.action_count)
-        now = start_of_day(options.today) + year.MORNING
+        now = stage.end
         progress("档案和台账 · records and work log", 84)
         personal_details.seed_resident_details(stage, seed=options.seed, now=now)
         settle_old_attention_marks(now)

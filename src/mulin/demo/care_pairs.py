@@ -131,7 +131,7 @@ def _start_remaining_pairs(office: VisitScheduler, now: datetime) -> None:
     stage = office.stage
     new_pairs = Q(pk__in=[pair.pk for pair in proposed_pairs])
     for code, community in stage.places.communities.items():
-        # Arranging visits also queues the typing in of their paper receipts. That would happen after today, so this
+        # Arranging visits also queues the typing in of their paper receipts. These visits are still to come, so this
         # scheduler's queue is never run.
         scheduler = VisitScheduler(stage, community.path, stage.staff.get_worker(code, 0))
         scheduler.arrange_visit_round(new_pairs, now)
@@ -155,13 +155,17 @@ class PairingSeeder(VisitScheduler):
         if community in PILOT_COMMUNITIES:
             self._schedule_enrolment(PILOT_PARTY_ENROLMENT_DAY, turn, kinds=["party"])
             self._schedule_enrolment(PILOT_VOLUNTEER_ENROLMENT_DAY, turn, kinds=["volunteer"])
-            self.schedule_on_day(LAST_ROUND, time(9, turn), partial(self.arrange_visit_round, PARTY_PAIRS, last=True))
+            # Only the first pilot, which the demo's visitor sees, has findings that are still to be followed up.
+            last_round = partial(
+                self.arrange_visit_round, PARTY_PAIRS, last=True, findings=community == PILOT_COMMUNITIES[0]
+            )
+            self.schedule_on_day(LAST_ROUND, time(9, turn), last_round)
         else:
             self._schedule_enrolment(OTHERS_ENROLMENT_DAY + turn % 2, turn, kinds=["party", "volunteer"])
 
         if community == PILOT_COMMUNITIES[0]:
             self.schedule_on_day(compute_helper_leaving_day(stage.today), time(8), self._seed_helper_leaving)
-        else:  # only the first pilot, which the demo's visitor sees, keeps yesterday's findings for this morning
+        else:
             self.schedule_on_day(YEAR - 1, time(17, turn), self.finish_follow_ups)
 
     def _schedule_enrolment(self, day: int, turn: int, kinds: Sequence[str]) -> None:

@@ -185,6 +185,7 @@ def _build_demo(args: argparse.Namespace, progress: Progress) -> None:
     # A demo that is served is verified by its worker at once, as last night's job.
     options = build.DemoOptions(
         to_local_date(end_time),
+        end=end_time,
         seed=args.seed,
         residents=args.residents,
         verify=args.no_serve,

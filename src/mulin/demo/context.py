@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from datetime import date
+from datetime import date, datetime
 
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
@@ -17,12 +17,13 @@ FORM_KEY_PREFIX = "demo"
 
 @dataclass
 class DemoContext:
-    """The places, residents and staff of a demo build."""
+    """The places, residents and staff of a demo build; `end` is the moment of `today` at which its history ends."""
 
     places: DemoPlaces
     people: dict[tuple[str, str], Person]
     staff: DemoStaff
     today: date
+    end: datetime
     cards: dict[tuple[str, str], Viewer] = field(default_factory=dict)
     action_count: int = 0
 

@@ -158,7 +158,7 @@ def seed_monthly_indicators(stage: DemoContext) -> Iterator[datetime]:
 
     month = shift_month(first_day, 1)
     while month <= stage.today:
-        yield (now := start_of_day(month) + timedelta(minutes=30))
+        yield (now := min(start_of_day(month) + timedelta(minutes=30), stage.end))
         # Called directly, because no job worker runs while the demo is built.
         compute.store_monthly_indicators(now=now)
         stage.action_count += 1

@@ -18,7 +18,7 @@ from mulin.apps.rounds.rules.questions import DECLINED, UNCHANGED, UNSURE, Round
 from mulin.core.dates import start_of_day
 from mulin.core.questions import ONE
 from mulin.demo.context import DemoContext
-from mulin.demo.schedule import YEAR, get_demo_date
+from mulin.demo.schedule import YEAR, get_demo_date, get_demo_datetime
 
 VERY_OLD = "age=80"
 HOME_QUESTIONS = (
@@ -42,10 +42,10 @@ def _answer_stop(stop: Stop, turn: int) -> StopInput:
     return StopInput(stop.uuid, answers=answers, met=True)
 
 
-def seed_door_rounds(stage: DemoContext, code: str, now: datetime) -> None:
+def seed_door_rounds(stage: DemoContext, code: str) -> None:
     """Start both rounds in a community the day before, and answer most doors."""
     worker = stage.staff.get_worker(code, 0)
-    yesterday = now - timedelta(days=1)
+    yesterday = get_demo_datetime(stage.today, YEAR - 1, hour=8)
     targets = find_targets(Round.Target.PEOPLE, VERY_OLD, [stage.places.communities[code].path], worker, yesterday)
     if not targets.targets:
         return
@@ -64,7 +64,7 @@ def seed_door_rounds(stage: DemoContext, code: str, now: datetime) -> None:
     doors = group_stops_by_door(Stop.objects.filter(round__in=rounds).select_related(*RELATED))
     del doors[::OPEN_DOOR_INTERVAL]
 
-    # Reaching a resident would close the follow-up that the worker is to find this morning.
+    # Reaching a resident would close the follow-up that the worker is to find today.
     followed_person_ids = set(FollowUp.objects.filter(done_at=None).values_list("pair__person", flat=True))
     doors = [stops for stops in doors if followed_person_ids.isdisjoint(stop.person_id for stop in stops)]
 

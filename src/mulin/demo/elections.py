@@ -18,11 +18,13 @@ from mulin.apps.election.queries.election_file import load_election_with_state
 from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.queries.electorate import list_adult_residents
+from mulin.core.meetings.rules import SIGN_IN_LEAD_TIME
 from mulin.core.people.models import Person
 from mulin.core.records.writing import write_to_register
 from mulin.demo import names
 from mulin.demo.context import DemoContext
 from mulin.demo.meeting_seeder import NOTICE_LOCATION, MeetingSeeder
+from mulin.demo.schedule import choose_todays_meeting_start
 from mulin.engines import tally
 
 VILLAGE = "ZW"
@@ -290,10 +292,10 @@ def seed_village_election(stage: DemoContext) -> Iterator[datetime]:
 
 
 def seed_election_today(stage: DemoContext, now: datetime) -> None:
-    """Seed a demo election by residents' representatives at 8:00 today, so a visitor can run it at any hour.
+    """Seed a demo election by residents' representatives today, for a visitor to run.
 
-    All notices were posted in time and all but three representatives have signed in. The ballots are still
-    to be printed.
+    All notices were posted in time, and the ballots are still to be printed. All but three representatives have
+    signed in, unless it is still night and the doors are shut.
     """
     people = _list_one_adult_per_door(stage, COMMUNITY)
     if len(people) < FEWEST_DOORS:
@@ -303,7 +305,7 @@ def seed_election_today(stage: DemoContext, now: datetime) -> None:
     election = scheduling.open_election(
         group=stage.staff.groups[f"{COMMUNITY}:committee"],
         code="representatives",
-        starts_at=start_of_day(stage.today) + timedelta(hours=8),
+        starts_at=choose_todays_meeting_start(now),
         room="桂花新村居民议事厅",
         deputies=0,
         members=4,
@@ -320,11 +322,11 @@ def seed_election_today(stage: DemoContext, now: datetime) -> None:
 
     if election.meeting:
         meeting_number = election.meeting.thread.number
-        meetings.record_notice_posted(
-            number=meeting_number, posted_at=now - timedelta(days=5), where=NOTICE_LOCATION, by=by, now=now
-        )
-        roll = list(election.meeting.roll.order_by("capacity", "pk"))
-        lines = [meetings.SignInLine(listed=roll_line.uuid) for roll_line in roll[:-LATE_REPRESENTATIVES]]
-        MeetingSeeder(stage, COMMUNITY, election.starts_at, meeting_number).enter_sign_in_sheet(lines, now)
+        posted_at = election.starts_at - timedelta(days=5)
+        meetings.record_notice_posted(number=meeting_number, posted_at=posted_at, where=NOTICE_LOCATION, by=by, now=now)
+        if now >= election.starts_at - SIGN_IN_LEAD_TIME:
+            roll = list(election.meeting.roll.order_by("capacity", "pk"))
+            lines = [meetings.SignInLine(listed=roll_line.uuid) for roll_line in roll[:-LATE_REPRESENTATIVES]]
+            MeetingSeeder(stage, COMMUNITY, election.starts_at, meeting_number).enter_sign_in_sheet(lines, now)
 
     stage.action_count += 6

@@ -62,4 +62,4 @@ def seed_grids_and_saved_lists(stage: DemoContext, now: datetime) -> None:
             query = Selection(conditions).to_query().urlencode()
             create_saved_view(name=name, path=reverse("people:list"), query=query, by=viewer)
 
-    seed_door_rounds(stage, HOME, now)
+    seed_door_rounds(stage, HOME)

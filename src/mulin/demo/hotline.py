@@ -8,9 +8,10 @@ from typing import NamedTuple
 
 from mulin.apps.voice.actions import evaluations, matters, tickets, unit_actions
 from mulin.apps.voice.actions.photos import Photo
-from mulin.core.dates import end_of_day, start_of_day
+from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.demo.context import DemoContext
 from mulin.demo.pictures import get_demo_photo
+from mulin.demo.schedule import count_back_daytime
 from mulin.demo.staff import CALLBACK
 
 COMMUNITY = "GH"
@@ -69,7 +70,7 @@ CALLS = (
         promise="订做栏杆并焊接复原",
     ),
     TicketSpec(
-        days_ago=1,
+        days_ago=0,
         days_allowed=4,
         caller="祁女士",
         words="市民反映楼顶有人搭棚养鸽子，气味很大，怕伤邻里和气，要求保密。",
@@ -85,10 +86,13 @@ def _seed_ticket(stage: DemoContext, index: int, call: TicketSpec) -> Iterator[d
 
     The demo's clock runs many such generators (timelines) in time order, and resumes each at the time it yielded.
     """
-    day = stage.today - timedelta(days=call.days_ago)
-    now = start_of_day(day) + timedelta(hours=10, minutes=12 + 7 * index)
+    if call.days_ago:
+        now = start_of_day(stage.today - timedelta(days=call.days_ago)) + timedelta(hours=10, minutes=12 + 7 * index)
+    else:
+        now = count_back_daytime(stage.end, minutes=130)
     yield now
 
+    day = to_local_date(now)
     worker = stage.staff.get_worker(COMMUNITY, 0)
     unit = stage.staff.groups[UNIT]
     due = end_of_day(day + timedelta(days=call.days_allowed))

@@ -20,18 +20,20 @@ from mulin.core.dates import ZONE, start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.refusals import Refusal
 from mulin.demo.context import DemoContext
-from mulin.demo.schedule import YEAR, get_demo_date
+from mulin.demo.schedule import YEAR, get_demo_date, get_demo_datetime
 from mulin.demo.staff import CALLBACK
 
 # Short enough that no two visits of a pair are more than thirty days apart.
 ROUND_INTERVAL_DAYS = 28
 DAYS = 3
-LAST_ROUND = YEAR - DAYS - 2  # its slips were typed in yesterday
+LAST_ROUND = YEAR - DAYS - 1  # its last visits were yesterday
 FIRST_ROUND = LAST_ROUND - 12 * ROUND_INTERVAL_DAYS
 OVERDUE_PAIRS = 1  # pairs of a community that are left out of the last round, and overdue today
 MAX_PLANNING_ATTEMPTS = 50  # to find hours at which every helper is free
 FINDING_PROBABILITY = 0.15  # that a visit finds something
 ABSENCE_PROBABILITY = 0.1  # that somebody is not at home
+
+FINDINGS_AGE = timedelta(minutes=20)  # at the end of the demo, of what the last round leaves to follow up
 
 Act = Callable[[datetime], object]
 
@@ -85,12 +87,12 @@ class VisitScheduler:
         # The counter breaks ties, so the heap never compares two callables.
         heapq.heappush(self.agenda, (at, self.count, act))
 
-    def arrange_visit_round(self, condition: Q, now: datetime, *, last: bool = False) -> None:
+    def arrange_visit_round(self, condition: Q, now: datetime, *, last: bool = False, findings: bool = False) -> None:
         """Plan visits for the matching active care pairs; `last` marks the demo's final round.
 
         The final round leaves something to show on the day the demo is built. It skips the pairs that are due first,
-        so that they are overdue, unless they would be half of the pairs or more. It also always has a visit that
-        finds something and one that finds nobody (given two visits), and queues no follow-up for either.
+        so that they are overdue, unless they would be half of the pairs or more. With `findings`, its latest visit
+        finds nobody and the one before finds something. These are typed in just before the demo ends, and still wait.
         """
         active_pairs = Pair.objects.filter(condition, state=Pair.State.ACTIVE, person__place_path__below=self.path)
         pairs = list(active_pairs.select_related("person", "helper__person").order_by("next_due", "pk"))
@@ -99,28 +101,37 @@ class VisitScheduler:
             del pairs[:OVERDUE_PAIRS]
 
         planned_visits = self._plan_visits(pairs, list_visit_times(to_local_date(now)), now)
-        if not planned_visits:
-            return
+        if findings:
+            planned_visits = self._schedule_findings(planned_visits)
 
-        if last:
-            self.schedule_at(_get_typing_time(now), partial(self._enter_visit_receipts, planned_visits, last=True))
-        else:
-            self._schedule_receipt_entry(planned_visits, now)
+        typing_time = _get_typing_time(now)
+        if last:  # on the evening of its last visits, as the demo may end before the usual time
+            typing_time = get_demo_datetime(self.stage.today, YEAR - 1, hour=20, minute=30)
+        self._schedule_receipt_entry(planned_visits, typing_time)
 
-    def _schedule_receipt_entry(self, planned_visits: list[Visit], now: datetime) -> None:
-        """Queue the typing in of the receipts of any round but the final one.
+    def _schedule_findings(self, planned_visits: list[Visit]) -> list[Visit]:
+        """Queue the typing in of the two latest visits with their findings, and return the other visits."""
+        latest_first = sorted(planned_visits, key=lambda visit: visit.starts_at, reverse=True)
+        outcomes = dict(zip(latest_first, (NOT_MET, "thing"), strict=False))
+        # A follow-up is due on the day on which it is raised.
+        typed_at = max(self.stage.end - FINDINGS_AGE, start_of_day(self.stage.today))
+        if outcomes:
+            self.schedule_at(typed_at, partial(self._record_receipts, outcomes))
+        return [visit for visit in planned_visits if visit not in outcomes]
+
+    def _schedule_receipt_entry(self, planned_visits: list[Visit], usual_typing_time: datetime) -> None:
+        """Queue the typing in of a round's receipts.
 
         A month's figures are stored as soon as it ends. Visits made in the month before the usual typing time are
         therefore typed in earlier, an hour before their month ends.
         """
-        usual_typing_time = _get_typing_time(now)
         month_start = start_of_day(usual_typing_time.date().replace(day=1))
         previous_month_visits = [visit for visit in planned_visits if visit.starts_at < month_start]
         other_visits = [visit for visit in planned_visits if visit not in previous_month_visits]
         if previous_month_visits:
-            self.schedule_at(month_start - HOUR, partial(self._enter_visit_receipts, previous_month_visits, last=False))
+            self.schedule_at(month_start - HOUR, partial(self._enter_visit_receipts, previous_month_visits))
         if other_visits:
-            self.schedule_at(usual_typing_time, partial(self._enter_visit_receipts, other_visits, last=False))
+            self.schedule_at(usual_typing_time, partial(self._enter_visit_receipts, other_visits))
 
     def _plan_visits(self, pairs: Sequence[Pair], times: Sequence[tuple[str, datetime]], now: datetime) -> list[Visit]:
         """Plan each pair's visit at a time that suits both, retrying if a helper is already booked."""
@@ -149,39 +160,40 @@ class VisitScheduler:
 
         raise RuntimeError(f"no visits could be agreed on in {self.path} on {now:%d %B}")
 
-    def _pick_unusual_outcomes(self, planned_visits: Sequence[Visit], *, last: bool) -> dict[int, str]:
-        """Pick, by visit id, at most one visit that finds something ("thing") and one that finds nobody.
-
-        The last round leaves neither to chance.
-        """
-        outcomes = dict[int, str]()
+    def _pick_outcomes(self, planned_visits: Sequence[Visit]) -> dict[Visit, str]:
+        """Pick each visit's outcome: at most one finds something ("thing") and one finds nobody."""
+        outcomes = dict.fromkeys(planned_visits, "well")
         for outcome, probability in (("thing", FINDING_PROBABILITY), (NOT_MET, ABSENCE_PROBABILITY)):
-            candidates = [visit for visit in planned_visits if visit.pk not in outcomes]
-            if candidates and (last or self.chance.random() < probability):
-                outcomes[self.chance.choice(candidates).pk] = outcome
+            candidates = [visit for visit in planned_visits if outcomes[visit] == "well"]
+            if candidates and self.chance.random() < probability:
+                outcomes[self.chance.choice(candidates)] = outcome
         return outcomes
 
-    def _enter_visit_receipts(self, planned_visits: Sequence[Visit], now: datetime, *, last: bool) -> None:
-        """Enter a round's signed visit receipts, and schedule another visit where nobody was at home."""
+    def _record_receipts(self, outcomes: dict[Visit, str], now: datetime) -> None:
         rng = self.chance
-        outcomes = self._pick_unusual_outcomes(planned_visits, last=last)
         slips = [
             VisitSlip(
                 visit,
                 visit.starts_at + timedelta(minutes=rng.randint(0, 9)),
                 visit.ends_at - timedelta(minutes=rng.randint(0, 20)),
-                outcomes.get(visit.pk, "well"),
+                outcome,
                 signed=True,
             )
-            for visit in planned_visits
+            for visit, outcome in outcomes.items()
         ]
         weekly_visits.record_paper_visit_reports(slips=slips, by=self.worker, now=now)
         self.stage.action_count += 1
-        if outcomes and not last:
+
+    def _enter_visit_receipts(self, planned_visits: Sequence[Visit], now: datetime) -> None:
+        """Enter a round's signed visit receipts, and schedule another visit where nobody was at home."""
+        outcomes = self._pick_outcomes(planned_visits)
+        self._record_receipts(outcomes, now)
+
+        if set(outcomes.values()) != {"well"}:
             self.schedule_at(now + HOUR, self.finish_follow_ups)
-            for slip in slips:
-                if slip.outcome == NOT_MET:
-                    self.schedule_at(now + 2 * HOUR, partial(self._reschedule_missed_visit, slip.visit.pair_id))
+        for visit, outcome in outcomes.items():
+            if outcome == NOT_MET:
+                self.schedule_at(now + 2 * HOUR, partial(self._reschedule_missed_visit, visit.pair_id))
 
     def finish_follow_ups(self, now: datetime) -> None:
         """Complete all open follow-ups of visits and ended pairs, as the worker."""

@@ -9,10 +9,12 @@ from dataclasses import dataclass, replace
 from datetime import UTC, date, datetime, timedelta
 from typing import Literal
 
-from mulin.core.dates import start_of_day
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.demo.stories import Story, StoryStep, StoryVoice
 
 YEAR = 365  # the day of building, counted from the beginning of the demo's year
+DAY_BEGINS = timedelta(hours=8)
+DAY_ENDS = timedelta(hours=20)
 URGENT_CLASSES = {"danger"}
 UNSCHEDULED = datetime(1, 1, 1, tzinfo=UTC)
 
@@ -36,6 +38,30 @@ def get_demo_date(today: date, day: int) -> date:
 def get_demo_datetime(today: date, day: int, *, hour: int, minute: int = 0) -> datetime:
     """Return a local time on a numbered day of the demo year."""
     return start_of_day(get_demo_date(today, day)) + timedelta(hours=hour, minutes=minute)
+
+
+def count_back_daytime(end: datetime, minutes: int) -> datetime:
+    """Return the moment some minutes before `end`, counting only the time from 8:00 to 20:00 and at most a day of it.
+
+    What still waits at the end of the demo is dated so. It then came in by day, and is not overdue for some hours.
+
+    >>> night = start_of_day(date(2027, 1, 1)) + timedelta(hours=2)
+    >>> [f"{count_back_daytime(night + timedelta(hours=hours), 90):%d %H:%M}" for hours in (0, 7, 12, 21)]
+    ['31 18:30', '31 19:30', '01 12:30', '01 18:30']
+    """
+    span = timedelta(minutes=minutes)
+    midnight = start_of_day(to_local_date(end))
+    daytime_so_far = min(max(end - midnight, DAY_BEGINS), DAY_ENDS) - DAY_BEGINS
+    if span <= daytime_so_far:
+        return midnight + DAY_BEGINS + daytime_so_far - span
+    return midnight - timedelta(days=1) + DAY_ENDS - (span - daytime_so_far)
+
+
+def choose_todays_meeting_start(end: datetime) -> datetime:
+    """Return when the first of today's meetings begins: at the last full hour before `end`, from 8:00 to 18:00."""
+    midnight = start_of_day(to_local_date(end))
+    full_hours = (end - midnight) // timedelta(hours=1)
+    return midnight + timedelta(hours=min(max(full_hours, 8), 18))
 
 
 def schedule_story_events(story: Story, today: date) -> list[StoryEvent]:

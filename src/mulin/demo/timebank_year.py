@@ -23,7 +23,7 @@ Timeline = Iterator[datetime]
 HOUR = timedelta(hours=1)
 HELP_DURATION = 1.5 * HOUR
 KINDS = ("company", "errands", "clinic", "phone", "repairs", "visit", "papers")
-# Days are numbered from the start of the demo year: day `YEAR` (365) is today, and the demo ends at 7:30 this morning.
+# Days are numbered from the start of the demo year: day `YEAR` (365) is today, on which the demo ends.
 EVERY = 54  # days between two sessions of regular help
 FIRST = 40  # the day of the first session; the last then falls on yesterday
 FORGED = 300  # the forged claim overlaps the last session up to this day
@@ -117,7 +117,7 @@ class TimebankSeeder:
             first_day = FIRST
             interval = EVERY
 
-        # The range reaches a little past today. Steps after this morning never run, so such a session stays planned.
+        # The range reaches a little past today. Steps after the demo's end never run, so such a session stays planned.
         for index, day in enumerate(range(first_day, YEAR + 3, interval)):
             starts_at = self._get_regular_start(day)
             helper = self._get_regular_helper(index)

@@ -16,6 +16,7 @@ from mulin.core.dates import start_of_day
 from mulin.core.meetings import actions as meetings
 from mulin.demo.context import DemoContext, get_story_reference_number
 from mulin.demo.meeting_seeder import EVENING, MeetingSeeder, sample_adult_residents
+from mulin.demo.schedule import choose_todays_meeting_start
 
 NOTICE_PHOTO_CAPTION = "公告栏上新贴的开会通知"
 MEMBERS = 9  # six of them make the quorum
@@ -29,8 +30,9 @@ REPAIR_BUDGET_TEXT = (
 
 
 def seed_todays_council_meeting(stage: DemoContext) -> Iterator[datetime]:
-    """Seed a council meeting at 9:30 today, announced in time and open for check-in."""
-    council = MeetingSeeder(stage, community="GH", begins=start_of_day(stage.today) + timedelta(hours=9, minutes=30))
+    """Seed a council meeting that follows today's election, announced in time."""
+    begins = choose_todays_meeting_start(stage.end) + timedelta(minutes=90)
+    council = MeetingSeeder(stage, community="GH", begins=begins)
     now = council.begins - timedelta(days=4) + timedelta(hours=1)
     yield now
     council.create_meeting(procedure="council", title="八千元零修费，先修哪一样", now=now)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import date, datetime, time, timedelta
 
-from mulin.core.dates import ZONE
+from mulin.core.dates import ZONE, shift_month
 from mulin.core.groups.member_actions import MembershipDetails, update_membership
 from mulin.core.groups.models import Group, Membership
 from mulin.core.worklog.actions import NoteInput, WriteupInput, write_up_event
@@ -36,16 +36,18 @@ class PastEvent:
 
 
 def _list_branch_events(today: date) -> list[PastEvent]:
-    """Return this year's party days and committee meetings; each quarter's last party day is also its assembly."""
+    """Return a year's party days and committee meetings; each quarter's last party day is also its assembly."""
     events = []
-    for month, title in enumerate(PARTY_DAYS, 1):
+    for months_ago in range(len(PARTY_DAYS), -1, -1):
+        day = shift_month(today, -months_ago).replace(day=15)
+        month = day.month
+        title = PARTY_DAYS[month - 1]
         notes: tuple[str, ...] = (f"支部党员开展“{title}”活动。",)
         counts_as: tuple[str, ...] = ()
         if month % 3 == 0:
             notes += ("支部书记讲党课，通报本季度工作。",)
             counts_as = (PartyForm.ASSEMBLY.value, PartyForm.LECTURE.value)
 
-        day = date(today.year, month, 15)
         committee_meeting = PastEvent(
             category=Category.PARTY_MEETING,
             title=f"{month}月支委会",

@@ -47,6 +47,7 @@ from mulin.demo import (
     methods,
     open311_reports,
     parking,
+    privacy_audit,
     repair_budget,
     stories,
     surveys,
@@ -57,7 +58,7 @@ from mulin.demo import (
 )
 from mulin.demo.context import DemoContext, build_story_form_token
 from mulin.demo.people import SHOWCASE_COMMUNITY
-from mulin.demo.schedule import YEAR, get_demo_date
+from mulin.demo.schedule import YEAR, count_back_daytime, get_demo_date
 from mulin.demo.stories import Story
 from mulin.demo.story_player import StoryPlayer
 from mulin.operations.tick import run_minute_tick
@@ -90,10 +91,10 @@ class Simulation:
             heapq.heappush(self.queue, (first_step_at, self.count, timeline))
 
     def run_until(self, until: datetime, progress: Callable[[datetime], None]) -> None:
-        """Run all timeline steps and nightly jobs that fall before `until`."""
+        """Run all timeline steps and nightly jobs up to `until`."""
         while self.queue:
             at, order, timeline = self.queue[0]  # the earliest step
-            if at >= until:
+            if at > until:
                 break
 
             heapq.heappop(self.queue)
@@ -109,7 +110,8 @@ class Simulation:
     def _run_nightly_jobs(self, at: datetime, progress: Callable[[datetime], None]) -> None:
         """Move the clock over each midnight up to `at`, and run that night's jobs."""
         while to_local_date(self.now) < to_local_date(at):
-            night = start_of_day(to_local_date(self.now) + timedelta(days=1)) + AFTER_MIDNIGHT
+            midnight = start_of_day(to_local_date(self.now) + timedelta(days=1))
+            night = min(midnight + AFTER_MIDNIGHT, at)
             self.now = night
             days_left = (self.today - to_local_date(night)).days
             is_first_night = days_left == YEAR - 1
@@ -154,7 +156,7 @@ def load_open_matter_stories() -> tuple[Story, ...]:
 def seed_demo_year(
     stage: DemoContext, year_stories: Sequence[Story], *, showcase: bool, progress: Callable[[datetime], None]
 ) -> None:
-    """Simulate the whole demo year, up to 7:30 on the day of the build."""
+    """Simulate the whole demo year, up to the moment of the build."""
     today = stage.today
     clock = Simulation(start_of_day(get_demo_date(today, 0)), today)
     issue_demo_neighbour_cards(stage, year_stories, now=clock.now)
@@ -196,6 +198,7 @@ def seed_demo_year(
     clock.add_timeline(door_rounds.seed_household_round(stage, SHOWCASE_COMMUNITY))
     clock.add_timeline(event_photos.seed_event_photos(stage))
     clock.add_timeline(elections.seed_village_election(stage))
+    clock.add_timeline(privacy_audit.seed_yearly_audit(stage))
     clock.add_timeline(methods.seed_demo_working_methods(stage))
     clock.add_timeline(circle.seed_facility_events(stage, voice_seeder.communities))
     clock.add_timeline(borrowing.seed_lending(stage, voice_seeder.communities))
@@ -213,11 +216,10 @@ def seed_demo_year(
     ):
         clock.add_timeline(timeline)
 
-    morning = start_of_day(today) + MORNING
-    clock.run_until(morning, progress)
-    governance.seed_self_government(stage, morning)
-    elections.seed_election_today(stage, morning)
-    run_minute_tick(morning)
+    clock.run_until(stage.end, progress)
+    governance.seed_self_government(stage, stage.end)
+    elections.seed_election_today(stage, stage.end)
+    run_minute_tick(stage.end)
 
 
 def seed_meetings(stage: DemoContext, year_stories: Sequence[Story], communities: set[str]) -> Iterator[Timeline]:
@@ -272,13 +274,13 @@ def seed_weekly_calls_and_visits(stage: DemoContext, start: datetime) -> Timelin
 
 
 def _list_calling_times(friday: date, today: date) -> Iterator[datetime]:
-    """Yield Friday afternoons, and then the evening before last, so that only yesterday's calls are left today."""
-    last_day = today - timedelta(days=2)
-    while friday <= last_day:
+    """Yield Friday afternoons, and then yesterday's, so that no call is overdue today."""
+    last_day = today - timedelta(days=1)
+    while friday < last_day:
         yield start_of_day(friday) + timedelta(hours=16)
         is_recent = (today - friday).days < 90
         friday += timedelta(weeks=2 if is_recent else 4)
-    yield start_of_day(last_day) + timedelta(hours=20)
+    yield start_of_day(last_day) + timedelta(hours=16)
 
 
 def issue_demo_neighbour_cards(stage: DemoContext, year_stories: Sequence[Story], *, now: datetime) -> None:
@@ -392,8 +394,8 @@ class EverydayVoiceSeeder:
         self.stage.action_count += 1
 
     def seed_unhandled_voice(self, index: int, voice_spec: dict[str, Any]) -> Timeline:
-        """Seed a voice recorded since yesterday afternoon that nobody has handled yet."""
-        at = start_of_day(self.stage.today) + MORNING - timedelta(minutes=voice_spec["before"])
+        """Seed a voice recorded in the last hours that nobody has handled yet."""
+        at = count_back_daytime(self.stage.end, voice_spec["before"])
         yield at
         stack = uuid.uuid5(uuid.NAMESPACE_OID, "a stack not finished") if voice_spec.get("stack") else None
         self._record_voice(voice_spec, f"waiting-{index}", index, at, stack)
@@ -405,6 +407,10 @@ def compute_setup_time(today: date) -> datetime:
 
 
 def compute_demo_end_time(now: datetime) -> datetime:
-    """Return the most recent 7:30 that has passed, which is when the demo year ends."""
-    morning = start_of_day(to_local_date(now)) + MORNING
-    return morning if morning <= now else start_of_day(to_local_date(now) - timedelta(days=1)) + MORNING
+    """Return when a demo that is built now ends: this very minute, so that nothing has gone stale since."""
+    return now.replace(second=0, microsecond=0)
+
+
+def compute_day_of_last_morning(now: datetime) -> date:
+    """Return the latest day whose 7:30 has passed, for a demo that is to be the same all day."""
+    return to_local_date(now - MORNING)

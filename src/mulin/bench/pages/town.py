@@ -117,14 +117,13 @@ def build_benchmark_town(size: TownSize) -> None:
     from django.db import connection
     from django.utils import timezone
 
-    from mulin.core.dates import to_local_date
     from mulin.demo import build, year
 
     if is_benchmark_town_built(size):
         migrate_database()
         return
 
-    today = to_local_date(year.compute_demo_end_time(timezone.now()))
+    today = year.compute_day_of_last_morning(timezone.now())
     if connection.vendor == "sqlite":
         database_settings: dict[str, Any] = connection.settings_dict
         target = Path(str(database_settings["NAME"]))

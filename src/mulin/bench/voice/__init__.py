@@ -62,14 +62,13 @@ def bench_voices_at_growing_sizes(sizes: tuple[int, ...], options: Options) -> I
 
     from mulin.apps.voice.models import Voice
     from mulin.bench.voice.bulk_voices import VoiceGenerator
-    from mulin.core.dates import to_local_date
     from mulin.core.records import checks
     from mulin.demo import build, year
 
     migrate_database()
     now = timezone.now()
     build.seed_database(
-        build.DemoOptions(to_local_date(year.compute_demo_end_time(now)), seed=SEED, residents=400, communities=("GH",))
+        build.DemoOptions(year.compute_day_of_last_morning(now), seed=SEED, residents=400, communities=("GH",))
     )
 
     generator = VoiceGenerator(seed=SEED, now=now)
