@@ -27,7 +27,7 @@ from mulin.core.notifications import private_notices
 from mulin.core.people.models import Person
 from mulin.demo.context import DemoContext
 from mulin.demo.portraits import render_portrait
-from mulin.demo.rounds import FIRST_ROUND, LAST_ROUND, ROUND_INTERVAL_DAYS, VisitScheduler
+from mulin.demo.rounds import FIRST_ROUND, LAST_ROUND, LAST_ROUND_DUE, ROUND_INTERVAL_DAYS, VisitScheduler
 from mulin.demo.schedule import YEAR, get_demo_date
 from mulin.demo.staff import WORKERS
 
@@ -117,7 +117,7 @@ def accept_proposed_pairs(scheduler: VisitScheduler, pairs: Sequence[Pair], now:
 def seed_office_care_tasks(stage: DemoContext) -> Iterator[datetime]:
     """Return the office's demo care work: arranging party members' visits, recording pairs' last agreements."""
     office = VisitScheduler(stage, stage.places.street.path, stage.staff.get_office_member(0))
-    for day in range(FIRST_ROUND + ROUND_INTERVAL_DAYS, LAST_ROUND, ROUND_INTERVAL_DAYS):
+    for day in range(FIRST_ROUND + ROUND_INTERVAL_DAYS, LAST_ROUND_DUE, ROUND_INTERVAL_DAYS):
         office.schedule_on_day(day, time(9), partial(office.arrange_visit_round, PARTY_PAIRS))
     office.schedule_on_day(YEAR - 1, time(16), partial(_start_remaining_pairs, office))
     return office.run_scheduled_actions()

@@ -27,7 +27,8 @@ from mulin.demo.staff import CALLBACK
 ROUND_INTERVAL_DAYS = 28
 DAYS = 3
 LAST_ROUND = YEAR - DAYS - 1  # its last visits were yesterday
-FIRST_ROUND = LAST_ROUND - 12 * ROUND_INTERVAL_DAYS
+LAST_ROUND_DUE = LAST_ROUND - 1  # it is a day late, so the pairs that it leaves out are overdue today
+FIRST_ROUND = LAST_ROUND_DUE - 12 * ROUND_INTERVAL_DAYS
 OVERDUE_PAIRS = 1  # pairs of a community that are left out of the last round, and overdue today
 MAX_PLANNING_ATTEMPTS = 50  # to find hours at which every helper is free
 FINDING_PROBABILITY = 0.15  # that a visit finds something
