@@ -79,14 +79,6 @@ def demo(
         yield demo_home.built
 
 
-@pytest.hookimpl(tryfirst=True)
-def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Mark demo tests `once`: the demo is always in SQLite, whichever database the run uses."""
-    for item in items:
-        if "demo_home" in getattr(item, "fixturenames", ()):
-            item.add_marker(pytest.mark.once)
-
-
 @pytest.fixture
 def all_stories() -> list[stories.Story]:
     return [
