@@ -11,6 +11,9 @@ from datetime import timedelta
 from typing import NamedTuple
 
 import pytest
+from django.apps import apps
+from django.core.management.color import no_style
+from django.db import connection
 from django.utils import timezone
 from pytest_django.plugin import DjangoDbBlocker
 
@@ -210,8 +213,21 @@ def head_of_separate_build(tmp_path_factory: pytest.TempPathFactory, django_db_b
         return _read_head()
 
 
+@pytest.fixture
+def _unused_sequences(db: None) -> None:
+    """Give out primary keys as a new PostgreSQL database does, whatever earlier tests have used up."""
+    with connection.cursor() as cursor:
+        # Unlike `setval` alone, RESTART is rolled back after the test, so the keys in snapshots stay taken.
+        cursor.execute("SELECT sequencename FROM pg_sequences WHERE schemaname = current_schema()")
+        for (name,) in cursor.fetchall():
+            cursor.execute(f"ALTER SEQUENCE {connection.ops.quote_name(name)} RESTART")
+
+        for statement in connection.ops.sequence_reset_sql(no_style(), apps.get_models()):
+            cursor.execute(statement)  # past the rows that migrations create
+
+
 @pytest.mark.postgresql
-@pytest.mark.django_db
+@pytest.mark.usefixtures("_unused_sequences")
 def test_it_can_be_built_into_the_database_of_the_run(head_of_separate_build: Head) -> None:
     """And the same seed and day give the same register, on SQLite and on PostgreSQL."""
     assert build.is_database_empty()
