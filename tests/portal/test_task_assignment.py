@@ -31,6 +31,7 @@ from tests.apps.voice.test_matter_workflow import (
     record_sample_voice,
 )
 from tests.browsers import signed_in
+from tests.browsing import Page
 from tests.queries import record_statements
 from tests.world import NOON, World, build_world, later
 
@@ -361,3 +362,19 @@ def test_the_list_of_own_matters_follows_the_tasks_handler(world: World) -> None
 
     post_assignment(world, f"voice.assign {number}", SECRETARY)
     assert list_handlers() == [SECRETARY]
+
+
+def test_a_matters_page_names_the_tasks_handler(world: World) -> None:
+    number = open_unassigned_matter(world)
+
+    def read_handler() -> str:
+        page = Page(sign_in(world, SECRETARY), f"/desk/matter/{number}/")
+        return page.main.xpath('string(.//dt[.="经办人"]/following-sibling::dd)')
+
+    assert read_handler() == WORKER
+
+    record_absence(world, absent=WORKER, stand_in=COLLEAGUE, march_days=(3, 9))
+    assert read_handler() == COLLEAGUE
+
+    post_assignment(world, f"voice.assign {number}", SECRETARY)
+    assert read_handler() == SECRETARY

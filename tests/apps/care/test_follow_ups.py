@@ -14,10 +14,13 @@ from dataclasses import replace
 from datetime import date
 
 import pytest
+from django.urls import reverse
+from django.utils import timezone
 
 from mulin.apps.care.actions import absence, existing_pairs, follow_ups, pairing, visits
 from mulin.apps.care.models import FollowUp, Pair, Visit
 from mulin.core.access import task_assignment
+from mulin.core.access.models import Login
 from mulin.core.people.actions.moves import record_departure, undo_departure
 from mulin.core.records.tasks import Task
 from mulin.core.refusals import Refusal
@@ -33,6 +36,7 @@ from tests.apps.care.town import (
     record_need,
 )
 from tests.browsers import signed_in
+from tests.browsing import Page
 from tests.world import NOON, World, later
 
 pytestmark = pytest.mark.django_db
@@ -228,3 +232,16 @@ def test_undone_death_tells_the_household_of_the_helpers_absence(world: World, p
 
     assert "请假" in read_pending_news(world.wang)
     assert not Visit.objects.filter(state="planned").exists()
+
+
+def test_a_pairs_page_names_the_stand_in_of_an_absent_owner(world: World, pair: Pair) -> None:
+    complete_visit(pair, world.worker, "danger")
+    colleague = signed_in("gh-colleague", "worker", world.gh)
+    assert "由gh-worker当天处理" in colleague.get(reverse("care:pair", args=[pair.uuid])).text
+
+    uuids = dict(Login.objects.values_list("username", "uuid"))
+    today = timezone.localdate()
+    leave_form = Page(signed_in("office-1", "office", world.street), "/in/away/?do=absence")
+    leave_form.submit(login=uuids["gh-worker"], stand_in=uuids["gh-colleague"], starts_on=today, ends_on=today)
+
+    assert "由gh-colleague当天处理" in colleague.get(reverse("care:pair", args=[pair.uuid])).text

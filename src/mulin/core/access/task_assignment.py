@@ -370,6 +370,17 @@ def find_task_assignees(
     return assignees | _choose_assignees_of_shared_tasks(shared_tasks, roster)
 
 
+def find_task_handlers(tasks: Sequence[Task], viewer: Viewer, now: datetime) -> dict[str, Assignee]:
+    """Return the handlers that 待办 names, by task key; of a key's tasks, the first that has a handler counts."""
+    assignees = find_task_assignees(tasks, viewer, to_local_date(now), now)
+    handlers: dict[str, Assignee] = {}
+    for task in tasks:
+        assignee = assignees[compute_task_hash(task)]
+        if assignee.is_handler:
+            handlers.setdefault(task.key, assignee)
+    return handlers
+
+
 def split_task_keys(tasks: Sequence[Task], viewer: Viewer, now: datetime) -> tuple[set[str], set[str]]:
     """Return the keys of the viewer's own tasks (我的 on 待办), and those of the tasks that a colleague handles."""
     assignees = find_task_assignees(tasks, viewer, to_local_date(now), now)

@@ -46,7 +46,7 @@ def report_resident_missing(*, row: FollowUp, escalate: bool, by: Viewer, now: d
         if escalate or was_tried_before or is_already_escalated:
             closed = _close_urgent_follow_up(row, Result.ESCALATED, by, now)
             kind = _ESCALATED_SEARCH
-            owner = follow_ups.find_escalation_recipient(closed, by)
+            owner = follow_ups.find_escalation_recipient(closed, by, now)
         else:
             closed = _close_urgent_follow_up(row, _KEEP_LOOKING, by, now)
             # NOT_MET is a search after a helper's visit, and UNREACHED one after a worker's own visit or call.

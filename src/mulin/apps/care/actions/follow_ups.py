@@ -17,6 +17,7 @@ from mulin.apps.care.policies import TRUST
 from mulin.apps.care.rules.codes import DANGER, FOLLOW_UP_OUTCOMES, NOT_MET
 from mulin.apps.care.rules.participants import get_actor_uuid, is_actor_among_people
 from mulin.core import gate
+from mulin.core.access.absences import load_absences
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Login, RoleGrant
 from mulin.core.access.viewers import build_login_viewer
@@ -79,7 +80,7 @@ def _choose_follow_up_assignee(follow_up: FollowUp) -> Login | None:
     return next(iter(workers.values()), None)
 
 
-def find_escalation_recipient(follow_up: FollowUp, by: Viewer) -> Login | None:
+def find_escalation_recipient(follow_up: FollowUp, by: Viewer, now: datetime) -> Login | None:
     """Return whom to escalate a follow-up to: the community's secretary, or failing or after that, the office."""
     heads = _list_uninvolved_workers(follow_up, TRUST)
     if not heads:
@@ -90,7 +91,13 @@ def find_escalation_recipient(follow_up: FollowUp, by: Viewer) -> Login | None:
     for index, head in enumerate(heads):
         if head == follow_up.owner or by.ref == f"login:{head.uuid}":
             next_index = index + 1
-    return heads[min(next_index, len(heads) - 1)]
+
+    # The task of a head who is away goes to her stand-in, so it could come straight back.
+    absences = load_absences(to_local_date(now))
+    for head in heads[next_index:]:
+        if absences.find_colleague_at_work(f"login:{head.uuid}") not in {"", by.ref}:
+            return head
+    return heads[-1]
 
 
 def save_assigned_follow_up(follow_up: FollowUp) -> FollowUp:

@@ -26,6 +26,7 @@ from mulin.apps.care.forms.visits import (
     ReassignVisitForm,
 )
 from mulin.apps.care.models import URGENT, FollowUp, Visit
+from mulin.apps.care.queries.follow_ups import find_follow_up_handlers, load_handler_names
 from mulin.core import gate
 from mulin.core.access.person_lookup import resolve_person_field
 from mulin.core.dates import to_local_date
@@ -55,6 +56,14 @@ def _find_emergency_contact(person: Person, viewer: Viewer, now: datetime) -> di
     return {"name": values.get(mark_kinds.CONTACT, ""), "phone": values.get(mark_kinds.CONTACT_PHONE, "")}
 
 
+def _describe_escalation(search: FollowUp, by: Viewer, now: datetime) -> str:
+    """Say whom to telephone about a search that has just been escalated."""
+    handler = find_follow_up_handlers(search.person, now).get(search.uuid)
+    if handler is None or handler.ref == by.ref:
+        return _("已登记。系统中没有可接办的上级，请立即电话向上级报告。")
+    return _("已上报，请立即电话告知%(name)s。") % {"name": handler.name}
+
+
 def _save_follow_up_result(request: Request, row: FollowUp, now: datetime, form: FollowUpResultForm) -> str:
     """Save a follow-up's result and return the URL to go to next.
 
@@ -73,8 +82,7 @@ def _save_follow_up_result(request: Request, row: FollowUp, now: datetime, form:
         )
         # The follow-up that comes next is of the kind MISSING only once the case has been escalated.
         if successor.kind == FollowUp.Kind.MISSING:
-            recipient = successor.owner.display_name if successor.owner else _("街道")
-            message = _("已上报，请立即电话告知%(name)s。") % {"name": recipient}
+            message = _describe_escalation(successor, by, now)
         else:
             message = _("已登记，该待办仍为紧急。如再次查找仍未找到，系统将上报。")
         messages.warning(request, message)
@@ -217,12 +225,15 @@ def show_follow_up(request: Request, uuid: UUID) -> HttpResponse:
     def build_context() -> dict[str, Any]:
         shown_people = [person, pair.helper.person] if pair else [person]
         log_care_access(shown_people, viewer, field="phone")
-        related_follow_ups = FollowUp.objects.filter(pair=pair, visit=follow_up.visit, contact=follow_up.contact)
+        with_same_cause = FollowUp.objects.filter(pair=pair, visit=follow_up.visit, contact=follow_up.contact)
+        related_follow_ups = list(with_same_cause.order_by("-pk"))
+        handler_names = load_handler_names(related_follow_ups, person, now)
         relative = _find_emergency_contact(person, viewer, now)
-        history = list(list_follow_up_history(related_follow_ups.select_related("owner").order_by("-pk")))
+        history = list(list_follow_up_history(related_follow_ups, handler_names))
         contacts = [] if pair else list_person_history(person, viewer, RECENT_CONTACTS, Topic.VISITS)
         return {
             "row": follow_up,
+            "handler_name": handler_names[follow_up.uuid],
             "pair": pair,
             "person": person,
             "relative": relative,

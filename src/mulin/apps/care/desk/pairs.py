@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from datetime import datetime
 from functools import partial
@@ -25,6 +25,7 @@ from mulin.apps.care.desk.people import build_visit_pause_actions
 from mulin.apps.care.forms.visits import PairSideForm, PlanVisitForm, VisitForm, VisitOutcomeForm
 from mulin.apps.care.models import URGENT, Assessment, FollowUp, Pair, Visit
 from mulin.apps.care.queries.due import filter_pairs_responsible_for_visit
+from mulin.apps.care.queries.follow_ups import load_handler_names
 from mulin.apps.care.queries.pairs import CARE_PERMISSION, RUNNING, load_current_assessments
 from mulin.apps.care.rules.codes import NEEDS, TIPS, list_code_labels
 from mulin.apps.care.views.pair_buttons import (
@@ -51,11 +52,11 @@ def _get_pair_or_404(request: Request, uuid: UUID) -> Pair:
     return pair
 
 
-def list_follow_up_history(follow_ups: Iterable[FollowUp]) -> Iterator[TimelineItem]:
+def list_follow_up_history(follow_ups: Iterable[FollowUp], handler_names: Mapping[UUID, str]) -> Iterator[TimelineItem]:
     """Yield an item for the cause of each follow-up, preceded by an item for its result if it is done."""
     for follow_up in follow_ups:
         href = reverse("care:follow_up", args=[follow_up.uuid])
-        owner = follow_up.owner.display_name if follow_up.owner else ""
+        handler_name = handler_names[follow_up.uuid]
         if follow_up.done_at:
             yield TimelineItem(follow_up.done_at, follow_up.get_result_display())
 
@@ -66,7 +67,7 @@ def list_follow_up_history(follow_ups: Iterable[FollowUp]) -> Iterator[TimelineI
             tone = "warm"
         else:
             tone = "gold"
-        handler_text = _("经办：%(name)s") % {"name": owner} if owner else ""
+        handler_text = _("经办：%(name)s") % {"name": handler_name} if handler_name else ""
         yield TimelineItem(
             follow_up.raised_at,
             follow_up.get_kind_display(),
@@ -77,7 +78,9 @@ def list_follow_up_history(follow_ups: Iterable[FollowUp]) -> Iterator[TimelineI
         )
 
 
-def _list_pair_history(pair: Pair, past_visits: Iterable[Visit], follow_ups: Iterable[FollowUp]) -> list[TimelineItem]:
+def _list_pair_history(
+    pair: Pair, past_visits: Iterable[Visit], follow_up_items: Iterable[TimelineItem]
+) -> list[TimelineItem]:
     steps = (
         (pair.ended_at, _("结对结束：%(why)s") % {"why": pair.get_end_display()}),
         (pair.began_at, _("开始结对")),
@@ -86,7 +89,7 @@ def _list_pair_history(pair: Pair, past_visits: Iterable[Visit], follow_ups: Ite
         (pair.made_at, _("提出结对")),
     )
 
-    timeline = list(list_follow_up_history(follow_ups))
+    timeline = list(follow_up_items)
     for visit in past_visits:
         title = _("走访：%(service)s") % {"service": visit.get_service_display()}
         # A cancelled visit may have been planned for the future; the history must not run ahead of now.
@@ -203,7 +206,7 @@ def show_pair(request: Request, uuid: UUID) -> HttpResponse:
 
     assessment = load_current_assessments([pair.person_id]).get(pair.person_id)
     open_first = F("done_at").desc(nulls_first=True)
-    follow_ups = list(pair.follow_ups.select_related("owner").order_by(open_first)[:_MAX_SHOWN])
+    follow_ups = list(pair.follow_ups.order_by(open_first)[:_MAX_SHOWN])
     latest_visits = list(pair.visits.order_by("-starts_at", "-pk")[:_MAX_SHOWN])
     open_follow_up = next((follow_up for follow_up in follow_ups if follow_up.done_at is None), None)
     begun_visit = next((visit for visit in latest_visits if visit.state == Visit.State.BEGUN), None)
@@ -220,6 +223,7 @@ def show_pair(request: Request, uuid: UUID) -> HttpResponse:
         running_visits = [visit for visit in reversed(latest_visits) if visit.state in RUNNING]
         past_visits = [visit for visit in latest_visits if visit.state not in RUNNING]
         correctable_visits = [visit for visit in latest_visits if visit.ended_at]
+        handler_names = load_handler_names(follow_ups, pair.person, now)
         return {
             "pair": pair,
             "today": today,
@@ -228,10 +232,11 @@ def show_pair(request: Request, uuid: UUID) -> HttpResponse:
             "needs": needs,
             "tips": tips,
             "waiting": open_follow_up,
+            "handler_name": handler_names[open_follow_up.uuid] if open_follow_up else "",
             "running": running_visits,
             "ended": correctable_visits,
             "visit": chosen_visit,
-            "history": _list_pair_history(pair, past_visits, follow_ups),
+            "history": _list_pair_history(pair, past_visits, list_follow_up_history(follow_ups, handler_names)),
         }
 
     record = Record(

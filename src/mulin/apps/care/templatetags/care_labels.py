@@ -34,12 +34,12 @@ def follow_up_advice(follow_up: FollowUp, pair: Pair | None) -> str:
 
 
 @register.filter
-def follow_up_status(follow_up: FollowUp) -> str:
-    """Give a follow-up's result, or else who has taken it."""
+def follow_up_status(follow_up: FollowUp, handler_name: str) -> str:
+    """Give a follow-up's result, or else who handles it."""
     if follow_up.done_at:
         return follow_up.get_result_display()
-    if follow_up.owner:
-        return _("由%(name)s当天处理") % {"name": follow_up.owner.display_name}
+    if handler_name:
+        return _("由%(name)s当天处理") % {"name": handler_name}
     return _("未认领")
 
 

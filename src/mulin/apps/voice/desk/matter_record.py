@@ -25,6 +25,7 @@ from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.apps.voice.queries import categories, history, response_classes
 from mulin.apps.voice.queries.assistance import list_assisting_units
 from mulin.apps.voice.queries.conflicts_of_interest import list_voices_for_follow_up
+from mulin.apps.voice.queries.handlers import get_matter_handler_name
 from mulin.apps.voice.queries.matters import (
     find_matter_by_number,
     list_linked_voices,
@@ -116,7 +117,6 @@ def _build_matter_context(request: Request, matter: Matter, next_step: NextStep,
     extension_requests = _list_extension_requests(lines, commitments)
 
     follow_up_ends = matter.window_ends if matter.phase in JUDGING else None
-    last_handler = next((line.who for line in reversed(lines) if line.verb in {"opened", "asked"}), "")
 
     return {
         "matter": matter,
@@ -134,7 +134,7 @@ def _build_matter_context(request: Request, matter: Matter, next_step: NextStep,
         "promises": commitments,
         "assisting": list_assisting_units(matter, lines),
         "extensions": list(history.build_entry_timeline(extension_requests)),
-        "handler": last_handler,
+        "handler": get_matter_handler_name(matter, lines, viewer, now),
         "category": categories.get_category_name(matter.category),
         "klass": response_classes.describe_response_class(matter),
         "community": get_community_title(matter.place_path),

@@ -8,25 +8,14 @@ from django.db.models import Count, Exists, F, OuterRef, Q, QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.models import Commitment, Matter, Round, VoiceLink
+from mulin.apps.voice.queries.handlers import match_own_matters
 from mulin.apps.voice.queries.matters import build_state_condition
 from mulin.apps.voice.rules.corrections import MATTER_CORRECTED
 from mulin.apps.voice.rules.matter import LIVE, Outcome, Phase
-from mulin.core.access.task_assignment import split_task_keys
 from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records.models import Entry
-from mulin.core.records.tasks import list_open_tasks
 
-# The tasks of whoever handles a matter, keyed by its number. Supervising it and calling back are for others.
-_HANDLING_TASKS = (
-    "voice.assign",
-    "voice.escalated",
-    "voice.returned",
-    "voice.overdue",
-    "voice.promise_due",
-    "voice.later_day",
-    "voice.urged",
-)
 HOTLINE = "hotline"  # the source of what came with the number of a ticket
 STATES = {
     "running": _("在办"),
@@ -87,20 +76,10 @@ def _match_matters_ever_late(now: datetime) -> Q:
     return is_late_now | Q(Exists(answered_late)) | Q(Exists(delivered_late)) | Q(Exists(late_entries))
 
 
-def _match_own_matters(viewer: Viewer, now: datetime) -> Q:
-    """Match the matters whose task the viewer handles, and those without a handler that she opened or assigned."""
-    tasks = list_open_tasks(viewer, now=now, only=_HANDLING_TASKS)
-    own_numbers, colleagues_numbers = split_task_keys(tasks, viewer, now)
-
-    own_entries = Entry.objects.filter(thread=OuterRef("thread"), actor=viewer.ref, verb__in=("opened", "asked"))
-    is_left_with_viewer = Exists(own_entries) & ~Q(thread__number__in=colleagues_numbers)
-    return Q(thread__number__in=own_numbers) | is_left_with_viewer
-
-
 def match_matter_flag(flag: str, viewer: Viewer, now: datetime) -> Q:
     """Return the filter condition for a matter flag, a key of `FLAGS`."""
     if flag == "mine":
-        return _match_own_matters(viewer, now)
+        return match_own_matters(viewer, now)
     if flag == "was_late":
         return _match_matters_ever_late(now)
     return match_matter_state(flag, now)
