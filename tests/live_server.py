@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import signal
-import socket
 import subprocess
 import sys
 import time
@@ -16,6 +15,7 @@ from pathlib import Path
 import pytest
 
 from tests.child_processes import ROOT, build_child_environment
+from tests.ports import find_free_port
 
 SECRET = "k7Q-" * 16
 PRODUCTION = {
@@ -26,12 +26,6 @@ PRODUCTION = {
     "MULIN_BACKUP": "off",
 }
 PATIENCE = 240.0  # seconds a server may take to start
-
-
-def find_free_port() -> int:
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return int(probe.getsockname()[1])
 
 
 def list_child_pids(pid: int) -> list[int]:

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.live_server import find_free_port
+from tests.ports import find_free_port
 
 # Builds one community. Before the year it waits for a file in the home folder, and fails if that file has a text.
 BUILDER = """

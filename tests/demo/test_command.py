@@ -23,6 +23,7 @@ from mulin.project.cli import parser
 from tests.demo.conftest import Home
 from tests.demo.running_command import build_environment, start_small_demo
 from tests.live_server import list_child_pids
+from tests.ports import find_free_port
 
 
 def build_demo_command(*arguments: str) -> list[str]:
@@ -68,12 +69,9 @@ def test_existing_demo_is_served_until_ctrl_c(demo_home: Home, tmp_path: Path) -
     """Run on a copy, because the worker closes whatever has fallen due since the demo's day."""
     home = tmp_path / "served"
     shutil.copytree(demo_home.database.parent, home)
-    with socket.socket() as probe:
-        probe.bind((ports.LOOPBACK, 0))
-        _host, free_port = probe.getsockname()
 
     process = subprocess.Popen(
-        build_demo_command("--port", str(free_port)),
+        build_demo_command("--port", str(find_free_port())),
         env=build_environment(home),
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,

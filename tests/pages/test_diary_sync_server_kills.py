@@ -11,8 +11,9 @@ from playwright.sync_api import Page, Playwright
 
 from mulin.apps.diary.models import DiaryEntry
 from tests import world as street
-from tests.live_server import SECRET, find_free_port, run_live_server
+from tests.live_server import SECRET, run_live_server
 from tests.pages.offline_phone import Phone, get_store_owner, wait_until_all_sent
+from tests.ports import find_free_port
 
 ENTRY_COUNT = 40
 # `kept` is the page's store of what was written on the device and has not reached the server yet. This script puts

@@ -18,7 +18,8 @@ import pytest
 
 from mulin import __version__
 from tests.child_processes import ROOT, build_child_environment
-from tests.live_server import PATIENCE, PRODUCTION, Server, find_free_port
+from tests.live_server import PATIENCE, PRODUCTION, Server
+from tests.ports import find_free_port
 from tests.project.homes import populate_town
 
 pytestmark = pytest.mark.once

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import http.client
 import re
-import socket
 import subprocess
 import sys
 import time
@@ -13,6 +12,8 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
 from urllib.parse import urlencode
+
+from tests.ports import find_free_port
 
 ROOT = Path(__file__).resolve().parent.parent.parent
 
@@ -66,17 +67,10 @@ class Visit:
         return self.ask("POST", path, sent)
 
 
-def free_port() -> int:
-    """A port nobody listens on."""
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return int(probe.getsockname()[1])
-
-
 @contextmanager
 def server(env: dict[str, str], *, threads: int = 4) -> Iterator[Visit]:
     """One gunicorn process with one worker; gives a visit to it."""
-    port = free_port()
+    port = find_free_port()
     command = [sys.executable, "-m", "gunicorn", "--bind", f"127.0.0.1:{port}", "--log-level", "error"]
     command += ["--workers", "1", "--threads", str(threads), "mulin.project.wsgi"]
     process = subprocess.Popen(command, env=env, cwd=ROOT, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)

@@ -27,7 +27,8 @@ from mulin.operations.django_setup import NotReady
 from mulin.operations.installing.address import parse_site_address
 from mulin.operations.installing.service_files import render_caddyfile
 from tests.core.access.sign_in_steps import generate_totp_code
-from tests.live_server import PATIENCE, find_free_port, start_server
+from tests.live_server import PATIENCE, start_server
+from tests.ports import find_free_port
 
 ADMIN_FIELDS = {
     "name": "周敏",

@@ -17,7 +17,8 @@ import pytest
 
 from tests import schema_dump
 from tests.cluster import cluster, empty_database
-from tests.live_server import PATIENCE, PRODUCTION, Server, find_free_port, list_child_pids, start_server
+from tests.live_server import PATIENCE, PRODUCTION, Server, list_child_pids, start_server
+from tests.ports import find_free_port
 from tests.project.homes import Home
 from tests.trust import test_database_restart as postgres
 from tests.trust.servers import Visit
