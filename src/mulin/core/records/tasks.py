@@ -199,11 +199,27 @@ def is_always_listed_task(kind: TaskType) -> bool:
 
 def list_open_tasks(viewer: Viewer, *, now: datetime, only: str | tuple[str, ...] = "") -> list[Task]:
     """Return the viewer's open tasks, or `only` some types: urgent first, then today's appointments, then by date."""
-    verbs = {"", *(grant.verb for grant in viewer.grants)}  # "": a type that asks for no permission
-    task_types = [kind for kind in _KINDS.values() if kind.verb in verbs]
+    task_types = list(_KINDS.values())
     if only:
         names = (only,) if isinstance(only, str) else only
         task_types = [kind for kind in task_types if kind.name in names]
+    return _list_tasks_of_types(task_types, viewer, now)
+
+
+def list_record_tasks(key: str, type_names: Iterable[str], viewer: Viewer, now: datetime) -> list[Task]:
+    """Return the viewer's open tasks with one key, without loading the other tasks of these types."""
+    task_types = [_narrow_type_to_key(_KINDS[name], key) for name in type_names]
+    return _list_tasks_of_types(task_types, viewer, now)
+
+
+def _narrow_type_to_key(kind: TaskType, key: str) -> TaskType:
+    column = F(kind.key) if isinstance(kind.key, str) else kind.key
+    return replace(kind, rows=lambda viewer, now: kind.rows(viewer, now).alias(task_key=column).filter(task_key=key))
+
+
+def _list_tasks_of_types(task_types: list[TaskType], viewer: Viewer, now: datetime) -> list[Task]:
+    verbs = {"", *(grant.verb for grant in viewer.grants)}  # "": a type that asks for no permission
+    task_types = [kind for kind in task_types if kind.verb in verbs]
 
     # Leave out a type whose feature is off for the viewer, and below, a task whose feature is off at its place.
     switches = get_feature_switches()

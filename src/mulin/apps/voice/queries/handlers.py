@@ -13,7 +13,7 @@ from mulin.apps.voice.rules.matter import LIVE
 from mulin.core.access.task_assignment import find_task_handlers, split_task_keys
 from mulin.core.gate import Viewer
 from mulin.core.records.models import Entry
-from mulin.core.records.tasks import list_open_tasks
+from mulin.core.records.tasks import list_open_tasks, list_record_tasks
 
 # The tasks of whoever handles a matter, keyed by its number. Supervising it and calling back are for others.
 _HANDLING_TASKS = (
@@ -42,7 +42,7 @@ def get_matter_handler_name(matter: Matter, lines: Sequence[HistoryLine], viewer
     """Return the 经办人 for a matter's page; `lines` is its history."""
     if matter.phase in LIVE:
         number = matter.thread.number
-        tasks = [task for task in list_open_tasks(viewer, now=now, only=_HANDLING_TASKS) if task.key == number]
+        tasks = list_record_tasks(number, _HANDLING_TASKS, viewer, now)
         if handler := find_task_handlers(tasks, viewer, now).get(number):
             return handler.name
 
