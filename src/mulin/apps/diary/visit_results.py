@@ -14,9 +14,8 @@ _NOT_REACHED = re.compile(
     r"(?:^|[\s，。；、人都也])[不没]在家"
 )
 _REACHED = re.compile(r"见到|见着|见了|打通了|联系上了|[都还很挺]好|不错|正常|聊|(?<![不没])在家|本人说")
-# Any other good news may come from a relative or a neighbour.
-_MET_IN_PERSON = re.compile(r"(?:^|[\s，。；！,.;!])(?:已?见到了?本人|本人说)(?![的家])")
-_BY_PHONE = re.compile(r"^\W*(?:打|通)?了?电话|电话(?:联系|问候|回访|询问)")  # the contact itself was a call
+# Only as the note's whole first clause. Any other good news may be about, or come from, a relative or a neighbour.
+_MET_IN_PERSON = re.compile(rf"\s*已?见到了?本人{_CLAUSE_END}")
 _PHONE_WORD = re.compile(r"电话|手机|打通|打不通|[关停]机")
 _DOOR_WORD = re.compile(r"门|敲|家|见")
 
@@ -36,6 +35,4 @@ def infer_visit_result(text: str) -> str:
     if says_missed:
         is_call = _PHONE_WORD.search(text) and not _DOOR_WORD.search(text)
         return VisitResult.UNANSWERED if is_call else VisitResult.MISSED
-    if not _MET_IN_PERSON.search(text):
-        return ""
-    return VisitResult.CALLED if _BY_PHONE.search(text) else VisitResult.SEEN
+    return VisitResult.SEEN if _MET_IN_PERSON.match(text) else ""
