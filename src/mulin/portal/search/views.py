@@ -31,9 +31,9 @@ from mulin.apps.voice import search as voice_search
 from mulin.apps.voice.models import Correction, Matter, Voice
 from mulin.apps.voice.queries.emergency_phones import DangerAdvice, build_danger_advice
 from mulin.apps.voice.queries.voices import MASKING_COLUMNS, match_speaker_phone, match_unregistered_speaker
-from mulin.apps.voice.rules.danger import detect_danger
 from mulin.apps.voice.rules.matter import Phase
 from mulin.core import gate
+from mulin.core.danger.reading import detect_danger
 from mulin.core.gate import Viewer
 from mulin.core.parsing import normalize_input
 from mulin.core.people import phone as phones

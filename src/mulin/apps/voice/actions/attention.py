@@ -18,9 +18,9 @@ from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries.emergency_phones import DUTY
 from mulin.apps.voice.queries.urgency import TIME_TO_TAKE
 from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES
-from mulin.apps.voice.rules.danger import detect_danger
-from mulin.apps.voice.rules.danger_words import Danger
 from mulin.core import gate
+from mulin.core.danger.reading import detect_danger
+from mulin.core.danger.words import Danger
 from mulin.core.gate import Viewer
 from mulin.core.records.models import Attachment
 from mulin.core.records.writing import write_to_register

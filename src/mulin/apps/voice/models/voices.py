@@ -9,9 +9,9 @@ from django.db import models
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.voice.rules.danger_words import Danger
 from mulin.apps.voice.rules.text_cleaning import is_recording_placeholder
 from mulin.apps.voice.rules.tickets import hide_confidential_caller, mask_caller_identity
+from mulin.core.danger.words import Danger
 from mulin.core.db.choices import CurrentChoices
 
 

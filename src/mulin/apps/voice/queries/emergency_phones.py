@@ -12,9 +12,9 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.models import EmergencyPhones, Voice
-from mulin.apps.voice.rules.danger import detect_danger
-from mulin.apps.voice.rules.danger_words import Danger
 from mulin.core.access.models import RoleGrant
+from mulin.core.danger.reading import detect_danger
+from mulin.core.danger.words import Danger
 from mulin.core.dates import to_local_date, to_local_time
 from mulin.core.notifications import backends
 from mulin.core.notifications.models import Channel, Wish

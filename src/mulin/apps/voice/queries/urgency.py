@@ -9,8 +9,8 @@ from django.db.models import Case, Q, QuerySet, When
 
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.rules import utilities
-from mulin.apps.voice.rules.danger_words import Danger
 from mulin.core import gate
+from mulin.core.danger.words import Danger
 from mulin.core.gate import Viewer
 
 TIME_TO_TAKE = timedelta(minutes=15)  # then the secretary is told; a local default

@@ -16,7 +16,6 @@ from django.views.decorators.cache import never_cache
 
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries.emergency_phones import build_danger_advice
-from mulin.apps.voice.rules.danger import detect_danger
 from mulin.apps.voice.rules.text_cleaning import strip_unstorable_characters
 from mulin.apps.voice.wechat.receiving import (
     IncomingMessage,
@@ -24,6 +23,7 @@ from mulin.apps.voice.wechat.receiving import (
     derive_message_secret,
     receive_wechat_message,
 )
+from mulin.core.danger.reading import detect_danger
 from mulin.core.notifications.backends import OPENID
 from mulin.core.notifications.official_account import find_sign_in_account, get_official_account_or_404
 from mulin.core.notifications.wechat_messages import LARGEST, BadMessageError, BadSignatureError

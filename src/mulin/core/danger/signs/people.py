@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from mulin.apps.voice.rules.danger_signs.patterns import match_any
+from mulin.core.danger.signs.patterns import match_any
 
 # Anybody at all, including the pronouns and a bare 人 (person).
 ANY_PERSON = match_any("""

@@ -6,8 +6,8 @@ for a blank. The comments give texts that match and, after "not", similar ones t
 
 from __future__ import annotations
 
-from mulin.apps.voice.rules.danger_signs.patterns import match_any, match_english, match_in_either_order, match_in_order
-from mulin.apps.voice.rules.danger_signs.people import PLEA
+from mulin.core.danger.signs.patterns import match_any, match_english, match_in_either_order, match_in_order
+from mulin.core.danger.signs.people import PLEA
 
 # The names of gases, and of their cylinders, pipes and valves.
 _GAS = match_any("煤气 燃气 液化气 瓦斯 沼气 天燃 气[罐瓶管阀] 钢瓶 gas")

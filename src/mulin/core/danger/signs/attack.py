@@ -8,7 +8,7 @@ for a blank. The comments give texts that match and, after "not", similar ones t
 
 from __future__ import annotations
 
-from mulin.apps.voice.rules.danger_signs.patterns import match_any, match_english, match_in_either_order, match_in_order
+from mulin.core.danger.signs.patterns import match_any, match_english, match_in_either_order, match_in_order
 
 SIGNS = (
     # Set phrases for violence: 有人持刀, 打群架 (not 打我电话)

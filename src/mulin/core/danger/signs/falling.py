@@ -8,8 +8,8 @@ for a blank. The comments give texts that match and, after "not", similar ones t
 
 from __future__ import annotations
 
-from mulin.apps.voice.rules.danger_signs.patterns import match_any, match_english, match_in_order
-from mulin.apps.voice.rules.danger_signs.people import PLEA
+from mulin.core.danger.signs.patterns import match_any, match_english, match_in_order
+from mulin.core.danger.signs.people import PLEA
 
 # Anything that hurts if it falls, including short words with other uses, such as 楼 (building) and 板 (board).
 _HEAVY_THING = match_any("""

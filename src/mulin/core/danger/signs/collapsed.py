@@ -8,8 +8,8 @@ for a blank. The comments give texts that match and, after "not", similar ones t
 
 from __future__ import annotations
 
-from mulin.apps.voice.rules.danger_signs.patterns import match_any, match_english, match_in_order
-from mulin.apps.voice.rules.danger_signs.people import ANY_PERSON, DEPENDANT, PARTICULAR_PERSON
+from mulin.core.danger.signs.patterns import match_any, match_english, match_in_order
+from mulin.core.danger.signs.people import ANY_PERSON, DEPENDANT, PARTICULAR_PERSON
 
 _CHEST = match_any("心[口脏窝] 胸[口部]?")
 

@@ -6,7 +6,7 @@ for a blank. The comments give texts that match and, after "not", similar ones t
 
 from __future__ import annotations
 
-from mulin.apps.voice.rules.danger_signs.patterns import match_any, match_english, match_in_order
+from mulin.core.danger.signs.patterns import match_any, match_english, match_in_order
 
 SIGNS = (
     # Set phrases: 跳楼, 不想活 (not 想跳舞)

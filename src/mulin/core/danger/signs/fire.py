@@ -8,8 +8,8 @@ for a blank. The comments give texts that match and, after "not", similar ones t
 
 from __future__ import annotations
 
-from mulin.apps.voice.rules.danger_signs.patterns import match_any, match_english, match_in_either_order, match_in_order
-from mulin.apps.voice.rules.danger_signs.people import PLEA
+from mulin.core.danger.signs.patterns import match_any, match_english, match_in_either_order, match_in_order
+from mulin.core.danger.signs.people import PLEA
 
 _BURNABLE_THING = match_any(
     "楼 屋 家 房 间 棚 车 库 堆 草 柴 山 林 店 电池 电瓶 锅 被子 沙发 床 窗帘 纸[箱板壳] 杂物 垃圾 阳台 衣[服物] 空调 箱"

@@ -1,6 +1,6 @@
 """Recognising a danger to life in a resident's words.
 
-A sign (`danger_words.SIGNS`) counts unless the words around it deny it, suppose it, make it a topic, or place it in
+A sign (`words.SIGNS`) counts unless the words around it deny it, suppose it, make it a topic, or place it in
 the past. In doubt it counts: a worker lowers a false alarm in one press.
 
 A sign is the matched words, such as 煤气味 in 楼道里煤气味很重; `before` (楼道里) and `after` (很重) are the text
@@ -10,10 +10,12 @@ around it in its sentence. A slice such as `before[-20:]` limits how far from th
 from __future__ import annotations
 
 import re
+from dataclasses import dataclass
+from enum import StrEnum
 from functools import cache
 
-from mulin.apps.voice.rules import danger_words as words
-from mulin.apps.voice.rules.danger_words import Danger
+from mulin.core.danger import words
+from mulin.core.danger.words import Danger
 from mulin.engines.text import normal
 
 CONTEXT = 60  # characters on each side of a sign that can take it back; some people write a page without a full stop
@@ -21,6 +23,21 @@ MAX_SHORT_TEXT = 120  # characters; somebody in a hurry writes little, and seldo
 BLANK = "□"
 SENTENCE_END = r"[。!?;\n]+|\.(?: |$)"
 CHINESE = "[一-鿿]"
+
+
+class Level(StrEnum):
+    SURE = "sure"  # raises the alarm
+    POSSIBLE = "possible"  # somebody is asked
+
+
+@dataclass(frozen=True)
+class DangerSign:
+    kind: Danger
+    level: Level
+
+    @property
+    def is_sure(self) -> bool:
+        return self.level is Level.SURE
 
 
 @cache
@@ -191,20 +208,26 @@ def _shows_danger(kind: Danger, patterns: tuple[str, ...], sentence: str, rest: 
     return False
 
 
+def read_danger(text: str) -> DangerSign | None:
+    """Return the danger that a text reports or may report; of several, the surest whose advice matters most."""
+    sentences = [sentence.strip() for sentence in re.split(SENTENCE_END, _standardise(text))]
+    signs = [(Level.SURE, kind, patterns) for kind, patterns in words.SIGNS.items()]
+    if len(text) <= MAX_SHORT_TEXT:
+        signs += [(Level.POSSIBLE, kind, patterns) for kind, patterns in words.LOOSE_SIGNS.items()]
+
+    for level, kind, patterns in signs:
+        for index, sentence in enumerate(sentences):
+            next_two_sentences = "," + ",".join(sentences[index + 1 : index + 3])
+            if _shows_danger(kind, patterns, sentence, rest=next_two_sentences):
+                return DangerSign(kind, level)
+    return None
+
+
 def detect_danger(text: str) -> Danger | None:
-    """Return the kind of danger that a text reports, or None; of several, the one whose advice matters most.
+    """Return the kind of danger that a text surely reports, or None.
 
     >>> detect_danger("12幢楼道里煤气味很重"), detect_danger("想请消防员来讲讲着火了怎么逃生")
     (<Danger.GAS: 'gas'>, None)
     """
-    sentences = [sentence.strip() for sentence in re.split(SENTENCE_END, _standardise(text))]
-    signs = list(words.SIGNS.items())
-    if len(text) <= MAX_SHORT_TEXT:
-        signs += words.LOOSE_SIGNS.items()
-
-    for kind, patterns in signs:
-        for index, sentence in enumerate(sentences):
-            next_two_sentences = "," + ",".join(sentences[index + 1 : index + 3])
-            if _shows_danger(kind, patterns, sentence, rest=next_two_sentences):
-                return kind
-    return None
+    sign = read_danger(text)
+    return sign.kind if sign and sign.is_sure else None

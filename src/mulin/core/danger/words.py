@@ -1,4 +1,4 @@
-"""The vocabulary of `rules.danger`, in the order of its use.
+"""The vocabulary of `reading`, in the order of its use.
 
 A text is first given standard spellings. It is then searched for the signs of each danger. Last, the words around a sign
 may cancel it. Every list of words is a set of regular expressions separated by blanks; `_` stands for a blank.
@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from enum import StrEnum
 
-from mulin.apps.voice.rules.danger_signs import (
+from mulin.core.danger.signs import (
     attack,
     collapsed,
     electric,
@@ -23,7 +23,7 @@ from mulin.apps.voice.rules.danger_signs import (
     trapped,
     water,
 )
-from mulin.apps.voice.rules.danger_signs.patterns import match_any, match_english
+from mulin.core.danger.signs.patterns import match_any, match_english
 
 
 class Danger(StrEnum):

@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from mulin.apps.voice.rules.danger import detect_danger
+from mulin.core.danger.reading import detect_danger
 
-SAMPLES = Path(__file__).parent / "danger_samples"
+SAMPLES = Path(__file__).parent / "samples"
 
 
 def read_sample(name: str) -> tuple[list[str], list[str]]:

@@ -8,8 +8,8 @@ for a blank. The comments give texts that match and, after "not", similar ones t
 
 from __future__ import annotations
 
-from mulin.apps.voice.rules.danger_signs.patterns import match_any, match_english, match_in_either_order, match_in_order
-from mulin.apps.voice.rules.danger_signs.people import DEPENDANT
+from mulin.core.danger.signs.patterns import match_any, match_english, match_in_either_order, match_in_order
+from mulin.core.danger.signs.people import DEPENDANT
 
 _NO_ANSWER = match_any("没有?人?[应开答回] 不[应开答] 没有?(?:反应|动静|声音?) 无人应 敲不开")
 

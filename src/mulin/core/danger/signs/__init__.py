@@ -2,6 +2,6 @@
 
 A phrase that means danger by itself goes into any "Set phrases" list of its kind. A word that needs a subject goes into
 the pattern for that subject, and a new subject into its list at the top of the module. A harmless word that matches by
-accident goes into `danger_words.HARMLESS`, and `danger_words` also lists each module's `SIGNS` and `LOOSE_SIGNS`.
-Whether a match counts is decided in `rules.danger`.
+accident goes into `words.HARMLESS`, and `words` also lists each module's `SIGNS` and `LOOSE_SIGNS`.
+Whether a match counts is decided in `reading`.
 """

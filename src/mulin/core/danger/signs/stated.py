@@ -8,7 +8,7 @@ for a blank. The comments give texts that match and, after "not", similar ones t
 
 from __future__ import annotations
 
-from mulin.apps.voice.rules.danger_signs.patterns import match_any, match_english
+from mulin.core.danger.signs.patterns import match_any, match_english
 
 SIGNS = (
     # Cries for help: 救命, 出大事了

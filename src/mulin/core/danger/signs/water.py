@@ -6,8 +6,8 @@ for a blank. The comments give texts that match and, after "not", similar ones t
 
 from __future__ import annotations
 
-from mulin.apps.voice.rules.danger_signs.patterns import match_any, match_english, match_in_either_order, match_in_order
-from mulin.apps.voice.rules.danger_signs.people import ANY_PERSON
+from mulin.core.danger.signs.patterns import match_any, match_english, match_in_either_order, match_in_order
+from mulin.core.danger.signs.people import ANY_PERSON
 
 # Rivers, ponds, wells and the like.
 _OPEN_WATER = match_any("河 湖 塘 池 水库 江 渠 水[里中沟] 井 化粪 窨 冰窟")
