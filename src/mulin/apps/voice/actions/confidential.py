@@ -29,6 +29,9 @@ def unlink_confidential_caller(voice: Voice) -> None:
 
     voice.confidential = True
     voice.for_unit = False
+    voice.words_for_unit = False
+    voice.unit_may_call = False
+    voice.wants_sms = False
     voice.words_public = False
 
 

@@ -208,6 +208,9 @@ def record_voice(
     speaker: Speaker = ANONYMOUS,
     heard_at: datetime | None = None,
     words_public: bool = False,
+    words_for_unit: bool = False,
+    unit_may_call: bool = False,
+    wants_sms: bool = False,
     with_slip: bool = True,
     stack: uuid.UUID | None = None,
     where: ProblemLocation | str = NOWHERE,
@@ -232,6 +235,8 @@ def record_voice(
     - `words` may be empty if there is a `recording`, or if a photo or recording will arrive later. For the latter the
       caller passes `name_file`, a function that makes a placeholder text from the voice's number.
     - `place` is the speaker's door or community, and decides who works on the voice. `where` locates the problem.
+    - `words_for_unit` means the speaker was told that the unit reads the words without names, doors and telephones.
+      `unit_may_call` and `wants_sms` are the speaker's own choices. A `confidential` voice has none of the three.
     - `stack` is shared by the paper notes that a worker enters as one batch.
     - For a voice from a hotline, `ticket` is its number there and `handed_at` when the hotline handed it over.
       `ticket_due_at` is the hotline's deadline, which shortens the response time if it is earlier.
@@ -297,6 +302,9 @@ def record_voice(
             recorded_at=now,
             due_at=due,
             words_public=report.words_public,
+            words_for_unit=words_for_unit and not confidential,
+            unit_may_call=unit_may_call and not confidential,
+            wants_sms=wants_sms and not confidential,
             stack=stack,
             ticket=ticket,
             ticket_due_at=ticket_due_at,

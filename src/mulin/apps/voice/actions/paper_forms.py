@@ -54,6 +54,7 @@ def create_coded_paper_forms(
             printed_by=by.ref,
             # The printed form tells the resident that the unit which handles the problem will read what is written.
             for_unit=True,
+            words_for_unit=True,
         )
         for _copy in range(copies)
     )

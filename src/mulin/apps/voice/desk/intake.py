@@ -117,11 +117,18 @@ def _prefill_speaker(request: Request) -> dict[str, Any]:
 
 
 def save_intake_form(
-    form: IntakeForm, viewer: Viewer, stack: uuid.UUID | None, now: datetime, *, wrong: Voice | None = None
+    form: IntakeForm,
+    viewer: Viewer,
+    stack: uuid.UUID | None,
+    now: datetime,
+    *,
+    words_for_unit: bool,
+    wrong: Voice | None = None,
 ) -> Voice | None:
     """Record a report from the intake form; return None if the form shows a refusal.
 
     `stack` is the batch of paper notes, if any, and `wrong` a mistyped voice that the new one replaces.
+    `words_for_unit` means the speaker was told that the unit reads the words.
 
     Raises
     ------
@@ -153,6 +160,7 @@ def save_intake_form(
             where=parse_problem_location(data["where"], home=place, at_home=data["at_home"]),
             heard_at=_compute_voice_received_time(form, now),
             words_public=data.get("words_public") == "yes",
+            words_for_unit=words_for_unit,
             with_slip=False,
             stack=stack,
             urgent=data.get("urgent", False),
@@ -218,14 +226,22 @@ def _is_waiting_with_words(voice: Voice) -> bool:
     return voice.state == Voice.State.WAITING and not voice.words.shredded_at
 
 
+def _is_speaker_within_reach(form: IntakeForm, stack: uuid.UUID | None) -> bool:
+    """Return whether the worker can tell the speaker who reads the words, as the page asks; a note's writer is gone."""
+    return stack is None and form.cleaned_data["channel"] not in {Channel.BOX, Channel.PAPER}
+
+
 def _try_saving_intake_form(
     form: IntakeForm, viewer: Viewer, stack: uuid.UUID | None, now: datetime, mistyped: Voice | None
 ) -> Voice | None:
     """Return the recorded voice, or None if the form has errors or has to ask who spoke."""
     if not form.is_valid():
         return None
+
+    # Whoever types a voice again does not speak to its speaker again.
+    was_told = mistyped.words_for_unit if mistyped else _is_speaker_within_reach(form, stack)
     try:
-        return save_intake_form(form, viewer, stack, now, wrong=mistyped)
+        return save_intake_form(form, viewer, stack, now, words_for_unit=was_told, wrong=mistyped)
     except Unclear:
         return None
 

@@ -122,7 +122,7 @@ def download_blank_paper_forms(request: Request) -> HttpResponse:
 
 
 def _record_voice_from_paper(request: Request, sheet: Sheet, form: Any, viewer: Viewer, now: datetime) -> str:
-    voice = save_intake_form(form, viewer, stack=None, now=now)
+    voice = save_intake_form(form, viewer, stack=None, now=now, words_for_unit=sheet.words_for_unit)
     if voice is None:
         # The form already shows the error, so this refusal needs no text. It rolls back, so the sheet stays unused.
         raise Refusal

@@ -190,6 +190,7 @@ def _record_ticked_messages(form: ChatForm, by: Viewer, now: datetime) -> list[s
                 place=person.place if person else data["community"],
                 speaker=Speaker(person=person, name=form.get_value(first, "name")),
                 heard_at=form.get_value(first, "at"),
+                words_for_unit=True,  # the page asks the worker to say so in the group
                 with_slip=False,
                 photos=screenshots,
                 source_key=first.source_key,

@@ -158,6 +158,7 @@ def submit_unit_voice(request: Request) -> HttpResponse:
             speaker=Speaker(group=unit),
             where=parse_problem_location(form.cleaned_data["where"], home=unit.place),
             photos=read_uploaded_photos(form.cleaned_data),
+            words_for_unit=True,
             key=form.cleaned_data["key"],
         )
         message = _("已登记，编号 %(number)s。") % {"number": receipt.voice.thread.number}

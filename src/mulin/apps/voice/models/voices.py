@@ -51,7 +51,8 @@ class Voice(models.Model):
     `place` decides who works on it: the speaker's door, or else the community. `address` is the speaker's
     address as text where it matches no known door. The problem's location is separate: `where` in the
     speaker's words, `spot` the known place that they name, and a map point. `for_unit` means the speaker was
-    told beforehand that the unit sent there reads the location.
+    told beforehand that the unit sent there reads the location, and `words_for_unit` that it also reads the words,
+    without names, doors and telephones.
 
     `ticket` is the voice's number in another system (a hotline); `source_key` identifies it when it arrives
     again. For a ticket, `handed_at` is when the hotline handed it over, `ticket_due_at` the hotline's
@@ -69,6 +70,14 @@ class Voice(models.Model):
         WITHDRAWN = "withdrawn", _("本人已撤回")
         MISTAKE = "mistake", _("录入有误")
 
+    class DangerQuestion(models.TextChoices):
+        """Where the question stands whether somebody is in danger now; "yes" makes the report urgent instead."""
+
+        ASKED = "asked", _("已询问有无危险，等待回答")
+        UNANSWERED = "unanswered", _("可能有危险，待核实")
+        DENIED = "denied", _("反映人称没有危险")
+        CLEARED = "cleared", _("已核实没有危险")
+
     GONE = (State.WITHDRAWN, State.MISTAKE)  # nobody works on these any more, and no list shows them
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
@@ -84,6 +93,9 @@ class Voice(models.Model):
     lat_e7 = models.IntegerField(null=True)  # degrees times 10**7
     lon_e7 = models.IntegerField(null=True)
     for_unit = models.BooleanField(default=False)
+    words_for_unit = models.BooleanField(default=False, db_default=False)
+    unit_may_call = models.BooleanField(default=False, db_default=False)  # the speaker lets the unit ring `telephone`
+    wants_sms = models.BooleanField(default=False, db_default=False)  # the speaker asked for the news at `telephone`
     speaker = models.ForeignKey("people.Person", on_delete=models.SET_NULL, null=True, related_name="voices")
     speaker_group = models.ForeignKey("groups.Group", on_delete=models.SET_NULL, null=True, related_name="voices")
     speaker_name = models.CharField(max_length=120, blank=True)
@@ -113,6 +125,11 @@ class Voice(models.Model):
     alarm_sent_at = models.DateTimeField(null=True, blank=True)  # when a gateway last took a message about it
     escalates_at = models.DateTimeField(null=True, blank=True, db_index=True)  # when the secretary is to be told
     escalated_at = models.DateTimeField(null=True, blank=True)
+    danger_question = models.CharField(
+        max_length=10, choices=CurrentChoices(DangerQuestion), blank=True, default="", db_default="", db_index=True
+    )
+    danger_asked_at = models.DateTimeField(null=True, blank=True)
+    possible_danger = models.CharField(max_length=12, blank=True, default="", db_default="")  # the `Danger` asked about
     unheard_since = models.DateTimeField(null=True, blank=True, db_index=True)  # a recording that no worker has heard
     added_since = models.DateTimeField(null=True, blank=True, db_index=True)  # later words that nobody has dealt with
 
@@ -274,7 +291,8 @@ class Posted(models.Model):
 class Sheet(models.Model):
     """One printed paper form, whose code leads to its entry page and allows typing it in only once.
 
-    `for_unit` means the printed form says that the unit reads what is written on it.
+    `for_unit` means the printed form says that the unit reads a location, comment or supplement written on it, and
+    `words_for_unit` that it also reads the words of a new voice.
     """
 
     class Form(models.TextChoices):
@@ -295,6 +313,7 @@ class Sheet(models.Model):
     typed_by = models.CharField(max_length=60, blank=True)
     number = models.CharField(max_length=24, blank=True)  # the register number that typing it in produced
     for_unit = models.BooleanField(default=False)
+    words_for_unit = models.BooleanField(default=False, db_default=False)
 
     class Meta:
         indexes = [models.Index(fields=["printed_by", "-printed_at"], name="sheets_printed")]

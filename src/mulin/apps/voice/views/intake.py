@@ -128,6 +128,7 @@ def _record_resident_voice(
         photos=read_uploaded_photos(data),
         recording=data["recording"],
         words_public=data["words_public"],
+        words_for_unit=to_meeting is None,  # the form for a meeting names other readers
         source_key=source_key,
         urgent=data["urgent"],
         key=data["key"],

@@ -134,6 +134,7 @@ def _record_message_as_voice(
         channel=Channel.ACCOUNT,
         place=place or _get_subdistrict(),
         speaker=intake.Speaker(person=person),
+        words_for_unit=True,  # the account's reply says so
         key=_build_receipt_key(message),
     ).voice
     if person is None:
