@@ -18,6 +18,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.actions import speakers
+from mulin.apps.voice.actions.dispatch_texts import DISPATCH_TEXT_SAVED
 from mulin.apps.voice.actions.location import erase_voice_location
 from mulin.apps.voice.actions.photos import delete_resident_attachments
 from mulin.apps.voice.models import CallRequest, Evaluation, Petition, Posted, Voice, VoiceLink, WeChatLink
@@ -44,6 +45,7 @@ _VOICE_THREAD_EVENT_TYPES = (
     "corrected",
     "answered",
     "ticket_reply_saved",
+    DISPATCH_TEXT_SAVED,
     *CORRECTION_EVENT_TYPES,
     *LETTERS,
 )
@@ -142,6 +144,7 @@ def _get_text_type_labels() -> dict[str, str]:
         "corrected": _("补充内容"),
         "answered": _("社区答复"),
         "ticket_reply_saved": _("热线回复"),
+        DISPATCH_TEXT_SAVED: _("派单内容"),
         **{verb: str(title) for verb, title in LETTERS.items()},
         **dict.fromkeys(CORRECTION_EVENT_TYPES, _("更正记录")),
         "judged": _("评价意见"),

@@ -33,6 +33,7 @@ def unlink_confidential_caller(voice: Voice) -> None:
     voice.unit_may_call = False
     voice.wants_sms = False
     voice.words_public = False
+    voice.dispatch_text = None  # it was written from the words, which may tell the unit who called
 
 
 def forbid_naming_confidential_callers(texts: Iterable[str], voices: Iterable[Voice]) -> None:

@@ -13,6 +13,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice import search
 from mulin.apps.voice.actions import attention, notifying, receipts, recordings, speakers
 from mulin.apps.voice.actions.consent import require_guardian_consent, set_voice_publication_consent
+from mulin.apps.voice.actions.dispatch_texts import list_sealed_dispatch_texts
 from mulin.apps.voice.actions.location import MAX_LOCATION_LENGTH, NOWHERE, ProblemLocation, erase_voice_location
 from mulin.apps.voice.actions.locking import (
     get_represented_speaker,
@@ -476,6 +477,7 @@ def _erase_withdrawn_voice(writer: RegisterWriter, voice: Voice, *, by: Viewer, 
     letter_texts = list(list_sealed_letter_texts(writer.list_thread_entries(voice.thread)))
     staff_correction_texts = list_sealed_correction_texts(writer.list_thread_entries(voice.thread))
     sealed_texts = [voice.words, *supplement_texts, *comment_texts, *letter_texts, *staff_correction_texts]
+    sealed_texts += list_sealed_dispatch_texts(writer.list_thread_entries(voice.thread))
     writer.add_entry(voice.thread, "redacted", {"sealed": [str(sealed_text.uuid) for sealed_text in sealed_texts]})
     for sealed_text in sealed_texts:
         erase_sealed_text(sealed_text, now=now)

@@ -11,6 +11,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice import search
 from mulin.apps.voice.actions import commitments
 from mulin.apps.voice.actions.categories import record_category_decision
+from mulin.apps.voice.actions.dispatch_texts import store_dispatch_text
 from mulin.apps.voice.actions.intake import lock_voice
 from mulin.apps.voice.actions.linking import attach_voices_to_matter, lock_voices_to_link_together
 from mulin.apps.voice.actions.location import MAX_LOCATION_LENGTH
@@ -45,6 +46,8 @@ def open_matter(
     by: Viewer,
     now: datetime,
     where: str = "",
+    dispatch_text: str = "",
+    withholds_photos: bool = False,
     ask: Group | None = None,
     message: str = "",
     why: AssignmentReason | None = None,
@@ -58,7 +61,8 @@ def open_matter(
     `ask` is that unit and `why` the ground for choosing it. The clock started when the voice was recorded.
     `suggested` is the proposed category; the suggestions learn from the worker's own choice. `where` is
     public. Other waiting voices may be linked at once: those in `together` and, with `same`, all in the
-    community with identical text.
+    community with identical text. `dispatch_text` is what the units read of the voice's words; they also see
+    its photos, unless `withholds_photos`.
     """
     text = clean_matter_text(title=title, description=description, category=category, klass=klass, where=where)
     with write_to_register(by=by, now=now) as writer:
@@ -71,6 +75,7 @@ def open_matter(
         if voice.place.kind == PlaceKind.STREET:
             raise Refusal(_("该诉求尚未确定社区，请先转给所在社区或村。"))
 
+        store_dispatch_text(writer, voice, dispatch_text, withholds_photos=withholds_photos)
         locked = create_matter(writer, [voice], text, holder=get_community_committee(voice.place_path))
         record_category_decision(locked.matter, category, suggested=suggested, by=by, now=now)
         if ask is not None:

@@ -283,7 +283,7 @@ def list_linked_voices(matter: Matter) -> list[Voice]:
     """
     voices = Voice.objects.filter(links__matter=matter, links__undone_at__isnull=True)
     voices = voices.annotate(judges=F("links__judges"), same_as=F("links__same_as"))
-    related = ("thread", "words", "speaker", "speaker_group", "spoken_by", "place", "spot")
+    related = ("thread", "words", "speaker", "speaker_group", "spoken_by", "place", "spot", "dispatch_text")
     return list(voices.select_related(*related).order_by("pk")[:MAX_VOICES_SHOWN])
 
 

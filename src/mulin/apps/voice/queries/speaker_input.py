@@ -14,7 +14,7 @@ from functools import cache
 from typing import Any, NamedTuple
 from uuid import UUID
 
-from django.db.models import CharField, IntegerField, QuerySet, UUIDField, Value
+from django.db.models import CharField, IntegerField, Q, QuerySet, UUIDField, Value
 from django.db.models.functions import Cast
 from django.utils.translation import gettext as _
 
@@ -37,6 +37,8 @@ LOCATION_FIELDS = (  # the columns that a voice's location needs
     *("thread__number", "state", "place", "where", "for_unit", "confidential", "lat_e7", "lon_e7"),
     *("spot__kind", "spot__name", "spot__name_en"),
 )
+# The files that no unit sees: screenshots of a group chat, and the report's own photos if a worker withheld them.
+HIDDEN_FROM_UNIT = Q(audience=Attachment.WORDS) | Q(role="said", thread__voice__photos_withheld=True)
 
 
 @dataclass(frozen=True)
@@ -113,6 +115,12 @@ def _build_reported_locations(voices: Iterable[Voice]) -> Iterator[ReportedLocat
             yield ReportedLocation(words=voice.where, place=name, at_home=at_home, point=point, nearby_place=beside)
 
 
+def list_locations_for_unit(voices: Iterable[Voice]) -> list[ReportedLocation]:
+    """Return the locations that the speakers of these reports knew the unit would read, each once."""
+    readable_voices = [voice for voice in voices if voice.for_unit and voice.state not in Voice.GONE]
+    return list(dict.fromkeys(_build_reported_locations(readable_voices)))
+
+
 class _SupplementRow(NamedTuple):
     """One row of the supplements union; a column that a kind does not have holds a filler."""
 
@@ -187,7 +195,7 @@ def _load_supplement_rows(voices: Iterable[int], matter: int | None, *, staff: b
     voice_ids = list(voices)
     evaluations, additions, photos, recordings = _build_supplement_querysets()
     if not staff:
-        photos = photos.exclude(audience=Attachment.WORDS)  # screenshots of a group chat
+        photos = photos.exclude(HIDDEN_FROM_UNIT)
 
     rows = evaluations.filter(voice__in=voice_ids, matter=matter).union(
         additions.filter(voice__in=voice_ids),

@@ -231,6 +231,7 @@ _DESCRIBERS: dict[str, EntryDescriber] = {
     "ticket_reply_taken_back": lambda payload: (_("已改为未回复热线"), ""),
     "ticket_due_set": _describe_ticket_deadline_entry,
     "located": lambda payload: (_("已补充位置"), ""),
+    "dispatch_text_saved": lambda _payload: (_("已保存派单内容"), ""),
     "petition_received": lambda payload: (_("已转交街道办书面办理"), ""),
     "petition_accepted": lambda payload: (_("已出具书面告知"), ""),
     "petition_declined": lambda payload: (_("已出具书面告知"), ""),
@@ -409,7 +410,7 @@ def _describe_actor_for_unit(entry: EntryData, actor_names: dict[str, str], work
 
 
 # The register keeps these, but they are no steps of the matter.
-_REGISTER_ONLY_EVENT_TYPES = frozenset({"recording_converted", "judgement_completed"})
+_REGISTER_ONLY_EVENT_TYPES = frozenset({"recording_converted", "judgement_completed", "dispatch_text_saved"})
 
 
 def _describe_actor(entry: EntryData, actor_names: dict[str, str]) -> str:

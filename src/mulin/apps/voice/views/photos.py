@@ -7,6 +7,7 @@ from django.utils.translation import gettext_noop
 
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries.disclosures import build_speaker_disclosure
+from mulin.apps.voice.queries.dispatch_content import list_photos_for_unit
 from mulin.apps.voice.rules.attachment_roles import REPLACED_PHOTO, RESIDENT_PHOTO_ROLES
 from mulin.core import gate, storage
 from mulin.core.exports.disclosure import mark_as_download
@@ -18,13 +19,11 @@ from mulin.core.web.pages import Request, declare_page_access
 def _may_see_voice_photo(viewer: Viewer, voice: Voice, photo: Attachment) -> bool:
     if gate.has_permission(viewer, "read", voice):
         return True
-    if photo.audience == Attachment.WORDS:  # such as a screenshot of a group chat, which is not for the unit
+    if not list_photos_for_unit([voice]).filter(pk=photo.pk).exists():
         return False
 
     matter = Matter.objects.filter(links__voice=voice, links__undone_at=None).select_related("holder").first()
-    if matter is None or voice.state in Voice.GONE:
-        return False
-    return gate.has_permission(viewer, "work", matter)
+    return matter is not None and gate.has_permission(viewer, "work", matter)
 
 
 @declare_page_access(everybody=True)

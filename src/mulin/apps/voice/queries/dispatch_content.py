@@ -1,0 +1,73 @@
+"""What a unit is given to find a problem and mend it: the dispatch text (派单内容), the photos and the place.
+
+A dispatch text belongs to the report from which a worker wrote it. So it stays when the matter is reassigned, follows
+the report through a merge, split or unlinking, is hidden once the report is withdrawn, and is erased with its words.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+
+from django.db.models import QuerySet
+
+from mulin.apps.voice.models import Matter, Voice
+from mulin.apps.voice.queries.matters import list_linked_voices
+from mulin.apps.voice.queries.speaker_input import HIDDEN_FROM_UNIT, ReportedLocation, list_locations_for_unit
+from mulin.apps.voice.rules.attachment_roles import RESIDENT_PHOTO_ROLES
+from mulin.core.places.models import Kind
+from mulin.core.places.queries import get_community_title
+from mulin.core.records.models import Attachment
+
+MAX_PHOTOS_SHOWN = 12
+
+
+@dataclass(frozen=True)
+class DispatchContent:
+    """What the units at work on a matter may read of its reports.
+
+    `place` is public, so a message may hold it; the rest is only for a unit's page. `spots` are the locations in the
+    speakers' own words, and may name a door.
+    """
+
+    text: str
+    photos: Sequence[Attachment]
+    place: str
+    spots: Sequence[ReportedLocation]
+
+
+def join_dispatch_texts(voices: Iterable[Voice]) -> str:
+    """Return the dispatch texts of the reports that were not withdrawn, each once and on its own line."""
+    texts = [voice.dispatch_text.text for voice in voices if voice.dispatch_text and voice.state not in Voice.GONE]
+    return "\n".join(text for text in dict.fromkeys(texts) if text)
+
+
+def list_photos_for_unit(voices: Iterable[Voice]) -> QuerySet[Attachment]:
+    """Return the photos and documents of these reports that a unit may see, oldest first."""
+    threads = [voice.thread_id for voice in voices if voice.state not in Voice.GONE and not voice.confidential]
+    photos = Attachment.objects.filter(thread__in=threads, role__in=RESIDENT_PHOTO_ROLES)
+    return photos.exclude(HIDDEN_FROM_UNIT).order_by("pk")
+
+
+def describe_matter_place(matter: Matter) -> str:
+    """Return a matter's public location in full: 桂花新村社区 稻香园3幢二单元四楼."""
+    location = matter.where
+    building = matter.place
+    # A matter without a known location has its speaker's building as `place`, so `where` must name the building.
+    begins_with_building = location and building.kind == Kind.BUILDING and location.startswith(building.name)
+    if begins_with_building and building.parent and building.parent.kind in {Kind.COMPOUND, Kind.HAMLET}:
+        location = building.parent.name + location.removeprefix(building.parent.name)
+
+    community = get_community_title(matter.place_path)
+    return location if location.startswith(community) else f"{community} {location}".strip()
+
+
+def get_dispatch_content(matter: Matter) -> DispatchContent:
+    """Return what a unit may read of a matter's reports; the caller checks that the reader acts for such a unit."""
+    voices = list_linked_voices(matter)
+    return DispatchContent(
+        text=join_dispatch_texts(voices),
+        photos=list(list_photos_for_unit(voices)[:MAX_PHOTOS_SHOWN]),
+        place=describe_matter_place(matter),
+        spots=list_locations_for_unit(voices),
+    )
