@@ -157,6 +157,8 @@ NO_POLICY = {
     "voice.Learnt": "figures for the office; its bytes are read only by the suggestions",
     "voice.VoiceLink": "reached only from a voice or a matter, which have policies",
     "voice.Commitment": "reached only from its matter, which has a policy",
+    "voice.Dispatch": "reached only from its matter, which has a policy, or by its link",
+    "voice.UnitContact": "its one page asks for the verb and the place",
     "voice.Assistance": "reached only from its matter, which has a policy",
     "voice.Evaluation": "reached only from its matter or voice, which have policies",
     "voice.CallRequest": "listed by the place of its matter for those who record there, and for the unit that asked",

@@ -127,6 +127,8 @@ NOBODY = {
     "voice.Decision": "which category a worker chose for a public matter",
     "voice.Learnt": "weights of pieces of up to three characters; emptied the night after words it had read are erased",
     "voice.VoiceLink": "ties a voice to a matter; the voice is covered",
+    "voice.Dispatch": "whether a unit has a matter, and the unit's mobile; no resident",
+    "voice.UnitContact": "addresses of a unit, without names; no resident",
     "voice.Assistance": "which unit helps with a matter",
     "takedowns.TextReview": "a register number, and a reference to the login that checked its texts",
     "voice.Commitment": "what a unit promised, in public",

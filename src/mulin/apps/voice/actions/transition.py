@@ -13,6 +13,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import notifying, speaker_marks
 from mulin.apps.voice.actions.confidential import forbid_naming_confidential_callers
+from mulin.apps.voice.actions.dispatch_projection import save_matter_dispatches
 from mulin.apps.voice.actions.projection import save_matter_state
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.rules import matter as rules
@@ -67,8 +68,10 @@ class MatterTransaction(FoldedTransaction[rules.MatterState]):
     # A voice's mark (its evaluator flags) says whether it may evaluate and which voice by the same speaker it repeats.
     saved_rounds: tuple[RoundState, ...] = field(init=False)
     saved_marks: dict[str, SpeakerMark] = field(init=False)
+    saved_state: rules.MatterState = field(init=False)  # before `new_entries`
 
     def __post_init__(self) -> None:
+        self.saved_state = self.state
         self.saved_rounds = self.state.rounds
         self.saved_marks = compute_evaluator_flags(self.state)
 
@@ -122,7 +125,9 @@ class MatterTransaction(FoldedTransaction[rules.MatterState]):
         save_matter_state(self.writer, self.matter, self.state, self.saved_rounds)
         marks = compute_evaluator_flags(self.state)
         speaker_marks.save_evaluator_flags_to_links(self.matter, before=self.saved_marks, after=marks)
+        save_matter_dispatches(self.writer, self.matter, self.saved_state, self.state, self.new_entries)
 
+        self.saved_state = self.state
         self.saved_rounds = self.state.rounds
         self.saved_marks = marks
 

@@ -1,6 +1,7 @@
 """Models of `voice`."""
 
 from mulin.apps.voice.models.categories import Category, Decision, Learnt
+from mulin.apps.voice.models.dispatches import Dispatch, UnitContact
 from mulin.apps.voice.models.emergency import EmergencyPhones
 from mulin.apps.voice.models.matters import Assistance, CallRequest, Commitment, Evaluation, Matter, Round, VoiceLink
 from mulin.apps.voice.models.petitions import Petition, PetitionRule
@@ -16,6 +17,7 @@ __all__ = [
     "Commitment",
     "Correction",
     "Decision",
+    "Dispatch",
     "EmergencyPhones",
     "Evaluation",
     "Learnt",
@@ -28,6 +30,7 @@ __all__ = [
     "Round",
     "Route",
     "Sheet",
+    "UnitContact",
     "Voice",
     "VoiceKind",
     "VoiceLink",

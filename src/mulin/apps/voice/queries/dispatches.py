@@ -1,0 +1,78 @@
+"""Queries for dispatches: which still wait for proof, and how a unit is reached."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.models import UnitContact
+from mulin.core.access.models import Login
+from mulin.core.gate import Viewer
+from mulin.core.groups.models import Group, GroupKind
+from mulin.core.notifications import backends
+from mulin.core.notifications.models import Channel
+from mulin.core.people.phone import extract_phone_digits
+
+
+def is_viewer_of_unit(viewer: Viewer, unit: Group) -> bool:
+    """Return whether the viewer works for a unit; the office's staff are known by their role."""
+    if str(unit.uuid) in viewer.groups:
+        return True
+    return unit.kind == GroupKind.OFFICE and viewer.can("matter.steer", unit.place_path)
+
+
+@dataclass(frozen=True)
+class UnitReach:
+    """The ways in which a unit gets a matter here and now; an address without a gateway is left out."""
+
+    mobile: str = ""
+    email: str = ""
+    robot_url: str = ""
+    robot_secret: str = ""
+    has_login: bool = False
+
+    @property
+    def is_automatic(self) -> bool:
+        """Whether Mulin sends the unit a message."""
+        return bool(self.mobile or self.email or self.robot_url)
+
+    @property
+    def description(self) -> str:
+        """The ways in a few words, for the worker who chooses a unit."""
+        ways = []
+        if self.mobile:
+            ways.append(_("发短信，尾号 %(digits)s") % {"digits": self.mobile[-4:]})
+        if self.robot_url:
+            ways.append(_("发到单位的工作群"))
+        if self.email:
+            ways.append(_("发邮件"))
+        if ways:
+            return _("；").join(ways)
+
+        if self.has_login:
+            return _("发到对方账号，对方未打开时请致电")
+        return _("无法自动通知，请致电或复制到微信")
+
+
+def load_unit_reaches(units: Iterable[Group]) -> dict[int, UnitReach]:
+    """Return how each of these units is reached, by its primary key, in two queries."""
+    units = list(units)
+    contacts = {contact.unit_id: contact for contact in UnitContact.objects.filter(unit__in=units)}
+    units_with_login = set(Login.objects.filter(group__in=units, is_active=True).values_list("group", flat=True))
+    has_sms = backends.find_channel_backend(Channel.SMS) is not None
+    has_email = backends.find_channel_backend(Channel.EMAIL) is not None
+
+    reaches = {}
+    for unit in units:
+        contact = contacts.get(unit.pk) or UnitContact()
+        mobile = extract_phone_digits(contact.mobile)
+        reaches[unit.pk] = UnitReach(
+            mobile=mobile if has_sms else "",
+            email=contact.email if has_email else "",
+            robot_url=contact.robot_url,
+            robot_secret=contact.robot_secret,
+            has_login=unit.pk in units_with_login or unit.kind == GroupKind.OFFICE,
+        )
+    return reaches
