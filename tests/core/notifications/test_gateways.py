@@ -198,7 +198,7 @@ def test_refusal_is_logged_without_the_number(world: World, settings: Any, caplo
     settings.MULIN_GATEWAYS["MULIN_SMS_SECRET"] = "mistyped"
     deliver_matter_news(world, Channel.SMS)
 
-    assert read_delivery_states() == {(Channel.SMS, "")}
+    assert read_delivery_states() == {(Channel.CALL, "")}
     assert "SignatureDoesNotMatch" in caplog.text
     assert world.wang.phone not in caplog.text
 

@@ -11,13 +11,14 @@ import json
 import logging
 import re
 import sys
+from datetime import datetime
 from importlib import import_module
 from pathlib import Path
 from typing import Protocol, runtime_checkable
 
 from django.conf import settings
 
-from mulin.core.notifications.message import Message
+from mulin.core.notifications.message import Message, Receipt
 from mulin.core.notifications.models import Channel
 from mulin.operating_system import replace_path
 
@@ -47,8 +48,16 @@ class GatewayBackend(Protocol):
 class TemplateBackend(GatewayBackend, Protocol):
     """A gateway back end that takes the variables for an approved template."""
 
-    def send_template(self, message: Message) -> None:
-        """Send a message through a template, or raise OSError."""
+    def send_template(self, message: Message) -> str | None:
+        """Send a message through a template, or raise OSError; return the provider's id for it, if it needs one."""
+
+
+@runtime_checkable
+class ReceiptBackend(Protocol):
+    """A gateway back end that can ask its provider whether a message arrived."""
+
+    def fetch_receipt(self, *, to: str, key: str, sent_at: datetime) -> Receipt:
+        """Return what the provider knows of a message, or raise OSError."""
 
 
 @runtime_checkable
@@ -127,16 +136,23 @@ def fit_message_to_backend(gateway: GatewayBackend | None, message: Message) -> 
     return gateway.fit(message) if isinstance(gateway, FittingBackend) else message
 
 
-def send_through_backend(gateway: GatewayBackend | None, message: Message) -> None:
-    """Send a message, already fitted to the gateway's template, through that back end, or raise OSError."""
+def send_through_backend(gateway: GatewayBackend | None, message: Message) -> str:
+    """Hand a fitted message to a back end, or raise OSError; return the provider's own id for it, or "".
+
+    This is the last step of `sending.send_message`, which is what everything else calls.
+    """
     if gateway is None:
         raise OSError("no gateway is set")
+
     if isinstance(gateway, TemplateBackend):
-        gateway.send_template(message)
-    elif isinstance(gateway, MessageBackend):
+        provider_id = gateway.send_template(message)
+        return provider_id if isinstance(provider_id, str) else ""
+
+    if isinstance(gateway, MessageBackend):
         gateway.send_message(message)
     else:
         gateway.send(to=message.to, text=message.text, key=message.key)
+    return ""
 
 
 def find_wechat_oauth_backend() -> WeChatOAuthBackend | None:

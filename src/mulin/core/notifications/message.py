@@ -10,6 +10,7 @@ from datetime import datetime
 
 from mulin.core.dates import ZONE
 from mulin.core.notifications import links
+from mulin.core.notifications.failures import Failure
 from mulin.core.notifications.models import Notification
 from mulin.core.notifications.template_fields import ShortMessage, TemplateKind
 from mulin.core.places.queries import find_community_of_path, find_subdistrict, get_duty_phone
@@ -22,11 +23,37 @@ _KEY_LENGTH = 32  # hexadecimal digits
 
 
 class RefusedError(OSError):
-    """A provider's explicit refusal, so that it is certain that nothing arrived."""
+    """A provider's explicit refusal, so that it is certain that nothing arrived; `code` is the provider's own."""
+
+    failure = Failure.REFUSED
+    code = ""
+
+    @staticmethod
+    def because(failure: Failure, code: str = "") -> RefusedError:
+        """Return the error to raise for a cause: an `UndeliverableError` if that is permanent."""
+        error_class = UndeliverableError if failure.is_permanent else RefusedError
+        error = error_class(code or failure.value)
+        error.failure = failure
+        error.code = code
+        return error
 
 
 class UndeliverableError(RefusedError):
     """A permanent delivery failure, such as a landline number or a user who does not follow the account."""
+
+    failure = Failure.BAD_ADDRESS
+
+
+@dataclass(frozen=True)
+class Receipt:
+    """A provider's word on an accepted message: it was delivered, it failed, or, with neither, it is not known."""
+
+    is_delivered: bool = False
+    failure: Failure | None = None
+    code: str = ""
+
+
+UNKNOWN_RECEIPT = Receipt()
 
 
 @dataclass(frozen=True)

@@ -9,6 +9,7 @@ from django.db import models
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.db.choices import CurrentChoices
+from mulin.core.notifications.failures import Failure
 
 # People who have died or moved away are not notified, unless that record is reverted.
 RECIPIENT_NOT_DEPARTED = models.Q(person__left_on=None)
@@ -82,6 +83,9 @@ class Notification(models.Model):
     done_at = models.DateTimeField(null=True)  # when it was delivered or lapsed; None while pending
     done_by = models.CharField(max_length=60, blank=True)
     outcome = models.CharField(max_length=10, choices=CurrentChoices(Outcome), blank=True)
+    # Names a sent message in its provider's receipt, which may still say that it did not arrive.
+    receipt_id = models.CharField(max_length=40, blank=True, default="", db_default="")
+    receipt_due_at = models.DateTimeField(null=True, db_index=True)  # when to ask next for the receipt of an SMS
 
     class Meta:
         indexes = [
@@ -99,6 +103,28 @@ class Notification(models.Model):
 
 
 DELIVERED_OUTCOMES = (Notification.Outcome.TOLD, Notification.Outcome.SENT, Notification.Outcome.READ)
+
+
+class ChannelHealth(models.Model):
+    """How an outgoing channel last fared. It holds no address, secret or text of a message.
+
+    `channel` is a gateway's `Channel`, "robot", or "robot:" and the uuid of the unit whose own robot it is.
+    """
+
+    channel = models.CharField(max_length=50, unique=True)
+    succeeded_at = models.DateTimeField(null=True)
+    failed_at = models.DateTimeField(null=True)
+    failure = models.CharField(max_length=20, choices=CurrentChoices(Failure), blank=True)
+    code = models.CharField(max_length=60, blank=True)  # the provider's error code
+    failing_since = models.DateTimeField(null=True)  # set from a fault of the channel itself until its next success
+
+    def __str__(self) -> str:
+        return self.channel
+
+    @property
+    def reason(self) -> str:
+        """Return the cause of the last failure in words, or "" if there was none."""
+        return Failure(self.failure).describe(self.code) if self.failure else ""
 
 
 class Follow(models.Model):

@@ -25,6 +25,7 @@ _SHORT_NUMBER = re.compile(r"\d{3,6}")  # a service, or a number within an offic
 _LOCAL_LANDLINE = re.compile(r"[2-9]\d{6,7}")  # without its area code, which Mulin does not know
 _CITY_SERVICE_NUMBER = re.compile(r"0\d{2,3}[ )-]+(\d{3,6})")  # 0571-12345
 _INVENTED_PREFIX = "000"  # no network has such numbers, so the demo and exercises use them
+_INVENTED_MOBILE = re.compile(rf"{_INVENTED_PREFIX}[0-9]{{8}}")
 _DOT_BETWEEN_DIGITS = re.compile(r"(?<=\d)[.·](?=\d)")
 # 1958, 1958-3, 1958-3-12 or 19580312.
 _BIRTH_DATE = re.compile(r"(?:19\d|20[0-2])\d(?:[ -]\d{1,2}){0,2}|19\d\d(?:0[1-9]|1[0-2])[0-3]\d")
@@ -164,6 +165,45 @@ def parse_phone_search(text: str) -> str:
     digits = extract_phone_digits(main_number)
     is_mobile_with_country_code = re.fullmatch(r"861[3-9]\d{9}", digits)
     return digits.removeprefix("86") if is_mobile_with_country_code else digits
+
+
+def find_mainland_mobile(text: str) -> str | None:
+    """Return the eleven digits of a mobile number of mainland China, or None for anything else.
+
+    >>> find_mainland_mobile("+86 138-0000-1234"), find_mainland_mobile("+86 10 8800 1234")
+    ('13800001234', None)
+    """
+    national_number = _COUNTRY_CODE.sub("", text.strip())
+    digits = re.sub(r"[ ()-]", "", national_number)
+    if prefixed_mobile := _PREFIXED_MOBILE.fullmatch(digits):
+        return prefixed_mobile[1]
+    return digits if _MOBILE.fullmatch(digits) else None
+
+
+def is_mobile_number(text: str) -> bool:
+    """Return whether a number can get an SMS. The invented numbers of the demo and of exercises stand for mobiles.
+
+    >>> [is_mobile_number(number) for number in ("138 0000 1234", "+852 5123 4567", "000-0001-0001")]
+    [True, True, True]
+    >>> [is_mobile_number(number) for number in ("0571-88001234", "+852 2123 4567", "138****1234", "95598", "")]
+    [False, False, False, False, False]
+    """
+    if find_mainland_mobile(text) or _INVENTED_MOBILE.fullmatch(re.sub(r"[ -]", "", text)):
+        return True
+    return text.startswith(("+", "00")) and _is_foreign_mobile(text)
+
+
+def _is_foreign_mobile(text: str) -> bool:
+    import phonenumbers
+
+    try:
+        number = phonenumbers.parse(text, "CN")
+    except phonenumbers.NumberParseException:
+        return False
+
+    # In North America, a number does not show whether it is a mobile.
+    mobile_types = (phonenumbers.PhoneNumberType.MOBILE, phonenumbers.PhoneNumberType.FIXED_LINE_OR_MOBILE)
+    return phonenumbers.number_type(number) in mobile_types
 
 
 def extract_phone_digits(text: str) -> str:

@@ -5,34 +5,61 @@ from __future__ import annotations
 import hashlib
 import hmac
 import json
-import re
 from collections.abc import Mapping
-from datetime import timedelta
+from datetime import date, datetime, timedelta
 from typing import Any
 from urllib.parse import quote, urlencode, urlsplit
 from uuid import uuid4
 
 from django.utils import timezone
 
+from mulin.core.notifications.failures import Failure
 from mulin.core.notifications.gateways.provider import (
     UNSENDABLE,
     Account,
     FittingGateway,
     get_required_gateway_setting,
     log_provider_refusal,
+    read_provider_code,
     request_provider_json,
 )
-from mulin.core.notifications.message import Message, UndeliverableError
+from mulin.core.notifications.message import UNKNOWN_RECEIPT, Message, Receipt, UndeliverableError
+from mulin.core.parsing.phones import find_mainland_mobile
 
 API = "https://dysmsapi.aliyuncs.com"
 ALGORITHM = "ACS3-HMAC-SHA256"
 EMPTY_BODY = hashlib.sha256(b"").hexdigest()
-MOBILE = re.compile(r"(?:\+?86)?(?P<number>1[0-9]{10})")  # eleven digits, with or without +86
 MAX_VARIABLE_LENGTH = 35  # characters in a variable of a notification template
 VARIABLE_LENGTH_LIMITS = {"place": 30, "when": 30, "was": 30, "time": 30}  # variables of the types address and time
-BAD_VALUES = {"isv.PARAM_NOT_SUPPORT_URL", "isv.PARAM_LENGTH_LIMIT", "isv.TEMPLATE_PARAMS_ILLEGAL"}
-PERMANENT_ERROR_CODES = {"isv.MOBILE_NUMBER_ILLEGAL", "isv.BLACK_KEY_CONTROL_LIMIT", *BAD_VALUES}
-FAILED = 2  # SendStatus
+# Any other code may pass.
+FAILURES: dict[object, Failure] = {
+    "isv.AMOUNT_NOT_ENOUGH": Failure.NO_MONEY,
+    "isv.OUT_OF_SERVICE": Failure.NO_MONEY,
+    "isv.DAY_LIMIT_CONTROL": Failure.QUOTA,
+    "isv.MONTH_LIMIT_CONTROL": Failure.QUOTA,
+    "InvalidAccessKeyId.NotFound": Failure.ACCOUNT,
+    "InvalidAccessKeyId.Inactive": Failure.ACCOUNT,
+    "SignatureDoesNotMatch": Failure.ACCOUNT,
+    "isp.RAM_PERMISSION_DENY": Failure.ACCOUNT,
+    "isv.ACCOUNT_ABNORMAL": Failure.ACCOUNT,
+    "isv.ACCOUNT_NOT_EXISTS": Failure.ACCOUNT,
+    "isv.PRODUCT_UN_SUBSCRIPT": Failure.ACCOUNT,
+    "isv.PRODUCT_UNSUBSCRIBE": Failure.ACCOUNT,
+    "isv.SMS_SIGNATURE_ILLEGAL": Failure.TEMPLATE,
+    "isv.SMS_SIGNATURE_SCENE_ILLEGAL": Failure.TEMPLATE,
+    "isv.SIGN_STATE_ILLEGAL": Failure.TEMPLATE,
+    "isv.SMS_TEMPLATE_ILLEGAL": Failure.TEMPLATE,
+    "isv.TEMPLATE_MISSING_PARAMETERS": Failure.TEMPLATE,
+    "isv.MOBILE_NUMBER_ILLEGAL": Failure.BAD_ADDRESS,
+    "isv.BLACK_KEY_CONTROL_LIMIT": Failure.CONTENT,
+    "isv.PARAM_NOT_SUPPORT_URL": Failure.CONTENT,
+    "isv.PARAM_LENGTH_LIMIT": Failure.CONTENT,
+    "isv.TEMPLATE_PARAMS_ILLEGAL": Failure.CONTENT,
+    "isv.BUSINESS_LIMIT_CONTROL": Failure.TOO_OFTEN,  # counted for each number
+}
+# SendStatus; 1 means that the carrier has not answered yet
+FAILED = 2
+DELIVERED = 3
 
 
 def build_canonical_query(query: Mapping[str, str]) -> str:
@@ -48,6 +75,14 @@ def build_authorization_header(key_id: str, secret: str, query: Mapping[str, str
     string_to_sign = f"{ALGORITHM}\n{hashlib.sha256(canonical_request.encode()).hexdigest()}"
     signature = hmac.new(secret.encode(), string_to_sign.encode(), "sha256").hexdigest()
     return f"{ALGORITHM} Credential={key_id},SignedHeaders={header_names},Signature={signature}"
+
+
+def _require_mainland_mobile(phone: str) -> str:
+    """Return the eleven digits that a domestic template can be sent to, or raise UndeliverableError."""
+    mobile_number = find_mainland_mobile(phone)
+    if mobile_number is None:
+        raise UndeliverableError("not a mobile number of mainland China")
+    return mobile_number
 
 
 class AliyunSms(FittingGateway):
@@ -66,11 +101,7 @@ class AliyunSms(FittingGateway):
 
     def send_template(self, message: Message) -> None:
         """Send a message as a templated SMS, or raise OSError."""
-        mobile_match = MOBILE.fullmatch(re.sub(r"[ -]", "", message.to))
-        if mobile_match is None:
-            raise UndeliverableError("not a mobile number")
-
-        mobile_number = mobile_match["number"]
+        mobile_number = _require_mainland_mobile(message.to)
         if message.retry and self._was_sms_already_sent(mobile_number, message.key):
             return
 
@@ -91,14 +122,32 @@ class AliyunSms(FittingGateway):
         """
         today = timezone.localdate()
         for day in (today, today - timedelta(days=1)):
-            answer = self._call_aliyun_api(
-                "QuerySendDetails", PhoneNumber=phone, SendDate=f"{day:%Y%m%d}", PageSize="50", CurrentPage="1"
-            )
-            send_records = answer.get("SmsSendDetailDTOs", {}).get("SmsSendDetailDTO", [])
-            if any(record.get("OutId") == key and record.get("SendStatus") != FAILED for record in send_records):
+            if any(record.get("SendStatus") != FAILED for record in self._list_send_records(phone, key, day)):
                 return True
 
         return False
+
+    def fetch_receipt(self, *, to: str, key: str, sent_at: datetime) -> Receipt:
+        """Return the carrier's word on an SMS, or raise OSError. SendSms's OK only says that it was accepted."""
+        phone = _require_mainland_mobile(to)
+        day = timezone.localdate(sent_at)
+        records = self._list_send_records(phone, key, day)
+        if not records:  # a retry that found it already sent may have come the next morning
+            records = self._list_send_records(phone, key, day - timedelta(days=1))
+
+        statuses = {record.get("SendStatus") for record in records}
+        if DELIVERED in statuses:
+            return Receipt(is_delivered=True)
+        if statuses == {FAILED}:
+            return Receipt(failure=Failure.NOT_DELIVERED, code=read_provider_code(records[0].get("ErrCode")))
+        return UNKNOWN_RECEIPT
+
+    def _list_send_records(self, phone: str, key: str, day: date) -> list[dict[str, Any]]:
+        answer = self._call_aliyun_api(
+            "QuerySendDetails", PhoneNumber=phone, SendDate=f"{day:%Y%m%d}", PageSize="50", CurrentPage="1"
+        )
+        records = answer.get("SmsSendDetailDTOs", {}).get("SmsSendDetailDTO", [])
+        return [record for record in records if record.get("OutId") == key]
 
     def _call_aliyun_api(self, action: str, **query: str) -> dict[str, Any]:
         headers = {
@@ -116,6 +165,6 @@ class AliyunSms(FittingGateway):
         answer = request_provider_json(f"{API}/?{build_canonical_query(query)}", b"", headers)
         code = answer.get("Code")
         if code != "OK":
-            raise log_provider_refusal(code, final=code in PERMANENT_ERROR_CODES)
+            raise log_provider_refusal(code, failure=FAILURES.get(code))
 
         return answer

@@ -13,11 +13,23 @@ from django.conf import settings
 from django.utils import timezone
 
 from mulin.core.notifications.backends import SettingError
+from mulin.core.notifications.failures import Failure
 from mulin.core.notifications.gateways.provider import log_provider_refusal, request_provider_json
 
 WEBHOOK = re.compile(r"https?://[!-~]+\?[!-~]*(?:key|access_token)=[!-~]+")
 KEYWORD = "【睦邻】"  # begins every text, so that DingTalk's check for a keyword can be set to 睦邻
 LONGEST_TEXT = 2048  # bytes; WeCom's limit, which is the lower one
+# Any other code, such as those for too many messages a minute, may pass.
+FAILURES: dict[object, Failure] = {
+    93000: Failure.ROBOT_GONE,  # WeCom: the webhook is invalid, or the robot was removed from the group
+    93004: Failure.ROBOT_GONE,  # WeCom: the robot is disabled
+    300001: Failure.ROBOT_GONE,  # DingTalk, as all below: no such token
+    300005: Failure.ROBOT_GONE,
+    400101: Failure.ROBOT_GONE,
+    400102: Failure.ROBOT_GONE,  # the robot is disabled
+    310000: Failure.ROBOT_SECURITY,  # the keyword, the signature or the list of IP addresses
+    90030: Failure.QUOTA,  # the month's calls are used up
+}
 
 
 @dataclass(frozen=True)
@@ -34,8 +46,9 @@ class GroupRobot:
         body = json.dumps({"msgtype": "text", "text": {"content": content}}, ensure_ascii=False).encode()
 
         answer = request_provider_json(self._build_signed_url(), body, {"Content-Type": "application/json"})
-        if answer.get("errcode") != 0:
-            raise log_provider_refusal(answer.get("errcode"))
+        code = answer.get("errcode")
+        if code != 0:
+            raise log_provider_refusal(code, failure=FAILURES.get(code))
 
     def _build_signed_url(self) -> str:
         if not self.secret:

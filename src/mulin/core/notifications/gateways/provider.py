@@ -17,6 +17,7 @@ from django.conf import settings
 from django.utils import timezone
 
 from mulin.core.notifications.backends import SettingError
+from mulin.core.notifications.failures import Failure
 from mulin.core.notifications.gateways import template_filling
 from mulin.core.notifications.gateways.template_filling import Template
 from mulin.core.notifications.message import VARIABLES, Message, RefusedError, UndeliverableError, build_text_message
@@ -32,6 +33,7 @@ UNSENDABLE = re.compile(
     r"|(?<![0-9])1[3-9][0-9]{9}(?![0-9])",
     re.IGNORECASE,
 )
+_ERROR_CODE = re.compile(r"(?!.*[0-9]{7})[A-Za-z0-9_.:-]{1,60}")
 log = logging.getLogger(__name__)
 
 
@@ -52,8 +54,8 @@ class TemplateGateway(ABC):
     """Base class of gateways whose provider takes only approved templates, not free text."""
 
     @abstractmethod
-    def send_template(self, message: Message) -> None:
-        """Send a message through a template, or raise OSError."""
+    def send_template(self, message: Message) -> str | None:
+        """Send a message through a template, or raise OSError; return the provider's id for it, if it needs one."""
 
     def send(self, *, to: str, text: str, key: str) -> None:
         """Send free text through the general template, as its `news` variable."""
@@ -200,11 +202,17 @@ def download_from_provider(url: str, largest: int) -> bytes:
     return content
 
 
-def log_provider_refusal(code: object, *, final: bool = False) -> OSError:
+def read_provider_code(code: object) -> str:
+    """Return a provider's error code if it looks like one, else "": anything longer may quote a message or a number."""
+    return str(code) if code is not None and _ERROR_CODE.fullmatch(str(code)) else ""
+
+
+def log_provider_refusal(code: object, *, final: bool = False, failure: Failure | None = None) -> OSError:
     """Log a provider's error code and return the exception to raise.
 
+    Without a known `failure`, a `final` refusal is put down to the recipient's address, and any other is retried.
     The provider's text is not logged: it may quote the message.
     """
     log.warning("the provider refused: %s", code, extra={"event": "gateway.refused", "kind": str(code)[:60]})
-    error_class = UndeliverableError if final else RefusedError
-    return error_class(str(code))
+    usual_failure = Failure.BAD_ADDRESS if final else Failure.REFUSED
+    return RefusedError.because(failure or usual_failure, read_provider_code(code))

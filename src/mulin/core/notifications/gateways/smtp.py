@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from smtplib import SMTPRecipientsRefused
+from smtplib import SMTPDataError, SMTPRecipientsRefused, SMTPResponseException
 
 from django.conf import settings
 from django.core.exceptions import ValidationError
@@ -11,6 +11,7 @@ from django.core.validators import validate_email
 from django.utils import timezone
 
 from mulin.core.notifications.backends import SettingError
+from mulin.core.notifications.failures import Failure
 from mulin.core.notifications.gateways.provider import get_required_gateway_setting, log_provider_refusal
 from mulin.core.notifications.message import Message, UndeliverableError, build_text_message
 
@@ -58,3 +59,13 @@ class SmtpMail:
         except SMTPRecipientsRefused as fault:
             code = max(code for code, _text in fault.recipients.values())
             raise log_provider_refusal(code, final=code >= PERMANENT) from None  # the server's text quotes the address
+        except SMTPResponseException as fault:
+            raise log_provider_refusal(fault.smtp_code, failure=_read_smtp_failure(fault)) from None
+
+
+def _read_smtp_failure(fault: SMTPResponseException) -> Failure:
+    if fault.smtp_code < PERMANENT:
+        return Failure.REFUSED
+    if isinstance(fault, SMTPDataError):
+        return Failure.CONTENT
+    return Failure.ACCOUNT  # the server refuses the sign-in, the sender or this computer

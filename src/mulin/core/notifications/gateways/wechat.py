@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+from datetime import timedelta
 from typing import Any
 from urllib.parse import urlencode
 
@@ -11,6 +12,7 @@ from django.conf import settings
 from django.core.cache import cache
 
 from mulin.core.notifications.backends import OPENID, SettingError
+from mulin.core.notifications.failures import Failure
 from mulin.core.notifications.gateways.provider import (
     Account,
     FittingGateway,
@@ -25,8 +27,20 @@ from mulin.core.notifications.wechat_messages import AES_KEY, WeChatEnvelope
 API = "https://api.weixin.qq.com"
 AUTHORIZE = "https://open.weixin.qq.com/connect/oauth2/authorize"
 STALE_TOKEN = {40001, 40014, 42001}
-# unknown openid, does not follow the account, refuses its messages; a value that the template does not take
-UNREACHABLE = {40003, 43004, 43101, 47003}
+# Any other code may pass.
+FAILURES: dict[object, Failure] = {
+    40001: Failure.ACCOUNT,  # also with a new token: the AppSecret is wrong
+    40013: Failure.ACCOUNT,  # no such AppID
+    40125: Failure.ACCOUNT,  # no such AppSecret
+    40164: Failure.ACCOUNT,  # this server's IP address is not on the account's list
+    48001: Failure.ACCOUNT,  # the account may not send template messages
+    40037: Failure.TEMPLATE,
+    45009: Failure.QUOTA,
+    40003: Failure.BAD_ADDRESS,
+    43004: Failure.BLOCKED,  # does not follow the account
+    43101: Failure.BLOCKED,
+    47003: Failure.CONTENT,  # a value that the template does not take
+}
 NO_SUCH_MEDIA = 40007
 LARGEST_MEDIA = 20 * 1024 * 1024  # bytes
 _TIME = r"[0-9]{4}-[0-9]{2}-[0-9]{2}(?: [0-9:]{5})?(?:~[0-9: -]+)?"
@@ -72,6 +86,7 @@ class OfficialAccount(FittingGateway):
     """
 
     opens_link = True
+    remembers_key_for = timedelta(minutes=10)  # after that, a repeated `client_msg_id` is delivered again
 
     def __init__(self, _way: str) -> None:
         """Read the settings; every gateway is given its channel (`_way`), but this one serves only WeChat."""
@@ -97,8 +112,8 @@ class OfficialAccount(FittingGateway):
         pattern = TYPES.get(variable_type, TYPES["thing"])
         return re.fullmatch(pattern, value) is not None
 
-    def send_template(self, message: Message) -> None:
-        """Send a WeChat template message, or raise OSError."""
+    def send_template(self, message: Message) -> str:
+        """Send a WeChat template message, or raise OSError; return the id by which WeChat reports its delivery."""
         if not OPENID.fullmatch(message.to):
             raise UndeliverableError("not an openid")
 
@@ -115,12 +130,14 @@ class OfficialAccount(FittingGateway):
         # The cached access token may have expired: try once more with a new one.
         for is_retry in (False, True):
             query = urlencode({"access_token": self._get_access_token(renew=is_retry)})
-            code = _post_to_wechat(f"/cgi-bin/message/template/send?{query}", body).get("errcode")
+            answer = _post_to_wechat(f"/cgi-bin/message/template/send?{query}", body)
+            code = answer.get("errcode")
             if code not in STALE_TOKEN:
                 break
 
         if code != 0:
-            raise log_provider_refusal(code, final=code in UNREACHABLE)
+            raise log_provider_refusal(code, failure=FAILURES.get(code))
+        return str(answer.get("msgid", ""))
 
     def _get_access_token(self, *, renew: bool) -> str:
         """Return WeChat's stable access token, which does not invalidate those of other programs on the account."""
@@ -131,7 +148,8 @@ class OfficialAccount(FittingGateway):
 
         answer = _post_to_wechat("/cgi-bin/stable_token", {"grant_type": "client_credential", **self.credentials})
         if "access_token" not in answer:
-            raise log_provider_refusal(answer.get("errcode"))
+            code = answer.get("errcode")
+            raise log_provider_refusal(code, failure=FAILURES.get(code))
 
         cache.set(key, answer["access_token"], answer.get("expires_in", 0))
         return str(answer["access_token"])

@@ -1,0 +1,55 @@
+"""Why a message did not go out or did not arrive, and whether the channel or one recipient is at fault."""
+
+from __future__ import annotations
+
+from django.db import models
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+
+
+class Failure(models.TextChoices):
+    """The causes of a failed message, in words that staff can act on."""
+
+    NOT_SET_UP = "not_set_up", _("该渠道未开通或配置不完整")
+    NO_MONEY = "no_money", _("账户余额不足或已停机")
+    QUOTA = "quota", _("发送额度已用完")
+    ACCOUNT = "account", _("账号、密钥或权限有误")
+    TEMPLATE = "template", _("签名或模板不可用")
+    ROBOT_GONE = "robot_gone", _("机器人已被移除或停用，或地址有误")
+    ROBOT_SECURITY = "robot_security", _("不符合机器人的安全设置")
+    NO_ANSWER = "no_answer", _("无法连接服务商")
+    REFUSED = "refused", _("服务商暂时拒绝发送")
+    PROVIDER_FAILED = "provider_failed", _("服务商已接收，但未能送达")
+    NOT_MOBILE = "not_mobile", _("不是手机号码，收不到短信")
+    BAD_ADDRESS = "bad_address", _("对方的号码或地址无法接收")
+    BLOCKED = "blocked", _("对方未关注公众号或拒收消息")
+    NOT_DELIVERED = "not_delivered", _("对方未收到，可能已关机、停机或拦截了短信")
+    CONTENT = "content", _("服务商不接受这条消息的内容")
+    TOO_OFTEN = "too_often", _("向对方发送过于频繁")
+
+    @property
+    def is_permanent(self) -> bool:
+        """Return whether sending the same message again is useless until somebody has mended something."""
+        return self not in _PASSING
+
+    @property
+    def is_channel_fault(self) -> bool:
+        """Return whether messages to everybody else would fail too."""
+        return self not in _OF_ONE_MESSAGE
+
+    def describe(self, code: str = "") -> str:
+        """Return the cause in words, with the provider's error code if there is one."""
+        if not code:
+            return str(self.label)
+        return gettext("%(cause)s（错误码 %(code)s）") % {"cause": self.label, "code": code}
+
+
+_PASSING = {Failure.NO_ANSWER, Failure.REFUSED, Failure.TOO_OFTEN}
+_OF_ONE_MESSAGE = {
+    Failure.NOT_MOBILE,
+    Failure.BAD_ADDRESS,
+    Failure.BLOCKED,
+    Failure.NOT_DELIVERED,
+    Failure.CONTENT,
+    Failure.TOO_OFTEN,
+}
