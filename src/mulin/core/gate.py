@@ -37,7 +37,7 @@ class Viewer:
     the viewer works for. `slips` are the numbers of the receipts whose secret was entered in this session.
     """
 
-    ref: str = ""  # "login:<uuid>", "unit:<uuid>", "system"; empty if anonymous, even with a receipt
+    ref: str = ""  # "login:<uuid>", "unit:<uuid>", "link:<uuid>", "system"; empty if anonymous, even with a receipt
     name: str = ""
     person: str = ""
     groups: frozenset[str] = frozenset()

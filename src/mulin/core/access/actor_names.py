@@ -13,6 +13,8 @@ from mulin.core.access.models import ApiKey, Login
 from mulin.core.groups.models import Group
 from mulin.core.i18n.language import choose_localized_name
 
+LINK_HOLDER = "link:"  # before a unit's uuid: somebody who acted for it through a link, without a login
+
 
 def parse_ref_uuids(refs: Iterable[str], kind: str) -> list[UUID]:
     """Return the UUIDs of the references that have this prefix, skipping malformed ones."""
@@ -37,7 +39,8 @@ def get_public_actor_names(refs: Iterable[str]) -> dict[str, str]:
     """Return public names by actor reference, in two queries at most; residents are left out."""
     unique_refs = set(refs)
     login_uuids = parse_ref_uuids(unique_refs, "login:")
-    unit_uuids = parse_ref_uuids(unique_refs, "unit:")
+    link_uuids = parse_ref_uuids(unique_refs, LINK_HOLDER)
+    unit_uuids = [*parse_ref_uuids(unique_refs, "unit:"), *link_uuids]
     key_uuids = parse_ref_uuids(unique_refs, "key:")
 
     names = {"system": _("系统"), "scrutineer": _("监票人")}
@@ -49,6 +52,10 @@ def get_public_actor_names(refs: Iterable[str]) -> dict[str, str]:
                 names[f"login:{actor_uuid}"] = f"{choose_localized_name(unit_name, unit_name_en)} · {own_name}"
             else:
                 names[f"login:{actor_uuid}"] = own_name
+
+    for unit_uuid in link_uuids:
+        if unit_name := names.get(f"unit:{unit_uuid}", ""):
+            names[f"{LINK_HOLDER}{unit_uuid}"] = _("%(unit)s（通过派单链接）") % {"unit": unit_name}
 
     if key_uuids:
         names |= {api_key.ref: api_key.name for api_key in ApiKey.objects.filter(uuid__in=key_uuids)}

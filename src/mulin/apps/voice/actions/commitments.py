@@ -144,8 +144,13 @@ def compute_max_date_without_approval(locked: MatterTransaction, now: datetime) 
     return min(latest_day, today + max_span)
 
 
-def add_or_reschedule_commitment(locked: MatterTransaction, *, what: str, due: date, now: datetime) -> None:
-    """Add a commitment of the responsible unit, or change the date of its open one with the same wording."""
+def add_or_reschedule_commitment(
+    locked: MatterTransaction, *, what: str, due: date, now: datetime, is_appointment: bool = False
+) -> None:
+    """Add a commitment of the responsible unit, or change the date of its open one with the same wording.
+
+    An appointment promises no result, so it cannot put the deadline off without the community's approval.
+    """
     clean_due_date(due, now)  # only to refuse an invalid date
     holder = locked.matter.holder
     for commitment in locked.state.open_commitments:
@@ -155,11 +160,16 @@ def add_or_reschedule_commitment(locked: MatterTransaction, *, what: str, due: d
 
     commitment_id = str(uuid.uuid4())
     latest_allowed = compute_max_date_without_approval(locked, now)
+    if is_appointment and locked.state.due is not None:
+        latest_allowed = min(latest_allowed, to_deadline_day(locked.state.due))
+
     # The commitment is recorded with a date that needs no approval, which for a late unit is the day that it missed.
     # "late" makes the matter's news say that the unit committed itself only after that day.
     is_late = latest_allowed < to_local_date(now)
-    late_payload = {"late": True} if is_late else {}
-    create_commitment(locked, name=commitment_id, owner=holder, what=what, due=min(due, latest_allowed), **late_payload)
+    marks = {"late": True} if is_late else {}
+    if is_appointment:
+        marks["appointment"] = True
+    create_commitment(locked, name=commitment_id, owner=holder, what=what, due=min(due, latest_allowed), **marks)
 
     if due > latest_allowed:  # the date that the unit wants becomes a request
         reason = _("已超过办理时限") if is_late else _("超出单位可自行承诺的期限")

@@ -1,4 +1,4 @@
-"""Correcting a matter: its urgency, and the results and progress notes that units reported.
+"""Correcting a matter: its urgency, and the results, progress notes and answers of units.
 
 A matter is a problem that a unit works on. Its response class (urgency) sets the time to answer. Once the unit has made
 commitments or a plan, the promised day is the deadline instead. `state.own_due` is that deadline. A hotline that passed
@@ -23,18 +23,27 @@ from mulin.apps.voice.actions import correcting, deadlines
 from mulin.apps.voice.actions.photos import Photo, store_public_photos
 from mulin.apps.voice.actions.projection import save_commitment_dates
 from mulin.apps.voice.actions.transition import MatterTransaction, matter_transaction
-from mulin.apps.voice.models import Commitment, Matter, ResponseClass
+from mulin.apps.voice.models import Assistance, Commitment, Matter, ResponseClass
 from mulin.apps.voice.queries.assessment_deadlines import KEPT_SAY_KIND
 from mulin.apps.voice.queries.corrections import map_reports_to_units, may_correct_report
 from mulin.apps.voice.queries.timeline import describe_voice_entry
 from mulin.apps.voice.rules import corrections
 from mulin.apps.voice.rules.corrections import MATTER_CORRECTED, Corrected, Step
-from mulin.apps.voice.rules.state import LIVE, MatterState, Phase, parse_entry_date, parse_entry_datetime
+from mulin.apps.voice.rules.state import (
+    LIVE,
+    MatterState,
+    Phase,
+    UndoableAnswer,
+    parse_entry_date,
+    parse_entry_datetime,
+)
+from mulin.core import gate
 from mulin.core.dates import to_deadline_day, to_local_date
 from mulin.core.events import DeliveryTakenBack, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.notifications import delivery_records, retracting
 from mulin.core.notifications.models import Notification
+from mulin.core.records import undo_window
 from mulin.core.records.models import Attachment
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal, require
@@ -202,7 +211,7 @@ def _get_correctable_report(locked: MatterTransaction, entries: Sequence[EntryDa
 
 
 def _list_report_texts(entry: EntryData) -> list[str]:
-    return [entry.payload[name] for name in ("text", "ground") if name in entry.payload]
+    return [entry.payload[name] for name in ("text", "ground", "reason") if name in entry.payload]
 
 
 def _format_report(entry: EntryData) -> str:
@@ -381,4 +390,64 @@ def take_back_unit_result(
         # Those who heard the wrong result were corrected above, and the others need no message. `save_and_notify` would
         # announce the entries in `new_entries` to all speakers, so that list is emptied.
         locked.new_entries.clear()
+        return locked.save_and_notify()
+
+
+def _restore_rows_after_answer(locked: MatterTransaction, answered: MatterState) -> None:
+    """Bring the rows of commitments and assisting units back in line; `answered` is the state with the answer."""
+    promised_ids = {promise.id for promise in answered.commitments} - {
+        promise.id for promise in locked.state.commitments
+    }
+    Commitment.objects.filter(uuid__in=promised_ids).delete()
+    _restore_commitment_rows(locked)
+    save_commitment_dates(locked.matter, locked.state)
+
+    for unit, part in locked.state.assistants.items():
+        Assistance.objects.filter(matter=locked.matter, unit__uuid=unit).update(done=part.done)
+
+
+def _list_steps_of_answer(answer: UndoableAnswer, entries: Sequence[EntryData]) -> list[Step]:
+    latest_by_verb = {step.entry.verb: step for step in corrections.list_steps(entries)}
+    return [latest_by_verb[verb] for verb in answer.verbs]
+
+
+def take_back_unit_answer(*, number: str, by: Viewer, now: datetime, key: str = "") -> Matter:
+    """Take back a unit's refusal, the date that it named or its report as assistant, within ten minutes.
+
+    Whoever gave the answer may, although a unit that declined has no other right on the matter; so may a worker.
+    """
+    with matter_transaction(number, permission=None, by=by, now=now, key=key) as locked:
+        answered = locked.state
+        answer = answered.last_answer
+        if answer is None:
+            gate.require_permission(by, "work", locked.matter)
+        elif answer.actor != by.ref:
+            gate.require_permission(by, "matter.open", locked.matter)
+
+        if locked.is_replay:
+            return locked.matter
+        undo_window.require_undo_window(answer.at if answer else None, now)
+        assert answer is not None  # noqa: S101  refused above
+
+        entries = locked.writer.list_thread_entries(locked.matter.thread)
+        step, *further_steps = _list_steps_of_answer(answer, entries)
+        photos = list(step.entry.payload.get("photos", ()))
+        payload = correcting.build_correction_payload(
+            Corrected.LAST_ANSWER, "", step=step, was=_format_report(step.entry)
+        )
+        payload |= {
+            "undone": True,
+            "removed": photos,
+            "with": [[other.entry.verb, other.nth] for other in further_steps],
+        }
+        locked.apply_entry(MATTER_CORRECTED, payload)
+        _withdraw_from_public(locked, step.entry, _list_report_photos(locked, photos))
+        _restore_rows_after_answer(locked, answered)
+
+        retracting.retract_notifications(
+            correcting.list_notifications_of_step(number, step, entries),
+            text=f"“{locked.matter.title}”：上一条通知有误，承办单位已撤回。事情仍在办理，期限不变。",
+            now=now,
+        )
+        locked.new_entries.clear()  # only those who heard the answer need a message
         return locked.save_and_notify()

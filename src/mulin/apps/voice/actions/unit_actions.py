@@ -99,11 +99,21 @@ def decline_matter(
         locked.apply_entry(
             "declined", {"reason": clean_reason, "back_to": str(office.uuid), "back_to_name": office.name}
         )
+        appointments = Commitment.objects.filter(uuid__in=locked.state.released_commitment_ids, dropped_at=None)
+        appointments.update(dropped_at=now)
         return locked.save_and_notify()
 
 
 def make_commitment(
-    *, number: str, what: str, due: date, by: Viewer, now: datetime, key: str = "", relayed: RelayedAnswer | None = None
+    *,
+    number: str,
+    what: str,
+    due: date,
+    by: Viewer,
+    now: datetime,
+    key: str = "",
+    relayed: RelayedAnswer | None = None,
+    is_appointment: bool = False,
 ) -> Matter:
     """Record a unit's commitment to do something by a date; the same wording again reschedules that commitment.
 
@@ -114,7 +124,9 @@ def make_commitment(
     with _lock_matter_for_unit(number, by, now, key, relayed=relayed) as locked:
         if locked.is_replay:
             return locked.matter
-        commitments.add_or_reschedule_commitment(locked, what=clean_text, due=due, now=now)
+        commitments.add_or_reschedule_commitment(
+            locked, what=clean_text, due=due, now=now, is_appointment=is_appointment
+        )
         return locked.save_and_notify()
 
 

@@ -12,8 +12,10 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries.response_classes import get_response_class_name, list_response_class_versions
 from mulin.apps.voice.rules import corrections
+from mulin.apps.voice.rules.assistance import ASSISTANCE_REPORTED
 from mulin.apps.voice.rules.attachment_roles import REPLACED_PHOTO, RESIDENT_PHOTO_ROLES
 from mulin.apps.voice.rules.corrections import CORRECTION_EVENT_TYPES, Corrected, Step
+from mulin.core.access.actor_names import LINK_HOLDER
 from mulin.core.access.models import Login
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_deadline
@@ -79,6 +81,8 @@ def map_reports_to_units(steps: Sequence[Step]) -> dict[str, str]:
     for step in steps:
         if step.entry.on_behalf_of.startswith("unit:"):
             units[step.name] = step.entry.on_behalf_of.removeprefix("unit:")
+        elif step.entry.actor.startswith(LINK_HOLDER):
+            units[step.name] = step.entry.actor.removeprefix(LINK_HOLDER)
         else:
             units[step.name] = units_by_actor.get(step.entry.actor, "")
     return units
@@ -113,6 +117,14 @@ def _describe_urgency_correction(payload: dict[str, Any]) -> tuple[str, str]:
     return headline, detail
 
 
+def _describe_answer_taken_back(verb: str) -> str:
+    if verb == "declined":
+        return _("更正：撤回退单，仍由原单位办理")
+    if verb == ASSISTANCE_REPORTED:
+        return _("更正：撤回协办反馈")
+    return _("更正：撤回所报的时间，按原期限继续办理")
+
+
 def describe_correction(fact: dict[str, Any]) -> tuple[str, str]:
     """Return the public headline and detail of a correction; neither has its reason or the wrong text.
 
@@ -123,6 +135,8 @@ def describe_correction(fact: dict[str, Any]) -> tuple[str, str]:
     what = fact["what"]
     if what == Corrected.URGENCY:
         return _describe_urgency_correction(fact)
+    if what == Corrected.LAST_ANSWER:
+        return _describe_answer_taken_back(fact["verb"]), ""
     if "back" in fact:  # the voice went back to waiting
         return _("更正：此前处理有误，社区重新办理"), ""
     if what == Corrected.REPORT and "undone" in fact:

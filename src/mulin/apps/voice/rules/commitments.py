@@ -57,7 +57,13 @@ def apply_commitment_made(state: MatterState, entry: EntryData) -> MatterState:
     require(state.phase in ANSWERING, _("该事项不在办理中，不能承诺。"))
 
     payload = entry.payload
-    commitment = CommitmentState(payload["id"], payload["owner"], payload["what"], parse_entry_date(payload["due"]))
+    commitment = CommitmentState(
+        payload["id"],
+        payload["owner"],
+        payload["what"],
+        parse_entry_date(payload["due"]),
+        is_appointment="appointment" in payload,
+    )
     after = replace(
         state,
         phase=Phase.PROMISED,

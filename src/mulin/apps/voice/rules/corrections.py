@@ -18,7 +18,7 @@ from typing import NamedTuple
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.rules import tickets
+from mulin.apps.voice.rules import tickets, unit_answers
 from mulin.apps.voice.rules.assistance import ASSISTANCE_REPORTED
 from mulin.apps.voice.rules.second_thoughts import EVALUATION_UNDONE
 from mulin.apps.voice.rules.state import (
@@ -53,6 +53,7 @@ class Corrected(StrEnum):
     PHOTOS = "photos"
     URGENCY = "urgency"
     REPORT = "report"  # a unit's result, explanation or progress note
+    LAST_ANSWER = "last_answer"  # see `rules/unit_answers.py`
 
 
 class Step(NamedTuple):
@@ -102,6 +103,11 @@ def list_steps(entries: Sequence[EntryData]) -> list[Step]:
         correction, corrected = _move_corrected_facts(correction=steps[entry.verb, nth], wrong=steps[target])
         steps[target] = corrected
         steps[entry.verb, nth] = correction
+
+        # An answer that was taken back may have written a second entry.
+        for other_verb, other_nth in entry.payload.get("with", ()):
+            if (other_verb, other_nth) in steps:
+                steps[other_verb, other_nth] = steps[other_verb, other_nth]._replace(undone=True)
     return list(steps.values())
 
 
@@ -356,7 +362,10 @@ def _apply_report_corrected(state: MatterState, entry: EntryData) -> MatterState
 
 
 def apply_matter_corrected(state: MatterState, entry: EntryData) -> MatterState:
-    """Return a matter's state after a correction of its urgency or of a unit's report."""
+    """Return a matter's state after a correction of its urgency, or of a unit's report or last answer."""
+    if entry.payload["what"] == Corrected.LAST_ANSWER:
+        return unit_answers.apply_answer_taken_back(state)
+
     # `verdict` holds a snapshot of the state, which is restored if a speaker takes back an evaluation. Restoring it
     # would lose this correction, so it is dropped.
     state = replace(state, verdict=None)

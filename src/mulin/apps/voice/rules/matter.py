@@ -23,6 +23,7 @@ from mulin.apps.voice.rules import (
     second_thoughts,
     speakers,
     tickets,
+    unit_answers,
 )
 from mulin.apps.voice.rules.handovers import HANDOVER_PHASES
 from mulin.apps.voice.rules.pausing import NO_PAUSE
@@ -187,11 +188,18 @@ def _apply_matter_accepted(state: MatterState, entry: EntryData) -> MatterState:
 
 
 def _apply_matter_declined(state: MatterState, entry: EntryData) -> MatterState:
-    require(
-        state.phase in {Phase.ASKED, Phase.ACCEPTED},
-        _("该事项已作出承诺，不能退单。请申请延期，或说明无法办理的原因。"),
+    require(state.can_be_declined, _("该事项已作出承诺，不能退单。请申请延期，或说明无法办理的原因。"))
+    returned = replace(state, phase=Phase.RETURNED, holder=entry.payload["back_to"])
+    if state.phase is not Phase.PROMISED:
+        return returned
+
+    # The unit came and saw that the work is not its own, so its appointment ends.
+    appointment_ids = {appointment.id for appointment in state.open_commitments}
+    return replace(
+        returned,
+        commitments=tuple(commitment for commitment in state.commitments if commitment.delivered),
+        released_commitment_ids=state.released_commitment_ids | appointment_ids,
     )
-    return replace(state, phase=Phase.RETURNED, holder=entry.payload["back_to"])
 
 
 def _apply_milestone_under_resolution(state: MatterState, entry: EntryData) -> MatterState:
@@ -516,13 +524,14 @@ def apply_matter_entry(state: MatterState | None, entry: EntryData) -> MatterSta
 
     # These entries amend an earlier step. Their transitions return the complete state, with its clock and rounds.
     if entry.verb in _AMENDING_EVENT_TYPES:
-        return transition(state, entry)
+        return unit_answers.track_undoable_answer(state, transition(state, entry), entry)
 
     is_escalation = entry.verb == "late_told"  # it needs the deadline in force, even if that is a hotline's
     after = transition(state, entry) if is_escalation else _apply_entry_with_hotline_deadline(state, entry)
     after = _drop_outdated_handover(state, after, entry)
     after = _note_answer_author(after, entry)
-    return _track_rounds_and_undo_data(state, after, entry)
+    after = _track_rounds_and_undo_data(state, after, entry)
+    return unit_answers.track_undoable_answer(state, after, entry)
 
 
 def compute_matter_state_from_entries(entries: Iterable[EntryData]) -> MatterState | None:

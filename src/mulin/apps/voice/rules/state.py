@@ -83,7 +83,7 @@ class CommitmentState:
 
     `due` is the date in force. `original_due` is set only if it has changed, `requested_due` while the unit asks for
     a later one, and `unpaused_due` during a pause. Work that was finished without a commitment is listed as
-    delivered and not `promised`.
+    delivered and not `promised`. An appointment is only a time at which the unit comes to look.
     """
 
     id: str
@@ -95,6 +95,7 @@ class CommitmentState:
     requested_due: date | None = None
     unpaused_due: date | None = None
     promised: bool = True
+    is_appointment: bool = False
 
     def with_due_date(self, day: date, *, unpaused_due: date | None = None) -> CommitmentState:
         """Return a copy of the commitment with another due date, remembering the original one."""
@@ -134,6 +135,16 @@ class UndoableAcceptance:
     level: int
     involved_units: frozenset[str]
     handover: str
+
+
+@dataclass(frozen=True)
+class UndoableAnswer:
+    """A unit's last answer, with the types of the entries that it wrote and the state that it replaced."""
+
+    at: datetime
+    actor: str
+    verbs: tuple[str, ...]
+    before: MatterState
 
 
 @dataclass(frozen=True)
@@ -197,6 +208,7 @@ class MatterState:
     category: str = ""
     acceptance: UndoableAcceptance | None = None
     verdict: UndoableVerdict | None = field(default=None, compare=False, repr=False)
+    last_answer: UndoableAnswer | None = field(default=None, compare=False, repr=False)
     results: tuple[ReportedResult, ...] = ()  # of this round, for taking one back
     result_counts: Mapping[str, int] = field(default_factory=dict)  # by entry type, over all rounds
     assistants: Mapping[str, AssistanceState] = field(default_factory=dict)  # by the unit's uuid
@@ -257,6 +269,13 @@ class MatterState:
     def open_commitments(self) -> tuple[CommitmentState, ...]:
         """Return the undelivered commitments."""
         return tuple(commitment for commitment in self.commitments if not commitment.delivered)
+
+    @property
+    def can_be_declined(self) -> bool:
+        """Return whether the responsible unit has promised nothing, or only to come and look."""
+        if self.phase is Phase.PROMISED:
+            return all(promise.is_appointment and promise.owner == self.holder for promise in self.open_commitments)
+        return self.phase in {Phase.ASKED, Phase.ACCEPTED}
 
     @property
     def nearest_due(self) -> datetime | None:

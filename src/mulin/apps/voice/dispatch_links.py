@@ -1,0 +1,75 @@
+"""The short link with which a unit opens one matter without a login (派单链接).
+
+Its token is derived from the dispatch with the server's secret key, so that it can be sent or copied again. As for a
+sign-in link, only a MAC of it is stored.
+"""
+
+from __future__ import annotations
+
+import string
+
+from django.conf import settings
+
+from mulin.apps.voice.models import Dispatch
+from mulin.core.access import tokens
+from mulin.core.access.actor_names import LINK_HOLDER
+from mulin.core.gate import Viewer
+from mulin.core.web.public_links import to_public_url
+
+# 47 bits. The token must fit a variable of an SMS template, so guessing is held back by a rate limit too.
+TOKEN_LENGTH = 8
+_ALPHABET = string.ascii_letters + string.digits
+_MAC_PURPOSE = "dispatch-link"
+
+
+def _derive_token(dispatch: Dispatch, secret: str | bytes | None = None) -> str:
+    derived = tokens.derive_secret_bytes("dispatch-token", f"{dispatch.uuid}/{dispatch.link_serial}", secret)
+    remainder = int.from_bytes(derived, "big")
+
+    token = ""
+    for _position in range(TOKEN_LENGTH):
+        remainder, index = divmod(remainder, len(_ALPHABET))
+        token += _ALPHABET[index]
+    return token
+
+
+def compute_link_mac(dispatch: Dispatch) -> str:
+    """Return the value for `link_mac` that makes the link of a dispatch's present `link_serial` work."""
+    return tokens.compute_mac(_MAC_PURPOSE, _derive_token(dispatch))
+
+
+def is_link_alive(dispatch: Dispatch) -> bool:
+    """Return whether the unit still has the matter, and no worker has stopped its link."""
+    return dispatch.ended_at is None and dispatch.link_revoked_at is None
+
+
+def get_dispatch_token(dispatch: Dispatch) -> str:
+    """Return the end of a dispatch's link; "" if the link is dead, or was made with a secret key that is gone."""
+    if not is_link_alive(dispatch):
+        return ""
+
+    for secret in (settings.SECRET_KEY, *settings.SECRET_KEY_FALLBACKS):
+        token = _derive_token(dispatch, secret)
+        if dispatch.link_mac in tokens.compute_macs_for_all_keys(_MAC_PURPOSE, token):
+            return token
+    return ""
+
+
+def build_dispatch_url(dispatch: Dispatch) -> str:
+    """Return a dispatch's link; "" if it is dead or the installation has no address that a unit can open."""
+    token = get_dispatch_token(dispatch)
+    if not token:
+        return ""
+    return to_public_url(f"{settings.MULIN_ORIGIN}/j/{token}")
+
+
+def find_dispatch_by_token(token: str) -> Dispatch | None:
+    """Return the dispatch that a token was made for, even if its link is dead."""
+    dispatches = Dispatch.objects.filter(link_mac__in=tokens.compute_macs_for_all_keys(_MAC_PURPOSE, token))
+    return dispatches.select_related("unit", "matter__thread", "matter__holder", "matter__place").first()
+
+
+def build_link_viewer(dispatch: Dispatch) -> Viewer:
+    """Build the viewer as whom a link's holder acts. It stands for the whole unit, so use it on this matter only."""
+    unit = str(dispatch.unit.uuid)
+    return Viewer(ref=f"{LINK_HOLDER}{unit}", name=dispatch.unit.name, groups=frozenset({unit}))
