@@ -80,6 +80,8 @@ _WORDINGS = {
     "assistance_asked": EntryWording(icon="users-round"),
     "assistance_ended": EntryWording(icon="minus"),
     "ticket_due_set": EntryWording(icon="clock"),
+    "dispatch_link_revoked": EntryWording(icon="lock"),
+    "dispatch_link_renewed": EntryWording(icon="link"),
     "call_wanted": EntryWording(pgettext_lazy("history", "请社区联系反映人"), "phone"),
     "called": EntryWording(_("已联系反映人"), "phone"),
 }

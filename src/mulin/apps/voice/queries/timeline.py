@@ -356,6 +356,14 @@ _DESCRIBERS: dict[str, EntryDescriber] = {
         _("%(unit)s不再协办") % {"unit": NAMES.translate_name(payload["to_name"])},
         payload["text"],
     ),
+    "dispatch_link_revoked": lambda payload: (
+        _("已停用%(unit)s的派单链接") % {"unit": NAMES.translate_name(payload["to_name"])},
+        "",
+    ),
+    "dispatch_link_renewed": lambda payload: (
+        _("已为%(unit)s生成新的派单链接") % {"unit": NAMES.translate_name(payload["to_name"])},
+        "",
+    ),
     "call_wanted": lambda payload: (_("请窗口联系反映人"), ""),
     "called": lambda payload: (_("窗口已联系反映人"), ""),
 }
