@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from datetime import date
 from functools import lru_cache
 from http import HTTPStatus
@@ -19,7 +19,10 @@ from mulin.core.access import sessions
 from mulin.core.access.capabilities import ROLES, SECRETARY_ALONE
 from mulin.core.access.models import Login, RoleGrant
 from mulin.core.dates import to_local_date
+from mulin.core.forms.public_text import use_detail_finder
 from mulin.core.gate import ANONYMOUS, Grant, Viewer
+from mulin.core.parsing.personal_details import PersonalDetail
+from mulin.core.people.mentions import find_personal_details
 from mulin.core.places.queries import get_community_path, is_community_alone
 
 RECEIPTS_SESSION_KEY = "slips"  # session key: numbers whose secret was shown in this visit
@@ -144,8 +147,14 @@ class ViewerMiddleware:
             request.found_viewer = viewer  # type: ignore[attr-defined]  # for the log, which must cause no query
             return viewer
 
+        def find_details(text: str, names: Sequence[str]) -> list[PersonalDetail]:
+            # A warning about a name says that it is a resident's, which only those who may look residents up learn.
+            reads_roll = request.viewer.can_somewhere("people.read")  # type: ignore[attr-defined]
+            return find_personal_details(text, names=names, reads_roll=reads_roll)
+
         request.viewer = SimpleLazyObject(load_viewer)  # type: ignore[attr-defined]
-        response = self.get_response(request)
+        with use_detail_finder(find_details):
+            response = self.get_response(request)
         # After a database timeout, reading the session would wait again.
         if response.status_code != HTTPStatus.SERVICE_UNAVAILABLE:
             sessions.set_last_seen_cookie(request, response)

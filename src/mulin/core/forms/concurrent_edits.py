@@ -22,6 +22,7 @@ from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 
 from mulin.core.forms.fields import TokenField
+from mulin.core.forms.public_text import PublicTextField
 from mulin.core.forms.text_diff import DiffLine, diff_texts
 
 SNAPSHOT = "opened_with"
@@ -192,6 +193,14 @@ def _merge_field(field: forms.BoundField, opened_hashes: set[str], data: QueryDi
     return None if sent_texts == stored_texts else _build_conflict(field, stored_texts, sent_texts)
 
 
+def _note_published_texts(form: Form) -> Form:
+    """Tell an edit form's public fields what is stored, so that they ask only about new personal details."""
+    for name, field in form.fields.items():
+        if isinstance(field, PublicTextField):
+            field.published_text = str(form.get_initial_for_field(field, name) or "")
+    return form
+
+
 def bind_edit_form(build_form: Callable[..., Form], request: HttpRequest) -> Form:
     """Return a request's edit form; a POST is merged with what is stored now, and a conflict is a field's error.
 
@@ -201,7 +210,7 @@ def bind_edit_form(build_form: Callable[..., Form], request: HttpRequest) -> For
     if request.method != "POST":
         return build_form()
     if not request.POST.get(SNAPSHOT):
-        return build_form(request.POST, request.FILES)
+        return _note_published_texts(build_form(request.POST, request.FILES))
 
     current_form = build_form()
     snapshot = dict(parse_qsl(request.POST.get(SNAPSHOT, "")))
@@ -222,7 +231,7 @@ def bind_edit_form(build_form: Callable[..., Form], request: HttpRequest) -> For
             merged_data.setlist(field.html_name, _read_stored_texts(field))
     merged_data[SNAPSHOT] = get_form_snapshot(current_form)
 
-    form = build_form(merged_data, request.FILES)
+    form = _note_published_texts(build_form(merged_data, request.FILES))
     visible_names = {field.name for field in form.visible_fields()}
     for name, conflict in conflicts.items():
         if name in visible_names:

@@ -41,6 +41,8 @@ class EscalationLevel(models.IntegerChoices):
 class Group(models.Model):
     """An organisation; `answers` says it can be responsible for matters, `level` is its rank in escalation."""
 
+    PUBLIC_PHONE_FIELDS = ("phone",)  # see `core.people.mentions`
+
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     key = models.CharField(max_length=60, unique=True)  # a short unique code, such as GH:property
     kind = models.CharField(max_length=12, choices=CurrentChoices(GroupKind))

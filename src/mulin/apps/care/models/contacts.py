@@ -24,6 +24,8 @@ class Contact(models.Model):
         GRID = "grid", _("网格员")
         STAIR = "stair", _("楼组长")
 
+    PUBLIC_PHONE_FIELDS = ("phone",)  # see `core.people.mentions`
+
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     place = models.ForeignKey("places.Place", on_delete=models.PROTECT, related_name="+")
     place_path = models.CharField(max_length=120, db_index=True)

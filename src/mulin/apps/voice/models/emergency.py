@@ -11,6 +11,8 @@ class EmergencyPhones(models.Model):
     `gas` is the gas company's public repair line. `duty` and `secretary` are mobiles that are sent the alarm.
     """
 
+    PUBLIC_PHONE_FIELDS = ("gas", "duty")  # see `core.people.mentions`
+
     place = models.OneToOneField("places.Place", on_delete=models.CASCADE, related_name="+")
     gas = models.CharField(max_length=40, blank=True)
     duty = models.CharField(max_length=40, blank=True)

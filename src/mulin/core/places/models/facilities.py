@@ -53,6 +53,8 @@ class Facility(models.Model):
     somebody places it.
     """
 
+    PUBLIC_PHONE_FIELDS = ("phone",)  # see `core.people.mentions`
+
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     need = models.CharField(max_length=20)
     name = models.CharField(max_length=80)

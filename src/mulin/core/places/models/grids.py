@@ -14,6 +14,8 @@ class Grid(models.Model):
     `name_key` makes 第一网格 and 第1网格 one name.
     """
 
+    PUBLIC_PHONE_FIELDS = ("phone",)  # see `core.people.mentions`
+
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     community = models.ForeignKey("places.Place", on_delete=models.PROTECT, related_name="grids")
     place_path = models.CharField(max_length=120, db_index=True)

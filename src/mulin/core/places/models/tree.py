@@ -48,6 +48,8 @@ class Place(models.Model):
     Coordinates are WGS-84 in units of 1e-7 degree; `shape` is GeoJSON text.
     """
 
+    PUBLIC_PHONE_FIELDS = ("phone",)  # see `core.people.mentions`
+
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     kind = models.CharField(max_length=12, choices=CurrentChoices(Kind))
     parent = models.ForeignKey("self", on_delete=models.PROTECT, null=True, blank=True, related_name="children")
