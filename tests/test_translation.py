@@ -26,7 +26,7 @@ FULL_WIDTH = re.compile(r"[\u3000-\u3002\u3008-\u301f\uff00-\uffef]")  # Chinese
 REGEX_SYNTAX = re.compile(r"\(\?|\\")
 MARKUP = re.compile(r"\{#.*?#\}|\{[{%].*?[%}]\}|<[^>]*>")  # {# #}, {{ }}, {% %} and HTML tags
 # These hold nothing but parts of regular expressions.
-PATTERN_PATHS = ("src/mulin.core.danger.words.py", "src/mulin.core.danger.signs/")
+PATTERN_PATHS = ("src/mulin/core/danger/words.py", "src/mulin/core/danger/hints.py", "src/mulin/core/danger/signs/")
 HALF_WIDTH_EXCEPTIONS = {"社区(村)"}  # a column heading in other people's tables
 # In a template: {% translate "text" context "word" %}, or _("text") as an argument.
 TAG = re.compile(

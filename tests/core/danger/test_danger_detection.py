@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from mulin.core.danger.reading import detect_danger
+from mulin.core.danger.reading import detect_danger, read_danger
 
 SAMPLES = Path(__file__).parent / "samples"
 
@@ -35,6 +35,45 @@ def test_dangers_are_raised_and_look_alikes_are_not(name: str, missed_percent: i
     assert 100 * len(false_alarms) <= false_percent * len(look_alikes), false_alarms
 
 
+@pytest.mark.parametrize("name", ["tuning.txt", "fresh.txt", "voices.txt"])
+def test_dangers_are_at_least_asked_about_and_everyday_reports_seldom_are(name: str) -> None:
+    dangers, look_alikes = read_sample(name)
+    missed = [text for text in dangers if not read_danger(text)]
+    noticed = [text for text in look_alikes if read_danger(text)]
+
+    assert len(missed) <= 1, missed
+    assert 100 * len(noticed) <= 3 * len(look_alikes), noticed
+
+
+@pytest.mark.parametrize(
+    ("text", "kind"),
+    [
+        ("电池在楼道充电，鼓起来了还有怪味", "fire"),
+        ("灶上的火灭了气还在跑", "gas"),
+        ("爷爷不说话了 眼睛也不睁", "collapsed"),
+        ("帮帮我 我好害怕", "stated"),
+        ("小区的物业管理一直不到位。" * 15 + "业主困在电梯里，物业不闻不问。", "trapped"),
+    ],
+)
+def test_vague_words_and_signs_in_a_letter_are_only_possible(text: str, kind: str) -> None:
+    sign = read_danger(text)
+
+    assert sign is not None
+    assert (sign.kind, sign.level) == (kind, "possible")
+    assert detect_danger(text) is None
+
+
+def test_sign_in_a_letter_is_sure_if_it_is_happening_now() -> None:
+    assert detect_danger("小区的物业管理一直不到位。" * 15 + "刚才又有人困在电梯里。") == "trapped"
+
+
+@pytest.mark.parametrize(
+    "text", ["低保申请被打了回来", "这家公司垄断煤气供应", "催收的说要打我的电话", "我妈上个月摔了一跤，想借轮椅"]
+)
+def test_words_that_only_look_like_a_danger_are_not_even_asked_about(text: str) -> None:
+    assert read_danger(text) is None
+
+
 @pytest.mark.parametrize(
     ("text", "kind"),
     [
@@ -56,7 +95,6 @@ def test_dangers_are_raised_and_look_alikes_are_not(name: str, missed_percent: i
         ("楼道顶上的水泥一直往下掉", "falling"),
         ("电梯停在三楼不动，里面有个老太太在拍门", "trapped"),
         ("王大爷昨晚出门遛弯，到今天早上都没见人", "missing"),
-        ("电池在楼道充电，鼓起来了还有怪味", "fire"),
         ("昨天的消防讲座很好，但是现在楼道里真的有烟冒出来", "fire"),
         ("树上挂着很多塑料袋，不好看", None),
         ("", None),

@@ -1,7 +1,7 @@
-"""Recognising a danger to life in a resident's words.
+"""Recognising a danger to life in what somebody wrote.
 
-A sign (`words.SIGNS`) counts unless the words around it deny it, suppose it, make it a topic, or place it in
-the past. In doubt it counts: a worker lowers a false alarm in one press.
+A sign (`words.SIGNS`) or a hint (`words.HINTS`) counts unless the words around it deny it, suppose it, make it a topic,
+or place it in the past. A sign in a short text is sure. A hint, and most signs in a long letter, are only possible.
 
 A sign is the matched words, such as 煤气味 in 楼道里煤气味很重; `before` (楼道里) and `after` (很重) are the text
 around it in its sentence. A slice such as `before[-20:]` limits how far from the sign a word may stand.
@@ -19,7 +19,7 @@ from mulin.core.danger.words import Danger
 from mulin.engines.text import normal
 
 CONTEXT = 60  # characters on each side of a sign that can take it back; some people write a page without a full stop
-MAX_SHORT_TEXT = 120  # characters; somebody in a hurry writes little, and seldom in the textbook's words
+MAX_SHORT_TEXT = 150  # characters; somebody in a hurry writes little, and seldom in the textbook's words
 BLANK = "□"
 SENTENCE_END = r"[。!?;\n]+|\.(?: |$)"
 CHINESE = "[一-鿿]"
@@ -208,18 +208,45 @@ def _shows_danger(kind: Danger, patterns: tuple[str, ...], sentence: str, rest: 
     return False
 
 
-def read_danger(text: str) -> DangerSign | None:
-    """Return the danger that a text reports or may report; of several, the surest whose advice matters most."""
-    sentences = [sentence.strip() for sentence in re.split(SENTENCE_END, _standardise(text))]
-    signs = [(Level.SURE, kind, patterns) for kind, patterns in words.SIGNS.items()]
-    if len(text) <= MAX_SHORT_TEXT:
-        signs += [(Level.POSSIBLE, kind, patterns) for kind, patterns in words.LOOSE_SIGNS.items()]
+def _list_sentences_with_sign(kind: Danger, patterns: tuple[str, ...], sentences: list[str]) -> list[str]:
+    matching_sentences = []
+    for index, sentence in enumerate(sentences):
+        next_two_sentences = "," + ",".join(sentences[index + 1 : index + 3])
+        if _shows_danger(kind, patterns, sentence, rest=next_two_sentences):
+            matching_sentences.append(sentence)
+    return matching_sentences
 
-    for level, kind, patterns in signs:
-        for index, sentence in enumerate(sentences):
-            next_two_sentences = "," + ",".join(sentences[index + 1 : index + 3])
-            if _shows_danger(kind, patterns, sentence, rest=next_two_sentences):
-                return DangerSign(kind, level)
+
+def _stands_out_in_letter(kind: Danger, sentence: str) -> bool:
+    """Return whether a sentence with a sign reports an emergency although it is part of a long text.
+
+    A letter mostly tells of what happened long ago. Gas is the exception: people live with its smell for days.
+    """
+    return kind is Danger.GAS or _has(sentence, words.HURRY, words.ENGLISH_HURRY)
+
+
+def read_danger(text: str) -> DangerSign | None:
+    """Return the danger that a text reports or may report; of several, the surest whose advice matters most.
+
+    >>> read_danger("三楼着火了").level, read_danger("灶上的火灭了气还在跑").level, read_danger("路灯不亮")
+    (<Level.SURE: 'sure'>, <Level.POSSIBLE: 'possible'>, None)
+    """
+    sentences = [sentence.strip() for sentence in re.split(SENTENCE_END, _standardise(text))]
+    is_short = len(text) <= MAX_SHORT_TEXT
+
+    possible_kinds = []
+    for kind, patterns in words.SIGNS.items():
+        for sentence in _list_sentences_with_sign(kind, patterns, sentences):
+            if is_short or _stands_out_in_letter(kind, sentence):
+                return DangerSign(kind, Level.SURE)
+            possible_kinds.append(kind)
+    if possible_kinds:
+        return DangerSign(possible_kinds[0], Level.POSSIBLE)
+
+    if is_short:  # in a letter, the words of a hint would meet by chance
+        for kind, patterns in words.HINTS.items():
+            if _list_sentences_with_sign(kind, patterns, sentences):
+                return DangerSign(kind, Level.POSSIBLE)
     return None
 
 

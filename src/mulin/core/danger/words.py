@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from enum import StrEnum
 
+from mulin.core.danger import hints
 from mulin.core.danger.signs import (
     attack,
     collapsed,
@@ -60,7 +61,7 @@ SPELLINGS = (
     ("[媒霉梅美]气|煤[汽器]|meiqi", "煤气"),
     ("天[燃然][汽器气]|燃[汽器]|然气|石油气|液化汽", "燃气"),
     ("[泄泻][露漏]|外泄", "泄漏"),
-    ("[着招找]伙了|[招找]火了|火烛|火着|走水了|烧着咗", "着火了"),
+    ("[着招找]伙了|[招找]火[了啦]|火烛|火着|走水了|烧着咗", "着火了"),
     ("[冒帽][烟盐淹咽]|出烟", "冒烟"),
     ("[晕昏][到道](?=[了在])|晕低|厥过去", "晕倒"),
     ("跌低|[掼跌]倒|跌[了]?一?[跤交]|[掼摔][了]?一?[跤交]|摔到(?=[了在])|[绊滑栽]倒|卡倒", "摔倒"),
@@ -89,7 +90,7 @@ HARMLESS = match_any(
     " (?:嗓子|喉咙|七窍|头顶|祖坟).{0,4}[冒生]青?烟 火烧眉毛 火烧火燎 火烧云 后院[起失着]火 救火队[员长] 驴肉火烧"
     " 水深火热 一起火 引起火 (?:群里?|消息|信息|电话|脑袋|脑子|头都|肺|心态|朋友圈).{0,4}爆?炸 炸[鸡串油酱锅开]"
     # Other exaggerations, and light things that fall: 跳楼价 (a rock-bottom price), 衣服掉下来 (laundry fell)
-    " 爆炸[式性头] [让叫令]人.{0,2}(?:吐血|窒息|晕倒) [叫喊][天地]{2}不[应灵] 打成一片 治病救人 打死.?[都也]不"
+    " 爆炸[式性头] [让叫令]人.{0,2}(?:吐血|窒息|晕倒) [叫喊][天地]{1,2}不[应灵] 打成一片 治病救人 打死.?[都也]不"
     " 杀人于无形 [震吵]得.{0,5}[塌炸] (?:衣服|被子|袜子).{0,2}掉下来"
     " (?:虫子?|叶子?|果子?|[柳杨]絮|灰|水(?!泥)).{0,4}往下[掉落] 跳楼[价机甩大] 吐血[价推甩]"
     " (?:人设|形象|三观|信任|信心|心态|房价|股票|精神).{0,4}[崩坍倒]?塌 (?<![今昨前雨])天[都要快]*塌 偶像塌 [笑美香乐]晕"
@@ -97,6 +98,8 @@ HARMLESS = match_any(
     " [笑气急烦吵热冻累臭愁]死 砍[价树掉伐] 杀[虫毒菌价鸡鱼] 打人[情工] 捅[娄篓] 救命[钱稻恩药之] (?<!呼吸)困[难扰惑境]"
     " 压得.{0,6}喘不过气 千里.{0,2}堤 慢性自杀 抽风机 打[入击招字听压子鼓] 道德绑架"
     " [贫解扶犯]困 (?:信息|隐私|资料|号码|数据).{0,4}泄漏 人才?[员口]?流失"
+    # Words that end or begin like a sign: 垄断 (monopoly), 打回来 (to send back), 打我的电话 (to ring me)
+    " 垄断 打了?[回发折卡针] 打了?[我他她你]?们?的?(?:电话|手机) 乌烟瘴气 州官放火"
     # Names of businesses, devices and the like: 燃气公司 (the gas company), 紧急联系人 (emergency contact)
     " (?:煤气|燃气|液化气)(?:公司|费|卡|发票|账单|价格?|开户|过户|缴费|充值|营业厅|站路|路|巷)(?!.{0,20}(?:味|漏))"
     " 漏电(?:保护器?|开关|断路器) (?:轮胎|车胎|气球|皮球|篮球|足球|气垫|充气.{0,2}).{0,4}漏气 失踪人口 玩失踪 反家暴"
@@ -127,17 +130,18 @@ SIGNS: dict[Danger, tuple[str, ...]] = {
     Danger.FALLING: falling.SIGNS,
     Danger.STATED: stated.SIGNS,
 }
-# These count only in a short text, because in a long letter their words would meet by chance.
-LOOSE_SIGNS: dict[Danger, tuple[str, ...]] = {
-    Danger.GAS: gas.LOOSE_SIGNS,
-    Danger.FIRE: fire.LOOSE_SIGNS,
-    Danger.ELECTRIC: electric.LOOSE_SIGNS,
-    Danger.ATTACK: attack.LOOSE_SIGNS,
-    Danger.WATER: water.LOOSE_SIGNS,
-    Danger.TRAPPED: trapped.LOOSE_SIGNS,
-    Danger.COLLAPSED: collapsed.LOOSE_SIGNS,
-    Danger.MISSING: missing.LOOSE_SIGNS,
-    Danger.FALLING: falling.LOOSE_SIGNS,
+HINTS: dict[Danger, tuple[str, ...]] = {
+    Danger.GAS: hints.GAS,
+    Danger.FIRE: hints.FIRE,
+    Danger.ELECTRIC: hints.ELECTRIC,
+    Danger.ATTACK: hints.ATTACK,
+    Danger.SELF_HARM: hints.SELF_HARM,
+    Danger.WATER: hints.WATER,
+    Danger.TRAPPED: hints.TRAPPED,
+    Danger.COLLAPSED: hints.COLLAPSED,
+    Danger.MISSING: hints.MISSING,
+    Danger.FALLING: hints.FALLING,
+    Danger.STATED: hints.STATED,
 }
 
 # A sign directly after a denial is cancelled. That is a negation and any number of filler words: 没有发生火灾.
@@ -165,7 +169,7 @@ FEAR = match_any("担心 害?怕 恐")  # fear of a fire is no fire, but fear th
 TOPIC_AFTER = "的?" + match_any("""
     隐患 风险 可能 事(?!故现场) 事故 事件 案 时(?!间) 的时候 的话 [应]该[怎如打] 怎么[防预处自逃] 如何 应急 预案 保险
     险 报警器(?!.{0,4}[响叫]) 检测 演 知识 常识 急救 自救 逃生 .{0,4}手环 .{0,4}(?:重建|什么时候) 求助 热线 者 后的
-    以?后[,遗留] 原因 责任 赔 损失 问题的 过(?![去来])
+    以?后[,遗留] 多年 原因 责任 赔 损失 问题的 过(?![去来])
 """)
 # These name a lecture, a drill, a story or a claim. A sign near one is usually only its subject: 煤气泄漏讲座.
 TALK = match_any("""
@@ -185,7 +189,7 @@ GENERAL_QUESTION = match_any(
 
 # Before a sign, these date it in the past, which cancels it unless it goes on: 去年楼道着火了.
 PAST = match_any("""
-    [去前往]年 上个?(?:月|周|星期|礼拜) 上[次回] 那[次回年天] 以前 之前 从前 曾经? 当[时年初] 小时候 前[些几两][年月]
+    [去前往]年 上个?(?:月|周|星期|礼拜) 经历过 上[次回] 那[次回年天] 以前 之前 从前 曾经? 当[时年初] 小时候 前[些几两][年月]
     前[阵段] 年[初前] [0-9一两三四五六七八九十几多半]+个?[年月]多?前 (?:19|20)[0-9]{2}[年.] [0-9]{2}年
     [0-9]+月(?:份|[0-9]+[日号])
 """)
@@ -206,3 +210,6 @@ PRESENT = match_any("""
     快派 随时 眼看 突然 至今
 """)
 ENGLISH_PRESENT = match_english("now again still hurry help quick\\w*")
+# In a long letter, only these make a sign sure; the other words of PRESENT stand in most complaints.
+HURRY = match_any("正在 刚才 刚刚 此刻 快来 快点 速来 快派 马上[来派] 救命啊 现在还在 着火了")
+ENGLISH_HURRY = match_english("now hurry help quick\\w*")

@@ -29,10 +29,11 @@ from django.utils.translation import pgettext_lazy
 from mulin.apps.surveys.models import Survey
 from mulin.apps.voice import search as voice_search
 from mulin.apps.voice.models import Correction, Matter, Voice
-from mulin.apps.voice.queries.emergency_phones import DangerAdvice, build_danger_advice
+from mulin.apps.voice.queries.emergency_phones import build_danger_advice
 from mulin.apps.voice.queries.voices import MASKING_COLUMNS, match_speaker_phone, match_unregistered_speaker
 from mulin.apps.voice.rules.matter import Phase
 from mulin.core import gate
+from mulin.core.danger.advice import DangerAdvice
 from mulin.core.danger.reading import detect_danger
 from mulin.core.gate import Viewer
 from mulin.core.parsing import normalize_input

@@ -7,7 +7,7 @@ from django.utils import timezone
 
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries import emergency_phones
-from mulin.apps.voice.queries.emergency_phones import DangerAdvice
+from mulin.core.danger.advice import DangerAdvice
 
 register = template.Library()
 

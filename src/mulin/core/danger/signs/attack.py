@@ -66,25 +66,13 @@ SIGNS = (
     ),
     # Robbery, and more set phrases: 抢手机
     match_any(
-        "抢[包钱东]西? 抢手机 [拖推打踹]倒(?:了|在) 打[晕昏残死]了? 打出血 打得很?[凶厉狠] 互殴 干仗 干起来了 掐架 非礼 耍流氓 [锁关绑]起来.{0,4}打 有枪 开枪"
+        "抢包 抢东西 抢手机 [拖推打踹]倒(?:了|在) 打[晕昏残死]了? 打出血 打得很?[凶厉狠] 互殴 干仗 干起来了 掐架 非礼 耍流氓 [锁关绑]起来.{0,4}打 有枪 开枪"
     ),
     # Striking with a weapon: 用砖头砸
     match_in_order(match_any("拿 用 抡"), match_any("砖头? 棍子? 棒子? 石头 酒瓶 锤子 刀子? 皮带"), max_gap=2)
     + ".{0,2}[砸打抽砍捅扎]",
-    # Violence by somebody drunk or disturbed: 醉汉砸
-    match_in_order(match_any("精神病 疯子 醉汉 喝[醉多]"), match_any("[打砸砍追] 刀 发[作狂疯]"), max_gap=8),
     # Things being thrown from a height: 楼上在往下扔酒瓶
     match_in_order(
         match_any("楼上 高空 高层"), match_any("[在正].{0,3}[扔丢砸抛].{0,4}(?:刀|砖|酒瓶|花盆|家具)"), max_gap=6
     ),
-)
-
-# These count only in a short text, because in a long letter their words would meet by chance.
-LOOSE_SIGNS = (
-    # Distress and violence: 他在砸东西,我不敢出门
-    match_in_either_order(
-        match_any("求饶 救命 惨叫 流血 不敢出[门去]"), match_any("打(?![电开扫印]) 砸 刀 棍 威胁 堵在"), max_gap=16
-    ),
-    # Breaking in, or rough handling: 有人撬门
-    match_any("撬[门锁窗] 翻窗 翻进 [拽揪抓扯]着?头发 被.{0,6}[拖拽掐踢踹扇]"),
 )

@@ -54,9 +54,7 @@ SIGNS = (
         (?:man|woman|lady|someone|somebody|mother|father|neighbou?r|he|she|grand\\w+|husband|wife)_(?:\\w+_){0,2}collapsed
     """),
     # More set phrases: 心脏骤停
-    match_any(
-        "昏倒 晕了过去 羊[癫角][疯风] 捂着(?:胸|心) 头.{0,3}[磕摔撞砸]破 [烫烧]伤了 人事不[省知] 神志不清 意识(?:模糊|不清) 人.{0,2}迷糊 心脏骤停 心肌梗 窒息 不喘气"
-    ),
+    match_any("昏倒 晕了过去 羊[癫角][疯风] 捂着(?:胸|心) 人.{0,2}迷糊 心脏骤停 心肌梗 窒息 不喘气"),
     # Road accidents, allergies and the like: 出车祸
     match_any(
         "[躺倒趴]着一?[个位名].{0,2}[人头太爷] [出了]车祸了 出了?车祸 被车?撞[了倒飞] 轧[到了].{0,3}[人腿脚] 压到人 过敏.{0,8}[喘肿] 低血糖.{0,4}[犯晕] 吃错药 惊厥"
@@ -116,18 +114,5 @@ SIGNS = (
         PARTICULAR_PERSON,
         match_any("(?:突然|忽然|一下子?).{0,3}(?:不[会能]|看不见|站不|没[有了]|[疼痛抽吐晕]) 口水直流 流口水 误[吃喝]"),
         max_gap=6,
-    ),
-)
-
-# These count only in a short text, because in a long letter their words would meet by chance.
-LOOSE_SIGNS = (
-    # A person and a milder symptom: 爷爷站不住
-    match_in_order(
-        PARTICULAR_PERSON,
-        match_any("""
-            躺(?:着|在(?!床)) [摔跌]了 [滑出]溜?到.{0,5}[下上] [喊叫][疼痛] [叫喊].{0,2}不[理起动] 扶不[动起] 站不[起住]
-            在[吐抖抽] 发抖 喘(?!口) 冒汗 脸色 难受得 不对劲 没有?声[音了]
-        """),
-        max_gap=16,
     ),
 )

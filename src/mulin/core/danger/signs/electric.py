@@ -9,7 +9,6 @@ for a blank. The comments give texts that match and, after "not", similar ones t
 from __future__ import annotations
 
 from mulin.core.danger.signs.patterns import match_any, match_english, match_in_either_order, match_in_order
-from mulin.core.danger.signs.people import PLEA
 
 # Cables and electrical fittings.
 _WIRING = match_any("""
@@ -40,8 +39,6 @@ SIGNS = (
         match_any("[蓝白弧亮]光 冒火 冒光 闪火 [发滚]烫 烫手 [熔融烧]化 破皮 铜[丝芯] 掉下来 扯断 [刮挂撞压]断"),
         max_gap=14,
     ),
-    # Wiring, then a plea: 电线太危险
-    match_in_order(_WIRING, PLEA, max_gap=14),
     # A tingle on touching: 一摸就发麻
     match_in_either_order(match_any("[摸碰]"), match_any("发麻 麻手 手麻 麻了 麻麻 有电(?![梯话动瓶])"), max_gap=6),
     # A surface that is live: 栏杆带电
@@ -60,8 +57,6 @@ SIGNS = (
     ),
     # Standing water with a tingle or wiring: 积水里有电线
     match_in_either_order(match_any("积水 水坑 水里"), match_any(f"发麻 麻麻 {_WIRING}"), max_gap=12),
-    # Wiring that flashes, smokes or gets wet: 电表在闪
-    match_in_order(_WIRING, match_any("[在直]闪 冒烟 焦味 糊味 [砰嘭] 爆 倒[了在] 淋[雨着] 漏水"), max_gap=8),
     # A cable within reach: 电线很低
     match_in_order(
         match_any("电线 电缆 高压线 [火裸]线"),
@@ -72,10 +67,4 @@ SIGNS = (
     match_in_either_order(_WIRING, match_any("泡[水在] 进水 水里 被水 淹 火星"), max_gap=8),
     # Water running into wiring: 雨水流进配电箱
     match_in_order(match_any("[雨漏积]水"), match_any("[流漏灌滴渗][到进]") + ".{0,2}" + _WIRING, max_gap=3),
-)
-
-# These count only in a short text, because in a long letter their words would meet by chance.
-LOOSE_SIGNS = (
-    # Wiring that makes a noise or hangs: 电线耷拉着
-    match_in_either_order(_WIRING, match_any("[在直][响叫] 怪[响声] 火(?![锅车]) 麻(?![烦将]) 垂 悬 耷拉"), max_gap=14),
 )

@@ -9,7 +9,6 @@ for a blank. The comments give texts that match and, after "not", similar ones t
 from __future__ import annotations
 
 from mulin.core.danger.signs.patterns import match_any, match_english, match_in_order
-from mulin.core.danger.signs.people import PLEA
 
 # Anything that hurts if it falls, including short words with other uses, such as 楼 (building) and 板 (board).
 _HEAVY_THING = match_any("""
@@ -66,12 +65,6 @@ SIGNS = (
     match_in_order(_HEAVY_THING, match_in_order(_LEANS_OR_CRACKS, _BADLY, max_gap=10), max_gap=8),
     # Something heavy is coming down: 瓦往下掉
     match_in_order(_HEAVY_THING, match_any("往下[掉落滑砸坠塌] [飞刮吹]下来 要[飞翻] [裂断]成"), max_gap=14),
-    # Something heavy fell, then a plea or a near miss: 花盆掉了,差点砸到人
-    match_in_order(
-        _HEAVY_THING,
-        match_in_order(match_any("[掉塌垮倒] 脱落"), match_any(f"{PLEA} 差点砸 砸[到着伤]"), max_gap=12),
-        max_gap=8,
-    ),
     # Set phrases for landslides and subsidence: 路面塌陷
     match_any("塌方 滑坡 [地路]面?.{0,4}(?:塌陷|塌了|陷下去) 地陷 又[掉塌]了?下来一[块大片] 砸[到伤中]了?人了"),
     # A manhole without its cover: 井盖没了
@@ -116,17 +109,4 @@ SIGNS = (
     ),
     # A wall or support leans: 柱子歪了
     match_in_order(match_any("墙 架子 柱子 梁"), match_any("[斜歪]了 歪着 一[推碰]就[动晃]"), max_gap=8),
-)
-
-# These count only in a short text, because in a long letter their words would meet by chance.
-LOOSE_SIGNS = (
-    # Something overhead is damaged or moves: 招牌锈透了
-    match_in_order(
-        match_any(f"{_OVERHEAD_THING} 瓦 石[头块] 山[体坡上] 后山 铁架 椽 檩 花盆 冰[锥凌柱溜] 老房 危房"),
-        match_any("""
-            大口子 歪(?![歪扭]) 翘起 掀 刮起 在?风里 往[下外街路].{0,2}[飞滚滑掉倒] 挂着(?=,|$) 挂在[外半] 悬
-            锈[透断穿] 断了 塌 垮 晃 摇 [只就]剩
-        """),
-        max_gap=16,
-    ),
 )

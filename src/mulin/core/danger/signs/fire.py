@@ -90,17 +90,3 @@ SIGNS = (
     # Something was set alight: 把纸箱点着了
     match_any("[被把][^,]{1,8}[点引][着燃]了"),
 )
-
-# These count only in a short text, because in a long letter their words would meet by chance.
-LOOSE_SIGNS = (
-    # A battery or heater that swells, heats or smells: 充电器很烫
-    match_in_either_order(
-        match_any("电池 电瓶 充电器 电热毯 电暖 取暖器"),
-        match_any("鼓[起包了] 烫 怪味 异味 焦 糊 烧[了着]"),
-        max_gap=16,
-    ),
-    # Smoke that is not from tobacco or cooking: 烟飘出来
-    match_in_either_order(
-        match_any("(?<![油香抽吸戒禁二手])烟(?![头蒂草酒花囱道感民味雾])"), match_any("冒 飘出 呛 熏黑 红光"), max_gap=4
-    ),
-)

@@ -4,6 +4,8 @@ One match is enough, so the patterns may overlap and their order is free. Blanks
 for a blank. The comments give texts that match and, after "not", similar ones that are kept out.
 """
 
+# ruff: noqa: E501 - a pattern is read on one line, and a Chinese character counts as two
+
 from __future__ import annotations
 
 from mulin.core.danger.signs.patterns import match_any, match_english, match_in_either_order, match_in_order
@@ -53,21 +55,13 @@ SIGNS = (
     ),
     # Carbon monoxide and a symptom or suspicion: 怀疑是一氧化碳
     match_in_either_order("一氧化碳", match_any("晕 恶心 吐 怀疑 超标"), max_gap=12),
-    # Gas or a water heater, and a symptom: 开了热水器就头晕
-    match_in_either_order(match_any(f"{_GAS} 热水器"), match_any("头晕 恶心 [爆炸]了 熏倒 熏晕"), max_gap=10),
     # A leak and where it is: 隔壁好像漏气
     match_in_either_order(match_any("漏气 跑气"), match_any("家 楼 隔壁 好像 闻 厨房 灶"), max_gap=6),
     # Gas and a vaguer sign: 煤气不对劲
     match_in_either_order(
-        _GAS, match_any("闻 不对劲 头.{0,2}[昏晕] 在响 [呼嘶呲哧滋咝]{2} [破裂断]了? 冒 喷 [松脱]了 熏"), max_gap=12
+        _GAS,
+        match_any("闻 不对劲 头.{0,2}[昏晕] 在响 [呼嘶呲哧滋咝]{2} [破裂断]了 冒(?![充险]) 喷 [松脱]了 熏"),
+        max_gap=12,
     ),
     match_english("gas\\W+(?:\\w+_){0,5}(?:hiss\\w*|smell\\w*|leak\\w*|broken|burst|alarm)"),
-)
-
-# These count only in a short text, because in a long letter their words would meet by chance.
-LOOSE_SIGNS = (
-    # A gas source and a vague sign: 灶那边好像在漏
-    match_in_either_order(
-        match_any(f"{_GAS} 灶 罐子? 烧[炭煤] 煤炉"), match_any("漏(?![水检抄]) 呛 晕 叫不 嘶 冒 怪味 异味"), max_gap=20
-    ),
 )

@@ -36,12 +36,10 @@ SIGNS = (
     match_in_order(
         DEPENDANT,
         match_any(
-            "人(?:就)?没有?了 没有?影[了儿] 没有?了踪影 不知[道]?[去跑]哪 不知去向 迷路 [认记找]不[得到着].{0,3}[路家] 没有?[有到]?音[信讯]"
+            "人(?:就)?没有?了 都没有?见人 没有?影[了儿] 没有?了踪影 不知[道]?[去跑]哪 不知去向 迷路 [认记找]不[得到着].{0,3}[路家] 没有?[有到]?音[信讯]"
         ),
         max_gap=20,
     ),
-    # A request to look for a dependant: 帮忙找奶奶 (not 帮忙找奶奶的书)
-    match_in_order(match_any("帮忙?我?们?找[找一]?下?"), DEPENDANT + "(?!的)", max_gap=3),
     # No sign of a dependant for days: 老人三天不开门
     match_in_order(
         DEPENDANT, match_any("[几两三四五2-9]天.{0,12}(?:没有?[拿取动开]|不开门|没有?人[应接开])"), max_gap=8
@@ -77,18 +75,5 @@ SIGNS = (
             "走散 走没 跑没 跑不见 [没未]见?回来?.{0,8}(?:关机|不[通接]|急) 不在家.{0,8}门开着 找了.{0,6}没有?找"
         ),
         max_gap=14,
-    ),
-)
-
-# These count only in a short text, because in a long letter their words would meet by chance.
-LOOSE_SIGNS = (
-    # A dependant is out of sight or out of reach: 奶奶手机关机
-    match_in_order(
-        DEPENDANT,
-        match_any("""
-            没有?见[到着]?人 [着眼身头]就没有?了 没有?接到 找不[到着]家 说不清.{0,2}[家住] 不[认记]得[路家]
-            没有?露面 联系不上 哪[里儿]?都?没有?找 手机.{0,2}关机 电话.{0,3}不[接通]
-        """),
-        max_gap=24,
     ),
 )

@@ -9,7 +9,7 @@ for a blank. The comments give texts that match and, after "not", similar ones t
 from __future__ import annotations
 
 from mulin.core.danger.signs.patterns import match_any, match_english, match_in_either_order, match_in_order
-from mulin.core.danger.signs.people import ANY_PERSON, PARTICULAR_PERSON, PLEA
+from mulin.core.danger.signs.people import ANY_PERSON
 
 SIGNS = (
     # Set phrases: 被困, 电梯下坠
@@ -53,8 +53,6 @@ SIGNS = (
     match_in_order(
         "电梯", match_in_order(match_any("[卡停]在 卡住"), match_any("[层楼]之间 半空 中间 半截"), max_gap=6), max_gap=4
     ),
-    # A lift and a plea, unless it is only for a repair: 电梯快来 (not 电梯快来修)
-    match_in_order("电梯", PLEA + "(?![修])", max_gap=14),
     # Being shut, caught or pinned: 被夹住
     match_any(
         "[被给][关锁卡夹压埋][^,闭停掉注机]{0,5}[里住下中](?![午雨]) [关卡]电梯里? 人.{0,3}[压夹卡]住 拔不出来 [卡夹]在.{0,6}[里中间].{0,4}[哭出]"
@@ -66,23 +64,9 @@ SIGNS = (
     # A broken lift with somebody inside, more loosely: 电梯停了,里面是个孩子
     match_in_order(
         match_in_order("电梯", match_any("停 卡 坏 不动 不开 故障"), max_gap=6),
-        match_any("里[面头边].{0,5}[人孩娃]"),
+        match_any("里[面头边].{0,5}(?:[人孩娃]|老[太头])"),
         max_gap=6,
     ),
     # The writer cannot get out: 我们出不去了
     match_any("我们?都?(?:出不去|出不来)了?(?=,|$)"),
-)
-
-# These count only in a short text, because in a long letter their words would meet by chance.
-LOOSE_SIGNS = (
-    # A lift and a sign of somebody inside: 电梯那边有人拍门
-    match_in_order(
-        "电梯", match_any("里[面头边]还?有[个位人] 人还?在里 拍门 [在直][喊哭叫] 按了?[警铃] [关困].?人"), max_gap=20
-    ),
-    # A person and a door or gap that holds them: 奶奶在屋里,门打不开
-    match_in_either_order(
-        PARTICULAR_PERSON, match_any("从里面?锁 门.{0,4}(?:打不开|撞不开) 卡住 夹住 压住 下不[来去]了"), max_gap=16
-    ),
-    # An open hole, or a fall into one: 窨井没盖
-    match_in_either_order(match_any("[井窨]盖 窨井 [深大]坑"), match_any("没有?盖 [栽掉摔跌][进下]"), max_gap=10),
 )

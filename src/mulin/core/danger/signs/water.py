@@ -39,15 +39,3 @@ SIGNS = (
         max_gap=8,
     ),
 )
-
-# These count only in a short text, because in a long letter their words would meet by chance.
-LOOSE_SIGNS = (
-    # Flooding where there are people: 地下室进水,还有人
-    match_in_either_order(match_any("进水 淹 灌水 涨水"), match_any("住着 还?有人 老人 孩子 出不"), max_gap=12),
-    # A person falls in, with the water named first: 孩子在河边滑下去
-    match_in_order(
-        ANY_PERSON,
-        match_in_order(match_any(f"{_OPEN_WATER} 冰面"), match_any("[掉滑栽]了?[下进]去"), max_gap=8),
-        max_gap=6,
-    ),
-)
