@@ -107,6 +107,30 @@ def test_a_hand_out_at_the_door_is_a_contact_only_if_that_is_ticked(
     assert read_state(street) == state
 
 
+@pytest.mark.parametrize(("choice", "state"), [("", MISSING), ("他人代答或代领", MISSING), ("联系上本人", VISITED)])
+@pytest.mark.usefixtures("welfare")
+def test_a_door_asks_once_for_each_person_who_answered(
+    street: NewStreet, choice: str, state: tuple[list[str], str]
+) -> None:
+    start_round(street, "handout", HER)
+    door = open_stop_door(street, HER)
+    assert door.text.count("联系情况") == 1
+
+    answer_door(door, ALL_WELL | {"领到": "已领取"}, **(tick(door, choice, "物资发放") if choice else {}))
+
+    assert read_state(street) == state
+
+
+@pytest.mark.usefixtures("welfare")
+def test_the_tick_that_was_there_beforehand_gives_way_to_a_choice_about_her_flat(street: NewStreet) -> None:
+    start_round(street, "inspection", targets="doors")
+    door = open_stop_door(street, HER)
+
+    answer_door(door, ALL_WELL | NO_FAULT, **tick(door, "他人代答或代领", "安全检查"))
+
+    assert read_state(street) == MISSING
+
+
 @pytest.mark.usefixtures("welfare")
 def test_her_own_answers_end_the_alarm_until_they_are_taken_back(street: NewStreet) -> None:
     door = open_stop_door(street, HER)

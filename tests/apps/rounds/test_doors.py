@@ -86,7 +86,7 @@ def test_a_door_is_knocked_on_once_for_all_rounds(street: NewStreet) -> None:
 
     door = open_stop_door(street, "高立群")
     assert "用途：寒潮关爱" in door.text
-    next_door = answer_door(door, ALL_WELL | {"电话": "13800138000"})
+    next_door = answer_door(door, ALL_WELL | {"电话": "13800138000", "联系情况": "联系上本人"})
 
     assert read_heading(next_door) == "3幢102"
     assert list_walk(street) == ["102", "201"]

@@ -68,7 +68,7 @@ class _SectionTemplates:
 
     def add(self, stop: Stop, sheet: AnswerSheet) -> int:
         """Return the number of a stop's section, rendering it if none like it was."""
-        section_key = (stop.round_id, tuple(sheet.questions), tuple(sheet.roll_texts), sheet.one_press)
+        section_key = (stop.round_id, tuple(sheet.questions), tuple(sheet.roll_texts), sheet.one_press, sheet.met_label)
         if section_key not in self._numbers:
             sheet_without_values = replace(
                 sheet, roll_texts=dict.fromkeys(sheet.roll_texts, _("联网后显示")), roll_digests={}

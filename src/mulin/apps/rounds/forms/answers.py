@@ -29,6 +29,7 @@ from mulin.core.questions import MANY, NUMBER
 
 MOST_BUTTONS = 8  # more choices become a drop-down
 MET = "met"
+ANSWERED_BY_OTHER = "other"
 
 
 class TypedAnswerField(forms.CharField):
@@ -70,7 +71,8 @@ class AnswerSheet:
     `roll_texts` has the roll's values for the listed questions, as display text.
     `roll_digests` has a digest of the roll's value for each question about a fact.
     `one_press` means that the page's submit button itself answers "unchanged" to the listed questions.
-    `met_label` is the choice that states a contact in person, and `presumes_met` ticks it beforehand.
+    `met_label` is the choice that states a contact in person, and `presumes_met` ticks it beforehand. Without the
+    label, the form does not ask who answered.
     """
 
     questions: Sequence[RoundQuestion]
@@ -129,7 +131,7 @@ class AnswersForm(forms.Form):
         ]
         self.fields["result"] = _build_radio_field(_("结果"), results)
 
-        sources = [(MET, sheet.met_label), ("other", _("他人代答或代领"))]
+        sources = [(MET, sheet.met_label), (ANSWERED_BY_OTHER, _("他人代答或代领"))]
         self.fields["answered-by"] = _build_radio_field(_("联系情况"), sources)
         self.initial["answered-by"] = MET if sheet.presumes_met else ""
 

@@ -19,7 +19,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.rounds.actions.answers import AnswerInput
 from mulin.apps.rounds.actions.attempts import DoorVisit, Outcome, StopInput, VisitTime
-from mulin.apps.rounds.forms.answers import MET, AnswersForm, AnswerSheet
+from mulin.apps.rounds.forms.answers import ANSWERED_BY_OTHER, MET, AnswersForm, AnswerSheet
 from mulin.apps.rounds.models import Channel, Round, Stop
 from mulin.apps.rounds.queries.roll_values import RollValues, compute_value_digest, get_asked_facts
 from mulin.apps.rounds.queries.stops import RELATED
@@ -62,6 +62,17 @@ def _presumes_met(stop: Stop) -> bool:
     return stop.round.kind == Round.Kind.WELFARE and stop.person_id is not None
 
 
+def _choose_stops_asking_contact(stops: Sequence[Stop]) -> list[Stop]:
+    """Return the one stop of each target that asks who answered.
+
+    A stop that presumes the answer is taken only if there is no other: its tick says nothing about other rounds.
+    """
+    stops_with_questions = [stop for stop in stops if stop.round.questions and stop.round.visits_residents]
+    presuming_first = sorted(stops_with_questions, key=_presumes_met, reverse=True)
+    last_stop_by_target = {_get_target(stop): stop for stop in presuming_first}
+    return list(last_stop_by_target.values())
+
+
 def is_one_press_door(stops: Sequence[Stop]) -> bool:
     """Return whether one press of the submit button can complete a door, because no question needs an answer.
 
@@ -99,6 +110,7 @@ def build_answer_sheet(stop: Stop, roll: RollValues, questions: Sequence[RoundQu
 def list_door_sheets(stops: Sequence[Stop], roll: RollValues) -> list[AnswerSheet]:
     """Return the sheet of each stop at a door; a fact that several rounds want is asked in the first of them."""
     one_press = is_one_press_door(stops)
+    stops_asking_contact = _choose_stops_asking_contact(stops)
     asked_facts = set[tuple[int | None, str]]()  # each with the id of the person whom it is about
     sheets = []
     for stop in stops:
@@ -107,9 +119,8 @@ def list_door_sheets(stops: Sequence[Stop], roll: RollValues) -> list[AnswerShee
         ]
         asked_facts |= {(stop.person_id, question.fact) for question in questions if question.fact}
         sheet = build_answer_sheet(stop, roll, questions)
-        sheets.append(
-            replace(sheet, one_press=one_press, met_label=stop.round.met_label, presumes_met=_presumes_met(stop))
-        )
+        met_label = stop.round.met_label if stop in stops_asking_contact else ""
+        sheets.append(replace(sheet, one_press=one_press, met_label=met_label, presumes_met=_presumes_met(stop)))
     return sheets
 
 
@@ -176,6 +187,15 @@ class SentDoor:
                 answers_by_stop[stop.pk].setdefault(question.key, shared_answer)
         return answers_by_stop
 
+    def _denies_contact(self, stop: Stop) -> bool:
+        """Return whether a section about a stop's person, or about her home, says that she was not met."""
+        return any(
+            section.form.read_text("answered-by") == ANSWERED_BY_OTHER
+            or section.form.read_text("result") == Outcome.MISSED
+            for section in self.sections
+            if section.stop.person_id in {stop.person_id, None}
+        )
+
     def _states_contact(self, section: DoorSection, *, has_answers: bool) -> bool:
         """Return whether the page says in a section that its target was reached in person."""
         stops = [other.stop for other in self.sections]
@@ -184,20 +204,24 @@ class SentDoor:
                 return result == Outcome.REACHED
             return self.pressed_button == ALL_UNCHANGED and is_one_press_door(stops)
 
-        # A tick that was there beforehand says nothing without answers, or against the button for "nobody is at home".
+        # A tick that was there beforehand says nothing without answers, or against what the worker chose herself.
         is_said_to_be_out = self.pressed_button == NOBODY_HOME and len(set(map(_get_target, stops))) == 1
-        if _presumes_met(section.stop) and (is_said_to_be_out or not has_answers):
+        is_contradicted = is_said_to_be_out or self._denies_contact(section.stop)
+        if _presumes_met(section.stop) and (is_contradicted or not has_answers):
             return False
         return section.form.read_text("answered-by") == MET
 
     def _list_stop_inputs(self) -> list[StopInput]:
         """Return the outcome of each stop; a stop about which the page says nothing is left out."""
         answers = self._read_answers()
-        met_targets = {
-            _get_target(section.stop)
-            for section in self.sections
-            if self._states_contact(section, has_answers=bool(answers[section.stop.pk]))
-        }
+        stops = [section.stop for section in self.sections]
+        # Two rounds of one kind share the question who answered.
+        answered_kinds = {(_get_target(stop), stop.round.kind) for stop in stops if answers[stop.pk]}
+        met_targets = set()
+        for section in self.sections:
+            target = _get_target(section.stop)
+            if self._states_contact(section, has_answers=(target, section.stop.round.kind) in answered_kinds):
+                met_targets.add(target)
 
         inputs = []
         for section in self.sections:
