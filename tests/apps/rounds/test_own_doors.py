@@ -79,6 +79,18 @@ def test_a_stand_in_has_the_doors_of_both_until_the_leave_ends(
     assert list_own_doors(street, "worker") == ["102"]
 
 
+def test_the_list_of_rounds_names_the_stand_in(street: NewStreet) -> None:
+    start_round(street, "call", "段建军", title="电话问候", handler=get_ref(street, "worker"))
+    row = "string(.//tbody/tr[contains(., '电话问候')])"
+    assert "王芳" in street.open("/desk/rounds/", "secretary").main.xpath(row)
+
+    send_worker_on_leave(street)
+
+    row_text = street.open("/desk/rounds/", "secretary").main.xpath(row)
+    assert "李娜" in row_text
+    assert "王芳" not in row_text
+
+
 def test_a_stand_in_without_a_grid_has_only_the_absent_workers_doors(street: NewStreet) -> None:
     Grid.objects.filter(name="第2网格").update(worker="")
 

@@ -29,12 +29,12 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.rounds.models import ROUND_PERMISSION, Reply, Round, Stop
 from mulin.apps.rounds.queries.stops import select_open_stops, select_stops
 from mulin.core import gate
-from mulin.core.access.task_assignment import find_claimed_keys, split_task_keys
+from mulin.core.access.task_assignment import find_claimed_keys, find_task_handlers, split_task_keys
 from mulin.core.gate import Viewer
 from mulin.core.places.grids import GridMap
 from mulin.core.places.queries import get_community_path
 from mulin.core.records import tasks
-from mulin.core.records.tasks import TaskType
+from mulin.core.records.tasks import Task, TaskType
 
 # A stop's task is keyed "round uuid/stop uuid", because some of these tasks link to the round and others to the door.
 STOP_COLUMNS: dict[str, Any] = {
@@ -103,15 +103,35 @@ def _group_stops_with_one_handler(stops: QuerySet[Stop]) -> dict[str, list[int]]
     return stop_ids_by_key
 
 
-def list_own_stop_ids(select: Callable[[Viewer], QuerySet[Stop]], viewer: Viewer, now: datetime) -> list[int]:
-    """Return those of the selected stops whose task is the viewer's, or would be if the stop were still open."""
+def _load_sample_tasks(
+    select: Callable[[Viewer], QuerySet[Stop]], viewer: Viewer, now: datetime
+) -> tuple[list[Task], dict[str, list[int]]]:
+    """Return a task for each group of the selected stops with one handler, and the group's ids by that task's key."""
     # A round has thousands of stops, so the handler is looked up for only one of each group.
     stop_ids_by_key = _group_stops_with_one_handler(select(viewer))
     first_ids = [stop_ids[0] for stop_ids in stop_ids_by_key.values()]
     kind = replace(_VISIT, rows=lambda colleague, _now: select(colleague).filter(pk__in=first_ids))
+    return list(tasks.load_tasks_of_type(kind, viewer, now)), stop_ids_by_key
 
-    own_keys, _colleagues_keys = split_task_keys(list(tasks.load_tasks_of_type(kind, viewer, now)), viewer, now)
+
+def list_own_stop_ids(select: Callable[[Viewer], QuerySet[Stop]], viewer: Viewer, now: datetime) -> list[int]:
+    """Return those of the selected stops whose task is the viewer's, or would be if the stop were still open."""
+    sample_tasks, stop_ids_by_key = _load_sample_tasks(select, viewer, now)
+    own_keys, _colleagues_keys = split_task_keys(sample_tasks, viewer, now)
     return [pk for key, stop_ids in stop_ids_by_key.items() if key in own_keys for pk in stop_ids]
+
+
+def list_handler_names(rounds: list[Round], viewer: Viewer, now: datetime) -> dict[UUID, list[str]]:
+    """Return the names that 待办 gives for the open stops of each of these rounds, by the round's uuid."""
+    sample_tasks, _stop_ids = _load_sample_tasks(
+        lambda colleague: select_open_stops(colleague).filter(round__in=rounds), viewer, now
+    )
+
+    names_by_round = defaultdict[UUID, set[str]](set)
+    for key, handler in find_task_handlers(sample_tasks, viewer, now).items():
+        round_uuid, _slash, _stop_uuid = key.partition("/")
+        names_by_round[UUID(round_uuid)].add(handler.name)
+    return {round_uuid: sorted(names) for round_uuid, names in names_by_round.items()}
 
 
 def register_tasks() -> None:

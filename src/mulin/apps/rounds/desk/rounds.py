@@ -15,6 +15,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.rounds.models import ROUND_PERMISSION, Round
 from mulin.apps.rounds.queries.stops import select_open_stops, select_stops
+from mulin.apps.rounds.tasks import list_handler_names
 from mulin.core import gate
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.dates import to_local_date
@@ -41,7 +42,7 @@ TITLE = gettext_lazy("上门任务")
 
 
 class RoundRow(NamedTuple):
-    """A round with its counts of finished and of all stops, and its handler's name."""
+    """A round with its counts of finished and of all stops, and who handles it or, once over, who was given it."""
 
     round: Round
     done: int
@@ -53,12 +54,18 @@ def _build_round_rows(viewer: Viewer, rounds: list[Round]) -> list[RoundRow]:
     stops = select_stops(viewer).filter(round__in=rounds).values_list("round")
     count_rows = stops.annotate(done=Count("pk", filter=Q(is_open=False)), total=Count("pk"))
     counts = {round_id: (done, total) for round_id, done, total in count_rows}
-    names = get_public_actor_names(round_.handler for round_ in rounds)
+    handler_names = list_handler_names(rounds, viewer, timezone.now())
+    given_names = get_public_actor_names(round_.handler for round_ in rounds)
 
     rows = []
     for round_ in rounds:
         done, total = counts.get(round_.pk, (0, 0))
-        rows.append(RoundRow(round_, done, total, handler=names.get(round_.handler, "")))
+        is_over = round_.closed_at is not None or done == total
+        if is_over:
+            handler = given_names.get(round_.handler, _("各网格的网格员"))
+        else:
+            handler = _("、").join(handler_names.get(round_.uuid, [])) or _("未认领")
+        rows.append(RoundRow(round_, done, total, handler))
     return rows
 
 
@@ -104,7 +111,7 @@ def list_rounds(request: Request) -> HttpResponse:
                 lambda row: get_community_title(row.round.place_path),
                 shown=bool(community_filter.choices),
             ),
-            Column(gettext_lazy("经办人"), lambda row: row.handler or _("各网格的网格员")),
+            Column(gettext_lazy("经办人"), "handler"),
             Column(gettext_lazy("对象"), "total", numeric=True),
             Column(gettext_lazy("已完成"), "done", numeric=True),
             Column(gettext_lazy("完成期限"), _build_state_cell, sort="due_on"),
