@@ -32,6 +32,7 @@ WHOLE_STREET = {
     "privacy.sheet": "rules.set",
     "records.appraise": "rules.set",
     "records.approve": "rules.set",
+    "upkeep.channel": "system.run",
     "upkeep.night": "system.run",
 }
 

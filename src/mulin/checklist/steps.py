@@ -11,6 +11,7 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.models import Route, Voice
+from mulin.apps.voice.queries.emergency_phones import list_places_without_duty_mobile
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import RoleGrant
 from mulin.core.dates import to_local_date
@@ -19,6 +20,8 @@ from mulin.core.groups.models import GroupKind
 from mulin.core.groups.queries import list_responsible_units
 from mulin.core.i18n.language import format_short_date
 from mulin.core.jobs.models import Job, State
+from mulin.core.notifications import backends
+from mulin.core.notifications.models import Channel
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import is_community_alone, list_communities
@@ -203,14 +206,20 @@ def _build_duty_phones_setup_step(street: Place, homes: list[Place]) -> SetupSte
     places = homes if is_community_alone() else [street, *homes]
     phoneless_places = [place for place in places if not place.phone]
     count = len(places) - len(phoneless_places)
+    has_sms = backends.find_channel_backend(Channel.SMS) is not None
+    unalarmed_places = list_places_without_duty_mobile(homes) if has_sms else []
+    missing_notes = [
+        _describe_places_lacking_setup(_("尚无电话：%(names)s"), phoneless_places),
+        _describe_places_lacking_setup(_("尚无值班手机：%(names)s"), unalarmed_places),
+    ]
     return SetupStep(
         "phones",
         _("值班电话"),
-        _("电话显示在居民页面和回执上，方便不上网的居民联系。"),
+        _("电话和办公时间向居民公开，方便不上网的居民联系。值班手机用于接收紧急诉求的短信。"),
         Link(_("填写值班电话"), reverse("checklist:phones")),
-        done=bool(homes) and not phoneless_places,
+        done=bool(homes) and not phoneless_places and not unalarmed_places,
         progress_note=_("已填写电话：%(n)s 处") % {"n": count} if count else "",
-        missing_note=_describe_places_lacking_setup(_("尚无电话：%(names)s"), phoneless_places) if count else "",
+        missing_note=_("；").join(filter(None, missing_notes)) if count else "",
     )
 
 

@@ -1,4 +1,4 @@
-"""The `mulin send-test` command: a test message through a gateway, without touching any record."""
+"""The `mulin send-test` command: a test message through a gateway, which updates only the channel's health."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ from mulin.operations.django_setup import prepare
 
 if TYPE_CHECKING:
     from mulin.core.notifications.message import Message
+    from mulin.core.notifications.sending import SendResult
 
 CHANNELS = ("sms", "email", "wechat")
 ROBOT = "robot"
@@ -43,25 +44,39 @@ def build_test_message(to: str, form: str, now: datetime) -> Message:
         )
 
     message = build_text_message(to, TEST_TEXT, uuid4().hex, now, short_message)
-    return replace(message, link=f"{settings.MULIN_ORIGIN}/")
+    return message if to == ROBOT else replace(message, link=f"{settings.MULIN_ORIGIN}/")
+
+
+def _report_failure(result: SendResult) -> int:
+    from django.utils.translation import override
+
+    with override("zh-hans"):
+        sys.stderr.write(f"发送失败：{result.reason}\n")
+    with override("en"):
+        sys.stderr.write(f"Not sent. {result.reason}. See docs/gateways.md.\n")
+    return 1
 
 
 def _send_test_to_robot() -> int:
+    from django.utils import timezone
+
     from mulin.core.notifications.backends import SettingError
     from mulin.core.notifications.gateways.group_robot import find_group_robot
+    from mulin.core.notifications.sending import send_message
 
     try:
         robot = find_group_robot()
-        if robot is None:
-            sys.stderr.write("请先配置 MULIN_ROBOT_URL。 Set MULIN_ROBOT_URL first.\n")
-            return 2
-        robot.send(text=TEST_TEXT)
     except SettingError as setting_error:
         sys.stderr.write(" ".join(setting_error.args) + "\n")
         return 2
-    except OSError as error:
-        sys.stderr.write(f"发送失败：{error}\nNot sent. See docs/gateways.md.\n")
-        return 1
+    if robot is None:
+        sys.stderr.write("请先配置 MULIN_ROBOT_URL。 Set MULIN_ROBOT_URL first.\n")
+        return 2
+
+    now = timezone.now()
+    result = send_message(ROBOT, build_test_message(ROBOT, "news", now), now=now)
+    if not result.is_accepted:
+        return _report_failure(result)
 
     sys.stdout.write("已发送到群，请确认是否收到。 Sent to the group. Check that it arrives.\n")
     return 0
@@ -86,6 +101,7 @@ def run_send_test_command(args: argparse.Namespace) -> int:
 
     from mulin.core.notifications import backends
     from mulin.core.notifications.models import Channel
+    from mulin.core.notifications.sending import send_message
 
     channel = Channel(args.way or _guess_channel(args.to))
     setting = backends.GATEWAY_SETTINGS[channel]
@@ -97,11 +113,9 @@ def run_send_test_command(args: argparse.Namespace) -> int:
         return 2
 
     message = backends.fit_message_to_backend(gateway, build_test_message(args.to, args.form, timezone.now()))
-    try:
-        backends.send_through_backend(gateway, message)
-    except OSError as error:
-        sys.stderr.write(f"发送失败：{error}\nNot sent. See docs/gateways.md.\n")
-        return 1
+    result = send_message(channel, message, now=timezone.now())
+    if not result.is_accepted:
+        return _report_failure(result)
 
     backend_name = backends.get_backend_setting(channel)
     sys.stdout.write(

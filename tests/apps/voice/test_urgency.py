@@ -245,7 +245,7 @@ def test_claimed_or_attended_danger_is_not_escalated(world: World, worker: Clien
 def test_page_says_that_no_message_goes_out_without_a_gateway(world: World, worker: Client) -> None:
     number = record_voice(world, GAS)
 
-    assert "不会发送提醒，仅在待办中显示" in worker.get(f"/desk/voice/{number}/").text
+    assert "提醒未发出：未开通短信，仅在待办中显示" in worker.get(f"/desk/voice/{number}/").text
 
 
 def test_other_community_is_alarmed_when_it_gets_the_report(world: World) -> None:

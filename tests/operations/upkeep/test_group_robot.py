@@ -65,8 +65,8 @@ def test_a_danger_is_told_once_at_night_without_name_door_or_words(group):
 
     # The group's first answer is an error, so the task is announced at the next attempt.
     group.error = 45009
-    with pytest.raises(OSError, match="45009"):
-        announce_new_urgent_tasks(NIGHT)
+    announce_new_urgent_tasks(NIGHT)
+    assert group.texts == []
     group.error = 0
 
     for minute in (1, 2):

@@ -305,6 +305,18 @@ class PhoneField(ParsedTextField):
             return phones.clean_phone_number(text, stored=stored_numbers)
 
 
+class MobileField(PhoneField):
+    """A telephone field for a number that is sent text messages."""
+
+    def read(self, text: str) -> str:
+        """Normalise a number and refuse a landline, unless that is the field's initial number."""
+        number = super().read(text)
+        is_unchanged = self.bound is not None and number == self.bound.initial
+        if not is_unchanged and not phones.is_mobile_number(number):
+            raise forms.ValidationError(gettext_lazy("座机收不到短信，请填写手机号码。"), code="mobile")
+        return number
+
+
 class TokenField(forms.CharField):
     """A hidden form token, new on each display, so that a repeated submission acts only once."""
 

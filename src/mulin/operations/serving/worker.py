@@ -16,7 +16,6 @@ from mulin import operating_system
 from mulin.core.db import servers, shared_cache
 from mulin.core.jobs.running import run_next_job
 from mulin.core.jobs.work import Stopped
-from mulin.core.notifications.backends import SettingError
 from mulin.core.records import vacuum
 from mulin.core.storage import StorageUnavailable
 from mulin.operations import server_reports
@@ -103,8 +102,6 @@ def _send_due_alerts(alerts: AlertSender, clock: ClockJumpDetector) -> None:
     try:
         alerts.send_due_alerts(timezone.now(), clock_jumped=clock.jumped)
         announce_new_urgent_tasks(timezone.now())
-    except (OSError, SettingError):
-        log.warning("the group robot was not told; it is tried again in a minute")
     except Stopped:
         log.info("stopped while alerts were sent")
     except Exception:

@@ -11,14 +11,17 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.dates import to_local_date
+from mulin.core.notifications.failures import Failure
 from mulin.core.registry import Registry
 from mulin.operations.backup import status
+from mulin.operations.upkeep.channels import list_own_channels
 from mulin.operations.upkeep.system_status import SystemStatus
 
 Text = str | Promise
 MAX_WORKER_DELAY = timedelta(minutes=10)  # a worker takes a job within a second
 NIGHTLY_INTERVAL = timedelta(hours=26)  # once a day, and two hours of grace
 _TWO_NIGHTS = NIGHTLY_INTERVAL + timedelta(days=1)
+MAX_CHANNEL_OUTAGE = timedelta(hours=1)  # a shorter one often passes by itself
 CLOCK_TOLERANCE = timedelta(minutes=5)
 # bytes of free disk
 LOW_DISK_BYTES = 2_000_000_000
@@ -32,6 +35,7 @@ class OperatorAlarm:
     grave: bool
     what: Text
     todo: Text
+    channel: str = ""  # the outgoing channel that is failing, if that is the problem
 
 
 _sources: Registry[str, Callable[[datetime], Iterable[OperatorAlarm]]] = Registry()
@@ -50,6 +54,7 @@ def list_operator_alarms(facts: SystemStatus, now: datetime) -> list[OperatorAla
         *_list_incomplete_backup_alarms(facts),
         *_list_office_computer_alarms(),
         *_list_register_alarms(facts, now),
+        *_list_channel_alarms(now),
         *(alarm for list_alarms in _sources.values() for alarm in list_alarms(now)),
     ]
     return sorted(alarms, key=lambda alarm: not alarm.grave)
@@ -162,6 +167,14 @@ def _list_incomplete_backup_alarms(facts: SystemStatus) -> Iterator[OperatorAlar
                 "否则说明有数据丢失，请用这份备份恢复。"
             ),
         )
+
+
+def _list_channel_alarms(now: datetime) -> Iterator[OperatorAlarm]:
+    for channel in list_own_channels(now):
+        record = channel.record
+        if record.failing_since:
+            is_grave = Failure(record.failure).is_permanent or now - record.failing_since > MAX_CHANNEL_OUTAGE
+            yield OperatorAlarm(grave=is_grave, what=channel.problem, todo=channel.remedy, channel=record.channel)
 
 
 def _list_office_computer_alarms() -> Iterator[OperatorAlarm]:

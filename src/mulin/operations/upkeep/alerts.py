@@ -7,7 +7,6 @@ the disk or the database.
 from __future__ import annotations
 
 import hashlib
-import logging
 import os
 from contextlib import suppress
 from datetime import date, datetime, timedelta
@@ -22,17 +21,19 @@ from mulin.core import storage
 from mulin.core.dates import to_local_date
 from mulin.core.db import servers
 from mulin.core.notifications import backends, rules
-from mulin.core.notifications.gateways.group_robot import find_group_robot
+from mulin.core.notifications.health import ROBOT, list_configured_channels
+from mulin.core.notifications.message import build_text_message
 from mulin.core.notifications.models import Channel
+from mulin.core.notifications.sending import send_message
 from mulin.operations import address_parsing, server_reports
 from mulin.operations.upkeep.alarms import list_operator_alarms
+from mulin.operations.upkeep.channels import list_own_channels
 from mulin.operations.upkeep.system_status import collect_system_status
 from mulin.operations.upkeep.tasks import list_failed_nightly_jobs
 
 CHECK_INTERVAL_MINUTES = 10
 SLEEP_GAP = timedelta(hours=1)  # a longer gap between two calls of `send_due_alerts` means that the computer slept
 _ALERT_KEY_LENGTH = 32
-log = logging.getLogger(__name__)
 
 
 def list_alert_recipients() -> list[tuple[Channel, str]]:
@@ -45,7 +46,7 @@ def list_alert_recipients() -> list[tuple[Channel, str]]:
 
 
 class _Destination(NamedTuple):
-    gateway: backends.GatewayBackend
+    way: str
     to: str
     prefix: str
 
@@ -54,13 +55,12 @@ def _list_destinations() -> list[_Destination]:
     host = next(iter(settings.ALLOWED_HOSTS), "")
     destinations = []
     for channel, address in list_alert_recipients():
-        if gateway := backends.find_channel_backend(channel):
+        if backends.find_channel_backend(channel):
             prefix = f"{host} " if channel == Channel.EMAIL else ""  # SMS providers refuse a host name
-            destinations.append(_Destination(gateway, to=address, prefix=prefix))
+            destinations.append(_Destination(channel, to=address, prefix=prefix))
 
-    with suppress(backends.SettingError):  # `mulin check` names it
-        if robot := find_group_robot():
-            destinations.append(_Destination(robot, to="robot", prefix=""))
+    if ROBOT in list_configured_channels():
+        destinations.append(_Destination(ROBOT, to=ROBOT, prefix=""))
 
     return destinations
 
@@ -76,6 +76,14 @@ def list_grave_problems(now: datetime) -> list[str]:
         connections.close_all()
         return [_("无法连接数据库。")]
     return problems
+
+
+def _map_channels_to_own_faults(now: datetime) -> dict[str, str]:
+    """Return the problem of each failing channel, which only the other channels can tell."""
+    with suppress(Error):
+        channels = list_own_channels(now)
+        return {channel.record.channel: channel.problem for channel in channels if channel.record.failing_since}
+    return {}
 
 
 def _was_alert_sent(key: str) -> bool:
@@ -101,7 +109,7 @@ class AlertSender:
         self.sent_on: dict[tuple[str, str], date] = {}  # (address, problem) -> the day it was last sent
 
     def send_due_alerts(self, now: datetime, *, clock_jumped: bool = False) -> None:
-        """Send any due alerts; called each minute. None is sent at night, and a failed one is retried."""
+        """Send any due alerts; called each minute. None is sent at night, and a passing failure is retried."""
         # A computer that was off or asleep has overdue jobs and may have missed its backup, which would raise alarms.
         # So the first check comes a full interval after it starts or wakes, when the worker has had time to catch up.
         has_slept = self.last_call is not None and now - self.last_call > SLEEP_GAP
@@ -118,23 +126,25 @@ class AlertSender:
         # Several alarms compare `now` with the time of the last backup or job, so a wrong clock would set them off.
         # After a clock jump, only the jump is therefore reported.
         problems = [_("服务器时间突然快了一天以上，请校准。")] if clock_jumped else list_grave_problems(now)
-        today = to_local_date(now)
+        own_faults = _map_channels_to_own_faults(now)
         for destination, problem in product(_list_destinations(), problems):
-            self._send_once_a_day(destination, problem, today)
+            if problem != own_faults.get(destination.way):
+                self._send_once_a_day(destination, problem, now)
 
-    def _send_once_a_day(self, destination: _Destination, problem: str, today: date) -> None:
-        """Send an alert unless this worker or another server has sent it today."""
-        gateway, to, prefix = destination
+    def _send_once_a_day(self, destination: _Destination, problem: str, now: datetime) -> None:
+        """Send an alert unless this worker or another server has sent it today, or it was refused for good."""
+        way, to, prefix = destination
+        today = to_local_date(now)
         if self.sent_on.get((to, problem)) == today:
             return
 
         text = f"{prefix}{problem}"
         key = hashlib.sha256(f"{today} {to} {text}".encode()).hexdigest()[:_ALERT_KEY_LENGTH]
-        try:
-            if not _was_alert_sent(key):
-                gateway.send(to=to, text=text, key=key)
+        if not _was_alert_sent(key):
+            result = send_message(way, build_text_message(to, text, key, now), now=now, as_free_text=True)
+            if result.is_worth_retrying:
+                return
+            if result.is_accepted:
                 _mark_alert_sent(key)
-        except Exception:  # whatever one gateway raises, the other recipients are still told
-            log.exception("an alert was not sent")
-        else:
-            self.sent_on[to, problem] = today
+
+        self.sent_on[to, problem] = today

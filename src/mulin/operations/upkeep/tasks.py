@@ -1,10 +1,10 @@
-"""The operator's task for a failed nightly job, open until the same job next succeeds."""
+"""The operator's tasks for a failed nightly job and a failing channel, each open until its next success."""
 
 from __future__ import annotations
 
 from datetime import datetime
 
-from django.db.models import Exists, OuterRef, QuerySet, Value
+from django.db.models import Case, Exists, OuterRef, QuerySet, Value, When
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
@@ -12,6 +12,8 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.jobs.models import Job, State
 from mulin.core.jobs.policies import RUN
+from mulin.core.notifications import health
+from mulin.core.notifications.models import ChannelHealth
 from mulin.core.records import tasks
 from mulin.operations.backup.schedule import BACKUP, DRILL
 from mulin.operations.nightly import VERIFY
@@ -29,6 +31,11 @@ def _list_visible_failed_jobs(viewer: Viewer, _now: datetime) -> QuerySet[Job]:
     return gate.filter_visible(list_failed_nightly_jobs(), viewer, "read")
 
 
+def _list_failing_channels(_viewer: Viewer, _now: datetime) -> QuerySet[ChannelHealth]:
+    labels = [When(channel=channel, then=Value(str(label))) for channel, label in health.CHANNEL_LABELS.items()]
+    return health.list_failing_channels().annotate(label=Case(*labels))
+
+
 def register_tasks() -> None:
     tasks.register(
         tasks.TaskType(
@@ -41,5 +48,18 @@ def register_tasks() -> None:
             key="uuid",
             urgent=True,
             url=lambda _key: f"{reverse('upkeep')}?state={State.FAILED}",
+        )
+    )
+    tasks.register(
+        tasks.TaskType(
+            name="upkeep.channel",
+            title=_("排查消息发送失败的原因"),
+            verb=RUN,
+            rows=_list_failing_channels,
+            day="failing_since",
+            text="label",
+            key="channel",
+            icon="megaphone",
+            url=lambda _key: reverse("upkeep"),
         )
     )

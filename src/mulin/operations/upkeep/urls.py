@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from django.urls import path
 
-from mulin.operations.upkeep import views
+from mulin.operations.upkeep import channel_views, views
 
 urlpatterns = [
     path("desk/upkeep/", views.show_system_status, name="upkeep"),
     path("desk/upkeep/<uuid:uuid>/again/", views.retry_failed_job, name="upkeep-again"),
+    path("desk/upkeep/channels/<slug:channel>/", channel_views.try_channel, name="upkeep-channel"),
 ]

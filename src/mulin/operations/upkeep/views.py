@@ -19,6 +19,7 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import Cell, ChoiceFilter, Column, DateFilter, Link, Listing, ListTab, serve_list
 from mulin.operations.upkeep.alarms import list_operator_alarms
+from mulin.operations.upkeep.channels import list_own_channels, list_unit_robots
 from mulin.operations.upkeep.system_status import collect_system_status
 
 PAGE_SIZE = 20
@@ -26,7 +27,7 @@ PAGE_SIZE = 20
 
 @declare_page_access(verb="system.run")
 def show_system_status(request: Request) -> HttpResponse:
-    """Show the background jobs, the last backup and drill, disk and database usage, and any alarms."""
+    """Show the background jobs, the last backup and drill, disk and database usage, channels and alarms."""
     viewer = request.viewer
     now = timezone.now()
     facts = collect_system_status(now)
@@ -59,9 +60,12 @@ def show_system_status(request: Request) -> HttpResponse:
         links=[*backup_link, Link(_("资料保存期限"), reverse("records:retention"))],
         per_page=PAGE_SIZE,
     )
-    return serve_list(
-        request, listing, "upkeep/upkeep.html", {"facts": facts, "alarms": list_operator_alarms(facts, now)}
-    )
+    context = {
+        "facts": facts,
+        "alarms": list_operator_alarms(facts, now),
+        "channels": [*list_own_channels(now), *list_unit_robots()],
+    }
+    return serve_list(request, listing, "upkeep/upkeep.html", context)
 
 
 def _build_job_state_cell(job: Job) -> Cell:

@@ -6,33 +6,43 @@ They go straight to the gateways, also at night. They name the kind of danger an
 from __future__ import annotations
 
 import hashlib
-import logging
 from dataclasses import replace
-from datetime import datetime
+from datetime import datetime, timedelta
 
 from django.db import transaction
+from django.db.models import QuerySet
 from django.utils.translation import gettext_lazy, override
 
 from mulin.apps.voice.attention_tasks import is_danger_task_claimed
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries.emergency_phones import DUTY, SECRETARY, Recipient, list_alarm_recipients
 from mulin.apps.voice.queries.urgency import TIME_TO_TAKE
+from mulin.apps.voice.rules.alarm_messages import AlarmMessage
 from mulin.core import jobs
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.jobs.work import JobRun
-from mulin.core.notifications import backends
-from mulin.core.notifications.message import Message, UndeliverableError, build_text_message
+from mulin.core.notifications import backends, sending
+from mulin.core.notifications.failures import Failure
+from mulin.core.notifications.message import UNKNOWN_RECEIPT, Message, build_text_message
+from mulin.core.notifications.models import Channel
 from mulin.core.notifications.template_fields import ShortMessage
 from mulin.core.places.queries import find_community_of_path, get_duty_phone
 
 JOB = "voice.danger_alarm"
-log = logging.getLogger(__name__)
+RECEIPT_JOB = "voice.alarm_receipts"
+RECEIPT_PAUSES = tuple(timedelta(minutes=minutes) for minutes in (1, 2, 5, 15))
 
 
 def queue_danger_alarm(voice: Voice, whom: str, now: datetime) -> None:
     """Queue the message about an urgent report to its place's duty worker or secretary."""
     jobs.enqueue_job(JOB, by=SYSTEM, now=now, facts={"voice": voice.pk, "to_secretary": whom == SECRETARY})
+
+
+def _compute_alarm_key(voice: Voice, whom: str, recipient: Recipient) -> str:
+    """Return a message's key, which is the same when the job is retried."""
+    alarm_identity = f"{voice.uuid} {voice.danger_since} {whom} {recipient.address}"
+    return hashlib.sha256(alarm_identity.encode()).hexdigest()[:32]
 
 
 def _build_alarm_message(voice: Voice, whom: str, recipient: Recipient, now: datetime) -> Message:
@@ -44,43 +54,111 @@ def _build_alarm_message(voice: Voice, whom: str, recipient: Recipient, now: dat
         title = f"紧急诉求（{voice.danger_label}）"
     news = "请立即打开待办处置" if whom == DUTY else f"{minutes}分钟无人接手，请立即安排"
 
-    # A retried job gives the same message the same key.
-    alarm_identity = f"{voice.uuid} {voice.danger_since} {whom} {recipient.address}"
-    key = hashlib.sha256(alarm_identity.encode()).hexdigest()[:32]
+    key = _compute_alarm_key(voice, whom, recipient)
     text = f"{community_name}{title}：{news}。（{number}）"
     message = build_text_message(recipient.address, text, key, now, ShortMessage(news, title=title))
     variables = {"community": community_name, "phone": get_duty_phone(community), "number": number}
     return replace(message, variables={**message.variables, **variables})
 
 
+def _list_open_dangers() -> QuerySet[Voice]:
+    return Voice.objects.filter(danger_since__isnull=False).exclude(state__in=Voice.GONE)
+
+
+def _lock_same_danger(voice: Voice) -> Voice | None:
+    """Read a report again under a lock; None if its danger was dealt with, or followed by another, meanwhile."""
+    return _list_open_dangers().select_for_update().filter(pk=voice.pk, danger_since=voice.danger_since).first()
+
+
+def _store_alarm_messages(voice: Voice, messages: list[AlarmMessage], sent_at: datetime | None) -> None:
+    has_all_failed = all(message["failure"] for message in messages)
+    voice.alarm_messages = messages
+    voice.alarm_sent_at = None if has_all_failed else sent_at
+    voice.save(update_fields=["alarm_messages", "alarm_sent_at"])
+
+
+def _send_to_recipient(voice: Voice, whom: str, recipient: Recipient, now: datetime) -> sending.SendResult:
+    gateway = backends.find_channel_backend(recipient.way)
+    message = backends.fit_message_to_backend(gateway, _build_alarm_message(voice, whom, recipient, now))
+    return sending.send_message(recipient.way, message, now=now)
+
+
+def _record_alarm_results(voice: Voice, whom: str, results: list[sending.SendResult], now: datetime) -> None:
+    locked_voice = _lock_same_danger(voice)
+    if locked_voice is None:
+        return
+
+    to_other_post = [message for message in locked_voice.alarm_messages or [] if message["whom"] != whom]
+    new_messages = [
+        AlarmMessage(whom=whom, receipt_id=result.receipt_id, failure=result.failure or "") for result in results
+    ]
+    is_sent = any(result.is_accepted for result in results)
+    _store_alarm_messages(locked_voice, to_other_post + new_messages, now if is_sent else locked_voice.alarm_sent_at)
+    if is_sent and sending.has_sms_receipts():
+        _queue_receipt_check(voice, whom, checks_done=0, now=now)
+
+
 def send_danger_alarm(work: JobRun) -> None:
-    """Send one alarm unless its report was dealt with meanwhile; fail, to be retried, if no gateway took it."""
-    open_dangers = Voice.objects.filter(pk=work.facts["voice"], danger_since__isnull=False)
-    voice = open_dangers.exclude(state__in=Voice.GONE).select_related("thread").first()
+    """Send one alarm unless its report was dealt with meanwhile; fail, to be retried, if that may help."""
+    voice = _list_open_dangers().filter(pk=work.facts["voice"]).select_related("thread").first()
     if voice is None:
         return
 
     whom = SECRETARY if work.facts["to_secretary"] else DUTY
     now = work.now()
-    is_sent = False
-    retryable_error: OSError | None = None
+    results = []
     for recipient in list_alarm_recipients(whom, voice.place_path, to_local_date(now)):
-        gateway = backends.find_channel_backend(recipient.way)
-        message = backends.fit_message_to_backend(gateway, _build_alarm_message(voice, whom, recipient, now))
-        try:
-            with work.keep_lease_alive():
-                backends.send_through_backend(gateway, message)
-            is_sent = True
-        except OSError as error:
-            log.warning("an alarm was not sent", exc_info=True, extra={"event": "gateway.failed"})
-            if not isinstance(error, UndeliverableError):
-                retryable_error = error
+        with work.keep_lease_alive():
+            results.append(_send_to_recipient(voice, whom, recipient, now))
+    if not results:
+        return
 
-    if is_sent:
-        with work.step():
-            open_dangers.update(alarm_sent_at=now)
-    elif retryable_error:
-        raise retryable_error
+    with work.step():
+        _record_alarm_results(voice, whom, results, now)
+
+    is_sent = any(result.is_accepted for result in results)
+    if not is_sent and any(result.is_worth_retrying for result in results):
+        raise OSError("no gateway took the alarm")
+
+
+def _queue_receipt_check(voice: Voice, whom: str, *, checks_done: int, now: datetime) -> None:
+    if checks_done < len(RECEIPT_PAUSES):
+        facts = {"voice": voice.pk, "to_secretary": whom == SECRETARY, "checks_done": checks_done}
+        jobs.enqueue_job(RECEIPT_JOB, by=SYSTEM, now=now, facts=facts, at=now + RECEIPT_PAUSES[checks_done])
+
+
+def check_alarm_receipts(work: JobRun) -> None:
+    """Ask whether an alarm's text messages arrived, and ask again later while that is not known."""
+    voice = _list_open_dangers().filter(pk=work.facts["voice"]).first()
+    if voice is None or voice.alarm_sent_at is None:
+        return
+
+    whom = SECRETARY if work.facts["to_secretary"] else DUTY
+    now = work.now()
+    receipts = {}
+    for recipient in list_alarm_recipients(whom, voice.place_path, to_local_date(now)):
+        if recipient.way == Channel.SMS:
+            key = _compute_alarm_key(voice, whom, recipient)
+            with work.keep_lease_alive():
+                receipts[key] = sending.fetch_sms_receipt(recipient.address, key, sent_at=voice.alarm_sent_at, now=now)
+
+    with work.step():
+        for key, receipt in receipts.items():
+            if receipt.failure:
+                record_undelivered_alarm(key, receipt.failure)
+        if UNKNOWN_RECEIPT in receipts.values():
+            _queue_receipt_check(voice, whom, checks_done=work.facts["checks_done"] + 1, now=now)
+
+
+def record_undelivered_alarm(receipt_id: str, failure: Failure) -> None:
+    """Take back "sent" from the message about an open danger that a provider's receipt names, if there is one."""
+    with transaction.atomic():
+        for voice in _list_open_dangers().filter(alarm_sent_at__isnull=False).order_by("pk").select_for_update():
+            messages: list[AlarmMessage] = voice.alarm_messages or []
+            for message in messages:
+                if message["receipt_id"] == receipt_id:
+                    message["failure"] = failure
+                    _store_alarm_messages(voice, messages, voice.alarm_sent_at)
 
 
 def escalate_untaken_dangers(*, now: datetime) -> int:
@@ -101,3 +179,4 @@ def escalate_untaken_dangers(*, now: datetime) -> int:
 
 def register_alarm_job() -> None:
     jobs.register(JOB, send_danger_alarm, title=gettext_lazy("发送紧急诉求提醒"))
+    jobs.register(RECEIPT_JOB, check_alarm_receipts, title=gettext_lazy("查询紧急诉求提醒是否送达"))

@@ -27,7 +27,13 @@ from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 
 MAX_AGE_FOR_ALARM = timedelta(days=3)  # an older report stands first too, but a typed-in backlog wakes nobody
-NO_OPEN_DANGER = {"danger_since": None, "escalates_at": None, "escalated_at": None, "alarm_sent_at": None}
+NO_OPEN_DANGER = {
+    "danger_since": None,
+    "escalates_at": None,
+    "escalated_at": None,
+    "alarm_sent_at": None,
+    "alarm_messages": None,
+}
 
 
 def _update_voice(voice: Voice, **columns: object) -> None:

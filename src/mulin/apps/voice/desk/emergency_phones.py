@@ -17,7 +17,7 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.voice.actions.emergency_phones import PERMISSION, set_emergency_phones
 from mulin.apps.voice.models import EmergencyPhones
 from mulin.apps.voice.queries.urgency import TIME_TO_TAKE
-from mulin.core.forms.fields import PhoneField
+from mulin.core.forms.fields import MobileField, PhoneField
 from mulin.core.notifications import backends
 from mulin.core.notifications.models import Channel
 from mulin.core.places.models import Place
@@ -49,7 +49,8 @@ class EmergencyPhonesForm(forms.Form):
             phones = saved_phones.get(place.pk)
             for column, label in LABELS.items():
                 saved_number = getattr(phones, column) if phones else ""
-                self.fields[_format_field_name(column, place)] = PhoneField(
+                field_class = PhoneField if column == "gas" else MobileField
+                self.fields[_format_field_name(column, place)] = field_class(
                     label=label, initial=saved_number, show_hidden_initial=True
                 )
 

@@ -126,6 +126,7 @@ class Voice(models.Model):
     danger = models.CharField(max_length=12, blank=True, default="", db_default="")  # a `Danger`; empty: not urgent
     danger_since = models.DateTimeField(null=True, blank=True, db_index=True)  # until a worker has acted on it
     alarm_sent_at = models.DateTimeField(null=True, blank=True)  # when a gateway last took a message about it
+    alarm_messages = models.JSONField(null=True, blank=True)  # a list of `AlarmMessage`
     escalates_at = models.DateTimeField(null=True, blank=True, db_index=True)  # when the secretary is to be told
     escalated_at = models.DateTimeField(null=True, blank=True)
     danger_question = models.CharField(

@@ -10,14 +10,16 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.models import EmergencyPhones, Voice
+from mulin.apps.voice.rules.alarm_messages import find_alarm_failure
 from mulin.core.access.models import RoleGrant
 from mulin.core.danger.advice import ADVICE, Call, DangerAdvice
 from mulin.core.danger.reading import detect_danger
 from mulin.core.danger.words import Danger
 from mulin.core.dates import to_local_date, to_local_time
 from mulin.core.notifications import backends
+from mulin.core.notifications.failures import Failure
 from mulin.core.notifications.models import Channel, Wish
-from mulin.core.people.phone import extract_phone_digits
+from mulin.core.parsing.phones import find_mainland_mobile, is_mobile_number
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path, list_path_prefixes
 
@@ -42,6 +44,21 @@ def _find_emergency_phone(places: list[Place], field_name: str) -> str:
     """Return one of the numbers in `EmergencyPhones`: the community's, else the sub-district's, else ""."""
     phones = EmergencyPhones.objects.filter(place__in=places).order_by("-place__path")
     return next((phone for phone in phones.values_list(field_name, flat=True) if phone), "")
+
+
+def _find_alarm_mobile(places: list[Place], whom: str) -> str:
+    """Return the mobile set for a post: the community's, else the sub-district's, else ""."""
+    phones = EmergencyPhones.objects.filter(place__in=places).order_by("-place__path")
+    return next(filter(is_mobile_number, phones.values_list(whom, flat=True)), "")
+
+
+def list_places_without_duty_mobile(communities: Sequence[Place]) -> list[Place]:
+    """List the communities for which neither a duty mobile is set nor the duty telephone is a mobile."""
+    duty_phones = EmergencyPhones.objects.values_list("place__path", "duty")
+    covered_paths = tuple(path for path, phone in duty_phones if is_mobile_number(phone))
+    return [
+        place for place in communities if not place.path.startswith(covered_paths) and not is_mobile_number(place.phone)
+    ]
 
 
 def _find_duty_phone(places: list[Place]) -> str:
@@ -114,6 +131,7 @@ def list_alarm_recipients(whom: str, path: str, today: date) -> list[Recipient]:
     """Return the addresses of a place's duty worker or secretary that a configured gateway can reach.
 
     Without a mobile set for the post, those who hold the role are told, and for `DUTY` also the duty telephone.
+    A landline is left out.
     """
     places = _list_places_upwards(path)
     if not places:
@@ -121,7 +139,7 @@ def list_alarm_recipients(whom: str, path: str, today: date) -> list[Recipient]:
 
     nearest_place = places[0]
     subdistrict = places[-1]
-    if mobile := _find_emergency_phone(places, whom):
+    if mobile := _find_alarm_mobile(places, whom):
         recipients = [Recipient(Channel.SMS, mobile)]
     elif whom == DUTY:
         duty_phone = _find_duty_phone(places)
@@ -133,11 +151,26 @@ def list_alarm_recipients(whom: str, path: str, today: date) -> list[Recipient]:
 
     reachable = []
     for way, address in recipients:
-        if address and backends.find_channel_backend(way):
-            dialled_address = extract_phone_digits(address) if way == Channel.SMS else address
-            reachable.append(Recipient(way, dialled_address))
+        if not address or not backends.find_channel_backend(way):
+            continue
+        if way != Channel.SMS:
+            reachable.append(Recipient(way, address))
+        elif is_mobile_number(address):
+            reachable.append(Recipient(way, find_mainland_mobile(address) or address))
 
     return list(dict.fromkeys(reachable))
+
+
+def _describe_duty_alarm(voice: Voice, now: datetime) -> str:
+    if failure := find_alarm_failure(voice.alarm_messages or [], DUTY):
+        return gettext("提醒未发出：%(reason)s。请电话通知值班人员。") % {"reason": Failure(failure).label}
+    if voice.alarm_sent_at:
+        return gettext("提醒已于 %(time)s 发出。") % {"time": f"{to_local_time(voice.alarm_sent_at):%H:%M}"}
+    if list_alarm_recipients(DUTY, voice.place_path, to_local_date(now)):
+        return gettext("值班提醒尚未发出。")
+    if backends.find_channel_backend(Channel.SMS) is None:
+        return gettext("提醒未发出：未开通短信，仅在待办中显示。")
+    return gettext("提醒未发出：未设置值班手机（座机收不到短信），仅在待办中显示。")
 
 
 def describe_alarm_status(voice: Voice, now: datetime) -> str:
@@ -145,13 +178,13 @@ def describe_alarm_status(voice: Voice, now: datetime) -> str:
     if voice.escalates_at is None and voice.escalated_at is None:
         return gettext("该情况反映于数日前，未发送提醒。请先核实目前的情况。")
 
-    if voice.alarm_sent_at:
-        sent = gettext("提醒已于 %(time)s 发出。") % {"time": f"{to_local_time(voice.alarm_sent_at):%H:%M}"}
-    elif list_alarm_recipients(DUTY, voice.place_path, to_local_date(now)):
-        sent = gettext("值班提醒尚未发出。")
-    else:
-        sent = gettext("未开通短信或未设置值班手机，不会发送提醒，仅在待办中显示。")
-
+    sentences = [_describe_duty_alarm(voice, now)]
     if voice.escalates_at is None:
-        return sent + gettext("超时无人接手，已列入书记的待办。")
-    return sent + gettext("%(time)s 前无人接手，将上报书记。") % {"time": f"{to_local_time(voice.escalates_at):%H:%M}"}
+        sentences.append(gettext("超时无人接手，已列入书记的待办。"))
+    else:
+        escalation_time = f"{to_local_time(voice.escalates_at):%H:%M}"
+        sentences.append(gettext("%(time)s 前无人接手，将上报书记。") % {"time": escalation_time})
+
+    if failure := find_alarm_failure(voice.alarm_messages or [], SECRETARY):
+        sentences.append(gettext("给书记的提醒未发出：%(reason)s。") % {"reason": Failure(failure).label})
+    return "".join(sentences)
