@@ -6,28 +6,15 @@ from pathlib import Path
 
 import pytest
 
+from mulin.bench.danger import read_sample
 from mulin.core.danger.reading import detect_danger, read_danger
 
 SAMPLES = Path(__file__).parent / "samples"
 
 
-def read_sample(name: str) -> tuple[list[str], list[str]]:
-    """Return a sample's dangers and its look-alikes."""
-    dangers: list[str] = []
-    look_alikes: list[str] = []
-    section = dangers
-    for line in (SAMPLES / name).read_text("utf-8").splitlines():
-        if line.startswith("["):
-            section = look_alikes if line == "[none]" else dangers
-        elif not line.startswith("#"):
-            section.append(line)
-
-    return dangers, look_alikes
-
-
 @pytest.mark.parametrize(("name", "missed_percent", "false_percent"), [("tuning.txt", 2, 2), ("fresh.txt", 15, 15)])
 def test_dangers_are_raised_and_look_alikes_are_not(name: str, missed_percent: int, false_percent: int) -> None:
-    dangers, look_alikes = read_sample(name)
+    dangers, look_alikes = read_sample(SAMPLES / name)
     missed = [text for text in dangers if not detect_danger(text)]
     false_alarms = [text for text in look_alikes if detect_danger(text)]
 
@@ -37,7 +24,7 @@ def test_dangers_are_raised_and_look_alikes_are_not(name: str, missed_percent: i
 
 @pytest.mark.parametrize("name", ["tuning.txt", "fresh.txt", "voices.txt"])
 def test_dangers_are_at_least_asked_about_and_everyday_reports_seldom_are(name: str) -> None:
-    dangers, look_alikes = read_sample(name)
+    dangers, look_alikes = read_sample(SAMPLES / name)
     missed = [text for text in dangers if not read_danger(text)]
     noticed = [text for text in look_alikes if read_danger(text)]
 

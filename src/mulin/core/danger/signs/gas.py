@@ -4,7 +4,7 @@ One match is enough, so the patterns may overlap and their order is free. Blanks
 for a blank. The comments give texts that match and, after "not", similar ones that are kept out.
 """
 
-# ruff: noqa: E501 - a pattern is read on one line, and a Chinese character counts as two
+
 
 from __future__ import annotations
 
