@@ -29,6 +29,9 @@ class Matter(models.Model):
     category = models.CharField(max_length=40)
     place = models.ForeignKey("places.Place", on_delete=models.PROTECT, related_name="matters")
     place_path = models.CharField(max_length=120, db_index=True)
+    # What units typed where personal details were left out of the public text. Private, until a worker has read it.
+    withheld_text = models.ForeignKey("records.Sealed", on_delete=models.PROTECT, null=True, related_name="+")
+    withheld_since = models.DateTimeField(null=True, db_index=True)
     where = models.CharField(max_length=200, blank=True, default="")
     opened_at = models.DateTimeField()
     klass = models.CharField(max_length=12)  # the code of its `ResponseClass`

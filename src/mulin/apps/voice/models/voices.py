@@ -78,6 +78,13 @@ class Voice(models.Model):
         DENIED = "denied", _("反映人称没有危险")
         CLEARED = "cleared", _("已核实没有危险")
 
+    class WordsReview(models.TextChoices):
+        """A worker's decision on words that their speaker released."""
+
+        PASSED = "passed", _("已公开")
+        WAITING = "waiting", _("待核对")
+        DECLINED = "declined", _("不公开")
+
     GONE = (State.WITHDRAWN, State.MISTAKE)  # nobody works on these any more, and no list shows them
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
@@ -109,7 +116,13 @@ class Voice(models.Model):
     recorded_at = models.DateTimeField()
     due_at = models.DateTimeField(null=True)
     state = models.CharField(max_length=10, choices=CurrentChoices(State), default=State.WAITING)
-    words_public = models.BooleanField(default=False)
+    words_public = models.BooleanField(default=False)  # the speaker's consent; see `shows_words`
+    words_released_at = models.DateTimeField(null=True, blank=True)  # when it was last given
+    # Words that an earlier version published stay public, so the default is "passed"; each consent sets "waiting".
+    words_review = models.CharField(
+        max_length=10, choices=CurrentChoices(WordsReview), default="passed", db_default="passed", db_index=True
+    )
+    shortened_words = models.ForeignKey("records.Sealed", on_delete=models.PROTECT, null=True, related_name="+")
     confirmed_at = models.DateTimeField(null=True)
     slip_mac = models.CharField(max_length=64, blank=True)  # the HMAC of the receipt's secret
     slip_printed_at = models.DateTimeField(null=True, blank=True)
@@ -170,6 +183,27 @@ class Voice(models.Model):
     def shown_words(self) -> str:
         """Return the words for a staff page, without the name of a caller who was marked confidential later."""
         return self.hide_caller_details(self.words.text)
+
+    @property
+    def has_released_words(self) -> bool:
+        """Return whether the speaker agrees to the publication of words that still stand."""
+        return self.words_public and self.words.shredded_at is None and self.state not in self.GONE
+
+    @property
+    def shows_words(self) -> bool:
+        """Return whether a passer-by may read `public_words`: the speaker released them and a worker passed them."""
+        return self.has_released_words and self.words_review == self.WordsReview.PASSED
+
+    @property
+    def public_words(self) -> str:
+        """Return the words without what a worker left out."""
+        return (self.shortened_words or self.words).text
+
+    @classmethod
+    def match_shown_words(cls) -> models.Q:
+        """Return the condition of `shows_words` for a query."""
+        is_passed = models.Q(words_public=True, words_review=cls.WordsReview.PASSED, words__shredded_at=None)
+        return is_passed & ~models.Q(state__in=cls.GONE)
 
     def hide_caller_details(self, text: str) -> str:
         """Return a text for a staff page, without a confidential caller's own name and telephone."""
