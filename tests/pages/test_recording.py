@@ -67,6 +67,7 @@ def test_from_a_recording_to_a_solved_matter(phones: Phones) -> None:
     resident = phone.page()
     resident.goto(f"{phone.url}/say/")
     resident.get_by_label("您住在哪个社区").select_option(label=world.gh.name)
+    resident.get_by_text("更多选项").click()
     resident.get_by_label("问题在我家中").check()  # without a door, so the form comes back
 
     start_recording(resident)

@@ -20,7 +20,16 @@ from mulin.apps.deliberation import actions as deliberation
 from mulin.apps.press.actions import article_review, permits
 from mulin.apps.press.models import Article, Permit
 from mulin.apps.timebank.models import RuleSet
-from mulin.apps.voice.actions import alarms, assistance, evaluations, finishing, intake, reminders, tickets
+from mulin.apps.voice.actions import (
+    alarms,
+    assistance,
+    danger_question,
+    evaluations,
+    finishing,
+    intake,
+    reminders,
+    tickets,
+)
 from mulin.apps.voice.models import Matter
 from mulin.core import jobs
 from mulin.core.gate import SYSTEM
@@ -111,6 +120,12 @@ def leave_recording(scene: Scene) -> None:
     intake.record_voice(
         words="", recording=build_wav(), channel="counter", place=scene.world.door, by=scene.worker, now=scene.now
     )
+
+
+def leave_danger_question_unanswered(scene: Scene) -> None:
+    words = "电池在楼道充电，鼓起来了还有怪味"
+    intake.record_voice(words=words, channel="counter", place=scene.world.door, by=scene.worker, now=scene.now)
+    danger_question.request_calls_after_silence(now=scene.now + timedelta(minutes=2))
 
 
 def remind_unit(scene: Scene) -> None:

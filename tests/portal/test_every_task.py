@@ -251,6 +251,7 @@ CASES = {
         Step("do=petition_answered"),
         Step("do=petition_served"),
     ),
+    "voice.possible_danger": Case("", Step("do=no"), then=situations.leave_danger_question_unanswered),
     "voice.promise_due": Case("apps.voice:who_may_answer_a_matter", FINISH_MATTER, days=45),
     "voice.returned": Case("apps.voice:who_may_answer_a_matter", Step()),
     "voice.survey": Case("apps.surveys:who_may_act_on_a_survey", Step("publish"), before="publish_survey_results"),

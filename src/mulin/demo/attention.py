@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime, timedelta
 
-from mulin.apps.voice.actions.attention import NO_OPEN_DANGER
+from mulin.apps.voice.actions.attention import NO_OPEN_DANGER, NO_QUESTION
 from mulin.apps.voice.models import Voice
 
 STILL_OPEN = timedelta(days=2)
@@ -15,5 +15,6 @@ def settle_old_attention_marks(now: datetime) -> None:
     cutoff = now - STILL_OPEN
     # A danger that nobody acted on, a recording that nobody heard, and added words that nobody dealt with.
     Voice.objects.filter(danger_since__lt=cutoff).update(**NO_OPEN_DANGER)
+    Voice.objects.filter(danger_question__in=Voice.OPEN_QUESTIONS).update(**NO_QUESTION)
     Voice.objects.filter(unheard_since__lt=cutoff).update(unheard_since=None)
     Voice.objects.filter(added_since__lt=cutoff).update(added_since=None)

@@ -32,6 +32,7 @@ from mulin.apps.voice.actions import (
     categories,
     commitments,
     correcting,
+    danger_question,
     deadlines,
     emergency_phones,
     evaluations,
@@ -55,6 +56,7 @@ from mulin.apps.voice.actions import (
     rules,
     second_thoughts,
     speaker_actions,
+    speaker_choices,
     speaker_corrections,
     speakers,
     tickets,
@@ -66,6 +68,7 @@ from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.actions.receipts import Receipt
 from mulin.apps.voice.actions.transition import lock_matter
 from mulin.apps.voice.models import Commitment, Learnt, Matter, Sheet, Voice
+from mulin.apps.voice.queries.speaker_choices import SpeakerChoice
 from mulin.apps.voice.rules import petition
 from mulin.core.gate import Viewer
 from mulin.core.groups.actions import appoint_to_office
@@ -209,6 +212,9 @@ def test_who_may_act_on_a_voice(s: Scene) -> None:
         attention.record_later_words_handled: OPENER,
         attention.record_recordings_heard: OPENER,
         attention.record_recording_played: OPENER,
+        danger_question.confirm_danger: OWN,
+        danger_question.deny_danger: OWN,
+        speaker_choices.set_speaker_choice: OWN,
         reopening.disagree_with_answer: OWN,
         emergency_phones.set_emergency_phones: "places.edit",
     }
@@ -221,6 +227,9 @@ def test_who_may_set_urgency_and_handle_later_words(s: Scene) -> None:
     do(attention.lower_voice_urgency, number=number)
     do(attention.record_later_words_handled, number=number)
     do(attention.record_recordings_heard, number=number)
+    do(danger_question.deny_danger, number=number)
+    do(danger_question.confirm_danger, number=number)
+    do(speaker_choices.set_speaker_choice, number=number, choice=SpeakerChoice.SMS, is_on=False)
     do(attention.record_recording_played, number=number, recording=Attachment())
 
     intake.answer_voice_directly(number=number, text="请找物业", by=s.worker, now=s.now)

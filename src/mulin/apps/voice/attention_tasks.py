@@ -1,6 +1,6 @@
-"""Tasks for what a resident's words ask of a worker in any state of the report: danger, a recording, later words.
+"""Tasks for what a resident's words ask of a worker, in any state: danger, a check, a recording, later words.
 
-A report (`Voice`) appears only once on the to-do list, under the most urgent of these three. If nobody claims a
+A report (`Voice`) appears only once on the to-do list, under the most urgent of these. If nobody claims a
 danger in time, `escalate_untaken_dangers` sets its `escalated_at`. The community's secretary then sees it as an
 untaken danger instead of an ordinary one; other workers still see the ordinary one.
 """
@@ -45,13 +45,22 @@ def _list_untaken_dangers(viewer: Viewer, _now: datetime) -> QuerySet[Voice]:
     return _list_open_dangers(viewer).filter(_match_escalated_to(viewer))
 
 
+def _list_possible_dangers(viewer: Viewer, _now: datetime) -> QuerySet[Voice]:
+    return list_voices_to_attend(viewer).filter(danger_question=Voice.DangerQuestion.UNANSWERED)
+
+
+def _list_voices_without_danger(viewer: Viewer) -> QuerySet[Voice]:
+    voices = list_voices_to_attend(viewer).filter(danger_since=None)
+    return voices.exclude(danger_question=Voice.DangerQuestion.UNANSWERED)
+
+
 def _list_unheard_recordings(viewer: Viewer, _now: datetime) -> QuerySet[Voice]:
-    return list_voices_to_attend(viewer).filter(unheard_since__isnull=False, danger_since=None)
+    return _list_voices_without_danger(viewer).filter(unheard_since__isnull=False)
 
 
 def _list_later_words(viewer: Viewer, _now: datetime) -> QuerySet[Voice]:
     """Return the reports to which a resident has added words, except those already listed as a danger or recording."""
-    return list_voices_to_attend(viewer).filter(added_since__isnull=False, danger_since=None, unheard_since=None)
+    return _list_voices_without_danger(viewer).filter(added_since__isnull=False, unheard_since=None)
 
 
 def _select_words_since(column: str) -> Coalesce:
@@ -85,6 +94,14 @@ UNTAKEN_DANGER = _build_task_type(
     rows=_list_untaken_dangers,
     urgent=True,
 )
+POSSIBLE_DANGER = _build_task_type(
+    "possible_danger",
+    "danger_asked_at",
+    title=_("核实有无人身危险"),
+    verb=PERMISSION,
+    rows=_list_possible_dangers,
+    urgent=True,
+)
 UNHEARD = _build_task_type(
     "unheard", "unheard_since", title=_("录音待收听"), verb=PERMISSION, rows=_list_unheard_recordings, urgent=True
 )
@@ -113,4 +130,4 @@ def is_danger_task_claimed(voice: Voice) -> bool:
 
 
 def register_attention_tasks() -> None:
-    tasks.register(DANGER, UNTAKEN_DANGER, UNHEARD, LATER_WORDS)
+    tasks.register(DANGER, UNTAKEN_DANGER, POSSIBLE_DANGER, UNHEARD, LATER_WORDS)

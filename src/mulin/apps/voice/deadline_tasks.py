@@ -36,7 +36,9 @@ _NO_ACTION = ""  # a task's link opens the record's page without a form
 def _list_voices_awaiting_triage(viewer: Viewer, _now: datetime) -> QuerySet[Voice]:
     """Return the waiting reports, except those that stand first on the list as a danger or an unheard recording."""
     unhandled = voices.list_unhandled_voices(viewer).filter(viewer.build_scope_filter(OPEN_MATTER_PERMISSION))
-    return unhandled.filter(danger_since=None, unheard_since=None)
+    return unhandled.filter(danger_since=None, unheard_since=None).exclude(
+        danger_question=Voice.DangerQuestion.UNANSWERED
+    )
 
 
 def _list_matters_in_phase(phase: Phase, verb: str, viewer: Viewer, _now: datetime) -> QuerySet[Matter]:

@@ -57,7 +57,7 @@ def _build_receipt_group_chat_post(voice: Voice) -> GroupPost:
     # Time, channel and kind are in the public register; they let the speaker tell which report is meant.
     origin = " · ".join([format_heard_time(voice), voice.get_channel_display(), str(voice.get_kind_display())])
     facts = [(_("编号"), voice.thread.number), (_("您的反映"), origin)]
-    if voice.state == Voice.State.WAITING and voice.due_at:
+    if voice.state == Voice.State.WAITING and voice.due_at and not voice.danger:
         answer_day = format_short_date(to_deadline_day(voice.due_at))
         facts.append((_("下一步"), _("社区最迟%(day)s答复您。") % {"day": answer_day}))
     else:

@@ -13,7 +13,7 @@ from django.utils.translation import gettext_noop, pgettext
 
 from mulin.apps.voice.actions.receipts import Receipt
 from mulin.apps.voice.actions.speaker_actions import WITH_WORDS, SpeakerAction
-from mulin.apps.voice.forms.fields import UNIT_CAN_READ_NOTICE
+from mulin.apps.voice.forms.fields import UNIT_CAN_READ_NOTICE, UNIT_READS_WORDS_NOTICE
 from mulin.apps.voice.models import Commitment, Matter, Sheet, Voice
 from mulin.apps.voice.queries.disclosures import build_speaker_disclosure
 from mulin.apps.voice.queries.matters import MatterPage
@@ -69,7 +69,7 @@ def _build_voice_form_content() -> dict[str, Any]:
         "fields": [
             typeset.Blank(_("您的住址"), lines=1, hint=_("社区、楼栋、房号（可不填）")),
             typeset.Blank(_("您的称呼和电话"), lines=1, hint=_("可不填；电话仅用于给您回复")),
-            typeset.Space(_("您要反映的事"), mm=100),
+            typeset.Space(_("您要反映的事"), mm=94, hint=str(UNIT_READS_WORDS_NOTICE)),
             typeset.Blank(
                 _("事发地点"), lines=1, hint=_("例如：3 幢楼下。承办单位能看到此栏；写“我家里”即表示同意告知您的门牌")
             ),
@@ -168,7 +168,7 @@ def render_receipts_pdf(request: HttpRequest, slips: Sequence[Receipt], paper: s
                 community=place.title if place else "",
                 heard=to_local_date(voice.heard_at),
                 recorded=to_local_date(voice.recorded_at),
-                answer_by=to_deadline_day(voice.due_at) if voice.due_at else None,
+                answer_by=to_deadline_day(voice.due_at) if voice.due_at and not voice.danger else None,
                 phone=choose_duty_phone(place, subdistrict),
                 link=build_receipt_url(request, voice.thread.number),
                 about=subject_lines[voice.pk][:_MAX_RECEIPT_TEXT_LENGTH],

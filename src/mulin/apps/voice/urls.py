@@ -28,6 +28,7 @@ from mulin.apps.voice.desk import (
 from mulin.apps.voice.desk import petitions as petition_desk
 from mulin.apps.voice.views import (
     corrections,
+    danger_question,
     disagreement,
     me_too,
     own_reports,
@@ -36,6 +37,7 @@ from mulin.apps.voice.views import (
     rates,
     receipts,
     recordings,
+    speaker_choices,
     threads,
 )
 from mulin.apps.voice.views import intake as intake_views
@@ -74,6 +76,8 @@ urlpatterns = [
     path("slip/<str:number>/judge/undo/", receipts.take_back_own_evaluation, name="judge_undo"),
     path("slip/<str:number>/mine/", me_too.claim_voice_after_card_sign_in, name="recognise"),
     path("slip/<str:number>/more/", receipts.submit_own_supplement, name="more"),
+    path("slip/<str:number>/choice/", speaker_choices.submit_speaker_choice, name="own_choice"),
+    path("slip/<str:number>/danger/", danger_question.submit_own_danger_answer, name="own_danger"),
     path("slip/<str:number>/disagree/", disagreement.submit_own_disagreement, name="disagree"),
     path("slip/<str:number>/again/", receipts.report_problem_recurred, name="again"),
     path("slip/<str:number>/phone/", corrections.edit_own_phone, name="own_phone"),
@@ -100,6 +104,7 @@ urlpatterns = [
     path("desk/sentences/", saved_phrases.manage_saved_replies, name="sentences"),
     path("desk/tickets/", tickets.list_hotline_tickets, name="tickets"),
     path("desk/attend/<str:number>/", attention.submit_attention_step, name="attend"),
+    path("desk/danger/<str:number>/", attention.submit_danger_answer, name="danger"),
     path("desk/emergency-phones/", emergency_phones.edit_emergency_phones, name="emergency_phones"),
     path("desk/voices/", voice_list.list_waiting_voices, name="pile"),
     path("desk/voice/<str:number>/", voice_record.show_voice, name="voice_desk"),

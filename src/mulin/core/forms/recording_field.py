@@ -9,6 +9,7 @@ from typing import Any
 from django import forms
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
+from django.utils.translation import pgettext
 
 from mulin.core.media import audio_lengths
 from mulin.core.records import attachments, audio
@@ -23,6 +24,7 @@ class RecordingInput(forms.FileInput):
     template_name = "django/forms/widgets/recording.html"
     kept = b""  # the valid recording to carry over; `RecordingField.clean` sets it
     send_label: str | Promise = ""
+    is_compact = False
 
     def value_from_datadict(self, data: Mapping[str, Any], files: Any, name: str) -> bytes | None:
         """Return the bytes of a newly uploaded recording, or else of the one carried over."""
@@ -51,8 +53,19 @@ class RecordingInput(forms.FileInput):
             "kept": kept_base64,
             "send_label": self.send_label,
             "kept_type": kept_type,
+            "is_compact": self.is_compact,
+            "start_label": pgettext("button", "录音") if self.is_compact else _("点击开始录音"),
         }
         return context
+
+
+class CompactRecordingInput(RecordingInput):
+    """A recording input that is one small labelled button, for a form that the browser does not validate."""
+
+    is_compact = True
+
+    def __init__(self) -> None:
+        super().__init__({"required": True, "aria-required": "false"})  # lets the style sheet tick a chosen file
 
 
 class RecordingField(forms.FileField):

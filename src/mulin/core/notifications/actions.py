@@ -42,12 +42,16 @@ REMOTE_CHANNELS = (Channel.CALL, *backends.GATEWAY_SETTINGS)
 
 @dataclass(frozen=True)
 class Addressee:
-    """The recipient of one notification; `phone` says whether a number is known without a resident record."""
+    """The recipient of one notification; `phone` says whether a number is known without a resident record.
+
+    `sms` says that the recipient asked for text messages, and that one can go to the telephone of their `Contact`.
+    """
 
     number: str
     person: Person | None
     place_path: str
     phone: bool = False
+    sms: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -111,6 +115,8 @@ def _choose_channel_and_frequency(
     """
     has_phone_outside_record = draft.phone
     if draft.person is None:
+        if draft.sms:
+            return Channel.SMS, Pace.ONCE
         if has_phone_outside_record:
             return Channel.CALL, Pace.ONCE
         # Somebody who is only a name on a list gets a number that begins with `BY_NAME`. They have no receipt with
@@ -120,6 +126,9 @@ def _choose_channel_and_frequency(
         return channel, Pace.ONCE
 
     phone_on_record, way, pace, has_refused = preferences[draft.person.pk]
+    if draft.sms:
+        way = Channel.SMS
+
     # A worker calls instead if the gateway is not configured, or if a message that must reach them has no channel.
     lacks_gateway = way in backends.GATEWAY_SETTINGS and backends.find_channel_backend(way) is None
     if lacks_gateway or (must_reach and way == Channel.NONE):
@@ -132,7 +141,7 @@ def _choose_channel_and_frequency(
         way = Channel.VISIT
 
     # Without a phone number on the record, a worker calls the one known from elsewhere, or else visits.
-    if way in {Channel.CALL, Channel.SMS} and not phone_on_record:
+    if way in {Channel.CALL, Channel.SMS} and not phone_on_record and not draft.sms:
         way = Channel.CALL if has_phone_outside_record else Channel.VISIT
 
     if must_reach:

@@ -11,13 +11,17 @@ from mulin.core.registry import Registry
 
 @dataclass(frozen=True)
 class Contact:
-    """A recipient's name, address and telephone; `subject` is the uuid logged when these are viewed."""
+    """A recipient's name, address and telephone; `subject` is the uuid logged when these are viewed.
+
+    `wants_sms` means that the recipient asked for text messages at this telephone.
+    """
 
     name: str
     door: str
     phone: str
     subject: UUID
     page: str = ""
+    wants_sms: bool = False
 
 
 ContactResolver = Callable[[Iterable[str]], dict[str, Contact]]

@@ -8,13 +8,13 @@ from __future__ import annotations
 import logging
 from datetime import datetime
 
-from django.db.models import QuerySet
+from django.db.models import Q, QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core import jobs
 from mulin.core.gate import SYSTEM
 from mulin.core.jobs.work import JobRun
-from mulin.core.notifications import backends, confidential, delivery_records, kinds, rules
+from mulin.core.notifications import backends, confidential, contacts, delivery_records, kinds, rules
 from mulin.core.notifications.actions import MANUAL_CHANNELS
 from mulin.core.notifications.backends import GATEWAY_SETTINGS, TemplateBackend, find_channel_backend
 from mulin.core.notifications.message import (
@@ -43,7 +43,25 @@ def _list_pending_gateway_messages() -> QuerySet[Notification]:
     return Notification.objects.filter(RECIPIENT_NOT_DEPARTED, done_at=None, way__in=list(GATEWAY_SETTINGS))
 
 
+def _find_requested_mobile(notification: Notification) -> str:
+    """Return the number at which the recipient asked for text messages about this subject, or ""."""
+    if notification.way != Channel.SMS:
+        return ""
+    contact = contacts.resolve_contacts(notification.app, [notification.number]).get(notification.number)
+    return contact.phone if contact and contact.wants_sms else ""
+
+
+def _match_recipient(notification: Notification) -> Q:
+    """Return a filter for the notifications of the same recipient; only `number` tells unregistered ones apart."""
+    if notification.person_id:
+        return Q(person=notification.person_id)
+    return Q(person=None, number=notification.number)
+
+
 def _get_recipient_address(notification: Notification) -> str:
+    if mobile := _find_requested_mobile(notification):
+        return mobile
+
     person = notification.person
     if person is None:
         return ""
@@ -73,7 +91,8 @@ def _group_rows_into_messages(notifications: list[Notification]) -> list[list[No
             subject = notification.about
         else:
             subject = notification.pk  # one without a subject forms a group by itself
-        groups.setdefault((notification.person_id, notification.way, subject), []).append(notification)
+        recipient = (notification.person_id or notification.number, _find_requested_mobile(notification))
+        groups.setdefault((recipient, notification.way, subject), []).append(notification)
     return list(groups.values())
 
 
@@ -119,7 +138,7 @@ def _select_due_notifications(
 def _lock_due_notifications(group: list[Notification], now: datetime) -> list[Notification]:
     """Read a group's rows again under a lock: one that was withdrawn or rerouted meanwhile must not be sent."""
     pending_notifications = _list_pending_gateway_messages().filter(
-        person=group[0].person_id, way=group[0].way, about__in={notification.about for notification in group}
+        _match_recipient(group[0]), way=group[0].way, about__in={notification.about for notification in group}
     )
     locked_notifications = list(
         pending_notifications.order_by("pk").select_for_update(of=("self",)).select_related("person")
@@ -192,7 +211,8 @@ def _filter_pending_notifications(notifications: list[Notification]) -> QuerySet
 def _fall_back_to_call_or_visit(notifications: list[Notification], now: datetime) -> None:
     if notifications:
         person = notifications[0].person
-        way = Channel.CALL if person and person.phone else Channel.VISIT
+        has_phone = person is None or person.phone or _find_requested_mobile(notifications[0])
+        way = Channel.CALL if has_phone else Channel.VISIT
         _filter_pending_notifications(notifications).filter(way=notifications[0].way).update(
             way=way, ready_at=now, tries=0
         )
@@ -234,7 +254,7 @@ def _record_send_result(notifications: list[Notification], message: Message, now
     a call or visit: the worker must tell both, or the outdated news would be the last that the recipient hears.
     """
     older_manual_notifications = Notification.objects.filter(
-        person=notifications[0].person_id, done_at=None, way__in=MANUAL_CHANNELS, pk__lt=notifications[-1].pk
+        _match_recipient(notifications[0]), done_at=None, way__in=MANUAL_CHANNELS, pk__lt=notifications[-1].pk
     )
     blocked_subjects = set(older_manual_notifications.values_list("about", flat=True))
 

@@ -24,8 +24,8 @@ def build_message_path(notification: Notification) -> str:
 
 
 def build_message_url(row: Notification) -> str:
-    """Return the absolute signed URL of a notification's page, or ""."""
-    path = build_message_path(row)
+    """Return the absolute signed URL of a notification's page; for an unregistered recipient its own link, or ""."""
+    path = build_message_path(row) if row.person_id else row.link
     return to_public_url(f"{settings.MULIN_ORIGIN}{path}") if path else ""
 
 

@@ -64,9 +64,8 @@ def resend_to_corrected_phone(
 ) -> list[Notification]:
     """Queue again what went, or was to go, to a wrong telephone number; return the new messages.
 
-    What went there counts as never delivered, so no time to answer has started. A text message always goes to the
-    number in the resident's record, so `by_text_message` says whether that record has the corrected number. If it does
-    not, a worker calls instead.
+    What went there counts as never delivered, so no time to answer has started. `by_text_message` says whether a text
+    message would go to the corrected number. If it would not, a worker calls instead.
     """
     misdirected = [
         notification

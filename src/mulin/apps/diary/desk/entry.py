@@ -32,7 +32,7 @@ from mulin.apps.diary.models import DiaryEntry, DiaryPhoto, DiaryRecording
 from mulin.apps.diary.queries import entries as queries
 from mulin.apps.diary.rules import can_edit_entry_text, compute_text_digest
 from mulin.apps.voice.actions import location
-from mulin.apps.voice.desk.attention import warn_of_new_danger
+from mulin.apps.voice.desk.attention import warn_of_new_danger, warn_of_possible_danger
 from mulin.apps.voice.desk.intake import list_communities_allowed_for_intake
 from mulin.core import gate
 from mulin.core.dates import to_local_date, to_local_time
@@ -74,6 +74,7 @@ def _submit_voice_from_diary_entry(
 
     messages.success(request, _("已登记为诉求，编号 %(number)s。") % {"number": receipt.voice.thread.number})
     warn_of_new_danger(request, receipt.voice.thread.number)
+    warn_of_possible_danger(request, receipt.voice.thread.number)
 
 
 def _parse_uuid_or_404(typed: str) -> str:

@@ -39,9 +39,14 @@ def queue_danger_alarm(voice: Voice, whom: str, now: datetime) -> None:
     jobs.enqueue_job(JOB, by=SYSTEM, now=now, facts={"voice": voice.pk, "to_secretary": whom == SECRETARY})
 
 
+def queue_call_request(voice: Voice, now: datetime) -> None:
+    """Queue the message that tells the duty worker to check a possible danger."""
+    jobs.enqueue_job(JOB, by=SYSTEM, now=now, facts={"voice": voice.pk, "to_secretary": False, "to_check": True})
+
+
 def _compute_alarm_key(voice: Voice, whom: str, recipient: Recipient) -> str:
     """Return a message's key, which is the same when the job is retried."""
-    alarm_identity = f"{voice.uuid} {voice.danger_since} {whom} {recipient.address}"
+    alarm_identity = f"{voice.uuid} {voice.danger_since or voice.danger_asked_at} {whom} {recipient.address}"
     return hashlib.sha256(alarm_identity.encode()).hexdigest()[:32]
 
 
@@ -53,6 +58,9 @@ def _build_alarm_message(voice: Voice, whom: str, recipient: Recipient, now: dat
     with override("zh-hans"):
         title = f"紧急诉求（{voice.danger_label}）"
     news = "请立即打开待办处置" if whom == DUTY else f"{minutes}分钟无人接手，请立即安排"
+    if voice.danger_since is None:  # only a possible danger
+        title = "诉求可能涉及危险"
+        news = "请立即致电反映人核实" if voice.telephone else "未留电话，请打开待办核实"
 
     key = _compute_alarm_key(voice, whom, recipient)
     text = f"{community_name}{title}：{news}。（{number}）"
@@ -63,6 +71,10 @@ def _build_alarm_message(voice: Voice, whom: str, recipient: Recipient, now: dat
 
 def _list_open_dangers() -> QuerySet[Voice]:
     return Voice.objects.filter(danger_since__isnull=False).exclude(state__in=Voice.GONE)
+
+
+def _list_unchecked_voices() -> QuerySet[Voice]:
+    return Voice.objects.filter(danger_question=Voice.DangerQuestion.UNANSWERED).exclude(state__in=Voice.GONE)
 
 
 def _lock_same_danger(voice: Voice) -> Voice | None:
@@ -100,7 +112,8 @@ def _record_alarm_results(voice: Voice, whom: str, results: list[sending.SendRes
 
 def send_danger_alarm(work: JobRun) -> None:
     """Send one alarm unless its report was dealt with meanwhile; fail, to be retried, if that may help."""
-    voice = _list_open_dangers().filter(pk=work.facts["voice"]).select_related("thread").first()
+    awaiting = _list_unchecked_voices() if work.facts.get("to_check") else _list_open_dangers()
+    voice = awaiting.filter(pk=work.facts["voice"]).select_related("thread").first()
     if voice is None:
         return
 

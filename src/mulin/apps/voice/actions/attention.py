@@ -1,7 +1,7 @@
 """Marking what a report needs from a worker, and a worker's steps that end it.
 
-Three marks stand beside a report's state, each with a task: an open danger, an unheard recording, and later words.
-Only a person removes one. The register records the worker's steps, never the kind of danger.
+Four marks stand beside a report's state, each with a task: an open danger, a possible one that is in question, an
+unheard recording, and later words. Only a person removes one. The register records the steps, never the kind of danger.
 """
 
 from __future__ import annotations
@@ -12,14 +12,15 @@ from datetime import datetime, timedelta
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice import attention_tasks
-from mulin.apps.voice.actions.alarms import queue_danger_alarm
+from mulin.apps.voice.actions.alarms import queue_call_request, queue_danger_alarm
 from mulin.apps.voice.actions.locking import lock_voice, require_active_voice
-from mulin.apps.voice.models import Voice
+from mulin.apps.voice.models import Channel, Voice
 from mulin.apps.voice.queries.emergency_phones import DUTY
 from mulin.apps.voice.queries.urgency import TIME_TO_TAKE
 from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES
+from mulin.apps.voice.rules.text_cleaning import is_recording_placeholder
 from mulin.core import gate
-from mulin.core.danger.reading import detect_danger
+from mulin.core.danger.reading import read_danger
 from mulin.core.danger.words import Danger
 from mulin.core.gate import Viewer
 from mulin.core.records.models import Attachment
@@ -34,6 +35,9 @@ NO_OPEN_DANGER = {
     "alarm_sent_at": None,
     "alarm_messages": None,
 }
+NO_QUESTION = {"danger_question": "", "danger_asked_at": None, "possible_danger": ""}
+_CHANNELS_WITHOUT_QUESTION = (Channel.IMPORT, Channel.OPEN311, Channel.SURVEY)
+Question = Voice.DangerQuestion
 
 
 def _update_voice(voice: Voice, **columns: object) -> None:
@@ -42,48 +46,89 @@ def _update_voice(voice: Voice, **columns: object) -> None:
     voice.save(update_fields=[*columns])
 
 
-def _open_danger(voice: Voice, kind: str, now: datetime, *, with_alarm: bool) -> None:
+def open_danger(voice: Voice, kind: str, now: datetime, *, with_alarm: bool) -> None:
+    """Make a locked report urgent, which ends any question about it."""
     # Whoever claimed an earlier danger of this report has not taken this one.
     attention_tasks.list_task_claims(voice, attention_tasks.DANGER, attention_tasks.UNTAKEN_DANGER).delete()
     escalates_at = now + TIME_TO_TAKE if with_alarm else None
-    columns = NO_OPEN_DANGER | {"danger_since": now, "escalates_at": escalates_at}
+    columns = NO_OPEN_DANGER | NO_QUESTION | {"danger_since": now, "escalates_at": escalates_at}
     _update_voice(voice, danger=kind, **columns)
     if with_alarm:
         queue_danger_alarm(voice, DUTY, now)
 
 
-def _raise_if_dangerous(voice: Voice, text: str, now: datetime, *, urgent: bool, with_alarm: bool = True) -> None:
-    """Escalate ("raise") a report if the text shows a danger or its speaker calls it `urgent`.
+def _raise_danger(voice: Voice, new_kind: Danger, now: datetime, *, with_alarm: bool = True) -> None:
+    """Make a report urgent, unless that same danger is open already.
 
-    Nothing happens if that same danger is open already. `voice.danger` is the kind of danger, which stays after a
-    worker has acted; `danger_since` is set only until then. `Danger.STATED` is urgency without a sign of what it is
-    about.
+    `voice.danger` is the kind of danger, which stays after a worker has acted; `danger_since` is set only until then.
+    `Danger.STATED` is urgency without a sign of what it is about.
     """
-    new_kind = detect_danger(text) or (Danger.STATED if urgent else None)
-    if new_kind is None:
-        return
-
     # The speaker is shown safety advice for the kind of danger. A bare "help!" after a report of gas, for example,
     # therefore keeps the kind that is known, so that the specific advice is not replaced by general advice.
-    keeps_known_kind = new_kind is Danger.STATED and voice.danger
-    kind = Danger(voice.danger) if keeps_known_kind else new_kind
+    known_kind = voice.danger or voice.possible_danger
+    kind = Danger(known_kind) if new_kind is Danger.STATED and known_kind else new_kind
     is_already_open = voice.danger_since is not None and kind == voice.danger
     if not is_already_open:
-        _open_danger(voice, kind, now, with_alarm=with_alarm)
+        open_danger(voice, kind, now, with_alarm=with_alarm)
+
+
+def ask_about_danger(voice: Voice, kind: Danger, now: datetime) -> None:
+    """Ask whether somebody is in danger now, unless an alarm is open; more words do not give more time to answer."""
+    if voice.danger_since:
+        return
+    if not voice.is_danger_in_question:
+        _update_voice(voice, danger_question=Question.ASKED, danger_asked_at=now, possible_danger=kind)
+    elif kind is not Danger.STATED:
+        _update_voice(voice, possible_danger=kind)
+
+
+def _request_call_at_once(voice: Voice, kind: Danger, now: datetime, *, with_message: bool = True) -> None:
+    """Have a worker check a possible danger whose writer has no page on which to be asked."""
+    if voice.danger_since or voice.danger_question == Question.UNANSWERED:
+        return
+    _update_voice(voice, danger_question=Question.UNANSWERED, danger_asked_at=now, possible_danger=kind)
+    if with_message:
+        queue_call_request(voice, now)
+
+
+def _check_first_possible_danger(voice: Voice, kind: Danger, now: datetime) -> None:
+    if voice.channel in _CHANNELS_WITHOUT_QUESTION or voice.speaker_group_id:
+        # Whoever imports a file is at the desk, and a long one must not flood the duty telephone.
+        _request_call_at_once(voice, kind, now, with_message=voice.channel != Channel.IMPORT)
+    else:
+        ask_about_danger(voice, kind, now)
 
 
 def note_first_words(voice: Voice, text: str, *, recording: bool, urgent: bool, now: datetime) -> None:
-    """Mark a new report as urgent or unheard, as its words require; `urgent` means that its speaker said so."""
-    needs_alarm = urgent or now - voice.heard_at <= MAX_AGE_FOR_ALARM
-    _raise_if_dangerous(voice, text, now, urgent=urgent, with_alarm=needs_alarm)
+    """Mark a new report as urgent, in question or unheard; `urgent` means that its speaker said so."""
+    sign = read_danger(text)
+    is_recent = now - voice.heard_at <= MAX_AGE_FOR_ALARM
+    if urgent or (sign and sign.is_sure):
+        _raise_danger(voice, sign.kind if sign else Danger.STATED, now, with_alarm=urgent or is_recent)
+    elif sign and is_recent:
+        _check_first_possible_danger(voice, sign.kind, now)
+    elif voice.only_aloud and not voice.by_another_hand:
+        ask_about_danger(voice, Danger.STATED, now)
 
     if recording:
         _update_voice(voice, unheard_since=now)
 
 
-def note_later_words(voice: Voice, text: str, *, recording: bool, now: datetime, urgent: bool = False) -> None:
-    """Make a task of what a speaker added to a locked report, and raise the report if that shows a danger."""
-    _raise_if_dangerous(voice, text, now, urgent=urgent)
+def note_later_words(
+    voice: Voice, text: str, *, recording: bool, now: datetime, urgent: bool = False, was_asked: bool = False
+) -> None:
+    """Make a task of what a speaker added to a locked report, and raise the alarm or ask if it shows a danger.
+
+    `was_asked` means that the question about danger was put when the recording was announced.
+    """
+    sign = read_danger(text)
+    if urgent or (sign and sign.is_sure):
+        _raise_danger(voice, sign.kind if sign else Danger.STATED, now)
+    elif sign:
+        ask_about_danger(voice, sign.kind, now)
+    elif is_recording_placeholder(text) and not was_asked:
+        ask_about_danger(voice, Danger.STATED, now)
+
     unheard_since = voice.unheard_since
     if recording and unheard_since is None:
         unheard_since = now
@@ -91,20 +136,35 @@ def note_later_words(voice: Voice, text: str, *, recording: bool, now: datetime,
 
 
 def note_danger_in_words(voice: Voice, text: str, now: datetime) -> None:
-    """Raise a locked report if words that need no other answer show a danger."""
-    _raise_if_dangerous(voice, text, now, urgent=False)
+    """Raise a locked report, or have a worker check it, if words that need no other answer show a danger."""
+    sign = read_danger(text)
+    if sign and sign.is_sure:
+        _raise_danger(voice, sign.kind, now)
+    elif sign:
+        _request_call_at_once(voice, sign.kind, now)
 
 
 def repeat_alarm_at_new_place(voice: Voice, now: datetime) -> None:
-    """Tell the duty worker of the community to which an urgent report was passed."""
+    """Tell the duty worker of the community to which an urgent or unchecked report was passed."""
     if voice.danger:
-        _open_danger(voice, voice.danger, now, with_alarm=True)
+        open_danger(voice, voice.danger, now, with_alarm=True)
+    elif voice.danger_question == Question.UNANSWERED:
+        queue_call_request(voice, now)
+
+
+def _end_question_on_triage(voice: Voice) -> None:
+    """End the question about a report that a worker has read; a resident who is being asked may still answer."""
+    is_resident_being_asked = voice.danger_question == Question.ASKED and not voice.by_another_hand
+    is_about_unheard_recording = voice.unheard_since is not None
+    if voice.is_danger_in_question and not is_resident_being_asked and not is_about_unheard_recording:
+        _update_voice(voice, **NO_QUESTION)
 
 
 def end_tasks_on_triage(voice: Voice) -> None:
     """End the tasks that accepting, answering or referring this one report settles; a recording stays unheard."""
     if voice.danger_since or voice.added_since:
         _update_voice(voice, added_since=None, **NO_OPEN_DANGER)
+    _end_question_on_triage(voice)
 
 
 def end_danger_tasks(voices: Sequence[Voice]) -> None:
@@ -120,6 +180,8 @@ def require_nothing_to_attend(voice: Voice) -> None:
         raise Refusal(_("该诉求有未收听的录音，请先打开收听。"))
     if voice.danger_since:
         raise Refusal(_("该诉求为紧急诉求，请打开后单独处理。"))
+    if voice.is_danger_in_question:
+        raise Refusal(_("该诉求可能涉及危险，请打开后单独处理。"))
     if voice.added_since:
         raise Refusal(_("该诉求有反映人的补充，请打开后单独处理。"))
 
@@ -141,8 +203,8 @@ def _detect_latest_danger(voice: Voice) -> Danger:
     """Return the danger in the newest of a report's texts that shows one; `STATED` if none does."""
     texts = [voice.words.text, *voice.corrections.order_by("pk").values_list("words__text", flat=True)]
     for text in reversed(texts):
-        if kind := detect_danger(text):
-            return kind
+        if sign := read_danger(text):
+            return sign.kind
     return Danger.STATED
 
 
@@ -151,7 +213,7 @@ def raise_voice_urgency(*, number: str, by: Viewer, now: datetime) -> Voice:
     with write_to_register(by=by, now=now) as writer:
         voice = _lock_voice_for_worker(number, by)
         if not voice.danger:
-            _open_danger(voice, _detect_latest_danger(voice), now, with_alarm=True)
+            open_danger(voice, _detect_latest_danger(voice), now, with_alarm=True)
             writer.add_entry(voice.thread, "urgency_raised", {})
     return voice
 
@@ -189,6 +251,13 @@ def record_later_words_handled(*, number: str, by: Viewer, now: datetime, seen: 
     return voice
 
 
+def _mark_recordings_heard(voice: Voice) -> None:
+    _update_voice(voice, unheard_since=None)
+    # If only the recording was in question, whoever has heard it knows the answer.
+    if voice.is_danger_in_question and voice.possible_danger == Danger.STATED:
+        _update_voice(voice, **NO_QUESTION)
+
+
 def record_recording_played(*, number: str, recording: Attachment, by: Viewer, now: datetime) -> None:
     """Count the oldest unheard recording of a report as heard when a worker plays it; a later one stays unheard."""
     with write_to_register(by=by, now=now) as writer:
@@ -199,7 +268,10 @@ def record_recording_played(*, number: str, recording: Attachment, by: Viewer, n
         unheard = voice.thread.attachments.filter(role__in=RECORDING_ROLES, at__gte=voice.unheard_since)
         if unheard.order_by("pk").first() == recording:
             following = unheard.filter(at__gt=recording.at).order_by("pk").first()
-            _update_voice(voice, unheard_since=following.at if following else None)
+            if following:
+                _update_voice(voice, unheard_since=following.at)
+            else:
+                _mark_recordings_heard(voice)
             writer.add_entry(voice.thread, "recording_heard", {})
 
 
@@ -209,6 +281,6 @@ def record_recordings_heard(*, number: str, by: Viewer, now: datetime, seen: int
         voice = _lock_voice_for_worker(number, by)
         require_nothing_added_since(voice, seen)
         if voice.unheard_since:
-            _update_voice(voice, unheard_since=None)
+            _mark_recordings_heard(voice)
             writer.add_entry(voice.thread, "recording_heard", {})
     return voice

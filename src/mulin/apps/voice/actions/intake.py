@@ -357,12 +357,14 @@ def add_voice_supplement(
     recording: bytes | ValidatedRecording | None = None,
     for_unit: bool = False,
     urgent: bool = False,
+    was_asked: bool = False,
     key: str = "",
 ) -> Correction | None:
     """Add a supplement to one's own voice, keeping the original; return None if the form token was already used.
 
     Every supplement becomes a worker's task, in any state of the voice. Words of danger, or `urgent`, make the task
-    urgent. `for_unit` means the speaker was told beforehand that the unit reads the supplement.
+    urgent. `for_unit` means the speaker was told beforehand that the unit reads the supplement, and `was_asked` that
+    the speaker has been asked about danger for its recording already.
 
     Despite their names, the model `Correction` and the verb "corrected" stand for such a supplement. The corrections
     that staff make to a record are entries with other verbs.
@@ -396,7 +398,8 @@ def add_voice_supplement(
         idempotency.store_form_token_result(key, number)
 
         supplement = Correction.objects.create(voice=voice, words=sealed, at=now, by=by.ref, for_unit=for_unit)
-        attention.note_later_words(voice, text, recording=checked_recording is not None, urgent=urgent, now=now)
+        has_recording = checked_recording is not None
+        attention.note_later_words(voice, text, recording=has_recording, urgent=urgent, was_asked=was_asked, now=now)
         search_index.refresh_search_index(search.VOICE, [voice.pk])
         recordings.store_audio_recording(voice.thread, checked_recording, role=ADDITION_RECORDING, now=now)
         return supplement
@@ -465,8 +468,10 @@ def refer_voice_elsewhere(*, number: str, where: str, by: Viewer, now: datetime)
 
 def _erase_withdrawn_voice(writer: RegisterWriter, voice: Voice, *, by: Viewer, now: datetime) -> None:
     """Erase a voice's contact details, location, texts and files."""
-    voice.speaker_name = voice.speaker_phone = voice.ticket = voice.danger = ""
-    voice.save(update_fields=["speaker_name", "speaker_phone", "ticket", "danger"])
+    erased_columns = ["speaker_name", "speaker_phone", "ticket", "danger", "possible_danger", "danger_question"]
+    for column in erased_columns:
+        setattr(voice, column, "")
+    voice.save(update_fields=erased_columns)
     erase_voice_location(voice)
 
     # Despite its name, `voice.corrections` holds the speaker's own supplements. The corrections that staff made to the

@@ -25,6 +25,7 @@ from mulin.apps.voice.queries.assessment_deadlines import (
 from mulin.apps.voice.queries.conflicts_of_interest import is_speaker_in_responsible_unit, map_voices_to_people
 from mulin.apps.voice.queries.receipt_tags import build_speaker_link
 from mulin.apps.voice.queries.resident_news import ANY_UNIT, ResidentNews, join_sentences, tell_entry_to_resident
+from mulin.apps.voice.queries.speaker_choices import can_receive_sms
 from mulin.apps.voice.rules.matter import LIVE, compute_matter_state_from_entries
 from mulin.apps.voice.rules.rounds import WINDOW_DAYS
 from mulin.apps.voice.rules.state import MatterState
@@ -68,10 +69,11 @@ SILENT_EVENT_TYPES = frozenset(
         "assistance_ended",
     }
 )
+_ADDRESSEE_COLUMNS = ("place_path", "speaker_name", "speaker_phone", "confidential", "slip_mac", "wants_sms")
 ACTIVE_VOICES = (
     Voice.objects.exclude(state__in=Voice.GONE)
     .select_related("thread", "speaker")
-    .only("place_path", "speaker_name", "speaker_phone", "confidential", "slip_mac", "thread__number", "speaker__id")
+    .only(*_ADDRESSEE_COLUMNS, "thread__number", "speaker__id", "speaker__phone")
 )
 
 
@@ -99,16 +101,25 @@ def _build_notification_details(
     return MessageDetails(short=ShortMessage(news + request, title=title, note=note), link=link)
 
 
+def _takes_sms(voice: Voice) -> bool:
+    return voice.wants_sms and can_receive_sms(voice.telephone)
+
+
 def build_speaker_notification_drafts(voices: Iterable[Voice]) -> list[Addressee]:
-    """Build one notification draft per speaker, under that speaker's first voice, so nobody is notified twice."""
-    ordered_voices = sorted(voices, key=lambda voice: voice.pk)
+    """Build one notification draft per speaker, under that speaker's first voice, so nobody is notified twice.
+
+    A voice for which the speaker asked for text messages comes before their others.
+    """
+    ordered_voices = sorted(voices, key=lambda voice: (not voice.wants_sms, voice.pk))
     people_by_voice = map_voices_to_people(ordered_voices)
     drafts: dict[object, Addressee] = {}
     for voice in ordered_voices:
         people = people_by_voice[voice.pk]
         is_identified = len(people) == 1 and not voice.confidential
         person = people[0] if is_identified else None
-        draft = Addressee(voice.thread.number, person, voice.place_path, phone=bool(voice.speaker_phone))
+        draft = Addressee(
+            voice.thread.number, person, voice.place_path, phone=bool(voice.speaker_phone), sms=_takes_sms(voice)
+        )
         drafts.setdefault(person or _build_unidentified_speaker_key(voice), draft)
     return list(drafts.values())
 
@@ -328,6 +339,7 @@ def get_speaker_contacts(numbers: Iterable[str]) -> dict[str, Contact]:
             door=(voice.speaker or voice).place.title,
             phone=voice.telephone,
             subject=voice.speaker.uuid if voice.speaker else voice.uuid,
+            wants_sms=voice.wants_sms,
         )
         for voice in voices.select_related("speaker__place")
     }

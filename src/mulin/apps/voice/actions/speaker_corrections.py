@@ -107,6 +107,8 @@ def _replace_speaker(voice: Voice, person: Person) -> None:
     voice.speaker_group = None
     voice.speaker_name = ""
     voice.confirmed_at = None
+    voice.unit_may_call = False
+    voice.wants_sms = False
     if voice.spoken_by_id == person.pk:  # nobody speaks on their own behalf
         voice.spoken_by = None
 

@@ -215,8 +215,8 @@ def correct_voice_phone(
         payload = correcting.build_correction_payload(Corrected.PHONE, reason, was=old_phone, right=new_phone)
         writer.add_entry(voice.thread, VOICE_CORRECTED, payload, on_behalf_of=get_represented_speaker(by, voice))
         _reset_follow_up_calls(voice)
-        # Text messages go only to the number in the resident record. At any other number, a worker calls instead.
-        _tell_again_at_new_phone(voice, by_text_message=record_has_new_phone, now=now)
+        # Text messages go to the number in the resident record, or where they were asked for. Else a worker calls.
+        _tell_again_at_new_phone(voice, by_text_message=record_has_new_phone or voice.wants_sms, now=now)
         # Who may evaluate a matter depends on who its speakers are, so that is worked out again.
         speakers.refresh_matter_evaluators([voice], writer)
     return voice

@@ -8,9 +8,10 @@ from django.contrib import messages
 from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
 from django.utils import timezone
+from django.utils.http import url_has_allowed_host_and_scheme
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions import attention, reopening
+from mulin.apps.voice.actions import attention, danger_question, reopening
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries.emergency_phones import list_danger_warnings
 from mulin.core import gate
@@ -32,6 +33,39 @@ def warn_of_new_danger(request: HttpRequest, *numbers: str) -> None:
     """Tell whoever has just typed words of danger for a request what to say to the requester, and whom to ring."""
     for warning in list_danger_warnings(numbers):
         messages.warning(request, warning)
+
+
+def warn_of_possible_danger(request: HttpRequest, number: str) -> None:
+    """Tell whoever has just typed words that may show a danger to ask, where the next page does not."""
+    if Voice.objects.filter(thread__number=number, danger_question=Voice.DangerQuestion.ASKED).exists():
+        warning = _("%(number)s 可能涉及危险。请向反映人核实现在有没有人身危险，并在诉求页面选择。")
+        messages.warning(request, warning % {"number": number})
+
+
+@declare_page_access(verb="voice.record", get=False, post=True)
+def submit_danger_answer(request: Request, number: str) -> HttpResponse:
+    """Record a worker's 有危险 or 没有危险, and return to the page that asked."""
+    arguments: dict[str, Any] = {"number": number, "by": request.viewer, "now": timezone.now()}
+    gate.get_visible_or_404(Voice.objects.all(), request.viewer, "read", thread__number=number)
+
+    def confirm_and_advise(_form: object) -> None:
+        danger_question.confirm_danger(**arguments)
+        warn_of_new_danger(request, number)
+
+    def deny(_form: object) -> None:
+        if danger_question.deny_danger(seen=read_seen_additions(request), **arguments).danger_since:
+            warn_of_new_danger(request, number)  # somebody else has said "yes" meanwhile
+        else:
+            messages.success(request, _("已保存。如情况有变，请在诉求页面点击“标为紧急”。"))
+
+    buttons = {
+        "yes": Action(_("有危险"), confirm_and_advise, success=""),
+        "no": Action(_("没有危险"), deny, success=""),
+    }
+    back_url = request.POST.get("back", "")
+    if not back_url.startswith("/") or not url_has_allowed_host_and_scheme(back_url, allowed_hosts=None):
+        back_url = reverse("voice:voice_desk", args=[number])
+    return serve_button(request, buttons, back_url)
 
 
 def _build_attention_buttons(request: Request, number: str) -> dict[str, Action]:

@@ -16,7 +16,7 @@ from mulin.apps.voice.actions.evaluations import record_call_attempt
 from mulin.apps.voice.actions.photos import read_uploaded_photos
 from mulin.apps.voice.actions.speaker_corrections import STAFF_RECORDED_METHODS, is_evaluation_removable
 from mulin.apps.voice.desk import saved_phrases
-from mulin.apps.voice.desk.attention import warn_of_new_danger
+from mulin.apps.voice.desk.attention import warn_of_new_danger, warn_of_possible_danger
 from mulin.apps.voice.forms import StaffEvaluationForm, WordsForm, build_single_textarea_form
 from mulin.apps.voice.forms.evaluations import CallAttemptForm
 from mulin.apps.voice.models import CallRequest, Evaluation, Matter, Voice
@@ -120,6 +120,7 @@ def record_follow_up_call(request: Request, number: str) -> HttpResponse:
             )
             messages.success(request, f"{number} " + _("回访已登记。"))
             warn_of_new_danger(request, number)
+            warn_of_possible_danger(request, number)
             return _redirect_to_next_call(request)
 
     return render(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import uuid
+from dataclasses import replace
 from datetime import datetime, time
 from typing import Any
 
@@ -24,6 +25,7 @@ from mulin.apps.voice.actions.voiding import replace_mistyped_voice
 from mulin.apps.voice.desk.attention import warn_of_new_danger
 from mulin.apps.voice.desk.speaker_lookup import Unclear, identify_speaker
 from mulin.apps.voice.forms import IntakeForm
+from mulin.apps.voice.forms.fields import TELL_SPEAKER_WHO_READS
 from mulin.apps.voice.models import Channel, Voice
 from mulin.apps.voice.paper import build_receipt_disclosure, build_receipt_url, render_receipts_pdf
 from mulin.apps.voice.queries import voices
@@ -33,6 +35,7 @@ from mulin.apps.voice.queries.paper_forms import (
     sort_receipts_for_delivery,
 )
 from mulin.apps.voice.queries.similar import MAX_TYPED_CHARACTERS, SimilarItem, find_similar_items
+from mulin.apps.voice.queries.speaker_choices import can_receive_sms
 from mulin.core import gate
 from mulin.core.dates import ZONE, to_local_date
 from mulin.core.exports.disclosure import render_printout
@@ -41,7 +44,7 @@ from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
 from mulin.core.people.models import Person
 from mulin.core.places.actions import get_or_create_door
-from mulin.core.places.models import Place
+from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import get_community_path, is_community_alone, list_communities
 from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request, declare_page_access
@@ -85,6 +88,10 @@ def _is_voice_at_door(voice: Voice, *, community: Place, door: str) -> bool:
     return _format_voice_door_number(voice) == door and voice.place_path.startswith(community.path)
 
 
+def _has_buildings(community: Place) -> bool:
+    return Place.objects.filter(kind=Kind.BUILDING, path__below=community.path).exists()
+
+
 def _prefill_form_from_mistyped_voice(voice: Voice) -> dict[str, Any]:
     """Return the intake form's initial values as they were typed for a voice."""
     who_spoke = voice.spoken_by or voice.speaker or voice.speaker_group
@@ -93,13 +100,15 @@ def _prefill_form_from_mistyped_voice(voice: Voice) -> dict[str, Any]:
         "community": get_community_path(voice.place_path),
         "heard_on": to_local_date(voice.heard_at),
         "channel": voice.channel,
-        "door": _format_voice_door_number(voice),
+        "door": _format_voice_door_number(voice) or voice.address,
         "name": who_spoke.name if who_spoke else voice.speaker_name,
         "for_whom": spoken_for.name if spoken_for else "",
         "words": voice.words.text,
         "where": voice.where,
         "at_home": voice.spot is not None and voice.spot == voice.place,
         "phone": voice.speaker_phone,
+        "unit_may_call": voice.unit_may_call,
+        "wants_sms": voice.wants_sms,
     }
 
 
@@ -137,11 +146,15 @@ def save_intake_form(
     """
     data = form.cleaned_data
     community: Place = data["community"]
+    unknown_door = ""
     with refusal_as_form_error(form, "door") as attempt:
         if wrong and _is_voice_at_door(wrong, community=community, door=data["door"]):
             # The field still holds the title that was prefilled, so the place is known. Parsing that title as an
             # address could be refused as unknown or ambiguous.
             place = wrong.place
+        elif data["door"].strip() and not _has_buildings(community):
+            place = community
+            unknown_door = data["door"]  # kept as typed, as the residents' form does
         elif data["door"].strip():
             place = get_or_create_door(community=community, text=data["door"], by=viewer, now=now)
         else:
@@ -150,17 +163,20 @@ def save_intake_form(
         return None
 
     def record_typed_voice() -> Receipt:
+        speaker = identify_speaker(form, place, viewer, now)
         return intake.record_voice(
             by=viewer,
             now=now,
             words=data["words"],
             channel=data.get("channel", Channel.PAPER),
             place=place,
-            speaker=identify_speaker(form, place, viewer, now),
-            where=parse_problem_location(data["where"], home=place, at_home=data["at_home"]),
+            speaker=replace(speaker, home=unknown_door) if unknown_door else speaker,
+            where=parse_problem_location(data["where"], home=place, at_home=data["at_home"], door=unknown_door),
             heard_at=_compute_voice_received_time(form, now),
             words_public=data.get("words_public") == "yes",
             words_for_unit=words_for_unit,
+            unit_may_call=data.get("unit_may_call", False),
+            wants_sms=data.get("wants_sms", False),
             with_slip=False,
             stack=stack,
             urgent=data.get("urgent", False),
@@ -277,6 +293,9 @@ def _confirm_voice_recorded(request: Request, voice: Voice, draft_name: str, now
     # The tag tells `draft.js` that the form was saved, so that it deletes the browser's draft.
     messages.success(request, message % details, extra_tags=f"draft-{draft_name}")
 
+    if voice.wants_sms and not can_receive_sms(voice.telephone):
+        messages.warning(request, _("没有可接收短信的手机号码，不会发送短信。可在诉求页面更正电话。"))
+
     warn_of_new_danger(request, voice.thread.number)
     if voice.danger and voice.escalates_at is None:
         warning = _("反映日期为 %(day)s，因此未提醒值班人员。如果日期有误，请点击下方的“重新录入”修改。")
@@ -304,7 +323,7 @@ def _serve_intake_form(request: Request, stack: uuid.UUID | None) -> HttpRespons
         previous = _find_voice_to_continue_from(request, latest, stack)
         initial = _prefill_community_day_and_channel(previous, viewer, stack, now) | speaker
     form = IntakeForm(request.POST or None, communities=communities, initial=initial)
-    if _has_pending_warning(request):
+    if _has_pending_warning(request) or (latest and latest.is_danger_in_question):
         # On a phone, the autofocus would scroll the warning out of sight.
         del form.fields["door"].widget.attrs["autofocus"]
 
@@ -332,6 +351,7 @@ def _serve_intake_form(request: Request, stack: uuid.UUID | None) -> HttpRespons
     context = {
         "form": form,
         "line_draft": draft_name,
+        "readers": "" if stack or mistyped else TELL_SPEAKER_WHO_READS,
         "last": waiting_voice,
         # The page to which the worker returns after linking the last voice to a similar item.
         "back": stack or _BACK_TO_INTAKE,

@@ -15,7 +15,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import paper_forms, speaker_actions, speakers
-from mulin.apps.voice.desk.attention import warn_of_new_danger
+from mulin.apps.voice.desk.attention import warn_of_new_danger, warn_of_possible_danger
 from mulin.apps.voice.desk.voice_record import build_voice_detail_page
 from mulin.apps.voice.forms import SpeakerActionForm
 from mulin.apps.voice.models import Sheet, Voice
@@ -54,6 +54,7 @@ def act_on_behalf_of_speaker(request: Request, number: str) -> HttpResponse:
         # The tag tells the browser to discard its draft of this form.
         messages.success(request, message, extra_tags=f"draft-hers-{number}")
         warn_of_new_danger(request, number)
+        warn_of_possible_danger(request, number)
         return request.path
 
     speaker_page = build_speaker_page(voice, now=now)

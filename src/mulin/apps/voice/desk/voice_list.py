@@ -64,6 +64,8 @@ def _build_voice_text_cell(voice: Any) -> Cell:
     tags = []
     if voice.danger:
         tags.append((_("紧急：%(kind)s") % {"kind": voice.danger_label}, "urgent"))
+    if voice.is_danger_in_question:
+        tags.append((_("可能有危险"), "urgent"))
     if voice.unheard_since:
         tags.append((_("录音未听"), "urgent"))
     if voice.added_since:

@@ -71,7 +71,9 @@ class EvaluationForm(TokenForm):
 class AfterEvaluationForm(TokenForm):
     """A form for what a resident may add after rating: words, and the questions not yet answered."""
 
-    text = WordsField(required=False, widget=forms.Textarea(attrs={"rows": 2}), help_text=UNIT_CAN_READ_NOTICE)
+    text = WordsField(
+        label=_("补充内容"), required=False, widget=forms.Textarea(attrs={"rows": 2}), help_text=UNIT_CAN_READ_NOTICE
+    )
     recording = RecordingField()
     photos = build_resident_photos_field()
     heard = _build_heard_field()

@@ -20,6 +20,9 @@ from mulin.core.places.normalization import collapse_whitespace
 # A text typed under this notice is stored as `for_unit`.
 UNIT_CAN_READ_NOTICE = _("承办单位能看到这些内容，看不到您的姓名。")
 TELL_SPEAKER_FIRST = _("请先告知本人：承办单位能看到这些内容，但看不到姓名。")
+# A report made under one of these is stored as `words_for_unit`.
+UNIT_READS_WORDS_NOTICE = _("承办单位能看到您反映的内容，其中的姓名、门牌和电话会先去掉。")
+TELL_SPEAKER_WHO_READS = _("请告知反映人：承办单位能看到诉求内容，其中的姓名、门牌和电话会先去掉。")
 AnyForm = TypeVar("AnyForm", bound=forms.Form)
 
 

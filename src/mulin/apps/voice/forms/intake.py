@@ -10,6 +10,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.forms.fields import (
     UNIT_CAN_READ_NOTICE,
+    UNIT_READS_WORDS_NOTICE,
     LocationField,
     NameField,
     WordsField,
@@ -17,12 +18,18 @@ from mulin.apps.voice.forms.fields import (
     format_identical_voices_label,
 )
 from mulin.apps.voice.models import Channel, VoiceKind
+from mulin.apps.voice.queries.speaker_choices import has_sms_gateway
 from mulin.core.forms.fields import DayField, PhoneField, TokenForm
-from mulin.core.forms.recording_field import RecordingField, TextareaBesideRecording, make_text_optional_with_audio
+from mulin.core.forms.recording_field import (
+    CompactRecordingInput,
+    RecordingField,
+    TextareaBesideRecording,
+    make_text_optional_with_audio,
+)
 from mulin.core.people.disambiguation import LONGEST_ANSWER
 from mulin.core.places.fields import DoorField
 from mulin.core.places.form_mixins import limit_place_choices
-from mulin.core.places.models import Place
+from mulin.core.places.models import Kind, Place
 
 # The channels that a worker chooses from when typing a voice in; the others are set where the voice arrives.
 STAFF_RECORDED_CHANNELS = (
@@ -50,31 +57,34 @@ def require_door_for_home_problem(form: forms.Form, data: dict[str, Any]) -> dic
 class ResidentVoiceForm(TokenForm):
     """The form in which a resident submits a voice; a `known` resident is not asked for name and address."""
 
-    community = forms.ModelChoiceField(
-        label=_("您住在哪个社区"), queryset=Place.objects.none(), empty_label=_("请选择")
-    )
-    recording = RecordingField()
+    MORE_OPTIONS = ("name", "door", "at_home", "words_public", "urgent", "kind")
+
     words = WordsField(
         label=_("您要反映的事"),
-        widget=TextareaBesideRecording(attrs={"rows": 6}),
-        help_text=_("内容仅社区工作人员可见，经您同意才会公开。"),
+        widget=TextareaBesideRecording(attrs={"rows": 4, "placeholder": _("写一句话，或者录音")}),
+        error_messages={"required": _("请写一句话，或者录音。")},
     )
-    urgent = forms.BooleanField(label=URGENT_LABEL, required=False)
-    where = LocationField(label=_("在哪里"))
-    at_home = forms.BooleanField(label=_("问题在我家中，同意上门人员查看我的门牌"), required=False)
-    door = DoorField(
-        label=_("您家的门牌"),
-        required=False,
-        dictated=True,
-        help_text=_("例如 3-201（3 幢 201 室）。不公开；未勾选上一项时，承办单位也看不到。"),
-    )
+    recording = RecordingField(widget=CompactRecordingInput, help_text="")
     photos = build_resident_photos_field()
-    name = NameField(label=_("您的称呼"), required=False, max_length=120)
-    phone = PhoneField(help_text=_("仅用于给您回复，承办单位看不到。"), autocomplete="tel")
-    kind = forms.ChoiceField(
-        label=_("反映类型"), choices=VoiceKind.choices, initial=VoiceKind.COMPLAINT, widget=forms.RadioSelect
+    community = forms.ModelChoiceField(
+        label=_("您住在哪个社区"), queryset=Place.objects.none(), empty_label=_("选择社区")
     )
+    estate = forms.CharField(label=_("小区"), required=False, widget=forms.Select)
+    where = LocationField(
+        label=_("在哪里"), help_text="", widget=forms.TextInput(attrs={"placeholder": _("如：3幢门口")})
+    )
+    phone = PhoneField(label=_("您的电话"), autocomplete="tel")
+    unit_may_call = forms.BooleanField(label=_("上门人员可以打给我"), required=False)
+    name = NameField(label=_("您的称呼"), required=False, max_length=120)
+    door = DoorField(
+        label=_("您家的门牌"), required=False, dictated=True, widget=forms.TextInput(attrs={"placeholder": "3-201"})
+    )
+    at_home = forms.BooleanField(label=_("问题在我家中，可以告知门牌"), required=False)
     words_public = forms.BooleanField(label=_("我同意公开我的原话"), required=False)
+    urgent = forms.BooleanField(label=URGENT_LABEL, required=False)
+    kind = forms.ChoiceField(
+        label=_("反映类型"), choices=VoiceKind.choices, initial=VoiceKind.COMPLAINT, required=False
+    )
 
     def __init__(self, *args: Any, communities: Any, known: bool = False, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -87,6 +97,46 @@ class ResidentVoiceForm(TokenForm):
             self.fields["community"].required = not self.initial.get("community")
             if len(communities) == 1:
                 self.fields["community"].widget = forms.HiddenInput()
+        self._offer_estates(communities)
+
+    def _offer_estates(self, communities: Any) -> None:
+        """Offer the estates and hamlets of the resident's community, if that is known and has several."""
+        posted_pk = self.data.get("community")
+        posted_community = next((community for community in communities if str(community.pk) == posted_pk), None)
+        community = posted_community or self.initial.get("community")
+        estates = Place.objects.filter(kind__in=[Kind.COMPOUND, Kind.HAMLET]).order_by("path")
+        self.estates = {estate.path: estate for estate in estates.filter(parent=community)} if community else {}
+        if len(self.estates) < 2:
+            del self.fields["estate"]
+            return
+
+        choices = [(path, estate.title) for path, estate in self.estates.items()]
+        self.fields["estate"].widget.choices = [("", _("选择小区")), *choices]
+
+    @property
+    def asks_community(self) -> bool:
+        """Return whether the resident has to choose a community."""
+        return "community" in self.fields and not self["community"].is_hidden and self.settled_community is None
+
+    @property
+    def place_choices(self) -> list[forms.BoundField]:
+        """Return the lists that stand before the problem's location."""
+        community = [self["community"]] if self.asks_community else []
+        estate = [self["estate"]] if "estate" in self.fields else []
+        return community + estate
+
+    @property
+    def file_fields(self) -> list[forms.BoundField]:
+        return [self["recording"], self["photos"]]
+
+    @property
+    def more_options(self) -> list[forms.BoundField]:
+        return [field for field in self.visible_fields() if field.name in self.MORE_OPTIONS]
+
+    @property
+    def shows_more_options(self) -> bool:
+        """Return whether a folded field has an error, or a value that the resident should see again."""
+        return any(field.errors or (field.value() and field.name != "kind") for field in self.more_options)
 
     @property
     def settled_community(self) -> Place | None:
@@ -105,9 +155,19 @@ class ResidentVoiceForm(TokenForm):
         community: Place | None = self.cleaned_data["community"] or self.initial.get("community")
         return community
 
+    def clean_kind(self) -> str:
+        return str(self.cleaned_data["kind"] or VoiceKind.COMPLAINT)
+
     def clean(self) -> dict[str, Any]:
-        """Require a door number if the problem is in the speaker's home."""
-        return require_door_for_home_problem(self, super().clean() or {})
+        """Put the chosen estate before the location, and require the door and telephone that are to be passed on."""
+        data = super().clean() or {}
+        estate = self.estates.get(data.get("estate", ""))
+        if estate and "where" in data and estate.name not in data["where"]:
+            data["where"] = estate.name + data["where"]
+
+        if data.get("unit_may_call") and data.get("phone") == "":
+            self.add_error("phone", _("请填写电话，或取消勾选“上门人员可以打给我”。"))
+        return require_door_for_home_problem(self, data)
 
 
 class ReceiptForm(forms.Form):
@@ -156,7 +216,9 @@ class SupplementForm(WordsForm):
 class UnitVoiceForm(WordsForm):
     """The form in which a unit submits a voice of its own."""
 
-    text = WordsField(label=_("诉求内容（原话不公开）"), widget=forms.Textarea(attrs={"rows": 3}))
+    text = WordsField(
+        label=_("诉求内容（原话不公开）"), widget=forms.Textarea(attrs={"rows": 3}), help_text=UNIT_READS_WORDS_NOTICE
+    )
     where = LocationField()
     photos = build_resident_photos_field()
 
@@ -194,12 +256,16 @@ class IntakeForm(TokenForm):
     at_home = forms.BooleanField(label=_("问题在本人家中，同意告知上门人员"), required=False)
     urgent = forms.BooleanField(label=_("紧急"), required=False)
     phone = PhoneField()
+    unit_may_call = forms.BooleanField(label=_("同意上门人员来电"), required=False)
+    wants_sms = forms.BooleanField(label=_("愿意接收短信"), required=False)
     person = forms.CharField(required=False, max_length=LONGEST_ANSWER, widget=forms.HiddenInput)
     for_person = forms.CharField(required=False, max_length=LONGEST_ANSWER, widget=forms.HiddenInput)
 
     def __init__(self, *args: Any, communities: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         limit_place_choices(self.fields["community"], communities)
+        if not has_sms_gateway():
+            del self.fields["wants_sms"]
 
     def clean(self) -> dict[str, Any]:
         """Require a door number if the problem is in the speaker's home."""

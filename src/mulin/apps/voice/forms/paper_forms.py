@@ -63,6 +63,8 @@ class VoiceSheetForm(IntakeForm):
         super().__init__(*args, **kwargs)
         for name in ("channel", "for_whom", "for_person"):
             del self.fields[name]
+        for name in ("unit_may_call", "wants_sms"):  # the paper does not ask
+            self.fields.pop(name, None)
 
 
 class EvaluationSheetForm(EvaluationForm):

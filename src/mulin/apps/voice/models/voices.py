@@ -86,6 +86,7 @@ class Voice(models.Model):
         DECLINED = "declined", _("不公开")
 
     GONE = (State.WITHDRAWN, State.MISTAKE)  # nobody works on these any more, and no list shows them
+    OPEN_QUESTIONS = (DangerQuestion.ASKED, DangerQuestion.UNANSWERED)
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     thread = models.OneToOneField("records.Thread", on_delete=models.PROTECT, related_name="voice")
@@ -224,6 +225,12 @@ class Voice(models.Model):
     def danger_label(self) -> str:
         """Return the kind of the report's danger in a word or two, for staff; empty if it is not urgent."""
         return str(DANGER_LABELS.get(self.danger, ""))
+
+    @property
+    def is_danger_in_question(self) -> bool:
+        """Return whether the report may be about a danger, and nobody has said yet whether it is."""
+        is_open = self.danger_question in self.OPEN_QUESTIONS
+        return is_open and self.state not in self.GONE
 
     @property
     def needs_attention(self) -> bool:

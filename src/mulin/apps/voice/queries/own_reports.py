@@ -82,6 +82,8 @@ class OwnReport:
 
 
 def _describe_voice_progress(voice: Voice, now: datetime) -> str:
+    if voice.state == Voice.State.WAITING and voice.danger:
+        return str(voice.get_state_display())  # "by tomorrow" would tell somebody in danger to wait
     if voice.state == Voice.State.WAITING and voice.due_at and voice.due_at > now:
         return _("社区最迟%(day)s答复您。") % {"day": format_short_date(to_deadline_day(voice.due_at))}
     if voice.state == Voice.State.WAITING:

@@ -218,6 +218,8 @@ _DESCRIBERS: dict[str, EntryDescriber] = {
     ),
     "urgency_raised": lambda _payload: (_("标为紧急"), ""),
     "urgency_lowered": lambda _payload: (_("改为不紧急"), ""),
+    "choice_changed": lambda _payload: (_("已修改联系方式的选项"), ""),
+    "danger_denied": lambda _payload: (_("已确认没有人身危险"), ""),
     "danger_attended": lambda _payload: (_("社区已接手紧急情况"), ""),
     "addition_handled": lambda _payload: (_("社区已处理补充内容"), ""),
     "recording_heard": lambda _payload: (_("社区已收听录音"), ""),
@@ -378,7 +380,7 @@ WORDING_EVENT_TYPES = frozenset({"opened", "edited"})
 TICKET_EVENT_TYPES = frozenset({"ticket_noted", "ticket_reply_saved", "ticket_replied", "ticket_reply_taken_back"})
 PRIVATE = TICKET_EVENT_TYPES | {"slip_issued", "consented", "consent_withdrawn", "corrected", "confirmed", "located"}
 PRIVATE |= {"urgency_raised", "urgency_lowered", "danger_attended", "addition_handled", "recording_heard"}
-PRIVATE |= {corrections.VOICE_CORRECTED}
+PRIVATE |= {"choice_changed", "danger_denied", corrections.VOICE_CORRECTED}
 # A matter shares the thread of its first voice. These are the entries that the voice's own page shows; the others
 # belong to the matter. "corrected" (the speaker added something) is left out, as that page lists the additions itself.
 VOICE_EVENT_TYPES = (PRIVATE - {"corrected"}) | {

@@ -7,7 +7,11 @@ from django.utils import timezone
 
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries import emergency_phones
+from mulin.apps.voice.queries.emergency_phones import ADVICE_LASTS
+from mulin.apps.voice.queries.urgency import list_just_typed_voices
+from mulin.apps.voice.rules.mandatory_report import may_need_mandatory_report
 from mulin.core.danger.advice import DangerAdvice
+from mulin.core.gate import Viewer
 
 register = template.Library()
 
@@ -16,6 +20,34 @@ register = template.Library()
 def danger_advice(voice: Voice) -> DangerAdvice | None:
     """Return whom to ring about a report, while its danger is current."""
     return emergency_phones.find_current_danger_advice(voice, timezone.now())
+
+
+@register.filter
+def was_danger_just_denied(voice: Voice) -> bool:
+    """Return whether the speaker answered "no danger" so recently that the answer may still need changing."""
+    if voice.danger_question != Voice.DangerQuestion.DENIED or voice.state in Voice.GONE:
+        return False
+    return voice.danger_asked_at is not None and timezone.now() - voice.danger_asked_at < ADVICE_LASTS
+
+
+@register.filter
+def typed_danger_questions(viewer: Viewer) -> list[Voice]:
+    """Return the reports that a worker has just typed in and that may be about a danger."""
+    return list(list_just_typed_voices(viewer, timezone.now()).filter(danger_question__in=Voice.OPEN_QUESTIONS))
+
+
+@register.filter
+def has_reportable_words(voice: Voice) -> bool:
+    """Return whether the duty to report may apply to a report or to what was added to it."""
+    additions = voice.corrections.values_list("words__text", flat=True)
+    return may_need_mandatory_report("\n".join([voice.words.text, *additions]), voice.danger or voice.possible_danger)
+
+
+@register.filter
+def just_typed_reportable_words(viewer: Viewer) -> bool:
+    """Return whether the duty to report may apply to the report that a worker has just typed in."""
+    latest = list_just_typed_voices(viewer, timezone.now()).first()
+    return latest is not None and has_reportable_words(latest)
 
 
 @register.filter

@@ -21,6 +21,7 @@ from mulin.apps.voice.actions.location import parse_problem_location
 from mulin.apps.voice.actions.photos import read_uploaded_photos
 from mulin.apps.voice.actions.receipts import Receipt
 from mulin.apps.voice.forms import ResidentVoiceForm
+from mulin.apps.voice.forms.fields import UNIT_READS_WORDS_NOTICE
 from mulin.apps.voice.models import Channel, Matter, VoiceKind
 from mulin.apps.voice.queries.pre_meeting_input import build_pre_meeting_voice_key
 from mulin.apps.voice.rules.matter import LIVE
@@ -129,6 +130,7 @@ def _record_resident_voice(
         recording=data["recording"],
         words_public=data["words_public"],
         words_for_unit=to_meeting is None,  # the form for a meeting names other readers
+        unit_may_call=data.get("unit_may_call", False),
         source_key=source_key,
         urgent=data["urgent"],
         key=data["key"],
@@ -169,6 +171,7 @@ def _adapt_form_to_meeting(form: ResidentVoiceForm) -> None:
     form.fields["words"].help_text = _("您的留言将转给筹备会议的社工，可能在会上匿名宣读。您可凭回执查看答复。")
     for name in ("where", "at_home"):
         form.fields[name].widget = HiddenInput()
+    del form.fields["unit_may_call"]
 
 
 @declare_page_access(everybody=True, post=True)
@@ -185,6 +188,8 @@ def submit_resident_voice(request: Request) -> HttpResponse:
     initial = _build_initial_values(request, matter, meeting, facility)
     if person is None and not initial.get("community"):
         initial["community"] = find_known_community(request, list(list_communities()))
+    elif person:
+        initial["community"] = find_community_of_path(person.place_path)
 
     draft = _build_draft_name(request)
     files = request.FILES or None
@@ -193,6 +198,8 @@ def submit_resident_voice(request: Request) -> HttpResponse:
     )
     if meeting:
         _adapt_form_to_meeting(form)
+    elif person and not person.phone:
+        del form.fields["unit_may_call"]
 
     if request.method == "POST" and form.is_valid() and not reject_over_daily_limit(request, form, now=now):
         to_meeting = (meeting, submission_kind) if meeting else None
@@ -219,5 +226,6 @@ def submit_resident_voice(request: Request) -> HttpResponse:
         "meeting": meeting,
         "send": submission_kind,
         "would_follow": would_follow,
+        "readers": UNIT_READS_WORDS_NOTICE,
     }
     return render(request, "voice/say.html", context, status=get_form_status_code(request))

@@ -122,7 +122,7 @@ def show_new_receipt(request: Request, number: str) -> HttpResponse:
         "matter": matter,
         "alike": similar,
         "would_follow": is_speaker_unverified(voice),
-        "answer_day": to_deadline_day(voice.due_at) if voice.due_at else None,
+        "answer_day": to_deadline_day(voice.due_at) if voice.due_at and not voice.danger else None,
         "own_page": own_page_url,
     }
     return render(request, "voice/said.html", context)
@@ -290,7 +290,8 @@ def _get_evaluation_channel(viewer: Viewer, voice: Voice) -> str:
 
 def _redirect_to_evaluation_card(request: Request, number: str) -> HttpResponse:
     """Redirect to the card on which the speaker rated, in the list or on the report's own page."""
-    if request.POST.get("back") == "list":
+    is_asked_about_danger = Voice.objects.filter(thread__number=number, danger_question=Voice.DangerQuestion.ASKED)
+    if request.POST.get("back") == "list" and not is_asked_about_danger.exists():
         return redirect(reverse("voice:slip_door") + f"#report-{number}")
     return redirect("voice:slip", number=number)
 

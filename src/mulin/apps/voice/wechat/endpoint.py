@@ -14,6 +14,7 @@ from django.utils import timezone, translation
 from django.utils.translation import gettext as _
 from django.views.decorators.cache import never_cache
 
+from mulin.apps.voice.forms.fields import UNIT_READS_WORDS_NOTICE
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries.emergency_phones import build_danger_advice
 from mulin.apps.voice.rules.text_cleaning import strip_unstorable_characters
@@ -63,11 +64,19 @@ def _describe_danger(kind: str, path: str) -> str:
     return build_danger_advice(kind, path).sentence + _("这里不是报警和急救平台，请不要等社区回复。")
 
 
+def _acknowledge_danger_answer(voice: Voice) -> str:
+    if voice.danger:
+        return _describe_danger(voice.danger, voice.place_path) + "\n" + _("已标为紧急。")
+    return _("好的，社区会照常办理。如果情况有变，请回复“有危险”。")
+
+
 def _build_wechat_reply_text(request: Request, message: IncomingMessage, outcome: MessageOutcome, subject: str) -> str:
     """Return the reply to a message; `subject` is the path of the community chosen, or else the report's number."""
     if outcome is MessageOutcome.COMMUNITY:
         community = Place.objects.get(path=subject)
         return _("好的，您接下来反映的事将交给%(place)s，请直接发送。") % {"place": community.title}
+    if outcome is MessageOutcome.ANSWERED:
+        return _acknowledge_danger_answer(Voice.objects.get(thread__number=subject))
 
     lines = _list_acknowledgement_lines(message, outcome, number=subject)
     lines += _list_report_access_lines(request, message, outcome, number=subject)
@@ -86,6 +95,7 @@ def _list_acknowledgement_lines(message: IncomingMessage, outcome: MessageOutcom
         lines = [
             _("已收到，编号 %(number)s，已交给%(place)s。") % params,
             _("5 分钟内继续发送的文字、照片和语音，都会作为这条反映的补充。"),
+            str(UNIT_READS_WORDS_NOTICE),
         ]
 
     # A report whose sender's community is unknown is filed under the whole sub-district (STREET).
@@ -96,7 +106,9 @@ def _list_acknowledgement_lines(message: IncomingMessage, outcome: MessageOutcom
         lines.append(_("照片不公开，承办单位可以看到。"))
     if voice.danger_since:
         lines.insert(0, _describe_danger(voice.danger, voice.place_path))
-    elif message.media_type == "voice":
+    elif voice.is_danger_in_question:
+        lines.insert(0, _("现在有人身危险吗？请回复“有危险”或“没有危险”。拿不准，就回复“有危险”。"))
+    if message.media_type == "voice" and not voice.danger_since:
         lines.append(_("社工稍后收听语音。如有危险，请直接拨打 110、119 或 120。"))
     return lines
 

@@ -53,7 +53,7 @@ def _attach_media_file(number: str, file: Photo | ValidatedRecording, by: Viewer
     if isinstance(file, Photo):
         intake.add_voice_supplement(number=number, words=PHOTO, photos=[file], by=by, now=now)
     else:
-        intake.add_voice_supplement(number=number, words="", recording=file, by=by, now=now)
+        intake.add_voice_supplement(number=number, words="", recording=file, was_asked=True, by=by, now=now)
 
 
 def _add_media_to_voice(number: str, media_type: str, file: Photo | ValidatedRecording | str, now: datetime) -> None:

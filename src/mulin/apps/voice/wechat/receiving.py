@@ -9,13 +9,15 @@ from enum import StrEnum, auto
 from django.db import transaction
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions import intake, location, receipts
+from mulin.apps.voice.actions import attention, danger_question, intake, location, receipts
+from mulin.apps.voice.actions.locking import lock_voice
 from mulin.apps.voice.models import Channel, Voice, WeChatMessage
 from mulin.apps.voice.rules.text_cleaning import format_photo_placeholder, format_recording_placeholder
 from mulin.apps.voice.wechat import communities, links, media
 from mulin.core import jobs
 from mulin.core.access import rate_limits, tokens
 from mulin.core.access.viewers import build_login_viewer
+from mulin.core.danger.words import Danger
 from mulin.core.dates import to_local_date
 from mulin.core.gate import ANONYMOUS, SYSTEM, Grant, Viewer
 from mulin.core.people.models import Person
@@ -27,6 +29,10 @@ DAILY_LIMIT = 30  # messages of one sender
 SUPPLEMENT_WINDOW = timedelta(minutes=5)  # a photo and the sentence that explains it come as two messages
 PLACEHOLDER_FORMATTERS = {"image": format_photo_placeholder, "voice": format_recording_placeholder}
 NEW_SUBJECT = ("另外", "另一件", "还有一件")
+# Replies to the question about danger, without their punctuation
+YES = frozenset({"有危险", "有", "有的", "是", "是的", "危险"})
+NO = frozenset({"没有危险", "没有", "没危险", "没", "不是", "不危险", "无"})
+ANSWER_WINDOW = timedelta(days=1)
 
 
 @dataclass(frozen=True)
@@ -46,6 +52,7 @@ class MessageOutcome(StrEnum):
     RECORDED = auto()
     ADDED = auto()
     COMMUNITY = auto()  # the message only named the sender's community
+    ANSWERED = auto()  # the message only answered the question about danger
 
 
 def receive_wechat_message(message: IncomingMessage, now: datetime) -> tuple[MessageOutcome, str]:
@@ -97,7 +104,9 @@ def _add_message_to_voice(
 
     A photo or recording is not added here: it must first be fetched from WeChat, which `media.JOB` does later.
     """
-    if not message.media_type:
+    if message.media_type == "voice":
+        attention.ask_about_danger(lock_voice(voice.thread.number), Danger.STATED, now)
+    elif not message.media_type:
         number = voice.thread.number
         # A supplement is accepted from whoever holds the voice's receipt, and `slips` lists the receipts that a viewer
         # holds. The caller has established that the voice is the sender's.
@@ -142,6 +151,24 @@ def _record_message_as_voice(
     return voice
 
 
+def _record_danger_answer(text: str, sender: links.Sender, person: Person | None, by: Viewer, now: datetime) -> str:
+    """Record a text that only says yes or no to the sender's latest question; return its voice's number, or ""."""
+    answer = "".join(filter(str.isalnum, text))
+    if answer not in YES | NO:
+        return ""
+
+    own_voices = Voice.objects.filter(speaker=person) if person else links.list_linked_receipts(sender)
+    asked = own_voices.filter(danger_asked_at__gte=now - ANSWER_WINDOW).exclude(state__in=Voice.GONE)
+    number = asked.order_by("-danger_asked_at", "-pk").values_list("thread__number", flat=True).first()
+    if number is None:
+        return ""
+
+    receipt_holder = replace(by, slips=frozenset([number]))
+    record_answer = danger_question.confirm_danger if answer in YES else danger_question.deny_danger
+    record_answer(number=number, by=receipt_holder, now=now)
+    return str(number)
+
+
 def _store_wechat_message(message: IncomingMessage, now: datetime) -> tuple[MessageOutcome, str]:
     """Store a message as a supplement to the sender's recent voice, as a choice of community, or as a new voice."""
     sender = links.hash_openid(message.openid)
@@ -150,6 +177,9 @@ def _store_wechat_message(message: IncomingMessage, now: datetime) -> tuple[Mess
     person = card.person if card else None
     # A card holder writes as a resident. `powers=False` leaves out any staff roles and units of their login.
     by = build_login_viewer(person.login, today=to_local_date(now), powers=False) if person else ANONYMOUS
+
+    if answered_number := _record_danger_answer(text, sender, person, by, now):
+        return MessageOutcome.ANSWERED, answered_number
 
     # A card holder's community is known. For anybody else it is looked for in the text.
     exact_community: Place | None = None  # if the whole message is a community's name
