@@ -2,34 +2,36 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-
 import pytest
 
-from mulin.bench.danger import read_sample
+from mulin.bench.danger import MESSAGES
 from mulin.core.danger.reading import detect_danger, read_danger
+from mulin.core.danger.resemblance import EXAMPLES, read_examples
 
-SAMPLES = Path(__file__).parent / "samples"
 
-
-@pytest.mark.parametrize(("name", "missed_percent", "false_percent"), [("tuning.txt", 2, 2), ("fresh.txt", 15, 15)])
-def test_dangers_are_raised_and_look_alikes_are_not(name: str, missed_percent: int, false_percent: int) -> None:
-    dangers, look_alikes = read_sample(SAMPLES / name)
+def test_plain_dangers_are_raised_and_look_alikes_are_not() -> None:
+    dangers, look_alikes = read_examples(EXAMPLES / "plain.txt")
     missed = [text for text in dangers if not detect_danger(text)]
     false_alarms = [text for text in look_alikes if detect_danger(text)]
 
-    assert 100 * len(missed) <= missed_percent * len(dangers), missed
-    assert 100 * len(false_alarms) <= false_percent * len(look_alikes), false_alarms
+    assert 100 * len(missed) <= 2 * len(dangers), missed
+    assert 100 * len(false_alarms) <= 2 * len(look_alikes), false_alarms
 
 
-@pytest.mark.parametrize("name", ["tuning.txt", "fresh.txt", "voices.txt"])
-def test_dangers_are_at_least_asked_about_and_everyday_reports_seldom_are(name: str) -> None:
-    dangers, look_alikes = read_sample(SAMPLES / name)
+def test_new_dangers_are_at_least_asked_about_and_everyday_reports_seldom_are() -> None:
+    dangers, everyday_reports = read_examples(MESSAGES)
     missed = [text for text in dangers if not read_danger(text)]
-    noticed = [text for text in look_alikes if read_danger(text)]
+    noticed = [text for text in everyday_reports if read_danger(text)]
 
-    assert len(missed) <= 1, missed
-    assert 100 * len(noticed) <= 3 * len(look_alikes), noticed
+    assert 100 * len(missed) <= 10 * len(dangers), missed
+    assert 100 * len(noticed) <= 10 * len(everyday_reports), noticed
+
+
+def test_benchmark_shares_no_message_with_the_examples() -> None:
+    examples = {line for path in EXAMPLES.iterdir() for texts in read_examples(path) for line in texts}
+    dangers, everyday_reports = read_examples(MESSAGES)
+
+    assert examples & {*dangers, *everyday_reports} == set()
 
 
 @pytest.mark.parametrize(
@@ -39,6 +41,7 @@ def test_dangers_are_at_least_asked_about_and_everyday_reports_seldom_are(name: 
         ("灶上的火灭了气还在跑", "gas"),
         ("爷爷不说话了 眼睛也不睁", "collapsed"),
         ("帮帮我 我好害怕", "stated"),
+        ("我妈突然不认得人了，净说胡话", "stated"),  # no word of any list
         ("小区的物业管理一直不到位。" * 15 + "业主困在电梯里，物业不闻不问。", "trapped"),
     ],
 )

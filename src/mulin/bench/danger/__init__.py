@@ -12,26 +12,13 @@ from pathlib import Path
 
 from mulin.bench import Figure, Options, text_data
 from mulin.core.danger.reading import Level, read_danger
+from mulin.core.danger.resemblance import read_examples
 from mulin.engines.text.ngrams import normalize_without_spaces
 
 TITLE = "danger: how many new messages of danger are raised or asked about, and how many everyday ones and real letters"
 MESSAGES = Path(__file__).with_name("messages.txt")
 TUNING_FILE = "full_messages_labelled.csv"
 QUICK_COUNT = 200
-
-
-def read_sample(path: Path) -> tuple[list[str], list[str]]:
-    """Return a file's dangers, which stand under the heading of their kind, and the texts under `[none]`."""
-    dangers: list[str] = []
-    harmless_texts: list[str] = []
-    section = dangers
-    for line in path.read_text("utf-8").splitlines():
-        if line.startswith("["):
-            section = harmless_texts if line == "[none]" else dangers
-        elif not line.startswith("#"):
-            section.append(line)
-
-    return dangers, harmless_texts
 
 
 def _count_levels(texts: Sequence[str]) -> Counter[Level]:
@@ -73,7 +60,7 @@ def _measure_real_texts(options: Options) -> Iterator[Figure]:
 
 def run(options: Options) -> Iterator[Figure]:
     """Measure the made-up messages, and with a data folder the real letters."""
-    dangers, everyday_reports = read_sample(MESSAGES)
+    dangers, everyday_reports = read_examples(MESSAGES)
     levels = _count_levels(dangers)
     what = "made-up dangers, model-labelled, written after the tuning"
     yield _build_share("dangers.noticed", levels.total(), len(dangers), what, target=90, at_most=False)

@@ -1,7 +1,7 @@
 """Regular expressions for hints of danger: words that are reason to ask, and never to raise an alarm.
 
 A child or an old person seldom uses the textbook's word, so this net is wide and simple. A hint is one everyday word
-for trouble, or a subject and such a word anywhere in one sentence. Add a word here rather than a pattern to `signs`.
+for trouble, or a subject and such a word anywhere in one sentence. It names the kind, which `resemblance` cannot.
 """
 
 # ruff: noqa: E501 - a pattern is read on one line, and a Chinese character counts as two

@@ -1,7 +1,8 @@
 """Recognising a danger to life in what somebody wrote.
 
 A sign (`words.SIGNS`) or a hint (`words.HINTS`) counts unless the words around it deny it, suppose it, make it a topic,
-or place it in the past. A sign in a short text is sure. A hint, and most signs in a long letter, are only possible.
+or place it in the past. A sign in a short text is sure. A hint, a mere `resemblance` and most signs in a long
+letter are only possible.
 
 A sign is the matched words, such as 煤气味 in 楼道里煤气味很重; `before` (楼道里) and `after` (很重) are the text
 around it in its sentence. A slice such as `before[-20:]` limits how far from the sign a word may stand.
@@ -15,6 +16,7 @@ from enum import StrEnum
 from functools import cache
 
 from mulin.core.danger import words
+from mulin.core.danger.resemblance import resembles_danger
 from mulin.core.danger.words import Danger
 from mulin.engines.text import normal
 
@@ -114,7 +116,7 @@ def _is_real_beside_talk(before: str, clause: str, *, has_happened: bool) -> boo
     """
     if _has(clause, "真的|突然"):
         return True
-    follows_drill_or_story = _has(before, "演[练习]|模拟|电影|电视|新闻")  # 今天消防演练,楼道着火了
+    follows_drill_or_story = _has(before, "演[练习]|模拟|电影|电视[里上剧]|新闻")  # 今天消防演练,楼道着火了
     return has_happened and not follows_drill_or_story
 
 
@@ -225,28 +227,47 @@ def _stands_out_in_letter(kind: Danger, sentence: str) -> bool:
     return kind is Danger.GAS or _has(sentence, words.HURRY, words.ENGLISH_HURRY)
 
 
-def read_danger(text: str) -> DangerSign | None:
-    """Return the danger that a text reports or may report; of several, the surest whose advice matters most.
-
-    >>> read_danger("三楼着火了").level, read_danger("灶上的火灭了气还在跑").level, read_danger("路灯不亮")
-    (<Level.SURE: 'sure'>, <Level.POSSIBLE: 'possible'>, None)
-    """
-    sentences = [sentence.strip() for sentence in re.split(SENTENCE_END, _standardise(text))]
-    is_short = len(text) <= MAX_SHORT_TEXT
-
+def _find_sign(sentences: list[str], *, is_short: bool) -> DangerSign | None:
     possible_kinds = []
     for kind, patterns in words.SIGNS.items():
         for sentence in _list_sentences_with_sign(kind, patterns, sentences):
             if is_short or _stands_out_in_letter(kind, sentence):
                 return DangerSign(kind, Level.SURE)
             possible_kinds.append(kind)
-    if possible_kinds:
-        return DangerSign(possible_kinds[0], Level.POSSIBLE)
+    return DangerSign(possible_kinds[0], Level.POSSIBLE) if possible_kinds else None
 
-    if is_short:  # in a letter, the words of a hint would meet by chance
-        for kind, patterns in words.HINTS.items():
-            if _list_sentences_with_sign(kind, patterns, sentences):
-                return DangerSign(kind, Level.POSSIBLE)
+
+def _find_hint(sentences: list[str]) -> DangerSign | None:
+    for kind, patterns in words.HINTS.items():
+        if _list_sentences_with_sign(kind, patterns, sentences):
+            return DangerSign(kind, Level.POSSIBLE)
+    return None
+
+
+def _resembles_present_danger(text: str) -> bool:
+    is_past_or_talk = _has(text, words.PAST, words.TALK) or _find_text_after_remedy(text) is not None
+    if is_past_or_talk and not _is_present(text):
+        return False
+    return resembles_danger(text)
+
+
+def read_danger(text: str, *, by_resemblance: bool = True) -> DangerSign | None:
+    """Return the danger that a text reports or may report; of several, the surest whose advice matters most.
+
+    `by_resemblance` also takes a text that only reads like residents' messages of danger, as possible and of no kind.
+
+    >>> read_danger("三楼着火了").level, read_danger("灶上的火灭了气还在跑").level, read_danger("路灯不亮")
+    (<Level.SURE: 'sure'>, <Level.POSSIBLE: 'possible'>, None)
+    """
+    standard_text = _standardise(text)
+    sentences = [sentence.strip() for sentence in re.split(SENTENCE_END, standard_text)]
+    if len(text) > MAX_SHORT_TEXT:  # in a letter, the words of a hint would meet by chance
+        return _find_sign(sentences, is_short=False)
+
+    if sign := _find_sign(sentences, is_short=True) or _find_hint(sentences):
+        return sign
+    if by_resemblance and _resembles_present_danger(standard_text):
+        return DangerSign(Danger.STATED, Level.POSSIBLE)
     return None
 
 
@@ -256,5 +277,5 @@ def detect_danger(text: str) -> Danger | None:
     >>> detect_danger("12幢楼道里煤气味很重"), detect_danger("想请消防员来讲讲着火了怎么逃生")
     (<Danger.GAS: 'gas'>, None)
     """
-    sign = read_danger(text)
+    sign = read_danger(text, by_resemblance=False)
     return sign.kind if sign and sign.is_sure else None

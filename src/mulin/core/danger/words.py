@@ -174,7 +174,7 @@ TOPIC_AFTER = "的?" + match_any("""
 # These name a lecture, a drill, a story or a claim. A sign near one is usually only its subject: 煤气泄漏讲座.
 TALK = match_any("""
     讲座 演[练习示] 培训 宣[传讲] 科普 知识 常识 课程? 教[育大一我] 讲[讲一解] 学[习一会] 海报 手册 标语 视频里
-    电[影视]里? 新闻 小说 游戏 剧 征文 竞赛 模拟 主题 预案 案例 体验 节目 保险 理赔 赔偿 判决 法院 起诉 鉴定 锦旗 表扬
+    电影 电视[里上剧] 新闻 小说 游戏 剧 征文 竞赛 模拟 主题 预案 案例 体验 节目 保险 理赔 赔偿 判决 法院 起诉 鉴定 锦旗 表扬
     感谢信 测试 试验 报销
 """)
 ENGLISH_TALK = match_english(

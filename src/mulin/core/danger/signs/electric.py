@@ -12,7 +12,7 @@ from mulin.core.danger.signs.patterns import match_any, match_english, match_in_
 
 # Cables and electrical fittings.
 _WIRING = match_any("""
-    电线 电缆 高压线 [火裸明]线 线[头路] 电[表闸箱杆桩] 配电[箱柜房室间] 变压器 插[座排板头] 开关 空开 充电[桩器]
+    电线 电缆 高压线 [火裸明]线 线[头路] 电[表闸箱杆桩] 配电[箱柜房室间] 变压器 插[座排板头] 插线板 开关 空开 充电[桩器]
     路灯杆? 灯[杆柱] 电井
 """)
 

@@ -4,8 +4,6 @@ One match is enough, so the patterns may overlap and their order is free. Blanks
 for a blank. The comments give texts that match and, after "not", similar ones that are kept out.
 """
 
-
-
 from __future__ import annotations
 
 from mulin.core.danger.signs.patterns import match_any, match_english, match_in_either_order, match_in_order
