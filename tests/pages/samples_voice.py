@@ -24,7 +24,8 @@ from mulin.apps.voice.actions import categories, intake, matters, paper_forms, u
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.actions.location import ProblemLocation
 from mulin.apps.voice.actions.unit_actions import Photo
-from mulin.apps.voice.models import CallRequest, Commitment, Learnt, Route, Sheet
+from mulin.apps.voice.dispatch_links import get_dispatch_token
+from mulin.apps.voice.models import CallRequest, Commitment, Dispatch, Learnt, Route, Sheet
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Login
 from mulin.core.access.viewers import RECEIPTS_SESSION_KEY, build_login_viewer
@@ -237,6 +238,12 @@ def with_slip(which: str, client: Client) -> None:
 running = partial(name_voice, "running")
 done = partial(name_voice, "done")
 waiting = partial(name_voice, "waiting")
+
+
+def name_link() -> dict[str, str]:
+    return {"token": get_dispatch_token(Dispatch.objects.get(matter__thread__number=NUMBERS["running"]))}
+
+
 her_slip = partial(with_slip, "done")
 
 page("voice:say")
@@ -279,6 +286,8 @@ page("diary:handed", name_colleague, sign_in=as_worker, desk=True)
 page("diary:about", name_wang, sign_in=as_worker, desk=True)
 for volume in ("volume", "part", "volume_of", "part_of"):
     not_a_page(f"diary:{volume}", "a PDF")
+page("voice:job", name_link)
+not_a_page("voice:job_photo", "a photo")
 not_a_page("voice:her_photo", "a photo")
 not_a_page("voice:recording", "a sound")
 not_a_page("voice:carried", "a PDF")

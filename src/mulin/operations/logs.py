@@ -24,6 +24,7 @@ REQUEST_ID_LENGTH = 10
 _REQUEST_ID_GROUP_SIZE = 5
 STATUSES_WITHOUT_PATH = (400, 404)
 FIRST_ERROR_STATUS = 400
+SECRET_PATHS = ("/j/",)  # what follows opens a matter without a login
 log = logging.getLogger("mulin.request")
 
 
@@ -69,6 +70,9 @@ class RequestLogMiddleware:
 
             # An address that led nowhere may hold anything: a name, a number pasted by mistake.
             path = "" if response.status_code in STATUSES_WITHOUT_PATH else request.path
+            if path.startswith(SECRET_PATHS):
+                path = ""
+
             route = ""
             if match := getattr(request, "resolver_match", None):
                 route = match.view_name or match.route

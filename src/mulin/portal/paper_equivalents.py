@@ -95,6 +95,7 @@ EXEMPT_PAGES = {
     "access:unit": "signing in of units",
     "first-steward": "signing in of those who work",
     "access:link": "signing in of units",
+    "voice:job": "of units; a worker can write their answer down",
     "access:second": "signing in of those who work",
     "access:verification": "signing in of those who work",
     "access:code_sheet": "signing in of those who work",

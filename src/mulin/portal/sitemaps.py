@@ -63,7 +63,7 @@ MAX_SITEMAP_THREADS = 5_000
 MAX_FEED_ENTRIES = 40
 AN_HOUR = 3600
 A_DAY = 86400
-NOT_INDEXED = ("/api/", "/open311/", "/matters/", "/t/", "/photo/", "/post/", "/search/")
+NOT_INDEXED = ("/api/", "/open311/", "/matters/", "/t/", "/j/", "/photo/", "/post/", "/search/")
 
 
 class NoIndexMiddleware(MiddlewareMixin):

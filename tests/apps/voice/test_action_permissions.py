@@ -39,6 +39,7 @@ from mulin.apps.voice.actions import (
     finishing,
     imported,
     intake,
+    link_revocation,
     linking,
     location,
     matter_corrections,
@@ -497,6 +498,22 @@ def test_who_may_handle_petitions_and_set_local_rules(s: Scene) -> None:
     do(categories.create_or_reword_category, code="pets", name="养犬", name_en="Dogs", words="狗", order=99)
     Learnt.objects.create(version=1, made_at=s.now, examples=20, last_decision=0, sha256="", data=b"")
     do(categories.activate_classifier_version, version=1, by=s.steward)
+
+
+@who_may(
+    {
+        link_revocation.revoke_dispatch_link: OPENER,
+        link_revocation.renew_dispatch_link: OPENER,
+        matter_corrections.take_back_unit_answer: HOLDER,
+    }
+)
+def test_who_may_change_a_link_or_take_back_an_answer(s: Scene) -> None:
+    number = open_matter(s)
+    s.do(link_revocation.revoke_dispatch_link, number=number, unit=s.world.property, by=s.worker)
+    s.do(link_revocation.renew_dispatch_link, number=number, unit=s.world.property, by=s.worker)
+
+    unit_actions.decline_matter(number=number, reason="是市政管道", by=s.world.unit, now=s.now)
+    s.do(matter_corrections.take_back_unit_answer, number=number, by=s.world.unit)
 
 
 @who_may(

@@ -9,6 +9,7 @@ from __future__ import annotations
 import string
 
 from django.conf import settings
+from django.urls import reverse
 
 from mulin.apps.voice.models import Dispatch
 from mulin.core.access import tokens
@@ -60,7 +61,7 @@ def build_dispatch_url(dispatch: Dispatch) -> str:
     token = get_dispatch_token(dispatch)
     if not token:
         return ""
-    return to_public_url(f"{settings.MULIN_ORIGIN}/j/{token}")
+    return to_public_url(settings.MULIN_ORIGIN + reverse("voice:job", args=[token]))
 
 
 def find_dispatch_by_token(token: str) -> Dispatch | None:

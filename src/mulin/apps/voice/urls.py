@@ -30,6 +30,7 @@ from mulin.apps.voice.views import (
     corrections,
     danger_question,
     disagreement,
+    job_sheet,
     me_too,
     own_reports,
     petitions,
@@ -131,6 +132,8 @@ urlpatterns = [
     path("unit/say/", units.submit_unit_voice, name="unit_say"),
     path("unit/matter/<str:number>/", matter_record.show_unit_matter, name="unit_matter"),
     path("unit/matter/<str:number>/<slug:what>/", matter_record.show_unit_matter, name="unit_do"),
+    path("j/<str:token>", job_sheet.show_job_sheet, name="job"),  # short, for an SMS
+    path("j/<str:token>/<uuid:uuid>/", job_sheet.serve_job_photo, name="job_photo"),
     path("wechat/", wechat_endpoint.receive_wechat_callback, name="wechat_messages"),
     path("in/wechat/", wechat.sign_in_with_wechat, name="wechat_in"),
     path("me/wechat/", wechat.manage_wechat_links, name="wechat"),

@@ -22,7 +22,8 @@ from mulin.apps.voice.forms.evaluations import CallAttemptForm
 from mulin.apps.voice.models import CallRequest, Evaluation, Matter, Voice
 from mulin.apps.voice.queries import history, voices
 from mulin.apps.voice.queries.call_list import find_voice_from_todays_call_list, list_speakers_callable_now
-from mulin.apps.voice.queries.conflicts_of_interest import list_voices_for_follow_up, map_voices_to_people
+from mulin.apps.voice.queries.calling import find_reason_not_to_call
+from mulin.apps.voice.queries.conflicts_of_interest import list_voices_for_follow_up
 from mulin.apps.voice.queries.matters import ROWS, list_linked_voices
 from mulin.apps.voice.queries.timeline import HistoryLine, build_thread_history
 from mulin.apps.voice.queries.voices import build_speaker_page
@@ -36,20 +37,6 @@ from mulin.core.workbench import Action, ActionSubject, serve_action
 BACK_TO_NEXT = "next"  # as `back`: the worker rings one speaker after the other
 
 
-def _find_reason_not_to_call(voice: Voice) -> str:
-    """Return why a speaker's phone number is withheld, or "" if the speaker may be called."""
-    if refusing_person := voices.find_person_refusing_calls(voice, now=timezone.now()):
-        if refusing_person == voice.speaker:
-            return _("本人已撤回电话联系的授权，请上门或等本人来访时回访。")
-        message = _("%(name)s已撤回电话联系授权，号码不再显示。如本人重新同意，请先登记授权。")
-        return message % {"name": refusing_person.name}
-
-    speakers = map_voices_to_people([voice])[voice.pk]
-    if speakers and all(person.left_on for person in speakers):
-        return _("该居民已登记为迁出或去世，无需回访。如登记有误，请在居民档案中更正。")
-    return ""
-
-
 def _redirect_to_next_call(request: Request) -> HttpResponse:
     """Redirect to the call list or, when calling in turn, to the next phone number.
 
@@ -57,7 +44,7 @@ def _redirect_to_next_call(request: Request) -> HttpResponse:
     """
     if request.POST.get("back") == BACK_TO_NEXT:
         for voice in list_speakers_callable_now(request.viewer, now=timezone.now())[:ROWS]:
-            if not _find_reason_not_to_call(voice):
+            if not find_reason_not_to_call(voice, timezone.now()):
                 return redirect("voice:phone", voice.thread.number, preserve_request=True)
         messages.info(request, _("当前可回访的反映人均已拨打。"))
     return redirect("voice:calls")
@@ -71,7 +58,7 @@ def _explain_removal_from_call_list(request: Request, number: str) -> HttpRespon
     if voice is None:
         raise Http404
 
-    reason = _find_reason_not_to_call(voice) or _("该反映人已不在回访名单中，本次未保存。")
+    reason = find_reason_not_to_call(voice, timezone.now()) or _("该反映人已不在回访名单中，本次未保存。")
     messages.warning(request, f"{number} {reason}")
     return _redirect_to_next_call(request)
 
@@ -192,7 +179,7 @@ def show_speaker_phone(request: Request, number: str) -> HttpResponse:
         return _explain_removal_from_call_list(request, number)
     gate.require_permission(viewer, "voice.judge", voice)
 
-    if reason := _find_reason_not_to_call(voice):
+    if reason := find_reason_not_to_call(voice, timezone.now()):
         messages.warning(request, f"{number} {reason}")
         return _redirect_to_next_call(request)
 

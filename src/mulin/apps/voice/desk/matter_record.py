@@ -18,6 +18,7 @@ from mulin.apps.voice.desk.assistance import build_assistance_actions, find_assi
 from mulin.apps.voice.desk.corrections import build_matter_correction_action
 from mulin.apps.voice.desk.deadlines import build_deadline_cell
 from mulin.apps.voice.desk.legacy_urls import set_requested_action
+from mulin.apps.voice.desk.link_actions import build_link_actions
 from mulin.apps.voice.desk.matter_actions import MatterActions
 from mulin.apps.voice.desk.matter_columns import list_matter_tags
 from mulin.apps.voice.desk.matter_progress import FOLLOW_UP, NextStep, build_progress_steps, compute_matter_next_step
@@ -245,6 +246,7 @@ def _serve_matter(request: Request, number: str, action_name: str, url_name: str
     actions = MatterActions(request, matter, now).build_permitted_actions()
     actions[CORRECT] = build_matter_correction_action(request, matter, now)
     actions |= build_assistance_actions(matter, viewer, now)
+    actions |= build_link_actions(request, matter, now)
     # `serve_record` answers 404 to an action that is not in `actions`. That is right for a posted form, whereas an old
     # link to such an action only opens the matter's page.
     if action_name and (action_name in actions or request.method == "POST"):

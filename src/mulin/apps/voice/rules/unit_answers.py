@@ -15,7 +15,9 @@ from mulin.apps.voice.rules.state import MatterState, UndoableAnswer
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal
 
-UNDOABLE_EVENT_TYPES = frozenset({"declined", "promised", "brought_forward", "date_proposed", ASSISTANCE_REPORTED})
+UNDOABLE_EVENT_TYPES = frozenset(
+    {"declined", "handover_refused", "promised", "brought_forward", "date_proposed", ASSISTANCE_REPORTED}
+)
 
 
 def _is_request_of_new_commitment(answer: UndoableAnswer, entry: EntryData) -> bool:

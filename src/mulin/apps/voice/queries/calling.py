@@ -1,0 +1,35 @@
+"""Whether a speaker may be rung, by staff or by the unit at work."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from datetime import datetime
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.models import Voice
+from mulin.apps.voice.queries.conflicts_of_interest import map_voices_to_people
+from mulin.apps.voice.queries.voices import find_person_refusing_calls
+
+
+def find_reason_not_to_call(voice: Voice, now: datetime) -> str:
+    """Return why a speaker's phone number is withheld, or "" if the speaker may be called."""
+    if refusing_person := find_person_refusing_calls(voice, now=now):
+        if refusing_person == voice.speaker:
+            return _("本人已撤回电话联系的授权，请上门或等本人来访时回访。")
+        message = _("%(name)s已撤回电话联系授权，号码不再显示。如本人重新同意，请先登记授权。")
+        return message % {"name": refusing_person.name}
+
+    speakers = map_voices_to_people([voice])[voice.pk]
+    if speakers and all(person.left_on for person in speakers):
+        return _("该居民已登记为迁出或去世，无需回访。如登记有误，请在居民档案中更正。")
+    return ""
+
+
+def find_voice_that_unit_may_call(voices: Iterable[Voice], now: datetime) -> Voice | None:
+    """Return the first of a matter's reports whose speaker agreed to a call from the unit and can still be rung."""
+    for voice in voices:
+        is_withheld = voice.confidential or voice.state in Voice.GONE or voice.words.shredded_at is not None
+        if voice.unit_may_call and not is_withheld and voice.telephone and not find_reason_not_to_call(voice, now):
+            return voice
+    return None
