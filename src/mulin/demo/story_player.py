@@ -12,6 +12,7 @@ from mulin.apps.voice.queries import categories
 from mulin.apps.voice.rules.categories import DEFAULT_CATEGORIES
 from mulin.core.gate import ANONYMOUS as PASSER_BY
 from mulin.core.gate import Viewer
+from mulin.core.people.mentions import remove_personal_details
 from mulin.demo.context import FORM_KEY_PREFIX, build_story_form_token
 from mulin.demo.schedule import StoryEvent, pick_time_report_was_made, schedule_story_events
 from mulin.demo.stories import BadStory, StoryStep, StoryVoice
@@ -74,6 +75,7 @@ class StoryPlayer(StorySteps):
             where=parse_problem_location(voice.where, home=place),
             heard_at=pick_time_report_was_made(voice, self.now, self.chance),
             words_public=voice.consent,
+            words_for_unit=True,
             with_slip=speaker is not ANONYMOUS,
             key=build_story_form_token(self.story.key, index),
         )
@@ -117,6 +119,7 @@ class StoryPlayer(StorySteps):
             title=story.title,
             description=story.public,
             where=story.first.where,
+            dispatch_text=remove_personal_details(story.first.words.strip(), names=[story.first.speaker]),
             category=category_code,
             suggested=suggested_code,
             klass=story.klass,

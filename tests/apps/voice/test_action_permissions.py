@@ -65,6 +65,7 @@ from mulin.apps.voice.actions import (
     voice_corrections,
     voiding,
 )
+from mulin.apps.voice.actions.dispatch_texts import ReleasedContent
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.actions.receipts import Receipt
 from mulin.apps.voice.actions.transition import lock_matter
@@ -242,6 +243,7 @@ def test_who_may_set_urgency_and_handle_later_words(s: Scene) -> None:
     {
         matters.open_matter: OPENER,
         matters.edit_matter_text: OPENER,
+        matters.edit_dispatch_texts: OPENER,
         matters.assign_matter_to_unit: OPENER,
         categories.recategorise_matter: OPENER,
         linking.link_voice_to_matter: OPENER,
@@ -259,6 +261,7 @@ def test_who_may_open_link_and_merge_matters(s: Scene) -> None:
     matter = do(matters.open_matter, number=number, **WORDING)
     version = Matter.objects.get().version
     do(matters.edit_matter_text, number=number, title="楼道的灯", description="不亮", based_on=version)
+    do(matters.edit_dispatch_texts, number=number, contents={number: ReleasedContent("二楼的灯不亮")})
     do(matters.assign_matter_to_unit, number=number, unit=s.world.property)
     s.party("unit", s.world.unit)
     do(categories.recategorise_matter, number=number, category="other", reason="分错了")

@@ -180,7 +180,7 @@ CASES: dict[str, Callable[[World], Typing]] = {
     "judge-{{ number }}": type_evaluation,
     "hers-{number}": type_addition_for_speaker,
     "{{ line_draft }}": lambda world: type_as_worker(world, "/desk/say/", words="石阶松了"),
-    "open-{self.number}": type_new_matter,
+    "open-{self.number}{self.words_choice}": type_new_matter,
     "sheet-{{ sheet.code }}": type_paper_form,
     "diary-add-{entry.uuid}": type_diary_addition,
     "unit-say": type_units_voice,

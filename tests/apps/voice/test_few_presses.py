@@ -175,11 +175,11 @@ def test_a_worker_accepts_a_plain_report_in_two_presses(world: World) -> None:
 
     matter = Matter.objects.get()
     assert worker.presses == 2
-    assert (matter.title, matter.description, matter.klass) == ("3幢楼道灯不亮", "", "ordinary")
+    assert (matter.title, matter.description, matter.klass) == ("3幢某户门口的楼道灯又不亮了", "", "ordinary")
     assert (matter.phase, matter.holder) == ("asked", world.property)
 
 
-def test_no_title_is_guessed_for_a_long_letter(world: World) -> None:
+def test_the_title_of_a_long_letter_is_its_first_clause(world: World) -> None:
     letter = "交房两年还办不下房产证，我们找过开发商很多次。" * 9 + "楼道灯也不亮。"
     number = record_sample_voice(world, letter).voice.thread.number
     worker = start_as_worker(world)
@@ -187,7 +187,7 @@ def test_no_title_is_guessed_for_a_long_letter(world: World) -> None:
     worker.follow(number)
 
     title_field = worker.main.xpath(".//input[@name='title']")[0]
-    assert not title_field.value
+    assert title_field.value == "交房两年还办不下房产证"
 
 
 def test_a_smell_of_gas_is_proposed_as_urgent(world: World) -> None:
@@ -197,7 +197,11 @@ def test_a_smell_of_gas_is_proposed_as_urgent(world: World) -> None:
     worker.open(f"/desk/voice/{number}/?do=open")
     worker.press("受理")
 
-    assert Matter.objects.values_list("title", "klass", "category").get() == ("12幢燃气有异味", "danger", "utilities")
+    assert Matter.objects.values_list("title", "klass", "category").get() == (
+        "12幢楼道里煤气味很重",
+        "danger",
+        "utilities",
+    )
 
 
 def test_the_title_of_a_personal_matter_names_no_building(world: World) -> None:

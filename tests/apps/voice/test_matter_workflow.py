@@ -33,6 +33,7 @@ def record_sample_voice(world: World, words: str = "楼道灯不亮，晚上不�
         "channel": "counter",
         "place": world.door,
         "speaker": Speaker(person=world.wang),
+        "words_for_unit": True,
         **more,
     }
     return intake.record_voice(**arguments)

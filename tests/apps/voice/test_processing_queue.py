@@ -48,21 +48,19 @@ def test_each_step_opens_the_next_voice_and_one_can_be_skipped() -> None:
     assert blank_response.context["form"]["text"].label == "答复内容（不公开）"
 
 
-def test_the_public_title_is_proposed_from_listed_words_only() -> None:
-    """A title is public and the resident's words are not, so they only choose from a fixed list of things and troubles.
-
-    If they name no listed thing, the title is that of the suggested category, or else empty.
-    """
+def test_the_public_title_is_her_first_clause_unless_that_points_at_somebody() -> None:
     world = build_world()
     worker = signed_in("gh-worker", "worker", world.gh)
     titles = {
-        "我们楼下的垃圾没人收": "垃圾未清运",  # 没人收 chooses the listed trouble 未清运
-        "儿子拿走存折还动手打人，别让他知道": "",  # no listed thing, and no clear category
-        "隔壁老李家的狗天天叫": "邻里与噪音问题",  # the category's name
-        "我住3幢，菜场的路灯坏了": "路灯损坏",  # without 3幢, which is the speaker's home
+        "我们楼下的垃圾没人收": "我们楼下的垃圾没人收",
+        "儿子拿走存折还动手打人，别让他知道": "",  # a victim's words
+        "3幢二单元的狗天天半夜叫，太吵了": "狗天天半夜叫",  # without the building of a quarrel
+        "我住3幢，菜场的路灯坏了": "菜场的路灯坏了",  # without 3幢, which is the speaker's home
     }
     for words, title in titles.items():
-        receipt = intake.record_voice(by=world.worker, now=later(), words=words, channel="counter", place=world.door)
+        receipt = intake.record_voice(
+            by=world.worker, now=later(), words=words, channel="counter", place=world.door, words_for_unit=True
+        )
         form = worker.get(f"/desk/voice/{receipt.voice.thread.number}/?do=open").context["form"]
 
         assert (form["title"].value() or "") == title

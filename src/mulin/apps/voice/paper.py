@@ -16,7 +16,8 @@ from mulin.apps.voice.actions.speaker_actions import WITH_WORDS, SpeakerAction
 from mulin.apps.voice.forms.fields import UNIT_CAN_READ_NOTICE, UNIT_READS_WORDS_NOTICE
 from mulin.apps.voice.models import Commitment, Matter, Sheet, Voice
 from mulin.apps.voice.queries.disclosures import build_speaker_disclosure
-from mulin.apps.voice.queries.matters import MatterPage
+from mulin.apps.voice.queries.dispatch_content import describe_matter_place, join_dispatch_texts
+from mulin.apps.voice.queries.matters import MatterPage, list_linked_voices
 from mulin.apps.voice.queries.paper_forms import format_receipt_address, get_receipt_subject_lines
 from mulin.apps.voice.queries.speaker_input import SpeakerInput
 from mulin.core.dates import to_deadline_day, to_local_date
@@ -241,7 +242,7 @@ def render_work_order_pdf(
 ) -> HttpResponse:
     """Render the PDF for whoever goes on site: location, task, commitments and the speakers' supplements."""
     place = list_communities().filter(path=get_community_path(matter.place_path)).first()
-    locations = [matter.where]
+    locations = [describe_matter_place(matter) if matter.where else ""]
     for spot in speaker_input.spots:
         locations += [spot.words, spot.place, spot.nearby_place, spot.point]
     location_lines = [line for line in dict.fromkeys(locations) if line]
@@ -250,6 +251,11 @@ def render_work_order_pdf(
 
     blocks: list[typeset.Heading | typeset.Paragraph | typeset.Steps] = [typeset.Heading(_("事发地点"))]
     blocks += [typeset.Paragraph(line) for line in location_lines]
+
+    voices = [voice for voice in list_linked_voices(matter) if join_dispatch_texts([voice])]
+    if voices:
+        blocks.append(typeset.Heading(_("派单内容")))
+        blocks += [typeset.Paragraph(line) for line in join_dispatch_texts(voices).splitlines() if line.strip()]
     if matter.details:
         blocks += [typeset.Heading(_("说明")), typeset.Paragraph(matter.details)]
     if owed:
@@ -272,7 +278,12 @@ def render_work_order_pdf(
     )
 
     supplement_numbers = [supplement.number for supplement in speaker_input.added if supplement.text]
-    quoted_voices = Voice.objects.filter(thread__number__in=[*speaker_input.spot_voice_numbers, *supplement_numbers])
+    quoted_numbers = [
+        *speaker_input.spot_voice_numbers,
+        *supplement_numbers,
+        *(voice.thread.number for voice in voices),
+    ]
+    quoted_voices = Voice.objects.filter(thread__number__in=quoted_numbers)
     discloses = build_speaker_disclosure(quoted_voices, gettext_noop("打印上门办事的单子"), field="words")
     return render_pdf_response(
         "large_print", piece, file=f"{matter.thread.number}-carry", place_path=matter.place_path, discloses=discloses

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import Any
+from typing import Any, NamedTuple
 
 from django.utils.translation import gettext as _
 
@@ -18,13 +18,22 @@ from mulin.core.refusals import require
 DISPATCH_TEXT_SAVED = "dispatch_text_saved"
 
 
-def store_dispatch_text(writer: RegisterWriter, voice: Voice, text: str, *, withholds_photos: bool) -> None:
-    """Store a locked report's dispatch text, which may be empty, and whether its photos are kept from the units."""
-    text = clean_limited_text(text)
+class ReleasedContent(NamedTuple):
+    """A report's dispatch text, which may be empty, and whether its photos are kept from the units."""
+
+    text: str
+    withholds_photos: bool = False
+
+
+def store_dispatch_text(writer: RegisterWriter, voice: Voice, content: ReleasedContent) -> None:
+    """Store what the units get of a locked report; an earlier text stays sealed until the words are erased."""
+    text = clean_limited_text(content.text)
+    withholds_photos = content.withholds_photos
     stored_text = voice.dispatch_text.text if voice.dispatch_text else ""
     if (text, withholds_photos) == (stored_text, voice.photos_withheld):
         return
 
+    require(not (text and voice.words.shredded_at), _("原话已删除，不能再填写派单内容。"))
     names_caller = voice.confidential and redact_caller_details(text, voice.speaker_name, voice.speaker_phone) != text
     require(not names_caller, _("来电人要求保密，请从派单内容中删除来电人的姓名和电话。"))
 

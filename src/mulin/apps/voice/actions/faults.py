@@ -31,6 +31,7 @@ def on_fault_found(event: events.FaultFound) -> None:
         place=place,
         speaker=Speaker(person=person),
         where=ProblemLocation(place=spot, for_unit=True),  # the unit that is sent there may see the location
+        words_for_unit=True,  # they are the worker's own description of the fault
         photos=photos,
         heard_at=event.found_at,
         urgent=event.urgent,

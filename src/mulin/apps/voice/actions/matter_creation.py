@@ -21,9 +21,11 @@ from mulin.apps.voice.actions.location import MAX_LOCATION_LENGTH
 from mulin.apps.voice.actions.transition import MatterTransaction, forbid_publishing_speaker_addresses, lock_matter
 from mulin.apps.voice.models import Matter, Voice, VoiceLink
 from mulin.apps.voice.queries import categories
+from mulin.apps.voice.queries.location import find_place_in_location
 from mulin.apps.voice.queries.urgency import DANGER_CLASS
 from mulin.apps.voice.rules.matter import Phase
 from mulin.apps.voice.rules.text_cleaning import clean_limited_text
+from mulin.apps.voice.rules.titles import LONGEST_TITLE
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
@@ -31,8 +33,6 @@ from mulin.core.places.queries import coarsen_place_to_building
 from mulin.core.records import search as search_index
 from mulin.core.records.writing import RegisterWriter
 from mulin.core.refusals import Refusal
-
-LONGEST_TITLE = 60
 
 
 @dataclass(frozen=True)
@@ -134,7 +134,8 @@ def create_matter(
     opened_entry = writer.add_entry(first_voice.thread, "opened", payload)
 
     # A matter is public, and the exact place may be a speaker's own door.
-    public_place = coarsen_place_to_building(first_voice.spot or first_voice.place)
+    problem_place = first_voice.spot or find_place_in_location(first_voice.place_path, text.where)
+    public_place = coarsen_place_to_building(problem_place or first_voice.place)
     writer.update_thread(first_voice.thread, place_path=public_place.path)
     matter = Matter.objects.create(
         thread=first_voice.thread,

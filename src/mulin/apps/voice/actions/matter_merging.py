@@ -22,6 +22,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.actions import assistance, evaluations, speaker_marks
 from mulin.apps.voice.actions.categories import record_category_decision
 from mulin.apps.voice.actions.deadlines import compute_response_deadline, get_matter_response_class
+from mulin.apps.voice.actions.dispatch_texts import ReleasedContent, store_dispatch_text
 from mulin.apps.voice.actions.evaluations import recompute_matter_outcome
 from mulin.apps.voice.actions.intake import lock_voice
 from mulin.apps.voice.actions.linking import (
@@ -34,16 +35,18 @@ from mulin.apps.voice.actions.linking import (
 from mulin.apps.voice.actions.matter_creation import clean_matter_text, create_matter
 from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter, matter_transaction
 from mulin.apps.voice.models import Matter, Voice, VoiceLink
+from mulin.apps.voice.queries import proposals
 from mulin.apps.voice.rules.matter import JUDGING, UNANSWERED, Phase
 from mulin.apps.voice.rules.tickets import TICKET_DUE_SET
 from mulin.core import gate
-from mulin.core.dates import to_deadline_day
+from mulin.core.dates import to_deadline_day, to_local_date
 from mulin.core.events import MatterOpened, publish_event
 from mulin.core.gate import Viewer
+from mulin.core.groups.models import Group
 from mulin.core.groups.queries import get_community_committee
 from mulin.core.i18n.language import format_short_date
 from mulin.core.records.models import Thread
-from mulin.core.records.writing import EntryData, write_to_register
+from mulin.core.records.writing import EntryData, RegisterWriter, write_to_register
 from mulin.core.refusals import Refusal
 
 PHASES_WITH_DUE_DATE = frozenset({Phase.PROMISED, Phase.PLANNED})
@@ -255,6 +258,15 @@ def _build_carried_over_payload(source: MatterTransaction, split_voices: Sequenc
     return payload
 
 
+def _give_dispatch_text(writer: RegisterWriter, voice: Voice, category: str, holder: Group) -> None:
+    """Give a split-off matter's first report a dispatch text, where the form for accepting it would propose one."""
+    if voice.dispatch_text or voice.state in Voice.GONE:
+        return
+    if proposals.find_reservation(voice, category=category, unit=holder, today=to_local_date(writer.now)) is None:
+        content = ReleasedContent(proposals.propose_dispatch_text(voice), voice.photos_withheld)
+        store_dispatch_text(writer, voice, content)
+
+
 def split_matter(
     *,
     number: str,
@@ -301,6 +313,7 @@ def split_matter(
 
         is_escalated = bool(level)
         holder = source.matter.holder if is_escalated else get_community_committee(oldest_voice.place_path)
+        _give_dispatch_text(source.writer, oldest_voice, category, holder)
         extra_payload = _build_carried_over_payload(source, split_voices)
         split_off = create_matter(
             source.writer, split_voices, text, holder=holder, level=level, out_of=number, reason=reason, **extra_payload

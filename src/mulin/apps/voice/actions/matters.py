@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from datetime import datetime
 from uuid import UUID
 
@@ -11,10 +11,11 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice import search
 from mulin.apps.voice.actions import commitments
 from mulin.apps.voice.actions.categories import record_category_decision
-from mulin.apps.voice.actions.dispatch_texts import store_dispatch_text
+from mulin.apps.voice.actions.dispatch_texts import ReleasedContent, store_dispatch_text
 from mulin.apps.voice.actions.intake import lock_voice
 from mulin.apps.voice.actions.linking import attach_voices_to_matter, lock_voices_to_link_together
 from mulin.apps.voice.actions.location import MAX_LOCATION_LENGTH
+from mulin.apps.voice.actions.locking import require_active_voice
 from mulin.apps.voice.actions.matter_creation import clean_matter_text, create_matter
 from mulin.apps.voice.actions.projection import save_commitment_dates
 from mulin.apps.voice.actions.transition import MatterTransaction, matter_transaction
@@ -75,7 +76,7 @@ def open_matter(
         if voice.place.kind == PlaceKind.STREET:
             raise Refusal(_("该诉求尚未确定社区，请先转给所在社区或村。"))
 
-        store_dispatch_text(writer, voice, dispatch_text, withholds_photos=withholds_photos)
+        store_dispatch_text(writer, voice, ReleasedContent(dispatch_text, withholds_photos))
         locked = create_matter(writer, [voice], text, holder=get_community_committee(voice.place_path))
         record_category_decision(locked.matter, category, suggested=suggested, by=by, now=now)
         if ask is not None:
@@ -137,6 +138,18 @@ def edit_matter_text(
         edited = locked.save_and_notify()
         search_index.index_search_texts(search.MATTER, [search.build_matter_search_text(edited)])
         return edited
+
+
+def edit_dispatch_texts(*, number: str, contents: Mapping[str, ReleasedContent], by: Viewer, now: datetime) -> Matter:
+    """Change what the units get of a matter's reports; `contents` is keyed by the reports' numbers."""
+    with matter_transaction(number, "matter.open", by=by, now=now) as locked:
+        for voice_number, content in sorted(contents.items()):
+            if voice_number not in locked.state.voices:
+                raise Refusal(_("%(number)s 已不在本事项中，请重新打开页面。") % {"number": voice_number})
+            voice = lock_voice(voice_number)
+            require_active_voice(voice)
+            store_dispatch_text(locked.writer, voice, content)
+        return locked.matter
 
 
 def assign_matter_to_unit(

@@ -10,6 +10,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import categories, linking, matter_merging, matters
 from mulin.apps.voice.desk import matter_forms
+from mulin.apps.voice.desk.dispatch_text import build_dispatch_text_action
 from mulin.apps.voice.forms import matter_handling
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.matter import LIVE, Phase
@@ -50,6 +51,7 @@ def build_editing_actions(matter: Matter, kwargs: dict[str, Any]) -> dict[str, A
             icon="file-text",
             edits=True,
         ),
+        "dispatch_text": build_dispatch_text_action(matter, kwargs),
         "category": edit_action(
             _("修改类别"),
             run_with_all_fields(categories.recategorise_matter),

@@ -26,6 +26,7 @@ from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.apps.voice.queries import categories, history, response_classes
 from mulin.apps.voice.queries.assistance import list_assisting_units
 from mulin.apps.voice.queries.conflicts_of_interest import list_voices_for_follow_up
+from mulin.apps.voice.queries.dispatch_content import add_estate_to_location, join_dispatch_texts, list_photos_for_unit
 from mulin.apps.voice.queries.handlers import get_matter_handler_name
 from mulin.apps.voice.queries.matters import (
     find_matter_by_number,
@@ -131,7 +132,9 @@ def _build_matter_context(request: Request, matter: Matter, next_step: NextStep,
         "tabs": tabs,
         "timeline": timeline,
         "from_speakers": speaker_input,
-        "location_lines": speaker_input.list_location_lines(matter.where),
+        "location_lines": lambda: speaker_input.list_location_lines(add_estate_to_location(matter)),
+        "dispatch_text": join_dispatch_texts(voices),
+        "dispatch_photos": [] if is_staff else list_photos_for_unit(voices).filter(role="said"),
         "promises": commitments,
         "assisting": list_assisting_units(matter, lines),
         "extensions": list(history.build_entry_timeline(extension_requests)),

@@ -15,6 +15,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import pgettext
 
 from mulin.apps.voice.actions import attention, intake, linking, location, matters
+from mulin.apps.voice.desk.acceptance import OMIT_WORDS, USE_WORDS, Acceptance
 from mulin.apps.voice.desk.attention import read_seen_additions
 from mulin.apps.voice.desk.bulk import read_selected_reference_numbers
 from mulin.apps.voice.desk.saved_phrases import with_saved_replies
@@ -23,15 +24,13 @@ from mulin.apps.voice.forms import LocateForm, OpenMatterForm, TransferVoiceForm
 from mulin.apps.voice.forms.matter_handling import ChooseMatterForm
 from mulin.apps.voice.group_replies import is_pasted_from_group
 from mulin.apps.voice.models import Matter, Voice
-from mulin.apps.voice.queries import categories, response_classes, routes, urgency, voices
+from mulin.apps.voice.queries import categories, voices
 from mulin.apps.voice.queries.categories import CategorySuggestion
-from mulin.apps.voice.queries.proposals import propose_category, propose_title
 from mulin.apps.voice.queries.similar import SimilarItem, find_similar_items
 from mulin.apps.voice.queries.similarity_index import UNCLOSED_PHASES
-from mulin.apps.voice.queries.speaker_input import get_public_place_name
 from mulin.core import gate
 from mulin.core.dates import to_local_date
-from mulin.core.groups.queries import get_community_committee, list_units_for_place
+from mulin.core.groups.queries import get_community_committee
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.queries import get_community_path, is_community_alone, list_communities
 from mulin.core.records.numbering import parse_register_number
@@ -71,6 +70,8 @@ class VoiceActions:
         self.viewer = request.viewer
         self.number = voice.thread.number
         self.back_url = request.POST.get("back") or request.GET.get("back", "")
+        words_choice = request.GET.get("words", "")
+        self.words_choice = words_choice if words_choice in {USE_WORDS, OMIT_WORDS} else ""
         self.is_waiting = voice.state == Voice.State.WAITING
         self.may_open = gate.has_permission(self.viewer, "matter.open", voice)
         self.may_set_up = self.viewer.can_somewhere("access.manage")
@@ -154,7 +155,7 @@ class VoiceActions:
                 raise Refusal(_("该诉求刚被同事处理，您填写的内容未保存。")) from refusal
 
             # The tag tells the browser to discard its saved draft of the acceptance form.
-            messages.success(self.request, message, extra_tags=f"draft-open-{self.number}")
+            messages.success(self.request, message, extra_tags=f"draft-open-{self.number}{self.words_choice}")
 
             # The writer of a report pasted from a chat group gets the reply only if the worker posts it in that group.
             # The page with that post is therefore never skipped in favour of the next voice.
@@ -163,48 +164,20 @@ class VoiceActions:
 
         return run_and_redirect
 
+    @cached_property
+    def acceptance(self) -> Acceptance:
+        """Return what the form for accepting the voice proposes."""
+        return Acceptance(self.voice, self.category_suggestions, self.words_choice, to_local_date(self.now))
+
     def _build_new_matter_form(self, *form_args: Any) -> OpenMatterForm:
-        voice = self.voice
-        today = to_local_date(self.now)
-        units = list_units_for_place(self.voice.place_path)
-        # `spot` is where the problem is, if known, and `place_path` is where the speaker lives. The problem's location
-        # decides which units are responsible.
-        location_path = voice.spot.path if voice.spot else voice.place_path
-        # A path begins with the paths of the places around it. A problem inside the speaker's place adds no units.
-        is_problem_elsewhere = not location_path.startswith(voice.place_path)
-        if is_problem_elsewhere:
-            units = list(dict.fromkeys([*list_units_for_place(location_path), *units]))
-
-        classes = response_classes.list_response_class_choices(today)
-        category, category_note = propose_category(voice, self.category_suggestions)
-        initial: dict[str, Any] = {
-            "title": propose_title(voice, category, self.category_suggestions),
-            "category": category,
-            "klass": urgency.propose_response_class(voice, [code for code, _name in classes]),
-            # `ask` is the unit to assign. `ROUTED` is the choice "the unit that `routes` gives for the category".
-            "ask": OpenMatterForm.ROUTED,
-            "where": get_public_place_name(voice),
-            "together": [other.thread.number for other in self.ticked_voices],
-        }
-
         # Voices that may join the new matter: those ticked in the list, or else the similar ones.
         candidates = self.ticked_voices or [match.row for match in self.similar if isinstance(match.row, Voice)]
-        form = OpenMatterForm(
+        return self.acceptance.build_form(
             *form_args,
-            units=units,
-            classes=classes,
-            routes=routes.suggest_responsible_units(
-                location_path, categories.get_current_category_names(), units=units, day=today, words=voice.words.text
-            ),
+            ticked=[other.thread.number for other in self.ticked_voices],
             near=[_format_voice_choice(candidate) for candidate in candidates],  # the choices of `together`
             same=self.identical_count,  # if above 0, a checkbox offers to accept the identical voices too
-            suggested=self.category_suggestions,
-            category_note=category_note,
-            initial=initial,
         )
-        is_unbound = not form_args
-        form.fields["title"].widget.attrs["autofocus"] = is_unbound and not initial["title"]
-        return form
 
     def _build_link_form(self, *form_args: Any) -> ChooseMatterForm:
         """Build the form for linking, which lists the similar matters and the community's latest open ones."""
@@ -293,11 +266,13 @@ class VoiceActions:
                 _("受理"),
                 self._wrap_triage_action_with_redirect(self._open_matter),
                 self._build_new_matter_form,
-                note=_("标题、说明和位置公开，原话和反映人不公开。选择承办单位即同时派单。"),
+                note=_("标题、说明和位置公开；派单内容只给承办单位看。选择承办单位即同时派单。"),
                 button=_("受理，下一条") if self.next_voice_number else "",
                 intro="voice/accept_intro.html",
                 icon="inbox",
-                draft=f"open-{self.number}",
+                fields="voice/accept_fields.html",
+                # A draft typed with the words filled in must not bring them back once the worker does without them.
+                draft=f"open-{self.number}{self.words_choice}",
             ),
             "link": triage_action(
                 _("合并到已有事项"),

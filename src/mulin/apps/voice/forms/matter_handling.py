@@ -10,12 +10,20 @@ from django import forms
 from django.utils.translation import gettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.voice.forms.fields import LocationField, PhotosField, UnitField, format_identical_voices_label
+from mulin.apps.voice.forms.fields import (
+    LocationField,
+    PhotosField,
+    UnitField,
+    WordsField,
+    format_identical_voices_label,
+)
 from mulin.apps.voice.forms.intake import LinkVoiceForm
 from mulin.apps.voice.queries.categories import CategorySuggestion, get_current_category_names
 from mulin.apps.voice.queries.routes import UnitSuggestion
 from mulin.apps.voice.rules.pausing import PAUSE_REASONS
 from mulin.core.forms.fields import DayField, TokenForm
+from mulin.core.forms.public_text import PublicTextField
+from mulin.core.groups.models import Group
 from mulin.core.places.models import Place
 from mulin.engines.text.stock_phrases import STOCK_PHRASES
 
@@ -49,12 +57,17 @@ def _describe_category_suggestions(suggested: Sequence[CategorySuggestion]) -> s
     return text
 
 
-def _describe_route(category: str, routes: Mapping[str, UnitSuggestion]) -> str:
-    """Return help text naming the unit that the proposed category leads to; empty without one."""
+def _describe_route(category: str, routes: Mapping[str, UnitSuggestion], reaches: Mapping[Group, str]) -> str:
+    """Return help text naming the unit that the proposed category leads to, and how it is told; empty without one."""
     if category not in routes:
         return ""
-    names = {"category": get_current_category_names()[category], "unit": routes[category].unit.title}
-    return gettext("按分工表，“%(category)s”由%(unit)s承办；修改类别后按新类别派单。") % names
+
+    unit = routes[category].unit
+    names = {"category": get_current_category_names()[category], "unit": unit.title}
+    route = gettext("按分工表，“%(category)s”由%(unit)s承办；修改类别后按新类别派单。") % names
+    if unit not in reaches:
+        return route
+    return gettext("%(route)s通知方式：%(reach)s。") % {"route": route, "reach": reaches[unit]}
 
 
 def _group_category_choices(suggested: Sequence[CategorySuggestion]) -> list[tuple[Any, Any]]:
@@ -67,36 +80,57 @@ def _group_category_choices(suggested: Sequence[CategorySuggestion]) -> list[tup
     return [(_("推荐类别"), list(suggested_names.items())), (_("其他"), rest)]
 
 
-def build_public_location_field() -> LocationField:
+class PublicLocationField(PublicTextField, LocationField):
+    """A field for a location that becomes public."""
+
+
+def build_public_location_field() -> PublicLocationField:
     """Build the field for a matter's public location, which must name no door."""
     help_text = _("写到楼栋或常见地标即可，请勿填写门牌。上门人员可另行查看详细位置。")
-    return LocationField(label=_("位置（公开）"), help_text=help_text)
+    return PublicLocationField(label=_("位置（公开）"), help_text=help_text)
+
+
+def build_dispatch_text_field() -> WordsField:
+    """Build the field for what the units read of a report's words."""
+    return WordsField(
+        label=_("派单内容（不公开）"),
+        required=False,
+        widget=forms.Textarea(attrs={"rows": 3}),
+        help_text=_("只给承办单位看。写清什么问题、在哪里，不写姓名和电话。"),
+    )
+
+
+def build_sends_photos_field() -> forms.BooleanField:
+    """Build the tick that lets the units see a report's photos."""
+    return forms.BooleanField(label=_("照片一并发给单位"), required=False)
 
 
 class OpenMatterForm(TokenForm):
     """The form in which a worker opens a matter from a voice.
 
     `ask` is the unit to assign it to, and `routes` the suggested unit by category. `near` are the choices of similar
-    voices to accept with it, and `same` is the number of identical ones.
+    voices to accept with it, and `same` is the number of identical ones. `reaches` says how each unit is told.
     """
 
-    title = forms.CharField(
+    title = PublicTextField(
         label=_("标题（公开）"), max_length=60, help_text=_("用一句话概括，请勿包含姓名、门牌和电话")
     )
-    description = forms.CharField(
+    description = PublicTextField(
         label=_("说明（公开）"), required=False, widget=forms.Textarea(attrs={"rows": 2}), max_length=4000
     )
     where = build_public_location_field()
+    dispatch_text = build_dispatch_text_field()
+    sends_photos = build_sends_photos_field()
     category = forms.ChoiceField(label=_("类别"), choices=[])
     klass = forms.ChoiceField(label=_("紧急程度"), choices=[])
     ask = UnitField(required=False, empty=_("暂不派单"))
-    message = forms.CharField(label=_("派单说明（公开）"), required=False, max_length=300)
+    message = PublicTextField(label=_("派单说明（公开）"), required=False, max_length=300)
     together = forms.MultipleChoiceField(
         label=_("以下为同一问题，合并受理"), required=False, widget=forms.CheckboxSelectMultiple
     )
     same = forms.BooleanField(required=False, initial=True)
 
-    field_order = ("key", "title", "category", "where", "klass", "ask", "description")  # what must be given comes first
+    field_order = ("key", "dispatch_text", "sends_photos", "where", "title", "category", "klass", "ask", "description")
     ROUTED = "routed"
 
     def __init__(
@@ -105,6 +139,9 @@ class OpenMatterForm(TokenForm):
         units: Any,
         classes: list[tuple[str, str]],
         routes: Mapping[str, UnitSuggestion],
+        reaches: Mapping[Group, str],
+        has_photos: bool = False,
+        speaker_names: Sequence[str] = (),
         near: Sequence[tuple[str, str]] = (),
         same: int = 0,
         suggested: Sequence[CategorySuggestion] = (),
@@ -113,6 +150,13 @@ class OpenMatterForm(TokenForm):
     ) -> None:
         super().__init__(*args, **kwargs)
         self.routes = routes
+        for field in self.fields.values():
+            if isinstance(field, PublicTextField):
+                field.names = speaker_names
+
+        if not has_photos:
+            del self.fields["sends_photos"]
+
         if near:
             self.fields["together"].choices = near  # type: ignore[attr-defined]
         else:
@@ -131,7 +175,7 @@ class OpenMatterForm(TokenForm):
         routed_choices = [(self.ROUTED, _("按分工表派单"))] if routes else []
         current_category = self["category"].value() or ""
         self.fields["ask"].set_unit_choices(units, routed_choices)  # type: ignore[attr-defined]
-        self.fields["ask"].help_text = _describe_route(current_category, routes)
+        self.fields["ask"].help_text = _describe_route(current_category, routes, reaches)
 
     def list_route_sentences(self) -> list[str]:
         """Return the routing rules that apply, each once: a rule for everything serves many categories."""
@@ -140,6 +184,10 @@ class OpenMatterForm(TokenForm):
     def clean(self) -> dict[str, Any]:
         """Put the routed unit in `ask` if routing was chosen; `why` is the reason for that unit, or else None."""
         data = super().clean() or {}
+        # A page of an earlier version sends neither the text nor the tick, and its photos went to the unit.
+        sends_photos = data.pop("sends_photos", True)
+        data["withholds_photos"] = "dispatch_text" in self.data and not sends_photos
+
         # `UnitField` cleans both ROUTED and "" to None, so only the raw value tells them apart.
         is_routed = self.data.get("ask") == self.ROUTED
         suggested = self.routes.get(data.get("category", "")) if is_routed else None

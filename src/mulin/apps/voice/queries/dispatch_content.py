@@ -12,10 +12,11 @@ from dataclasses import dataclass
 from django.db.models import QuerySet
 
 from mulin.apps.voice.models import Matter, Voice
+from mulin.apps.voice.queries.location import load_community_places
 from mulin.apps.voice.queries.matters import list_linked_voices
 from mulin.apps.voice.queries.speaker_input import HIDDEN_FROM_UNIT, ReportedLocation, list_locations_for_unit
 from mulin.apps.voice.rules.attachment_roles import RESIDENT_PHOTO_ROLES
-from mulin.core.places.models import Kind
+from mulin.apps.voice.rules.place_mentions import find_place_mention
 from mulin.core.places.queries import get_community_title
 from mulin.core.records.models import Attachment
 
@@ -49,15 +50,18 @@ def list_photos_for_unit(voices: Iterable[Voice]) -> QuerySet[Attachment]:
     return photos.exclude(HIDDEN_FROM_UNIT).order_by("pk")
 
 
+def add_estate_to_location(matter: Matter) -> str:
+    """Return a matter's public location, with the estate before a building that only one estate has."""
+    location = matter.where
+    mention = find_place_mention(location, load_community_places(matter.place_path)) if location else None
+    if mention is None or not mention.path or mention.places[0].estate in location:
+        return location
+    return location.replace(mention.wording, mention.places[0].estate + mention.wording, 1)
+
+
 def describe_matter_place(matter: Matter) -> str:
     """Return a matter's public location in full: 桂花新村社区 稻香园3幢二单元四楼."""
-    location = matter.where
-    building = matter.place
-    # A matter without a known location has its speaker's building as `place`, so `where` must name the building.
-    begins_with_building = location and building.kind == Kind.BUILDING and location.startswith(building.name)
-    if begins_with_building and building.parent and building.parent.kind in {Kind.COMPOUND, Kind.HAMLET}:
-        location = building.parent.name + location.removeprefix(building.parent.name)
-
+    location = add_estate_to_location(matter)
     community = get_community_title(matter.place_path)
     return location if location.startswith(community) else f"{community} {location}".strip()
 

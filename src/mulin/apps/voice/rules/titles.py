@@ -1,134 +1,70 @@
-"""A title for a new matter, put together from a fixed vocabulary.
+"""Finding the clause in which a report first says its problem, which a worker is offered as the matter's title.
 
-A title is public and a resident's words are not, so none of them is copied: they only choose among the things and
-troubles listed here. No name, telephone or door can get into the result.
+The patterns know only how a message opens: with a greeting, an address, a self-introduction, a date or a setting.
+They know nothing about problems.
 """
 
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 
-from mulin.core.parsing import convert_chinese_numerals, normalize_input
+LONGEST_TITLE = 60  # characters
+_SHORTEST_STATEMENT = 3  # characters, as in 停水了
+_READ_CHARACTERS = 400  # what a long letter says later is seldom its subject
 
-# What the title says, and how residents say it. Only shared things, which tell nothing about a person.
-_THINGS = {
-    "楼道灯": "楼道.{0,3}灯|楼梯.{0,3}灯|感应灯|声控灯",
-    "路灯": "路灯",
-    "电梯": "电梯",
-    "扶手": "扶手",
-    "台阶": "台阶",
-    "单元门": "单元门|楼道门",
-    "门禁": "门禁",
-    "道闸": "道闸",
-    "井盖": "井盖",
-    "屋顶": "屋顶|房顶|楼顶",
-    "外墙": "外墙",
-    "围墙": "围墙",
-    "座椅": "长椅|座椅|座板|凳子",
-    "凉亭": "凉亭",
-    "健身器材": "健身器材|漫步机",
-    "信报箱": "信报箱",
-    "水管": "水管",
-    "下水道": "下水道|下水管|排水沟|窨井",
-    "化粪池": "化粪池",
-    "燃气": "煤气|燃气|天然气",
-    "暖气": "暖气",
-    "电线": "电线|电缆|飞线",
-    "配电箱": "配电箱|电表箱",
-    "垃圾桶": "垃圾桶|垃圾箱",
-    "垃圾": "垃圾",
-    "公共厕所": "公厕|公共厕所",
-    "消防通道": "消防通道",
-    "消防设施": "灭火器|消防栓|消火栓",
-    "监控": "监控|摄像头",
-    "充电桩": "充电桩",
-    "车棚": "车棚",
-    "车位": "车位",
-    "车辆": "私家车|电动车|电瓶车|汽车|车辆",
-    "路面": "路面|路上|人行道",
-    "公交站": "公交站",
-    "树木": "树",
-    "绿化带": "绿化|草坪|花坛",
-    "河道": "河道|河水|河里",
-    "流浪动物": "流浪狗|流浪猫|野狗|野猫",
-    "广场舞": "广场舞",
-}
-_PLACES = {"楼道": "楼道|楼梯间"}  # the subject only if no thing in them is named
-_TROUBLES = {
-    "不亮": "不亮|不会亮|灭了",
-    "漏水": "漏水|漏雨|渗水|滴水|爆了",
-    "堵塞": "堵",
-    "积水": "积水",
-    "停运": "停运",
-    "松动": "松了|松动",
-    "脱落": "脱落|掉下|掉了",
-    "有异味": "臭|异味|气味",
-    "未清运": "没人[清收倒]|没[清收倒]|满了",
-    "堆物": "堆",
-    "乱停": "乱停",
-    "被占用": "被占|占用|占了",
-    "坑洼": "坑",
-    "需修剪": "修剪",
-    "噪音": "吵|噪音",
-    "损坏": "坏|断了|裂|破了|碎了|失灵",
-}
-_WHOLE_PROBLEMS = {"停水": "停水|没水", "停电": "停电", "水压低": "水压[^，。,]{0,3}[低小]", "油烟扰民": "油烟"}
-_LANDMARK = re.compile(f"(?:{'|'.join(_THINGS.values())})(?:口|旁|边上|附近|前面|对面)")  # 单元门口 only says where
-_BUILDING = re.compile(r"(?<![\d-])(\d{1,3}) ?(幢|栋|号楼)")  # the number and suffix of 12幢
-_SPEAKERS_HOME = re.compile(r"(?:住在?|我是|我家在?)[^，。,\d]{0,8}\d{1,3} ?(?:幢|栋|号楼)")  # 我家在桂花新村3幢
-_SENTENCE_END = re.compile(r"[。！？!?；;\n]")
-_READ_CHARACTERS = 120  # what is named later in a long letter is seldom its subject
+# A mark between two digits belongs to a number or a time, and a blank ends a clause only between Chinese characters.
+_CLAUSE_END = re.compile(r"[，。！？；!?;\n…]|[,:：.．](?!\d)|(?<!\d)[,:：]|(?<=[一-鿿])\s+(?=[一-鿿])")
+_GREETING = r"(?:[您你]们?好啊?|大家好|[早晚]上好|[上下中]午好|新年好|辛苦了|打扰(?:了|一下)|不好意思|谢谢|在吗)"
+_ADDRESSEE = (
+    r"(?:领导|同志|书记|主任|[市县区镇乡局厅省]长|政府|社区|居委会|村委会|街道办?|部门|社工|网格员|工作人员)们?"
+)
+_ADDRESS = re.compile(rf"(?:尊敬|敬爱|亲爱)的.*|.{{0,6}}{_ADDRESSEE}{_GREETING}?|.{{0,10}}{_GREETING}|@\S+")
+_SELF_INTRODUCTION = re.compile(
+    r"(?:我们?|本人|我家)(?:都?是(?![想要来说])|系|叫|姓|作为|现?[居家就]?住(?!的)|今年)|家住|作为|我家在"
+)
+# These words only announce the problem, and may stand before it in its own clause.
+_LEAD_IN = re.compile(
+    rf"(?:@\S+\s+|{_GREETING})?"
+    r"(?:(?:我们?|本人)?(?:现在?|今天|特此?)?[想要来]*(?:[向跟和][^反]{1,6})?"
+    r"(?:(?:反映|反应|咨询|投诉|举报|请问|请教|问|说)(?:一?下|一?[个件](?:问题|情况|事情?)|的(?:问题|情况)?是)|请问|反映$))?"
+)
+_TIME_ONLY = re.compile(
+    r"(?:[自从于在]|[\d一二三四五六七八九十两半几年月日号点分:：\s]|[今昨前去每][天年晚早]|[早晚]上|[上中下]午|凌晨"
+    r"|最近|近[日期来]|目前|现在|这[几两]天|左右|以来|开始|份|[初底起])+"
+)
+# A clause that only sets the scene, by a place or a cause, needs the next one to say anything.
+_SETTING = re.compile(
+    r"(?:由于|因为|为了|自从|根?据|在|从).*"
+    r"|[^在到]*(?:[幢栋旁处边侧区]|号楼|单元|[\d一二三四五六七八九十]楼|门口|楼下|附近|对面|以来|那[里儿]|这[里儿]|[路街村镇]上?|时)"
+)
+_SAYS_SOMETHING = re.compile("[了不没无太很]")  # 灯不亮在楼下 is more than a setting
 
 
-def _find_first(vocabulary: dict[str, str], text: str) -> tuple[str, int] | None:
-    """Return the entry that a text says first, the longer saying if two begin together, and where it begins."""
-    mentions = []
-    for name, pattern in vocabulary.items():
-        if match := re.search(pattern, text):
-            mentions.append((match.start(), -len(match[0]), name))  # sorts by position, then the longest first
-
-    if not mentions:
-        return None
-    start, _negative_length, name = min(mentions)
-    return name, start
+def _list_statements(words: str) -> Iterator[str]:
+    """Yield a report's clauses, without those that only open a message and without the words that lead in."""
+    for raw_clause in _CLAUSE_END.split(words[:_READ_CHARACTERS]):
+        clause = " ".join(_LEAD_IN.sub("", raw_clause.strip(), count=1).split())
+        is_opening = _ADDRESS.fullmatch(clause) or _SELF_INTRODUCTION.match(clause) or _TIME_ONLY.fullmatch(clause)
+        is_complaint = _SAYS_SOMETHING.search(clause)  # 没人通知社区 and 我住的楼没水了 only look like openings
+        if any(character.isalnum() for character in clause) and (is_complaint or not is_opening):
+            yield clause
 
 
-def name_problem(words: str) -> str:
-    """Return a few listed words for the thing and its trouble, or "" if a report names no listed thing.
+def find_problem_clause(words: str) -> str:
+    """Return the first clause of a report that says something about the problem, fit for a title; "" if none does.
 
-    >>> name_problem("我是王桂芳，楼道的灯又不亮了"), name_problem("电梯里有只猫"), name_problem("想办低保")
-    ('楼道灯不亮', '电梯问题', '')
-    >>> name_problem("二单元门口的台阶碎了一块"), name_problem("凉亭旁边的地砖坏了")
-    ('台阶损坏', '')
+    >>> find_problem_clause("书记您好！我是3幢的住户，想反映一下，楼道的灯又不亮了，晚上很黑。")
+    '楼道的灯又不亮了'
+    >>> find_problem_clause("北门车棚旁，路灯坏了三天。"), find_problem_clause("你好，在吗？")
+    ('北门车棚旁，路灯坏了三天', '')
     """
-    opening = _LANDMARK.sub(" ", words[:_READ_CHARACTERS])
-    for sentence in _SENTENCE_END.split(opening):
-        subject = _find_first(_WHOLE_PROBLEMS | _THINGS, sentence) or _find_first(_PLACES, sentence)
-        if subject is None:
-            continue
+    clauses = []
+    for clause in _list_statements(words):
+        clauses.append(clause)
+        is_setting = _SETTING.fullmatch(clause) and not _SAYS_SOMETHING.search(clause)
+        if len(clause) >= _SHORTEST_STATEMENT and not is_setting:
+            break
 
-        thing, start = subject
-        if thing in _WHOLE_PROBLEMS:
-            return thing
-
-        trouble = _find_first(_TROUBLES, sentence[start:])
-        if trouble is None:
-            return thing + "问题"
-        trouble_name, _start = trouble
-        return thing + trouble_name
-    return ""
-
-
-def find_named_building(words: str) -> str:
-    """Return the building that a report is about, never its speaker's home or a door; "" for none or several.
-
-    >>> find_named_building("十二幢302门口漏水"), find_named_building("我住3幢，菜场的灯坏了")
-    ('12幢', '')
-    """
-    text = convert_chinese_numerals(normalize_input(words[:_READ_CHARACTERS]))
-    suffixes_by_number = dict(_BUILDING.findall(_SPEAKERS_HOME.sub("", text)))  # 3幢 and 3号楼 are one building
-    if len(suffixes_by_number) != 1:
-        return ""
-
-    number, suffix = suffixes_by_number.popitem()
-    return f"{number}{suffix}"
+    title = "，".join(clauses)
+    return title if len(title) <= LONGEST_TITLE else title[: LONGEST_TITLE - 1] + "…"

@@ -1,0 +1,76 @@
+"""The title and the place that are read from a report's words."""
+
+from __future__ import annotations
+
+import pytest
+
+from mulin.apps.voice.rules.place_mentions import CommunityPlaces, KnownPlace, find_place_mention
+from mulin.apps.voice.rules.titles import find_problem_clause
+
+PLACES = CommunityPlaces(
+    "桂花新村社区",
+    estates=[KnownPlace("稻香园", "DX/"), KnownPlace("稻香园二期", "DE/"), KnownPlace("桂花园", "GY/")],
+    buildings=[
+        KnownPlace("3幢", "DX/3/", "稻香园"),
+        KnownPlace("3幢", "DE/3/", "稻香园二期"),
+        KnownPlace("桂花园3号楼", "GY/3/", "桂花园"),
+        KnownPlace("12幢", "DX/12/", "稻香园"),
+        KnownPlace("敬老楼", "GY/J/", "桂花园"),
+        KnownPlace("六组", "6/"),
+    ],
+    facilities=[KnownPlace("桂花菜场")],
+)
+
+
+@pytest.mark.parametrize(
+    ("words", "title"),
+    [
+        ("3幢二单元门口的下水道堵了，污水漫到路上。", "3幢二单元门口的下水道堵了"),
+        ("尊敬的领导：你好！我是稻香园的业主，装水表被多收了三百元，请查一查。", "装水表被多收了三百元"),
+        ("王书记，我想反映一下电梯老是停", "电梯老是停"),
+        ("你好 请问低保怎么办理？", "低保怎么办理"),
+        ("@网格员小陈 东门的井盖翘起来了", "东门的井盖翘起来了"),
+        ("今早8:45，停车场乱收费", "停车场乱收费"),
+        ("稻香园3幢，楼道灯坏了。", "稻香园3幢，楼道灯坏了"),
+        ("我住的楼没水", "我住的楼没水"),
+        ("物业费涨到2.5元,太贵", "物业费涨到2.5元"),
+        ("The lamp at the north gate is out. Please come.", "The lamp at the north gate is out"),
+        ("堵" * 61, "堵" * 59 + "…"),
+        ("您好！", ""),
+        ("", ""),
+    ],
+)
+def test_the_title_is_the_first_clause_that_says_the_problem(words: str, title: str) -> None:
+    assert find_problem_clause(words) == title
+
+
+@pytest.mark.parametrize(
+    ("words", "location", "path"),
+    [
+        ("稻香园3幢二单元四楼的楼道灯不亮了", "稻香园3幢二单元四楼", "DX/3/"),
+        ("稻香园二期的三栋楼下积水", "稻香园二期3幢楼下", "DE/3/"),
+        ("桂花园里路灯坏了，就在3幢东侧", "桂花园3号楼东侧", "GY/3/"),
+        ("十二号楼302门口漏水", "稻香园12幢", "DX/12/"),
+        ("桂花新村12幢漏水", "稻香园12幢", "DX/12/"),
+        ("敬老楼门口有坑", "桂花园敬老楼门口", "GY/J/"),
+        ("6组的路断了", "六组", "6/"),
+        ("我住稻香园3幢，12幢的灯坏了", "稻香园12幢", "DX/12/"),
+        ("我是稻香园3幢的，桂花菜场东门很臭", "桂花菜场东门", ""),
+        ("稻香园北门的道闸坏了", "稻香园北门", "DX/"),
+        ("稻香园3幢和12幢之间有坑", "稻香园", "DX/"),
+        ("3幢二单元的灯坏了", "3幢二单元", ""),
+        ("我住稻香园，3幢的灯坏了", "3幢", ""),
+    ],
+)
+def test_the_place_is_read_by_the_communitys_own_names(words: str, location: str, path: str) -> None:
+    mention = find_place_mention(words, PLACES)
+
+    assert mention is not None
+    assert (mention.name + mention.detail, mention.path) == (location, path)
+
+
+@pytest.mark.parametrize(
+    "words", ["我家住在稻香园12幢，路灯坏了", "阳光花园12幢漏水", "112幢漏水", "6幢漏水", "十二楼的灯坏了", ""]
+)
+def test_no_place_is_guessed(words: str) -> None:
+    assert find_place_mention(words, PLACES) is None
