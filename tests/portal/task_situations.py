@@ -36,6 +36,8 @@ from mulin.core.gate import SYSTEM
 from mulin.core.jobs.models import Job, State
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.rules.tally import ChannelCount
+from mulin.core.notifications.failures import Failure
+from mulin.core.notifications.health import record_channel_failure
 from mulin.core.notifications.models import Setback
 from mulin.core.people import guests
 from mulin.core.people.actions import record_departure
@@ -102,6 +104,10 @@ def add_setback(watch: str, scene: Scene) -> None:
 def fail_the_backup(scene: Scene) -> None:
     jobs.enqueue_job("backup", **scene.system)
     Job.objects.update(state=State.FAILED, ended_at=scene.now)
+
+
+def let_sms_run_out_of_money(scene: Scene) -> None:
+    record_channel_failure("sms", Failure.NO_MONEY, "", scene.now)
 
 
 def ask_for_text_review(scene: Scene) -> None:

@@ -231,6 +231,7 @@ CASES = {
     "sheets.answer": Case("apps.sheets:who_may_act_on_a_collection", Step(), Step("do=submit")),
     "sheets.join": Case("apps.sheets:who_may_act_on_a_collection", Step("do=close")),
     "takedown.review": Case("", Step("do=reviewed"), then=situations.ask_for_text_review),
+    "upkeep.channel": Case("", then=situations.let_sms_run_out_of_money, ends_by="the next message that goes out"),
     "upkeep.night": Case("", then=situations.fail_the_backup, ends_by="the next run of the job that succeeds"),
     "voice.assign": Case("apps.voice:who_may_open_link_and_merge_matters", Step()),
     "voice.assist": Case("", Step(done="on"), then=situations.ask_second_unit),
@@ -279,6 +280,8 @@ def play(db: None, _unset_paper: None, time_machine: Any, settings: Any) -> Play
     def play_case(kind: str, case: Case) -> TaskScene:
         settings.PASSWORD_HASHERS = ["tests.fast_hasher.QuickArgon2"]
         settings.MULIN_DISTRICT = kind == "district.alarm"
+        if kind == "upkeep.channel":
+            settings.MULIN_SMS = "console"
         cache.clear()
         time_machine.move_to(NOON)
 

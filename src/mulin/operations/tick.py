@@ -23,7 +23,7 @@ from mulin.core.db import servers
 from mulin.core.imports import staging
 from mulin.core.jobs import queueing
 from mulin.core.notifications import actions as notifications
-from mulin.core.notifications import arrangement_checks, delivery
+from mulin.core.notifications import arrangement_checks, delivery, receipts
 from mulin.core.people import departures
 from mulin.core.people.identity_numbers import reencrypt_identity_numbers
 from mulin.core.records.days import record_missing_daily_checksums
@@ -74,6 +74,7 @@ def _apply_time_triggered_changes(now: datetime) -> None:
     surveys.finalize_closed_surveys(now=now)
     notifications.expire_stale_notifications(now=now)
     delivery.schedule_delivery_if_due(now)
+    receipts.schedule_receipt_checks_if_due(now)
     seal_pending_access_log(now=now)
     rate_limits.delete_expired_rate_limits(now=now)
     reencrypt_identity_numbers()

@@ -53,6 +53,7 @@ class Provider(HTTPServer):
         self.sent: list[dict[str, Any]] = []
         self.answers: list[object] = []
         self.token = "first"
+        self.receipt: dict[str, object] = {"SendStatus": 3}  # delivered
 
     def take(self, message: dict[str, Any], usual: object) -> object:
         self.sent.append(message)
@@ -67,8 +68,8 @@ class Provider(HTTPServer):
         if headers["x-acs-action"] == "SendSms":
             return self.take(query, {"Code": "OK"})
 
-        # Anything else asks what became of the messages: all were delivered.
-        rows = [{"OutId": message["OutId"], "SendStatus": 3} for message in self.sent]
+        # Anything else asks what became of the messages.
+        rows = [{"OutId": message["OutId"], **self.receipt} for message in self.sent]
         return {"Code": "OK", "SmsSendDetailDTOs": {"SmsSendDetailDTO": rows}}
 
     def wechat(self, path: str, query: dict[str, str], body: dict[str, Any]) -> object:
@@ -77,7 +78,7 @@ class Provider(HTTPServer):
         if path == "/sns/oauth2/access_token":
             return {"openid": OPENID} if query["code"] == "good" else {"errcode": 40029}
         if path == "/cgi-bin/message/template/send" and query["access_token"] == self.token:
-            return self.take(body, {"errcode": 0})
+            return self.take(body, {"errcode": 0, "msgid": 7001 + len(self.sent)})
         return {"errcode": 40001}
 
 
@@ -204,8 +205,10 @@ def test_refusal_is_logged_without_the_number(world: World, settings: Any, caplo
 
 
 def test_a_landline_is_called_instead(world: World, provider: Provider) -> None:
+    Wish.objects.create(person=world.wang, way=Channel.SMS, set_at=at(9))
+    create_promised_matter(world, Speaker(person=world.wang), now=at(10))
     Person.objects.filter(pk=world.wang.pk).update(phone="051200000000")
-    deliver_matter_news(world, Channel.SMS)
+    run_delivery(at(10))
 
     assert provider.sent == []
     assert read_delivery_states() == {(Channel.CALL, "")}

@@ -217,6 +217,7 @@ def test_on_told_hook_runs_once_and_only_after_the_message_is_told(world: World)
     assert find_first_delivery_time("BM-1", world.wang) == at(15)
 
 
+@pytest.mark.django_db
 @pytest.mark.parametrize(("variables", "text_variable"), [("count,number,news", "news"), ("title,time", "title")])
 def test_the_alarm_goes_out_whole_and_without_an_address(
     provider: Provider, settings: Any, monkeypatch: pytest.MonkeyPatch, variables: str, text_variable: str

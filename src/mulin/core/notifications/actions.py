@@ -31,6 +31,7 @@ from mulin.core.notifications.models import (
 )
 from mulin.core.notifications.policies import build_not_withheld_filter, build_worker_scope_filter
 from mulin.core.notifications.template_fields import ShortMessage
+from mulin.core.parsing.phones import is_mobile_number
 from mulin.core.people import queries as people
 from mulin.core.people.models import Person, Purpose
 from mulin.core.refusals import Refusal
@@ -144,6 +145,9 @@ def _choose_channel_and_frequency(
     if way in {Channel.CALL, Channel.SMS} and not phone_on_record and not draft.sms:
         way = Channel.CALL if has_phone_outside_record else Channel.VISIT
 
+    if way == Channel.SMS and not is_mobile_number(phone_on_record):
+        way = Channel.CALL
+
     if must_reach:
         pace = Pace.ONCE
     return way, pace
@@ -248,6 +252,8 @@ def _clean_channel_address(person: Person, way: str, address: str) -> str:
         raise Refusal(_("请填写邮箱或微信号。"))
     if way in {Channel.CALL, Channel.SMS} and not person.phone:
         raise Refusal(_("档案中没有电话号码，请先补充，或选择上门通知。"))
+    if way == Channel.SMS and not is_mobile_number(person.phone):
+        raise Refusal(_("档案中的电话是座机，收不到短信。请改为手机号码，或选择电话通知。"))
     return clean_address
 
 

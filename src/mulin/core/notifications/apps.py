@@ -23,6 +23,7 @@ class NotificationsConfig(AppConfig):
             personal_data,
             policies,
             profile,
+            receipts,
             retention,
             tasks,
         )
@@ -33,6 +34,7 @@ class NotificationsConfig(AppConfig):
         merging.register_merging()
         retention.register_retention()
         delivery.register_delivery_job()
+        receipts.register_receipt_job()
         tasks.register_tasks()
         profile.register_profile_sections()
         contacts.register(direct_recipients.APP, direct_recipients.resolve_person_and_unit_contacts)

@@ -6,25 +6,26 @@ A notification's `way` is its channel, and `about` is the register number of its
 from __future__ import annotations
 
 import logging
-from datetime import datetime
+from datetime import datetime, timedelta
 
+from django.db import transaction
 from django.db.models import Q, QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core import jobs
 from mulin.core.gate import SYSTEM
 from mulin.core.jobs.work import JobRun
-from mulin.core.notifications import backends, confidential, contacts, delivery_records, kinds, rules
+from mulin.core.notifications import backends, confidential, contacts, delivery_records, kinds, rules, sending
 from mulin.core.notifications.actions import MANUAL_CHANNELS
 from mulin.core.notifications.backends import GATEWAY_SETTINGS, TemplateBackend, find_channel_backend
+from mulin.core.notifications.failures import Failure
 from mulin.core.notifications.message import (
     Message,
-    RefusedError,
-    UndeliverableError,
     compose_gateway_message,
     conceal_message_content,
 )
 from mulin.core.notifications.models import RECIPIENT_NOT_DEPARTED, Channel, Notification, Wish
+from mulin.core.notifications.sending import SendResult
 
 JOB_NAME = "notifications.deliver"
 BATCH_SIZE = 200
@@ -58,7 +59,8 @@ def _match_recipient(notification: Notification) -> Q:
     return Q(person=None, number=notification.number)
 
 
-def _get_recipient_address(notification: Notification) -> str:
+def get_recipient_address(notification: Notification) -> str:
+    """Return the mobile number, e-mail address or openid to which a notification goes."""
     if mobile := _find_requested_mobile(notification):
         return mobile
 
@@ -183,7 +185,7 @@ def _compose_gateway_messages(
     notifications: list[Notification], gateway: backends.GatewayBackend | None
 ) -> list[tuple[list[Notification], Message]]:
     """Compose one gateway message for all the notifications, or one each if only that carries their full text."""
-    address = _get_recipient_address(notifications[0])
+    address = get_recipient_address(notifications[0])
     message = compose_gateway_message(notifications, address)
     # Confidential content never goes by SMS. The concealed message is not whole, so a worker follows up.
     subjects = {notification.about for notification in notifications}
@@ -208,7 +210,8 @@ def _filter_pending_notifications(notifications: list[Notification]) -> QuerySet
     )
 
 
-def _fall_back_to_call_or_visit(notifications: list[Notification], now: datetime) -> None:
+def fall_back_to_call_or_visit(notifications: list[Notification], now: datetime) -> None:
+    """Put one recipient's pending notifications on the workers' list of calls and visits."""
     if notifications:
         person = notifications[0].person
         has_phone = person is None or person.phone or _find_requested_mobile(notifications[0])
@@ -218,41 +221,70 @@ def _fall_back_to_call_or_visit(notifications: list[Notification], now: datetime
         )
 
 
+def _could_arrive_twice(notification: Notification, gateway: backends.GatewayBackend | None, now: datetime) -> bool:
+    """Return whether an earlier try may have arrived, so long ago that the provider would not drop a repeat."""
+    key_lifetime: timedelta | None = getattr(gateway, "remembers_key_for", None)
+    if key_lifetime is None or notification.tries <= 1 or notification.announced_at is None:
+        return False
+    return now - notification.announced_at >= key_lifetime
+
+
 def _send_message_group(group: list[Notification], now: datetime) -> None:
-    gateway = find_channel_backend(group[0].way)
+    way = group[0].way
+    gateway = find_channel_backend(way)
+    if any(_could_arrive_twice(notification, gateway, now) for notification in group):
+        fall_back_to_call_or_visit(group, now)
+        return
+
     unsent_notifications = list(group)
     try:
         for notifications, message in _compose_gateway_messages(group, gateway):
-            backends.send_through_backend(gateway, message)
+            result = sending.send_message(way, message, now=now)
+            if not result.is_accepted:
+                _handle_send_failure(unsent_notifications, result, now)
+                return
+
             unsent_notifications = unsent_notifications[len(notifications) :]
-            _record_send_result(notifications, message, now)
-    except Exception as fault:  # a gateway's failure must not stop the job or lose this person's message
-        log.warning("a message was not sent", exc_info=True, extra={"event": "gateway.failed", "kind": group[0].way})
-        _handle_send_failure(unsent_notifications, fault, now)
+            with transaction.atomic():
+                _record_send_result(notifications, message, result.receipt_id, now)
+    except Exception:  # a gateway that fails to fit a message must not stop the job or lose this person's message
+        log.warning("a message was not sent", exc_info=True, extra={"event": "gateway.failed", "kind": way})
+        _handle_send_failure(unsent_notifications, SendResult(Failure.NO_ANSWER, may_have_arrived=True), now)
 
 
-def _handle_send_failure(unsent_notifications: list[Notification], fault: Exception, now: datetime) -> None:
+def _handle_send_failure(unsent_notifications: list[Notification], result: SendResult, now: datetime) -> None:
     """Leave unsent notifications for their next try, or pass them to a worker if there should be none."""
-    if isinstance(fault, RefusedError | ConnectionRefusedError):  # so the message certainly did not go out
+    if not result.may_have_arrived:
         _undo_mark_as_possibly_seen(unsent_notifications)
 
-    is_final = isinstance(fault, UndeliverableError)
     has_given_up = any(
-        is_final
+        not result.is_worth_retrying
         or notification.tries >= MAX_TRIES
         or rules.is_too_late_to_retry(notification.ready_at, notification.needed_by)
         for notification in unsent_notifications
     )
     if has_given_up:
-        _fall_back_to_call_or_visit(unsent_notifications, now)
+        fall_back_to_call_or_visit(unsent_notifications, now)
 
 
-def _record_send_result(notifications: list[Notification], message: Message, now: datetime) -> None:
+def _is_reported_undelivered(notifications: list[Notification], receipt_id: str) -> bool:
+    """Return whether WeChat has said, before its answer was stored, that this message did not arrive."""
+    if notifications[0].way != Channel.WECHAT:
+        return False
+    stored_ids = _filter_pending_notifications(notifications).select_for_update().values_list("receipt_id", flat=True)
+    return receipt_id in stored_ids
+
+
+def _record_send_result(notifications: list[Notification], message: Message, receipt_id: str, now: datetime) -> None:
     """Mark the notifications of a sent message as delivered, except those that a worker must still pass on.
 
     That is all of them if the message was not `whole`. It is also one whose subject has older news that still awaits
     a call or visit: the worker must tell both, or the outdated news would be the last that the recipient hears.
     """
+    if _is_reported_undelivered(notifications, receipt_id):
+        fall_back_to_call_or_visit(notifications, now)
+        return
+
     older_manual_notifications = Notification.objects.filter(
         _match_recipient(notifications[0]), done_at=None, way__in=MANUAL_CHANNELS, pk__lt=notifications[-1].pk
     )
@@ -262,10 +294,14 @@ def _record_send_result(notifications: list[Notification], message: Message, now
         notification for notification in notifications if message.whole and notification.about not in blocked_subjects
     ]
     left_to_worker = [notification for notification in notifications if notification not in sent_notifications]
-    _fall_back_to_call_or_visit(left_to_worker, now)
+    fall_back_to_call_or_visit(left_to_worker, now)
     if sent_notifications:
+        has_receipt = notifications[0].way == Channel.SMS and sending.has_sms_receipts()
+        receipt_due_at = rules.compute_next_receipt_check(now, now) if has_receipt else None
         # Claiming them moved `ready_at` to the time of a retry, which will not take place.
-        _filter_pending_notifications(sent_notifications).update(ready_at=now)
+        _filter_pending_notifications(sent_notifications).update(
+            ready_at=now, receipt_id=receipt_id, receipt_due_at=receipt_due_at
+        )
         delivery_records.mark_notifications_delivered(
             sent_notifications, outcome=Notification.Outcome.SENT, by_ref=SYSTEM.ref, now=now
         )

@@ -14,6 +14,8 @@ DIGEST = time(18, 0)
 FRIDAY = 4
 # Growing pauses give a failed gateway time to recover.
 RETRY_DELAYS = tuple(timedelta(minutes=minutes) for minutes in (2, 10, 50, 240))
+FIRST_RECEIPT_CHECK = timedelta(minutes=2)
+RECEIPT_WAIT = timedelta(hours=72)  # for so long a carrier tries to reach a phone that is off
 DIGEST_MARGIN = timedelta(days=2)  # time for a worker to ring, should the digest fail
 TIME_TO_CALL = timedelta(hours=18)  # has some office hours in it, also when it spans a night
 MAX_FAILED_CONTACTS = 3  # calls or visits in vain, after which another way must be found
@@ -48,6 +50,20 @@ def compute_retry_time(now: datetime, tries: int) -> datetime:
     """
     delay = RETRY_DELAYS[min(tries, len(RETRY_DELAYS)) - 1]  # the last pause is repeated
     return skip_quiet_hours(now + delay)
+
+
+def compute_next_receipt_check(sent_at: datetime, now: datetime) -> datetime | None:
+    """Return when to ask next whether an SMS arrived, after ever longer pauses; None once no receipt can come.
+
+    >>> from datetime import UTC
+    >>> noon = datetime(2026, 3, 2, 4, tzinfo=UTC)
+    >>> [str(compute_next_receipt_check(noon, noon + timedelta(hours=hours))) for hours in (0, 1, 72)]
+    ['2026-03-02 04:02:00+00:00', '2026-03-02 06:00:00+00:00', 'None']
+    """
+    waited = now - sent_at
+    if waited >= RECEIPT_WAIT:
+        return None
+    return now + max(waited, FIRST_RECEIPT_CHECK)
 
 
 def is_too_late_to_retry(retry_at: datetime, needed_by: datetime | None) -> bool:

@@ -16,6 +16,7 @@ from mulin.apps.care.models import Contact
 from mulin.apps.care.queries.contacts import list_grid_workers_as_contacts
 from mulin.apps.nearby.models import Errand, HomeService
 from mulin.apps.nearby.queries.canteens_and_errands import list_current_facilities
+from mulin.apps.voice.models import EmergencyPhones
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import ANONYMOUS
@@ -200,6 +201,22 @@ def _add_duty_phone(listings: list[Listing], place: Place) -> None:
         )
 
 
+def _list_gas_lines() -> list[Listing]:
+    """Return the gas emergency numbers. The mobiles that are kept beside them are not public."""
+    emergency_phones = EmergencyPhones.objects.exclude(gas="").select_related("place").order_by("place__path")
+    return [
+        Listing(
+            section=Section.UNITS,
+            heading=_("燃气抢修"),
+            title=phones.place.title,
+            path=phones.place.path,
+            names=("燃气抢修", "应急电话", "gas emergency"),
+            phone=phones.gas,
+        )
+        for phones in emergency_phones
+    ]
+
+
 def list_bodies(place_names: PlaceNames) -> list[Listing]:
     """Return the organisations that the public may ring; a duty telephone stands in for a committee's own."""
     groups = Group.objects.filter(ended_on=None).exclude(kind=GroupKind.ASSOCIATION).exclude(answers=False, phone="")
@@ -209,7 +226,7 @@ def list_bodies(place_names: PlaceNames) -> list[Listing]:
     for place in place_names.places:
         if place.kind in (Kind.STREET, *COMMUNITIES):
             _add_duty_phone(listings, place)
-    return listings
+    return [*listings, *_list_gas_lines()]
 
 
 def _build_place_listing(facility: Facility, need: Need | None, place_names: PlaceNames) -> Listing:

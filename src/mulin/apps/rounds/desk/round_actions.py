@@ -146,7 +146,7 @@ def show_group_link(request: Request, uuid: UUID) -> HttpResponse:
             actions.set_round_link(round_=round_, enabled=get_posted_action(request) != "end", by=request.viewer)
         return redirect("rounds:link", uuid)
 
-    if not has_public_address():
+    if not has_public_address() or not to_public_url(request.build_absolute_uri()):
         messages.warning(request, _("系统未设置对外网址，居民无法打开链接。请上门或电话询问。"))
         return redirect("rounds:round", uuid)
 

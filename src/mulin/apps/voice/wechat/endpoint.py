@@ -14,6 +14,7 @@ from django.utils import timezone, translation
 from django.utils.translation import gettext as _
 from django.views.decorators.cache import never_cache
 
+from mulin.apps.voice.actions.alarms import record_undelivered_alarm
 from mulin.apps.voice.forms.fields import UNIT_READS_WORDS_NOTICE
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries.emergency_phones import build_danger_advice
@@ -26,7 +27,9 @@ from mulin.apps.voice.wechat.receiving import (
 )
 from mulin.core.danger.reading import detect_danger
 from mulin.core.notifications.backends import OPENID
+from mulin.core.notifications.failures import Failure
 from mulin.core.notifications.official_account import find_sign_in_account, get_official_account_or_404
+from mulin.core.notifications.receipts import record_undelivered_wechat_message
 from mulin.core.notifications.wechat_messages import LARGEST, BadMessageError, BadSignatureError
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import find_community_of_path
@@ -34,6 +37,7 @@ from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request, declare_page_access
 
 MEDIA_ID = re.compile(r"[!-~]{1,256}")
+RECEIPT_ID = re.compile(r"[0-9]{1,40}")
 STICKER = "收到不支持的消息类型"  # WeChat sends this text, in brackets, for a sticker
 GREETINGS = {"你好", "您好", "在吗", "在不在", "有人吗", "你好在吗", "您好在吗"}
 THANKS = {"谢谢", "谢谢你", "谢谢您", "好", "好的", "好的谢谢", "收到", "知道了"}
@@ -127,10 +131,26 @@ def _list_report_access_lines(
     return [*lines, _("查询进度、评价：%(url)s") % {"url": request.build_absolute_uri(address)}]
 
 
+def _record_delivery_report(fields: Mapping[str, str], now: datetime) -> None:
+    """Act on WeChat's report that a template message, which it had accepted, did not arrive."""
+    status = fields.get("Status", "")
+    receipt_id = fields.get("MsgID", "")
+    if not status.startswith("failed") or not RECEIPT_ID.fullmatch(receipt_id):
+        return
+
+    failure = Failure.BLOCKED if "user block" in status else Failure.PROVIDER_FAILED
+    record_undelivered_wechat_message(openid=fields["FromUserName"], receipt_id=receipt_id, failure=failure, now=now)
+    record_undelivered_alarm(receipt_id, failure)
+
+
 def _process_wechat_message(request: Request, fields: Mapping[str, str], now: datetime) -> str:
     """Process a WeChat message and return the reply text; empty if none is needed."""
     if not OPENID.fullmatch(fields.get("FromUserName", "")):
         raise BadMessageError
+
+    if fields.get("Event") == "TEMPLATESENDJOBFINISH":
+        _record_delivery_report(fields, now)
+        return ""
 
     bare_text = "".join(filter(str.isalnum, fields.get("Content", "")))
     if fields.get("Event") == "subscribe" or bare_text in GREETINGS:
