@@ -16,7 +16,7 @@ from django.utils import timezone
 
 from mulin.apps.privacy.queries import get_data_controller
 from mulin.apps.voice.actions import deadlines, evaluations, finishing, intake, matters, unit_actions
-from mulin.apps.voice.models import Matter, ResponseClass
+from mulin.apps.voice.models import EmergencyPhones, Matter, ResponseClass
 from mulin.core.access.models import Login, RoleGrant
 from mulin.core.access.viewers import build_login_viewer
 from mulin.core.gate import Viewer
@@ -209,3 +209,25 @@ def test_a_new_activity_belongs_to_the_only_community(secretary):
 
     (place_field,) = page.xpath("//form//*[@name='place']")
     assert (place_field.get("type"), place_field.get("value")) == ("hidden", "DXA/DX/")
+
+
+def test_with_sms_the_checklist_asks_for_a_duty_mobile_and_takes_the_hours(secretary, settings):
+    settings.MULIN_SMS = "console"
+    save_setup_step(secretary, "units", lines="安和物业 稻香社区")
+    form_page = secretary.get("/desk/setup/phones/")
+    checklist = submit_first_form(secretary, form_page, phone_DXA_DX="0571-88001234", hours_DXA_DX="工作日 8:30-17:00")
+
+    assert "尚无值班手机：稻香社区" in checklist.text
+    assert Group.objects.get(name="稻香社区居委会").hours == "工作日 8:30-17:00"
+
+    form_page = secretary.get("/desk/setup/phones/")
+    assert "座机收不到短信，请" in submit_first_form(secretary, form_page, mobile_DXA_DX="0571-88001234").text
+    assert "尚无值班手机" not in submit_first_form(secretary, form_page, mobile_DXA_DX="13800000001").text
+
+    # A form that sends only the telephone, as before the other fields existed, leaves those alone.
+    secretary.post("/desk/setup/phones/", {"phone_DXA_DX": "0571-88005678"})
+    assert EmergencyPhones.objects.get().duty == "13800000001"
+    assert Group.objects.values_list("phone", "hours").get(name="稻香社区居委会") == (
+        "0571-88005678",
+        "工作日 8:30-17:00",
+    )

@@ -7,3 +7,4 @@ from tests.pages.samples_access import as_steward
 
 page("upkeep", sign_in=as_steward, desk=True)
 page("upkeep", query="?state=failed", sign_in=as_steward, desk=True)
+page("upkeep-channel", lambda: {"channel": "sms"}, sign_in=as_steward, desk=True)

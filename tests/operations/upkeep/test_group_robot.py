@@ -32,6 +32,7 @@ class Webhook(BaseHTTPRequestHandler):
         assert body["msgtype"] == "text"
         _path, _mark, query = self.path.partition("?")
         self.server.query = dict(parse_qsl(query))
+        self.server.request_count += 1
         if not self.server.error:
             self.server.texts.append(body["text"]["content"])
 
@@ -49,6 +50,7 @@ def group(settings, monkeypatch) -> Iterator[HTTPServer]:
     with HTTPServer(("127.0.0.1", 0), Webhook) as server:
         server.texts = []
         server.error = 0
+        server.request_count = 0
         settings.MULIN_GATEWAYS = {"MULIN_ROBOT_URL": f"http://127.0.0.1:{server.server_port}/send?access_token=abc"}
         Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01}, daemon=True).start()
         yield server

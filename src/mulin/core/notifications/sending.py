@@ -81,10 +81,10 @@ def send_message(
         result = _try_sending(way, lambda: _hand_to_gateway(way, message, as_free_text=as_free_text))
 
     channel = health.format_unit_robot_channel(robot.unit_uuid) if robot else way
-    if result.failure:
-        health.record_channel_failure(channel, result.failure, result.code, now)
-    else:
+    if result.failure is None:
         health.record_channel_success(channel, now)
+    elif robot or way in health.list_configured_channels():  # a channel that is off has no fault to mend
+        health.record_channel_failure(channel, result.failure, result.code, now)
     return result
 
 

@@ -41,7 +41,7 @@ class ChannelTestForm(forms.Form):
 @declare_page_access(verb="system.run", post=True)
 def try_channel(request: Request, channel: str) -> HttpResponse:
     """Ask where to send a test message, or send it and say what became of it."""
-    if channel not in health.list_configured_channels():
+    if channel not in health.CHANNEL_LABELS:
         raise Http404
 
     viewer = request.viewer
