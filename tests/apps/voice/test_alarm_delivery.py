@@ -16,6 +16,8 @@ from tests.browsers import signed_in
 from tests.core.notifications.test_gateways import Provider, provider  # noqa: F401 - a fixture
 from tests.world import World
 
+# ruff: noqa: F811
+
 pytestmark = pytest.mark.both_databases
 SENT = "提醒已于"
 

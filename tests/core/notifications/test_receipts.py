@@ -25,6 +25,8 @@ from tests.core.notifications.test_gateways import (  # noqa: F401 - fixtures
 )
 from tests.world import World
 
+# ruff: noqa: F811
+
 pytestmark = pytest.mark.both_databases
 
 
@@ -185,7 +187,7 @@ def test_a_report_that_overtakes_the_answer_counts(world: World, monkeypatch: py
     ],
 )
 def test_no_retry_doubles_a_wechat_message(
-    world: World, provider: Provider, answer: object, minute: int, tries: int, state: tuple[str, str]
+    world: World, provider: Provider, *, answer: object, minute: int, tries: int, state: tuple[str, str]
 ) -> None:
     provider.answers = [answer]
     deliver_matter_news(world, Channel.WECHAT)

@@ -18,6 +18,8 @@ from tests.browsers import signed_in
 from tests.operations.upkeep.test_group_robot import NIGHT, group  # noqa: F401 - a fixture
 from tests.world import build_world
 
+# ruff: noqa: F811
+
 MORNING = NIGHT + timedelta(hours=7)
 TASK = "排查消息发送失败的原因"
 GONE = "群机器人无法发送：机器人已被移除或停用，或地址有误（错误码 93000）。"

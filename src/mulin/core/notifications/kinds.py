@@ -28,6 +28,7 @@ class NotificationKind:
     `on_told(row, now)` runs in the transaction that records the delivery. The app is waiting for that, so
     such a message is passed on at once, even to a person who asked for no notifications.
     `on_told_late(row, now)` runs when a message is delivered that had lapsed while being passed on.
+    `on_taken_back(row, now)` undoes `on_told` when a provider's receipt says that the message did not arrive.
     With `at_once` the message does not wait for a digest.
     With `never_muted` it is passed on at once, even to a person who asked for no notifications, without any hook.
     """
@@ -38,6 +39,7 @@ class NotificationKind:
     on_told_late: Callable[[Notification, datetime], None] | None = None
     at_once: bool = False
     never_muted: bool = False
+    on_taken_back: Callable[[Notification, datetime], None] | None = None
 
 
 _kinds: Registry[str, NotificationKind] = Registry()

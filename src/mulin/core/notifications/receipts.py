@@ -12,7 +12,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core import jobs
 from mulin.core.gate import SYSTEM
 from mulin.core.jobs.work import JobRun
-from mulin.core.notifications import delivery, health, rules, sending
+from mulin.core.notifications import delivery, health, kinds, rules, sending
 from mulin.core.notifications.failures import Failure
 from mulin.core.notifications.message import Receipt
 from mulin.core.notifications.models import DELIVERED_OUTCOMES, Channel, Notification
@@ -85,6 +85,9 @@ def _take_back_sent(notifications: QuerySet[Notification], now: datetime) -> Non
                 done_at=None, done_by="", outcome="", receipt_due_at=None
             )
             delivery.fall_back_to_call_or_visit([undelivered], now)
+
+        if on_taken_back := kinds.get_notification_kind(notification.kind).on_taken_back:
+            on_taken_back(notification, now)
 
 
 def _list_later_delivered_news(notification: Notification) -> Sequence[Notification]:

@@ -139,6 +139,14 @@ def _start_seat_offer_answer_period(message: Notification, now: datetime) -> Non
             Activity.objects.filter(pk=contact.activity_id).update(look_at=now)
 
 
+def _stop_seat_offer_answer_period(message: Notification, now: datetime) -> None:
+    for party in sign_up_lists.group_sign_ups_into_parties(_list_open_seat_offers()):
+        contact = _find_party_member_to_notify(party)
+        if contact and format_sign_up_reference(contact) == message.about:
+            update_sign_ups(party, untold=True)
+            Activity.objects.filter(pk=contact.activity_id).update(look_at=now)
+
+
 def record_seat_offer_notified(*, number: str, code: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Record that an organiser told a party of the seats offered, which starts its time to answer.
 
@@ -328,5 +336,10 @@ def advance_waiting_list(locked: ActivityTransaction) -> datetime | None:
 def register_seat_offer_notifications() -> None:
     """Register the notification of an offered seat, which is reworded on delivery and starts the answer time."""
     kinds.register(
-        kinds.NotificationKind(KIND, reword=_reword_seat_offer_messages, on_told=_start_seat_offer_answer_period)
+        kinds.NotificationKind(
+            KIND,
+            reword=_reword_seat_offer_messages,
+            on_told=_start_seat_offer_answer_period,
+            on_taken_back=_stop_seat_offer_answer_period,
+        )
     )

@@ -136,6 +136,12 @@ def _start_borrower_response_period(message: Notification, now: datetime) -> Non
         _store_deadline(loan, last_day, untold=False)
 
 
+def _stop_borrower_response_period(message: Notification, _now: datetime) -> None:
+    ready_loans = Loan.objects.filter(state=State.READY, person=message.person_id)
+    loan_ids = [loan.pk for loan in ready_loans if format_loan_reference(loan) == message.about]
+    ready_loans.filter(pk__in=loan_ids).update(untold=True)
+
+
 def _mark_books_at_closed_stations_untold(today: date) -> None:
     """Stop the clock for books held at a station that has closed for good, where they cannot be collected.
 
@@ -187,5 +193,10 @@ def register_deadline_notifications() -> None:
     """Register the messages on reservation deadlines, whose delivery updates their text and starts the clock."""
     for name in (FETCH, CONFIRM):
         kinds.register(
-            kinds.NotificationKind(name, reword=_reword_deadline_messages, on_told=_start_borrower_response_period)
+            kinds.NotificationKind(
+                name,
+                reword=_reword_deadline_messages,
+                on_told=_start_borrower_response_period,
+                on_taken_back=_stop_borrower_response_period,
+            )
         )
