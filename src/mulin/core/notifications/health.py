@@ -50,21 +50,20 @@ def list_failing_channels() -> QuerySet[ChannelHealth]:
 def _write_if_possible() -> Iterator[None]:
     """Let no error out: the message may be the operator's alarm about the database itself."""
     try:
-        with transaction.atomic():
-            yield
+        yield
     except Exception:
         log.warning("the health of a channel was not recorded", exc_info=True)
 
 
 def record_channel_success(channel: str, now: datetime) -> None:
     """Record that a channel took a message, which ends its fault."""
-    with _write_if_possible():
+    with _write_if_possible(), transaction.atomic():
         ChannelHealth.objects.update_or_create(channel=channel, defaults={"succeeded_at": now, "failing_since": None})
 
 
 def record_channel_failure(channel: str, failure: Failure, code: str, now: datetime) -> None:
     """Record a failed message; only a fault of the channel itself marks it as failing."""
-    with _write_if_possible():
+    with _write_if_possible(), transaction.atomic():
         health, _created = ChannelHealth.objects.select_for_update().get_or_create(channel=channel)
         if health.failing_since and not failure.is_channel_fault:
             return  # one person's bad number must not hide why the channel is down
