@@ -8,10 +8,10 @@ from typing import Any
 import pytest
 
 from mulin.core.jobs import running
-from mulin.core.notifications import actions, health, receipts, sending
+from mulin.core.notifications import actions, direct_recipients, health, receipts, sending
 from mulin.core.notifications.failures import Failure
 from mulin.core.notifications.message import build_text_message
-from mulin.core.notifications.models import Channel, ChannelHealth, Notification, Pace
+from mulin.core.notifications.models import Channel, ChannelHealth, Notification, Pace, Wish
 from mulin.core.refusals import Refusal
 from tests.apps.voice.wechat.fake_wechat import TOKEN, Phone
 from tests.core.notifications.test_delivery import at, run_delivery
@@ -28,6 +28,19 @@ from tests.world import World
 # ruff: noqa: F811
 
 pytestmark = pytest.mark.both_databases
+
+
+@pytest.fixture(autouse=True)
+def _template_with_news(provider: Provider, settings: Any) -> None:
+    settings.MULIN_GATEWAYS["MULIN_WECHAT_VARIABLES"] = "thing1:news"
+
+
+def send_notice(world: World, way: str, hour: int = 10) -> None:
+    """Send Wang one short notice through a channel."""
+    Wish.objects.update_or_create(person=world.wang, defaults={"way": way, "address": OPENID, "set_at": at(9)})
+    drafts = [direct_recipients.build_person_addressee(world.wang)]
+    actions.queue_notifications(app=direct_recipients.APP, about=f"N-{hour}", text="停水", drafts=drafts, now=at(hour))
+    run_delivery(at(hour))
 
 
 def check_receipts(now: datetime) -> None:
@@ -57,14 +70,14 @@ def report_delivery(settings: Any, time_machine: Any) -> Any:
 
 def test_an_account_without_money_is_a_fault_until_the_next_success(world: World, provider: Provider) -> None:
     provider.answers = [{"Code": "isv.AMOUNT_NOT_ENOUGH"}]
-    deliver_matter_news(world, Channel.SMS)
+    send_notice(world, Channel.SMS)
     run_delivery(at(10, 2))
 
     assert len(provider.sent) == 1
     assert read_delivery_states() == {(Channel.CALL, "")}
     assert list_faults() == [("sms", "账户余额不足或已停机（错误码 isv.AMOUNT_NOT_ENOUGH）")]
 
-    deliver_matter_news(world, Channel.SMS, hour=11)
+    send_notice(world, Channel.SMS, hour=11)
 
     assert list_faults() == []
     assert ChannelHealth.objects.values_list("succeeded_at", "failed_at").get() == (at(11), at(10))
@@ -73,17 +86,17 @@ def test_an_account_without_money_is_a_fault_until_the_next_success(world: World
 def test_one_bad_number_neither_makes_nor_hides_a_fault(world: World, provider: Provider) -> None:
     codes = ["isv.MOBILE_NUMBER_ILLEGAL", "isv.SMS_TEMPLATE_ILLEGAL", "isv.MOBILE_NUMBER_ILLEGAL"]
     provider.answers = [{"Code": code} for code in codes]
-    deliver_matter_news(world, Channel.SMS)
+    send_notice(world, Channel.SMS)
     assert list_faults() == []
 
-    deliver_matter_news(world, Channel.SMS, hour=11)
-    deliver_matter_news(world, Channel.SMS, hour=12)
+    send_notice(world, Channel.SMS, hour=11)
+    send_notice(world, Channel.SMS, hour=12)
     assert list_faults() == [("sms", "签名或模板不可用（错误码 isv.SMS_TEMPLATE_ILLEGAL）")]
 
 
 def test_a_code_that_quotes_a_number_is_not_kept(world: World, provider: Provider) -> None:
     provider.answers = [{"Code": "busy:13900000000"}]
-    deliver_matter_news(world, Channel.SMS)
+    send_notice(world, Channel.SMS)
 
     assert list_faults() == [("sms", "服务商暂时拒绝发送")]
 
@@ -106,7 +119,7 @@ def test_a_landline_reaches_no_gateway_and_cannot_be_chosen(world: World, settin
 
 def test_an_sms_that_did_not_arrive_goes_on_the_call_list(world: World, provider: Provider) -> None:
     provider.receipt = {"SendStatus": 1}  # the carrier has not answered yet
-    deliver_matter_news(world, Channel.SMS)
+    send_notice(world, Channel.SMS)
     check_receipts(at(10, 2))
     assert read_delivery_states() == {(Channel.SMS, "sent")}
 
@@ -121,7 +134,7 @@ def test_an_sms_that_did_not_arrive_goes_on_the_call_list(world: World, provider
 
 
 def test_a_delivered_sms_is_not_asked_about_again(world: World, provider: Provider) -> None:
-    deliver_matter_news(world, Channel.SMS)
+    send_notice(world, Channel.SMS)
     check_receipts(at(10, 2))
 
     assert set(Notification.objects.values_list("outcome", "receipt_due_at")) == {("sent", None)}
@@ -147,7 +160,7 @@ def test_lost_news_is_not_told_after_what_has_overtaken_it(world: World, provide
 def test_wechats_report_decides(
     world: World, report_delivery: Any, status: str, state: tuple[str, str], faults: list[tuple[str, str]]
 ) -> None:
-    deliver_matter_news(world, Channel.WECHAT)
+    send_notice(world, Channel.WECHAT)
     report_delivery("7001", status)
     report_delivery("7001", status)  # WeChat repeats an event whose answer came late
 
@@ -156,7 +169,7 @@ def test_wechats_report_decides(
 
 
 def test_a_report_on_another_message_takes_nothing_back(world: World, report_delivery: Any) -> None:
-    deliver_matter_news(world, Channel.WECHAT)
+    send_notice(world, Channel.WECHAT)
     report_delivery("6999", "failed:user block")
 
     assert read_delivery_states() == {(Channel.WECHAT, "sent")}
@@ -173,7 +186,7 @@ def test_a_report_that_overtakes_the_answer_counts(world: World, monkeypatch: py
         return result
 
     monkeypatch.setattr(sending, "send_message", send_and_report)
-    deliver_matter_news(world, Channel.WECHAT)
+    send_notice(world, Channel.WECHAT)
 
     assert read_delivery_states() == {(Channel.CALL, "")}
 
@@ -190,7 +203,7 @@ def test_no_retry_doubles_a_wechat_message(
     world: World, provider: Provider, *, answer: object, minute: int, tries: int, state: tuple[str, str]
 ) -> None:
     provider.answers = [answer]
-    deliver_matter_news(world, Channel.WECHAT)
+    send_notice(world, Channel.WECHAT)
     run_delivery(at(10, minute))
 
     assert len(provider.sent) == tries

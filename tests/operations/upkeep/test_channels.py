@@ -9,6 +9,7 @@ import pytest
 from django.db import OperationalError
 
 from mulin.apps.voice.actions import intake
+from mulin.core.jobs.models import Job
 from mulin.core.notifications.message import build_text_message
 from mulin.core.notifications.models import ChannelHealth
 from mulin.core.notifications.sending import UnitRobot, send_message
@@ -58,7 +59,7 @@ def test_a_removed_robot_is_shown_and_not_retried_until_a_test_gets_through(grou
     assert group.request_count == 1
     assert GONE in operator.get("/desk/upkeep/").text
     assert TASK in operator.get("/desk/tasks/").text
-    assert TASK not in signed_in("worker", "worker", world.gh).get("/desk/tasks/").text
+    assert TASK not in signed_in("gh-worker", "worker", world.gh).get("/desk/tasks/").text
     assert "测试消息未发出：机器人已被移除" in operator.post("/desk/upkeep/channels/robot/").text
 
     group.error = 0
@@ -103,6 +104,7 @@ def test_the_other_channels_tell_the_operator(group, world, settings, monkeypatc
     group.error = 93000
     report_gas(world)
     announce_new_urgent_tasks(NIGHT)
+    Job.objects.all().delete()  # an overdue job would be a second problem
     check_for_alerts(times=2)
 
     messages = [json.loads(path.read_text("utf-8")) for path in tmp_path.glob("outbox/sms/*.json")]
