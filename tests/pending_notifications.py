@@ -5,7 +5,8 @@ from __future__ import annotations
 from datetime import datetime
 
 from mulin.core.gate import Viewer
-from mulin.core.notifications import delivery_records, kinds, queries
+from mulin.core.notifications import delivery_records, kinds, queries, receipts
+from mulin.core.notifications.failures import Failure
 from mulin.core.notifications.models import Notification
 from mulin.core.people.models import Person
 
@@ -36,3 +37,11 @@ def read_call_list(worker: Viewer, now: datetime) -> list[tuple[str, str]]:
     recipients = list(queries.list_recipients_to_call_or_visit(worker))
     rows = queries.build_recipient_rows(recipients, worker, now)
     return sorted((row.contact.name, row.words) for row in rows)
+
+
+def send_and_lose_pending_notifications(person: Person, now: datetime) -> None:
+    """Let a gateway accept a person's pending notifications, and its receipt then say that they did not arrive."""
+    pending = Notification.objects.filter(person=person, done_at=None)
+    pending.update(way="wechat", receipt_id="7001")
+    delivery_records.mark_pending_as_delivered(pending, outcome="sent", by_ref="system", now=now)
+    receipts.record_undelivered_wechat_message(openid="o", receipt_id="7001", failure=Failure.BLOCKED, now=now)

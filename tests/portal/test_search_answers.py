@@ -15,6 +15,7 @@ from mulin.apps.nearby.models import Errand
 from mulin.apps.press.actions.articles import ArticleContent
 from mulin.apps.press.rules.blocks import Paragraph
 from mulin.apps.voice.actions.routes import add_assignment_route
+from mulin.apps.voice.models import EmergencyPhones
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.models import Group
@@ -186,3 +187,13 @@ def test_words_of_danger_show_whom_to_ring_first() -> None:
 @pytest.mark.usefixtures("town")
 def test_the_empty_page_suggests_questions() -> None:
     assert "物业电话" in ask_question("").xpath(".//a/text()")
+
+
+@pytest.mark.parametrize("question", ["燃气抢修电话", "煤气漏了找谁", "应急电话"])
+def test_the_gas_line_is_offered_but_not_the_duty_mobile(town: World, question: str) -> None:
+    EmergencyPhones.objects.create(place=town.street, gas="0571-88009677", duty="13800000001")
+    page = ask_question(question)
+
+    assert "燃气抢修" in list_headings(page)
+    assert "0571-88009677" in page.text_content()
+    assert "13800000001" not in page.text_content()

@@ -19,7 +19,11 @@ from mulin.core.refusals import Refusal
 from mulin.operations.tick import run_minute_tick
 from tests.apps.culture.activity_setup import add_neighbours
 from tests.boundary_values import moment
-from tests.pending_notifications import deliver_pending_notifications, list_pending_texts
+from tests.pending_notifications import (
+    deliver_pending_notifications,
+    list_pending_texts,
+    send_and_lose_pending_notifications,
+)
 
 
 class Outing:
@@ -210,3 +214,11 @@ def test_a_worker_changes_the_end_of_signing_up_until_the_list_is_closed(world, 
         sign_up_deadline.change_sign_up_deadline(
             closes_at=moment("2027-03-20 12:00"), **course | {"now": moment("2027-03-10 12:00")}
         )
+
+
+def test_an_offer_does_not_lapse_if_its_message_was_lost(world):
+    outing = Outing(world, "2027-03-25").free_seat("2027-03-08 09:00")
+    send_and_lose_pending_notifications(outing.first_in_line, moment("2027-03-08 09:00"))
+
+    assert outing.list_states("2027-03-12 08:00") == ["offered", "waiting"]
+    assert outing.list_task_texts("2027-03-12 08:00") == ["看梅花"]

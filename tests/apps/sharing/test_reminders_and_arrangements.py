@@ -28,7 +28,11 @@ from mulin.operations.tick import run_minute_tick
 from tests.apps.sharing.station_setup import Town, as_resident, is_register_consistent, reload_loan
 from tests.boundary_values import refusal_of
 from tests.browsers import signed_in
-from tests.pending_notifications import deliver_pending_notifications, list_pending_texts
+from tests.pending_notifications import (
+    deliver_pending_notifications,
+    list_pending_texts,
+    send_and_lose_pending_notifications,
+)
 
 TWICE_A_WEEK = "We,Sa 13:00-17:00; PH off"
 
@@ -401,3 +405,14 @@ def test_a_request_is_not_agreed_to_once_its_hours_are_over(town: Town) -> None:
     refusal = refusal_of(reservations.approve_reservation, loan=loan, **town.how)
 
     assert "时间已过" in refusal
+
+
+def test_a_held_book_waits_if_its_message_was_lost(town: Town) -> None:
+    wang = town.world.wang
+    loan = town.request_book(town.add_item("河"), wang)
+    send_and_lose_pending_notifications(wang, town.now)
+
+    (text,) = tick_and_deliver(town, wang, "2027-03-20 09:00")
+
+    assert "留好" in text
+    assert reload_loan(loan).state == "ready"

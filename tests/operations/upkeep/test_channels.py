@@ -9,6 +9,7 @@ import pytest
 from django.db import OperationalError
 
 from mulin.apps.voice.actions import intake
+from mulin.core.access.models import Login
 from mulin.core.jobs.models import Job
 from mulin.core.notifications.message import build_text_message
 from mulin.core.notifications.models import ChannelHealth
@@ -33,6 +34,7 @@ def world(db):
 
 @pytest.fixture
 def operator(world):
+    Login.objects.create(username="operator", display_name="管理员", kind=Login.Kind.STAFF)
     return signed_in("operator", "steward", world.street)
 
 

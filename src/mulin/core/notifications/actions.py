@@ -145,7 +145,7 @@ def _choose_channel_and_frequency(
     if way in {Channel.CALL, Channel.SMS} and not phone_on_record and not draft.sms:
         way = Channel.CALL if has_phone_outside_record else Channel.VISIT
 
-    if way == Channel.SMS and not is_mobile_number(phone_on_record):
+    if way == Channel.SMS and not draft.sms and not is_mobile_number(phone_on_record):
         way = Channel.CALL
 
     if must_reach:
