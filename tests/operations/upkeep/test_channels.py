@@ -34,7 +34,7 @@ def world(db):
 
 @pytest.fixture
 def operator(world):
-    Login.objects.create(username="operator", display_name="管理员", kind=Login.Kind.STAFF)
+    Login.objects.create(username="operator", display_name="管理员", kind=Login.Kind.STAFF, created_at=NIGHT)
     return signed_in("operator", "steward", world.street)
 
 
