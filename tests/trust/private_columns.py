@@ -46,7 +46,7 @@ PRIVATE = {
     "surveys.SurveyAnswer": ["name"],
     "surveys.SurveyWords": ["text"],
     "reports.Topic": ["words"],
-    "voice.Voice": ["address", "speaker_name", "speaker_phone", "ticket", "where"],
+    "voice.Voice": ["address", "speaker_name", "speaker_phone", "ticket", "unit_warning", "where"],
     "worklog.Note": ["text"],
     "worklog.Writeup": ["agreed"],
 }

@@ -347,7 +347,10 @@ class ContactsChanged:
 
 @dataclass(frozen=True)
 class FaultFound:
-    """Event: an answer on a round names a fault at a place; `person` is the uuid of whose stop it is, if anybody's."""
+    """Event: an answer on a round names a fault at a place; `person` is the uuid of whose stop it is, if anybody's.
+
+    `answer` is empty for a danger that a unit found.
+    """
 
     answer: str
     words: str
@@ -357,6 +360,16 @@ class FaultFound:
     urgent: bool
     found_at: datetime
     by: str
+    at: datetime
+
+
+@dataclass(frozen=True)
+class HelpCalled:
+    """Event: a resident needs help, by an answer on a round; `source` is the uuid of the visit or the reply."""
+
+    source: str
+    place_path: str
+    heard_at: datetime
     at: datetime
 
 

@@ -13,7 +13,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.answers import AnswerRefusal
-from mulin.apps.rounds.actions.replies import receive_reply
+from mulin.apps.rounds.actions.replies import read_danger_in_reply, receive_reply
 from mulin.apps.rounds.forms.answers import AnswersForm, AnswerSheet
 from mulin.apps.rounds.forms.door import build_answer_sheet
 from mulin.apps.rounds.forms.rounds import SenderForm
@@ -24,6 +24,7 @@ from mulin.apps.rounds.queries.roll_values import get_asked_facts, load_roll_val
 from mulin.apps.rounds.queries.stops import RELATED
 from mulin.core import gate
 from mulin.core.access.rate_limits import consume_rate_limit_attempt, get_client_ip
+from mulin.core.danger.advice import ADVICE
 from mulin.core.forms.fields import TokenForm
 from mulin.core.people.models import SENSITIVE
 from mulin.core.people.queries import get_signed_in_resident
@@ -41,6 +42,12 @@ def _show_refusal(refusal: Refusal | None, sender_form: TokenForm, answers_form:
         answers_form.add_error(refusal.question, str(refusal))
     elif refusal:
         sender_form.add_error(None, str(refusal))
+
+
+def _advise_on_danger(request: Request, round_: Round, answers_form: AnswersForm) -> None:
+    sign = read_danger_in_reply(round_, answers_form.read_answers())
+    if sign and sign.is_sure:
+        messages.warning(request, ADVICE[sign.kind].sentence)
 
 
 def _render_reply_form(
@@ -92,6 +99,7 @@ def reply_by_card(request: Request, uuid: UUID) -> HttpResponse:
                 now=now,
                 key=sender_form.cleaned_data["key"],
             )
+            _advise_on_danger(request, stop.round, answers_form)
             messages.success(request, _("已收到，谢谢您。社区确认后就不再上门询问这些问题。"))
             return redirect("rounds:own")
         _show_refusal(attempt.refusal, sender_form, answers_form)
@@ -122,6 +130,7 @@ def reply_by_link(request: Request, code: str) -> HttpResponse:
             is_allowed = consume_rate_limit_attempt(bucket, limit=REPLIES_PER_HOUR, window=timedelta(hours=1), now=now)
             require(is_allowed, _("当前填写人数较多，请稍后再试，或致电社区。"))
             receive_reply(round_=round_, answers=answers_form.read_answers(), now=now, **sender_form.cleaned_data)
+            _advise_on_danger(request, round_, answers_form)
             return redirect(f"{request.path}?sent=1")
         _show_refusal(attempt.refusal, sender_form, answers_form)
     return _render_reply_form(request, round_, sender_form, answers_form)

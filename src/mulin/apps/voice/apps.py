@@ -40,6 +40,7 @@ class VoiceConfig(AppConfig):
             classifier_training,
             consent,
             faults,
+            help_calls,
             meetings,
             notifying,
             projection,
@@ -80,10 +81,12 @@ class VoiceConfig(AppConfig):
         news.register_news()
         tasks.register_tasks()
         attention_tasks.register_attention_tasks()
+        help_calls.register_help_call_job()
         alarms.register_alarm_job()
         deadline_tasks.register_deadline_tasks()
         meetings.subscribe_to_meeting_events()
         speakers.subscribe_to_people_events()
+        events.subscribe(events.HelpCalled, help_calls.on_help_called)
         events.subscribe(events.FaultFound, faults.on_fault_found)
         events.subscribe(events.ConsentWithdrawn, consent.on_consent_withdrawn)
         register_meeting_input(self.label, pre_meeting_input.list_pre_meeting_voices)

@@ -10,8 +10,8 @@ from __future__ import annotations
 from datetime import date, datetime, timedelta
 from typing import Any
 
-from django.db.models import OuterRef, Q, QuerySet, Subquery
-from django.db.models.functions import Coalesce
+from django.db.models import Case, F, OuterRef, Q, QuerySet, Subquery, TextField, Value, When
+from django.db.models.functions import Coalesce, Concat
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
@@ -69,12 +69,21 @@ def _select_words_since(column: str) -> Coalesce:
     return Coalesce(Subquery(added.values("words__text")[:1]), "words__text")
 
 
+def _select_danger_words_since(column: str) -> Case:
+    """Select a unit's warning if it came since a moment, or else the speaker's words."""
+    warning = Concat(Value(_("单位反馈："), output_field=TextField()), "unit_warning", output_field=TextField())
+    is_warned = Q(unit_warned_at__gte=F(column))
+    return Case(When(is_warned, then=warning), default=_select_words_since(column), output_field=TextField())
+
+
 def _build_task_type(name: str, since: str, **options: Any) -> tasks.TaskType:
     """Build a type of task; `since` is the voice's column that holds when the task arose."""
+    is_about_danger = since in {"danger_since", "danger_asked_at"}
+    words = _select_danger_words_since(since) if is_about_danger else _select_words_since(since)
     return tasks.TaskType(
         name=f"voice.{name}",
         day=since,
-        text=select_quote(_select_words_since(since)),
+        text=select_quote(words),
         refine=mask_task_quote,
         key="thread__number",
         url=lambda number: reverse("voice:voice_desk", args=[number]),

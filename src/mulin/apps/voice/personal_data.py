@@ -311,6 +311,8 @@ def erase_voice(voice: Voice, *, by: Viewer, now: datetime) -> None:
         voice.danger = ""  # the kind of danger, such as a gas leak, would reveal what the erased words were about
         voice.danger_since = voice.escalates_at = None
         voice.possible_danger = voice.danger_question = ""
+        voice.unit_warning = ""
+        voice.unit_warned_at = None
         voice.unit_may_call = voice.wants_sms = False
 
         for unlink in _unlink_hooks.values():

@@ -1,4 +1,4 @@
-"""Storing one answer with its consequences: a fact goes into the roll, and a fault becomes a report.
+"""Storing one answer with its consequences: a fact goes into the roll, and a fault or danger becomes a report.
 
 A round is a list of targets to visit, and a stop is one of them: a person, a household or a place. The roll is the
 register of residents. A question either asks for a fact, which is a field of the roll, or has answers that stay with
@@ -23,6 +23,10 @@ from mulin.apps.rounds.rules.consequences import Consequence
 from mulin.apps.rounds.rules.questions import DECLINED_OR_UNSURE, NOTHING, UNCHANGED, RoundQuestion
 from mulin.apps.rounds.sealing import seal_value
 from mulin.core import events
+from mulin.core.danger.advice import ADVICE
+from mulin.core.danger.reading import DangerSign, Level, detect_danger
+from mulin.core.danger.words import Danger
+from mulin.core.danger.work_reports import drop_what_is_mended, read_danger_in_work_report
 from mulin.core.gate import Viewer
 from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
 from mulin.core.people.fact_editing import mask_fact_text, parse_fact_text
@@ -79,6 +83,15 @@ def _clean_note(text: str) -> str:
     return mask_identity_numbers_in_text(collapse_whitespace(text))[:LONGEST_ANSWER]
 
 
+def join_answer_words(question: RoundQuestion, value: str, note: str) -> str:
+    """Return the words of an answer that may tell of a danger; a value for the roll is a record, and may be secret."""
+    return note if question.fact else f"{value}。{note}"
+
+
+def _read_danger_in_answer(question: RoundQuestion, answer: Answer) -> DangerSign | None:
+    return read_danger_in_work_report(join_answer_words(question, answer.value, answer.note))
+
+
 def _to_roll_text(whole_value: str) -> str:
     return "" if whole_value == NOTHING else whole_value
 
@@ -128,7 +141,7 @@ class AnswerWriter:
             answer.value = _mask_answer(fact, whole_value)
 
         answer.save()
-        self._report(question, answer, answer_input.photo)
+        self._act_on_answer(question, answer, answer_input.photo)
 
     def _update_roll(self, roll: RollField, answer: Answer, whole_value: str, *, shown_digest: str) -> None:
         """Write a fact's answer to the roll, or mark it as a conflict if it could overwrite a newer value.
@@ -158,8 +171,8 @@ class AnswerWriter:
                 _("档案中的“%(question)s”已被修改过，本次回答未写入档案，请核实。") % {"question": roll.question.title}
             )
 
-    def _report(self, question: RoundQuestion, answer: Answer, photo: bytes) -> None:
-        """Have a report registered if the answer names a fault; each question of a stop gets at most one.
+    def _act_on_answer(self, question: RoundQuestion, answer: Answer, photo: bytes) -> None:
+        """Have a report registered if the answer names a fault or a sure danger, and ask about a possible one.
 
         A call for help normally raises an alarm for a resident. If the roll has nobody at the stop, it becomes an
         urgent report instead.
@@ -168,11 +181,37 @@ class AnswerWriter:
         consequences = question.list_consequences(answer.value)
         is_call_for_help = Consequence.HELP in consequences
         is_nameless_call = is_call_for_help and not load_people_at_stops([stop])[stop.pk]
-        if Consequence.FAULT not in consequences and not is_nameless_call:
-            return
+        sign = _read_danger_in_answer(question, answer)
+        sure_kind = sign.kind if sign and sign.is_sure else None
 
-        reported_answers = Answer.objects.filter(attempt__stop=stop, question=question.key).exclude(report_number="")
-        if number := reported_answers.values_list("report_number", flat=True).first():
+        if is_call_for_help and not is_nameless_call and not sure_kind:  # a report has its own message
+            events.publish_event(events.HelpCalled(str(self.attempt.visit), stop.home.path, answer.at, self.now))
+
+        if sure_kind or is_nameless_call or Consequence.FAULT in consequences:
+            self._report(question, answer, photo, danger=sure_kind, is_urgent=is_nameless_call)
+        elif sign and not is_call_for_help:
+            remark = _(
+                "“%(question)s”的回答可能涉及危险。现在有人身危险吗？如有，请先拨打 110、119 或 120，再登记诉求。"
+            )
+            self.remarks.append(remark % {"question": question.title})
+
+        if sure_kind:
+            self.remarks.append(_("登记不能代替报警。") + ADVICE[sure_kind].sentence)
+
+    def _find_earlier_report(self, question: RoundQuestion, danger: Danger | None) -> str:
+        """Return the number of the report that this question of the stop has, unless that lacks this danger."""
+        answers = Answer.objects.filter(attempt__stop=self.attempt.stop, question=question.key)
+        for earlier in answers.exclude(report_number="").order_by("-pk"):
+            if danger is None or _read_danger_in_answer(question, earlier) == DangerSign(danger, Level.SURE):
+                return earlier.report_number
+        return ""
+
+    def _report(
+        self, question: RoundQuestion, answer: Answer, photo: bytes, *, danger: Danger | None, is_urgent: bool
+    ) -> None:
+        """Have a report registered; each question of a stop gets at most one, and one more for each new danger."""
+        stop = self.attempt.stop
+        if number := self._find_earlier_report(question, danger):
             Answer.objects.filter(pk=answer.pk).update(report_number=number)
             self.remarks.append(
                 _("“%(question)s”已登记为诉求 %(number)s。") % {"question": question.title, "number": number}
@@ -181,6 +220,8 @@ class AnswerWriter:
 
         with translation.override("zh-hans"):
             words = f"{stop.round.get_kind_display()}：{question.label.rstrip('？?')}，{answer.value}。{answer.note}"
+            if danger and detect_danger(words) != danger:  # the question's own words hide it, or name another
+                words = drop_what_is_mended(join_answer_words(question, answer.value, answer.note))
         events.publish_event(
             events.FaultFound(
                 answer=str(answer.uuid),
@@ -188,7 +229,7 @@ class AnswerWriter:
                 place_path=stop.home.path,
                 person=str(stop.person.uuid) if stop.person else "",
                 photo=self._check_photo(question, photo),
-                urgent=is_nameless_call,
+                urgent=is_urgent,
                 found_at=answer.at,
                 by=self.by.ref,
                 at=self.now,

@@ -11,7 +11,7 @@ from datetime import datetime
 from django.db import transaction
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.actions.answers import AnswerInput, AnswerRefusal, clean_answer
+from mulin.apps.rounds.actions.answers import AnswerInput, AnswerRefusal, clean_answer, join_answer_words
 from mulin.apps.rounds.actions.attempts import DoorVisit, StopInput, VisitTime, record_door_visit
 from mulin.apps.rounds.actions.rounds import add_stop
 from mulin.apps.rounds.models import ROUND_PERMISSION, Channel, Reply, Round, Stop
@@ -20,11 +20,14 @@ from mulin.apps.rounds.queries.stops import build_resident_filter, load_people_a
 from mulin.apps.rounds.queries.targets import Target
 from mulin.apps.rounds.rules.consequences import Consequence
 from mulin.apps.rounds.sealing import open_value, seal_value
+from mulin.core.danger.reading import DangerSign, read_danger
+from mulin.core.events import HelpCalled, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people.queries import list_residents_by_name, narrow_namesakes
 from mulin.core.places.normalization import clean_typed_name, collapse_whitespace
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import find_place_by_address
+from mulin.core.questions import TEXT
 from mulin.core.records import idempotency
 from mulin.core.refusals import Refusal, catch_refusal, require
 
@@ -57,6 +60,18 @@ def _validate_answers(round_: Round, answers: Mapping[str, AnswerInput]) -> set[
     return consequences
 
 
+def read_danger_in_reply(round_: Round, answers: Mapping[str, AnswerInput]) -> DangerSign | None:
+    """Return the surest danger in a resident's own answers."""
+    signs = []
+    for question in round_.questions:
+        if given := answers.get(question.key):
+            has_own_words = question.kind == TEXT or bool(given.note)
+            sign = read_danger(join_answer_words(question, given.value, given.note), by_resemblance=has_own_words)
+            if sign:
+                signs.append(sign)
+    return max(signs, key=lambda sign: sign.is_sure, default=None)
+
+
 def receive_reply(
     *,
     round_: Round,
@@ -72,6 +87,7 @@ def receive_reply(
     require(answers, _("请至少回答一个问题。"))
 
     consequences = _validate_answers(round_, answers)
+    needs_help = Consequence.HELP in consequences or read_danger_in_reply(round_, answers) is not None
 
     with transaction.atomic():
         if idempotency.claim_form_token(key, now=now) is not None:
@@ -86,16 +102,18 @@ def receive_reply(
         stored_answers = {
             question_key: [given.value, given.note, given.shown_digest] for question_key, given in answers.items()
         }
-        Reply.objects.create(
+        reply = Reply.objects.create(
             round=round_,
             stop=own_stop or _match_stop(round_, clean_typed_name(name), door),
             name=clean_typed_name(name),
             door=collapse_whitespace(door)[:LONGEST_DOOR],
             by_card=own_stop is not None,
-            needs_help=Consequence.HELP in consequences,
+            needs_help=needs_help,
             sealed=seal_value(stored_answers),
             received_at=now,
         )
+        if needs_help:
+            publish_event(HelpCalled(str(reply.uuid), round_.place_path, heard_at=now, at=now))
 
 
 def read_reply(reply: Reply) -> dict[str, AnswerInput]:

@@ -12,6 +12,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.actions import correcting
 from mulin.apps.voice.actions.photos import Photo, store_public_photos
 from mulin.apps.voice.actions.transition import MatterTransaction, matter_transaction
+from mulin.apps.voice.actions.unit_words import note_unit_words
 from mulin.apps.voice.models import Assistance, Matter
 from mulin.apps.voice.queries.assistance import list_assisting_units
 from mulin.apps.voice.queries.timeline import build_thread_history
@@ -111,6 +112,7 @@ def report_assistance(
 
         # The role "after" is only for photos of the whole matter's result, so those of one part count as "before".
         hashes = store_public_photos(locked.matter, photos, role="before", now=now)
+        note_unit_words(locked, text)
         _apply_assistance_entry(locked, ASSISTANCE_REPORTED, unit, text.strip(), done=done, photos=hashes)
         if str(unit.uuid) in by.groups:  # it has seen the request, so nobody needs to ring it
             delivery_records.expire_pending_notifications(_select_notifications_to_unit(locked, number, unit), now)

@@ -20,7 +20,7 @@ from mulin.apps.voice.queries.urgency import TIME_TO_TAKE
 from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES
 from mulin.apps.voice.rules.text_cleaning import is_recording_placeholder
 from mulin.core import gate
-from mulin.core.danger.reading import read_danger
+from mulin.core.danger.reading import DangerSign, read_danger
 from mulin.core.danger.words import Danger
 from mulin.core.gate import Viewer
 from mulin.core.records.models import Attachment
@@ -135,13 +135,23 @@ def note_later_words(
     _update_voice(voice, added_since=voice.added_since or now, unheard_since=unheard_since)
 
 
+def _raise_or_request_call(voice: Voice, sign: DangerSign, now: datetime) -> None:
+    if sign.is_sure:
+        _raise_danger(voice, sign.kind, now)
+    else:
+        _request_call_at_once(voice, sign.kind, now)
+
+
 def note_danger_in_words(voice: Voice, text: str, now: datetime) -> None:
     """Raise a locked report, or have a worker check it, if words that need no other answer show a danger."""
-    sign = read_danger(text)
-    if sign and sign.is_sure:
-        _raise_danger(voice, sign.kind, now)
-    elif sign:
-        _request_call_at_once(voice, sign.kind, now)
+    if sign := read_danger(text):
+        _raise_or_request_call(voice, sign, now)
+
+
+def note_unit_warning(voice: Voice, text: str, sign: DangerSign, now: datetime) -> None:
+    """Raise a locked report, or have a worker check it, for a unit's words; its task and its page quote them."""
+    _update_voice(voice, unit_warning=text.strip(), unit_warned_at=now)
+    _raise_or_request_call(voice, sign, now)
 
 
 def repeat_alarm_at_new_place(voice: Voice, now: datetime) -> None:

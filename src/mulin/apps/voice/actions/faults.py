@@ -1,4 +1,4 @@
-"""Registering a fault that a worker found on a round as a report."""
+"""Registering a fault that a worker found on a round, or a unit at its work, as a report."""
 
 from __future__ import annotations
 
@@ -37,5 +37,5 @@ def on_fault_found(event: events.FaultFound) -> None:
         urgent=event.urgent,
         with_slip=False,
     )
-    answer_uuid = event.answer  # of the answer on the round that named the fault
-    events.publish_event(events.FaultReported(answer_uuid, receipt.voice.thread.number))
+    if answer_uuid := event.answer:  # of the answer on the round that named the fault
+        events.publish_event(events.FaultReported(answer_uuid, receipt.voice.thread.number))

@@ -15,6 +15,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions.photos import Photo, store_public_photos
 from mulin.apps.voice.actions.transition import MatterTransaction, matter_transaction
+from mulin.apps.voice.actions.unit_words import note_unit_words
 from mulin.apps.voice.models import Commitment, Matter
 from mulin.apps.voice.queries.assessment_deadlines import compute_evaluation_window_end
 from mulin.apps.voice.queries.unit import find_finishing_unit
@@ -93,6 +94,7 @@ def finish_matter(
             publish_event(CommitmentDelivered(number, commitment.id, now))
         if not locked.state.open_commitments:
             publish_event(MatterDelivered(number, now))
+        note_unit_words(locked, text)
         locked.store_result(number)
         return locked.save_and_notify()
 

@@ -20,6 +20,7 @@ from mulin.apps.voice.actions.deadlines import clean_due_date
 from mulin.apps.voice.actions.finishing import finish_matter
 from mulin.apps.voice.actions.photos import Photo, store_public_photos
 from mulin.apps.voice.actions.transition import MatterTransaction, matter_transaction
+from mulin.apps.voice.actions.unit_words import note_unit_words
 from mulin.apps.voice.models import CallRequest, Commitment, Matter
 from mulin.apps.voice.queries.assessment_deadlines import compute_evaluation_window_end
 from mulin.apps.voice.queries.matters import has_only_resolved_commitments
@@ -80,6 +81,7 @@ def accept_matter(
 ) -> Matter:
     """Record that the assigned unit accepts responsibility for a matter."""
     with _lock_matter_for_unit(number, by, now, relayed=relayed) as locked:
+        note_unit_words(locked, text)
         locked.apply_entry("accepted", {"text": text.strip()})
         return locked.save_and_notify()
 
@@ -99,6 +101,7 @@ def decline_matter(
         locked.apply_entry(
             "declined", {"reason": clean_reason, "back_to": str(office.uuid), "back_to_name": office.name}
         )
+        note_unit_words(locked, clean_reason, needs_others=True)
         appointments = Commitment.objects.filter(uuid__in=locked.state.released_commitment_ids, dropped_at=None)
         appointments.update(dropped_at=now)
         return locked.save_and_notify()
@@ -124,6 +127,7 @@ def make_commitment(
     with _lock_matter_for_unit(number, by, now, key, relayed=relayed) as locked:
         if locked.is_replay:
             return locked.matter
+        note_unit_words(locked, what)
         commitments.add_or_reschedule_commitment(
             locked, what=clean_text, due=due, now=now, is_appointment=is_appointment
         )
@@ -142,6 +146,7 @@ def propose_commitment_date(
         if locked.is_replay:
             return locked.matter
         promise = commitments.get_commitment_to_reschedule(locked, commitment, by)
+        note_unit_words(locked, clean_reason)
         commitments.reschedule_commitment(locked, promise, due, clean_reason, now)
         return locked.save_and_notify()
 
@@ -195,6 +200,7 @@ def set_next_milestone(
             if needs_approval:
                 payload["until"] = latest_allowed.isoformat()  # the deadline that applies until `due` is approved
 
+        note_unit_words(locked, f"{text}\n{later}".strip())
         locked.apply_entry("milestone", payload)
         return locked.save_and_notify()
 
@@ -213,6 +219,7 @@ def report_matter_progress(
     with _lock_matter_for_unit(number, by, now, key, permission="owe") as locked:
         if not locked.is_replay:
             photo_hashes = store_public_photos(locked.matter, photos, role="before", now=now)
+            note_unit_words(locked, clean_text)
             locked.apply_entry("progress", {"text": clean_text, "photos": photo_hashes})
             locked.save_and_notify()
         return locked.matter
@@ -255,6 +262,7 @@ def explain_why_matter_unsolvable(*, number: str, text: str, ground: str, by: Vi
     clean_reason = _require_non_blank_text(text, _("请用通俗的语言说明无法办理的原因。"))
     clean_ground = _require_non_blank_text(ground, _("请填写依据（相关规定或实际情况）。"))
     with _lock_matter_for_unit(number, by, now) as locked:
+        note_unit_words(locked, f"{clean_reason}\n{clean_ground}", needs_others=True)
         window_ends = compute_evaluation_window_end(now)
         locked.apply_entry(
             "explained", {"text": clean_reason, "ground": clean_ground, "window_ends": window_ends.isoformat()}
@@ -281,6 +289,7 @@ def reply_to_evaluation(*, number: str, text: str, by: Viewer, now: datetime, ke
         if locked.is_replay:
             return locked.matter
 
+        note_unit_words(locked, clean_text)
         locked.apply_entry("replied", {"text": clean_text, "unit": unit.name})
         return locked.save_and_notify()
 
@@ -296,6 +305,7 @@ def request_call_to_reporting_resident(
             if earlier_request is not None:
                 return earlier_request
 
+        note_unit_words(locked, text)
         locked.apply_entry("call_wanted", {})
         locked.save_and_notify()
         return CallRequest.objects.create(
@@ -359,6 +369,7 @@ def propose_matter_handover(*, number: str, unit: Group, text: str, by: Viewer, 
             locked.writer.on_behalf_of = f"unit:{holder.uuid}"
 
         payload = {"to": str(unit.uuid), "to_name": unit.name, "holder_name": holder.name, "text": text.strip()[:300]}
+        note_unit_words(locked, text, needs_others=True)
         locked.apply_entry("handover_proposed", payload)
         locked.store_result(number)
         return locked.save_and_notify()
@@ -381,5 +392,6 @@ def accept_or_refuse_handover(*, number: str, agreed: bool, text: str, by: Viewe
             raise Http404
         payload = {"to": str(unit.uuid), "to_name": unit.name, "level": unit.level, "text": text.strip()[:300]}
         verb = "handover_accepted" if agreed else "handover_refused"
+        note_unit_words(locked, text, needs_others=not agreed)
         locked.apply_entry(verb, payload)
         return locked.save_and_notify()

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from datetime import datetime
+from functools import cached_property
 from itertools import groupby
 from typing import Any
 
@@ -25,6 +26,8 @@ from mulin.apps.voice.forms.fields import PhotosField
 from mulin.apps.voice.group_replies import PASTED_KEY_PREFIX
 from mulin.apps.voice.models import Channel, Voice
 from mulin.core import gate
+from mulin.core.danger.advice import ADVICE, DangerAdvice
+from mulin.core.danger.reading import DangerSign, read_danger
 from mulin.core.dates import to_local_time
 from mulin.core.forms.fields import MomentField
 from mulin.core.gate import Viewer
@@ -57,6 +60,16 @@ class ChatMessageRow:
     candidates: tuple[Person, ...]
     fields: dict[str, forms.BoundField]
     recorded_as: str = ""
+
+    @cached_property
+    def danger(self) -> DangerSign | None:
+        """The danger that the message shows, unless it has been recorded already."""
+        return None if self.recorded_as else read_danger(self.message.words)
+
+    @property
+    def advice(self) -> DangerAdvice | None:
+        """What to tell the writer of a sure danger."""
+        return ADVICE[self.danger.kind] if self.danger and self.danger.is_sure else None
 
 
 def _build_chat_message_dedup_key(message: ChatMessage) -> str:
@@ -136,7 +149,7 @@ class ChatForm(PasteForm):
     @staticmethod
     def _build_fields(row: ChatMessageRow, above: ChatMessageRow | None) -> Iterator[tuple[str, forms.Field]]:
         message = row.message
-        yield "take", forms.BooleanField(label=_("登记为诉求"), required=False)
+        yield "take", forms.BooleanField(label=_("登记为诉求"), required=False, initial=row.advice is not None)
         if above and above.message.name == message.name:
             yield "join", forms.BooleanField(label=_("与上一条合并"), required=False)
         yield "name", forms.CharField(label=_("群昵称"), initial=message.name, max_length=120, required=False)
@@ -151,6 +164,10 @@ class ChatForm(PasteForm):
                 "person",
                 forms.ChoiceField(label=_("对应居民"), choices=[("", _("仅记录群昵称")), *people], required=False),
             )
+
+    def count_dangers(self) -> int:
+        """Return how many of the messages show a sure or a possible danger."""
+        return sum(row.danger is not None for row in self.rows)
 
     def list_reports(self) -> list[list[ChatMessageRow]]:
         """Return the ticked messages in groups, each with the following messages that were joined to it."""

@@ -148,6 +148,8 @@ class Voice(models.Model):
     )
     danger_asked_at = models.DateTimeField(null=True, blank=True)
     possible_danger = models.CharField(max_length=12, blank=True, default="", db_default="")  # the `Danger` asked about
+    unit_warning = models.TextField(blank=True, default="", db_default="")  # a unit's last words that showed a danger
+    unit_warned_at = models.DateTimeField(null=True, blank=True)
     unheard_since = models.DateTimeField(null=True, blank=True, db_index=True)  # a recording that no worker has heard
     added_since = models.DateTimeField(null=True, blank=True, db_index=True)  # later words that nobody has dealt with
 
@@ -225,6 +227,13 @@ class Voice(models.Model):
     def danger_label(self) -> str:
         """Return the kind of the report's danger in a word or two, for staff; empty if it is not urgent."""
         return str(DANGER_LABELS.get(self.danger, ""))
+
+    @property
+    def open_unit_warning(self) -> str:
+        """The unit's words that the open alarm or check is about, or ""."""
+        since = self.danger_since or (self.danger_asked_at if self.is_danger_in_question else None)
+        is_current = since and self.unit_warned_at and self.unit_warned_at >= since
+        return self.unit_warning if is_current else ""
 
     @property
     def is_danger_in_question(self) -> bool:

@@ -9,12 +9,13 @@ from typing import NamedTuple
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.voice.models import EmergencyPhones, Voice
+from mulin.apps.voice.models import EmergencyPhones, Matter, Voice
 from mulin.apps.voice.rules.alarm_messages import find_alarm_failure
 from mulin.core.access.models import RoleGrant
 from mulin.core.danger.advice import ADVICE, Call, DangerAdvice
 from mulin.core.danger.reading import detect_danger
 from mulin.core.danger.words import Danger
+from mulin.core.danger.work_reports import read_danger_in_work_report
 from mulin.core.dates import to_local_date, to_local_time
 from mulin.core.notifications import backends
 from mulin.core.notifications.failures import Failure
@@ -105,6 +106,16 @@ def find_current_danger_advice(voice: Voice, now: datetime) -> DangerAdvice | No
         or voice.evaluations.filter(at__gte=since, solved=False).exists()
     )
     return build_danger_advice(voice.danger, voice.place_path) if is_current else None
+
+
+def find_advice_for_unit(matter: Matter, now: datetime) -> DangerAdvice | None:
+    """Return the advice for a danger that a unit's words on a matter raised within a day, and that is still open."""
+    voices = Voice.objects.filter(links__matter=matter, links__undone_at=None, danger_since__isnull=False)
+    warning = voices.filter(unit_warned_at__gte=now - ADVICE_LASTS).values_list("unit_warning", flat=True).first()
+
+    # The kind is read from the unit's own words, as the report's may tell what its speaker wrote in private.
+    sign = read_danger_in_work_report(warning, matter.title) if warning else None
+    return build_danger_advice(sign.kind, matter.place_path) if sign and sign.is_sure else None
 
 
 def describe_unreported_danger(text: str, path: str) -> str:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from django import template
 from django.utils import timezone
 
-from mulin.apps.voice.models import Voice
+from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import emergency_phones
 from mulin.apps.voice.queries.emergency_phones import ADVICE_LASTS
 from mulin.apps.voice.queries.urgency import list_just_typed_voices
@@ -20,6 +20,12 @@ register = template.Library()
 def danger_advice(voice: Voice) -> DangerAdvice | None:
     """Return whom to ring about a report, while its danger is current."""
     return emergency_phones.find_current_danger_advice(voice, timezone.now())
+
+
+@register.filter
+def unit_danger_advice(matter: Matter) -> DangerAdvice | None:
+    """Return whom a unit should ring about a danger that it has reported itself."""
+    return emergency_phones.find_advice_for_unit(matter, timezone.now())
 
 
 @register.filter

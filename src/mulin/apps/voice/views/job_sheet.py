@@ -29,6 +29,7 @@ from mulin.apps.voice.models import Dispatch
 from mulin.apps.voice.queries.calling import find_voice_that_unit_may_call
 from mulin.apps.voice.queries.dispatch_content import get_dispatch_content, list_photos_for_unit
 from mulin.apps.voice.queries.dispatches import is_viewer_of_unit
+from mulin.apps.voice.queries.emergency_phones import find_advice_for_unit
 from mulin.apps.voice.queries.job_sheet import JobSheet, load_job_sheet
 from mulin.apps.voice.queries.matters import list_linked_voices
 from mulin.apps.voice.queries.speaker_input import load_locations_and_supplements
@@ -70,9 +71,10 @@ def _render_page(
     request: Request, template: str, dispatch: Dispatch | None, context: Mapping[str, Any], status: int = HTTPStatus.OK
 ) -> HttpResponse:
     """Render a page under the name and telephone of the matter's community, without the residents' tabs."""
-    frame = {"tabs": ""}
+    frame: dict[str, Any] = {"tabs": ""}
     if dispatch is not None:
         frame["community"] = get_community_title(dispatch.matter.place_path)
+        frame["advice"] = find_advice_for_unit(dispatch.matter, timezone.now())
         if phone := get_community_phone(dispatch.matter.place_path):
             frame["phone"] = phone
     return render(request, template, {**frame, **context}, status=status)
