@@ -409,7 +409,10 @@ def test_a_request_is_not_agreed_to_once_its_hours_are_over(town: Town) -> None:
 
 def test_a_held_book_waits_if_its_message_was_lost(town: Town) -> None:
     wang = town.world.wang
-    loan = town.request_book(town.add_item("河"), wang)
+    book = town.add_item("河")
+    town.lend(book, town.world.li)
+    loan = town.request_book(book, wang)
+    town.return_copy(book)
     send_and_lose_pending_notifications(wang, town.now)
 
     (text,) = tick_and_deliver(town, wang, "2027-03-20 09:00")
