@@ -93,7 +93,9 @@ def edit_duty_phones(request: Request) -> HttpResponse:
         _("值班电话"),
         partial(_save_duty_phones, request.viewer),
         partial(PhonesForm, places=places),
-        note=_("电话将对外公开，请确保工作时间有人接听。办事处和居（村）委会如未单独填写电话，也会使用这里的号码。"),
+        note=_(
+            "值班电话将对外公开，请确保工作时间有人接听。办事处和居（村）委会如未单独填写电话，也会使用这里的号码。"
+        ),
         button=_("保存"),
         success=_("已保存，一分钟内生效。"),
         fields="checklist/phones_fields.html",

@@ -113,3 +113,12 @@ def test_a_failed_escalation_is_named(world: World, provider: Provider, mobiles:
 
     assert SENT in page
     assert "给书记的提醒未发出：对方的号码或地址无法接收。" in page
+
+
+def test_the_secretarys_message_does_not_pass_for_the_duty_workers(world: World, provider: Provider) -> None:
+    EmergencyPhones.objects.create(place=world.street, secretary="13800000002")
+    report_gas(world)
+    run_jobs(minutes_later=16)
+
+    assert len(provider.sent) == 1
+    assert "提醒未发出：未设置值班手机" in read_page(world)

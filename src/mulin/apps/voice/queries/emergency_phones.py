@@ -173,9 +173,12 @@ def list_alarm_recipients(whom: str, path: str, today: date) -> list[Recipient]:
 
 
 def _describe_duty_alarm(voice: Voice, now: datetime) -> str:
-    if failure := find_alarm_failure(voice.alarm_messages or [], DUTY):
+    messages = voice.alarm_messages or []
+    if failure := find_alarm_failure(messages, DUTY):
         return gettext("提醒未发出：%(reason)s。请电话通知值班人员。") % {"reason": Failure(failure).label}
-    if voice.alarm_sent_at:
+
+    is_only_secretary_told = {message["whom"] for message in messages} == {SECRETARY}
+    if voice.alarm_sent_at and not is_only_secretary_told:
         return gettext("提醒已于 %(time)s 发出。") % {"time": f"{to_local_time(voice.alarm_sent_at):%H:%M}"}
     if list_alarm_recipients(DUTY, voice.place_path, to_local_date(now)):
         return gettext("值班提醒尚未发出。")
