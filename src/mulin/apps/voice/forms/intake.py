@@ -67,7 +67,10 @@ class ResidentVoiceForm(TokenForm):
     recording = RecordingField(widget=CompactRecordingInput, help_text="")
     photos = build_resident_photos_field()
     community = forms.ModelChoiceField(
-        label=_("您住在哪个社区"), queryset=Place.objects.none(), empty_label=_("选择社区")
+        label=_("您住在哪个社区"),
+        queryset=Place.objects.none(),
+        empty_label=_("选择社区"),
+        error_messages={"required": _("请选择社区。")},
     )
     estate = forms.CharField(label=_("小区"), required=False, widget=forms.Select)
     where = LocationField(

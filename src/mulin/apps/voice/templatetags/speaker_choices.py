@@ -30,6 +30,11 @@ _WORDINGS = {
 }
 
 
+@register.filter
+def has_speaker_choices(voice: Voice) -> bool:
+    return bool(map_speaker_choices(voice))
+
+
 @register.inclusion_tag("voice/speaker_choices.html")
 def speaker_choices(voice: Voice, back: str = "", only: str = "") -> dict[str, Any]:
     """Show a voice's choices, or `only` one; `back` names the page to return to."""
