@@ -30,7 +30,7 @@ from mulin.apps.voice.actions import (
     reminders,
     tickets,
 )
-from mulin.apps.voice.models import Matter
+from mulin.apps.voice.models import Dispatch, Matter
 from mulin.core import jobs
 from mulin.core.gate import SYSTEM
 from mulin.core.jobs.models import Job, State
@@ -138,6 +138,20 @@ def remind_unit(scene: Scene) -> None:
     due = scene.today + timedelta(days=3)
     number = open_matter(scene)
     reminders.remind_responsible_unit(number=number, text="请快一点", due=due, by=scene.clerk, now=scene.now)
+
+
+def assign_matter(scene: Scene) -> None:
+    open_matter(scene)
+
+
+def fail_to_reach_unit(scene: Scene) -> None:
+    open_matter(scene)
+    Dispatch.objects.update(mobile="13800000316", failed_way="sms", failure="not_delivered")
+
+
+def assign_danger(scene: Scene) -> None:
+    open_matter(scene)
+    Matter.objects.update(klass="danger")
 
 
 def ask_second_unit(scene: Scene) -> None:

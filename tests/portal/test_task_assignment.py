@@ -14,7 +14,7 @@ import pytest
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.voice.actions import evaluations, unit_actions
+from mulin.apps.voice.actions import evaluations, matters, unit_actions
 from mulin.apps.voice.models import Matter
 from mulin.core.access.absences import load_absences
 from mulin.core.access.actions import grant_role
@@ -362,6 +362,18 @@ def test_the_list_of_own_matters_follows_the_tasks_handler(world: World) -> None
 
     post_assignment(world, f"voice.assign {number}", SECRETARY)
     assert list_handlers() == [SECRETARY]
+
+
+def test_a_matter_whose_task_only_the_office_has_is_not_the_workers_too(world: World) -> None:
+    number = open_unassigned_matter(world)
+    matters.assign_matter_to_unit(number=number, unit=world.property, by=get_viewer(WORKER), now=timezone.now())
+    unit_actions.decline_matter(number=number, reason="不归物业管", by=world.unit, now=timezone.now())
+
+    for name in (WORKER, OFFICE):
+        page = Page(sign_in(world, name), f"/desk/matter/{number}/")
+        assert page.main.xpath('string(.//dt[.="经办人"]/following-sibling::dd)') == OFFICE
+    assert number not in sign_in(world, WORKER).get("/desk/matters/?flag=mine").text
+    assert number in sign_in(world, OFFICE).get("/desk/matters/?flag=mine").text
 
 
 def test_a_matters_page_names_the_tasks_handler(world: World) -> None:

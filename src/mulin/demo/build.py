@@ -39,6 +39,7 @@ from mulin.demo import (
 )
 from mulin.demo.attention import settle_old_attention_marks
 from mulin.demo.context import DemoContext
+from mulin.demo.dispatches import settle_unanswered_dispatches
 from mulin.demo.neighbourhood import DemoPlaces
 from mulin.demo.seeded_random import use_seeded_urandom
 from mulin.operating_system import replace_path
@@ -204,6 +205,7 @@ def seed_database(options: DemoOptions, *, progress: Progress = _ignore_progress
         progress("档案和台账 · records and work log", 84)
         personal_details.seed_resident_details(stage, seed=options.seed, now=now)
         settle_old_attention_marks(now)
+        settle_unanswered_dispatches(now)
         grids.seed_grids_and_saved_lists(stage, now)
         sheets.seed_form_templates(stage, now)
         worklog.seed_work_log(stage, now)

@@ -20,7 +20,9 @@ from django.utils.translation import gettext_lazy, pgettext
 
 from mulin.apps.culture.models import Association
 from mulin.apps.voice.desk.matter_export import export_matters_if_requested
+from mulin.apps.voice.desk.unit_contacts import build_unit_contact_actions
 from mulin.apps.voice.models import Matter
+from mulin.apps.voice.queries.dispatches import get_unit_reach
 from mulin.apps.voice.queries.matters import MatterFilters, list_visible_matters
 from mulin.core import gate
 from mulin.core.access.models import Login
@@ -232,6 +234,8 @@ def _build_organisation_page_context(
     context: dict[str, object] = {}
     if sees_members:
         context |= build_member_panel_context(request, organisation, today)
+    if organisation.answers and organisation.kind != GroupKind.COMMITTEE:
+        context["reach"] = get_unit_reach(organisation)
     if may_write_up:
         context |= build_group_work_context(request, organisation, today)
 
@@ -313,6 +317,7 @@ def show_organisation(request: Request, group: UUID) -> HttpResponse:
     page_actions = build_member_actions(request, organisation, header)
     if may_edit:
         page_actions["edit"] = _build_edit_action(organisation, viewer, now)
+    page_actions |= build_unit_contact_actions(organisation, viewer)
     return serve_record(request, record, page_actions, next_step=next_step, links=links)
 
 

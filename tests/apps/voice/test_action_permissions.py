@@ -34,6 +34,7 @@ from mulin.apps.voice.actions import (
     correcting,
     danger_question,
     deadlines,
+    dispatches,
     emergency_phones,
     evaluations,
     finishing,
@@ -62,6 +63,7 @@ from mulin.apps.voice.actions import (
     speakers,
     tickets,
     unit_actions,
+    unit_contacts,
     voice_corrections,
     voiding,
 )
@@ -69,7 +71,7 @@ from mulin.apps.voice.actions.dispatch_texts import ReleasedContent
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.actions.receipts import Receipt
 from mulin.apps.voice.actions.transition import lock_matter
-from mulin.apps.voice.models import Commitment, Learnt, Matter, Sheet, Voice
+from mulin.apps.voice.models import Dispatch, Commitment, Learnt, Matter, Sheet, Voice
 from mulin.apps.voice.queries.speaker_choices import SpeakerChoice
 from mulin.apps.voice.rules import petition
 from mulin.core.gate import Viewer
@@ -204,6 +206,26 @@ def test_who_may_act_on_a_voice(s: Scene) -> None:
     # `act` stands for typing in the form and must return a register number; which one does not matter here.
     (sheet,) = do(paper_forms.create_coded_paper_forms, form=Sheet.Form.values[0], place=s.world.gh, copies=1)
     do(paper_forms.process_paper_form_once, code=sheet.code, act=lambda _sheet: mistyped_number)
+
+
+@who_may(
+    {
+        dispatches.record_unit_told: OPENER,
+        dispatches.undo_unit_told: OPENER,
+        dispatches.resend_dispatch: OPENER,
+        unit_contacts.set_unit_contact: "matter.open or places.edit",
+    }
+)
+def test_who_may_tell_a_unit_and_set_where_it_is_reached(s: Scene) -> None:
+    do = partial(s.do, by=s.worker)
+    number = open_matter(s)
+    dispatch = Dispatch.objects.get().uuid
+    do(dispatches.record_unit_told, number=number, dispatch=dispatch)
+    do(dispatches.undo_unit_told, number=number, dispatch=dispatch)
+
+    robot = {"robot_url": "https://qyapi.weixin.qq.com/cgi-bin/webhook/send?key=made-up"}
+    do(unit_contacts.set_unit_contact, unit=s.world.property, addresses=robot)
+    do(dispatches.resend_dispatch, number=number, dispatch=dispatch)
 
 
 @who_may(

@@ -18,6 +18,7 @@ class VoiceConfig(AppConfig):
             checks,
             deadline_tasks,
             defaults,
+            dispatch_tasks,
             distances,
             figures,
             group_posts,
@@ -39,6 +40,7 @@ class VoiceConfig(AppConfig):
             alarms,
             classifier_training,
             consent,
+            dispatch_sending,
             faults,
             help_calls,
             meetings,
@@ -84,6 +86,8 @@ class VoiceConfig(AppConfig):
         help_calls.register_help_call_job()
         alarms.register_alarm_job()
         deadline_tasks.register_deadline_tasks()
+        dispatch_tasks.register_dispatch_tasks()
+        dispatch_sending.register_dispatch_jobs()
         meetings.subscribe_to_meeting_events()
         speakers.subscribe_to_people_events()
         events.subscribe(events.HelpCalled, help_calls.on_help_called)

@@ -22,6 +22,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.voice.models import Assistance, Commitment, Matter, Voice
 from mulin.apps.voice.queries import task_bars, tickets, voices
 from mulin.apps.voice.queries.assistance import list_open_assistance
+from mulin.apps.voice.queries.dispatches import match_urgent_matters
 from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.apps.voice.task_quotes import mask_task_quote, select_quote
 from mulin.core.dates import ZONE, to_local_date
@@ -42,7 +43,8 @@ def _list_voices_awaiting_triage(viewer: Viewer, _now: datetime) -> QuerySet[Voi
 
 
 def _list_matters_in_phase(phase: Phase, verb: str, viewer: Viewer, _now: datetime) -> QuerySet[Matter]:
-    return Matter.objects.filter(viewer.build_scope_filter(verb), phase=phase)
+    """Return the matters that wait to be assigned in a phase; an urgent one has its task in `dispatch_tasks`."""
+    return Matter.objects.filter(viewer.build_scope_filter(verb), phase=phase).exclude(match_urgent_matters())
 
 
 def _list_matters_to_assign(viewer: Viewer, now: datetime) -> QuerySet[Matter]:

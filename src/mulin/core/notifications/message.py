@@ -16,7 +16,7 @@ from mulin.core.notifications.template_fields import ShortMessage, TemplateKind
 from mulin.core.places.queries import find_community_of_path, find_subdistrict, get_duty_phone
 
 CONTENT = ("title", "news", "note", "event", "when", "was", "place")
-VARIABLES = ("community", "phone", "count", "number", "time", *CONTENT)
+VARIABLES = ("community", "phone", "count", "number", "time", "token", *CONTENT)
 TITLED = re.compile(r"“(.+?)”：(.+)", re.DOTALL)  # a title and its news, as in “楼道灯坏了”：已修好
 WILL_CALL = "有新消息，社区会联系您"
 _KEY_LENGTH = 32  # hexadecimal digits

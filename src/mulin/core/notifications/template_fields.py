@@ -18,6 +18,7 @@ class TemplateKind(StrEnum):
     CANCELLED = "cancelled"  # nothing takes place at `when`
     ANSWER = "answer"  # answer, or collect at `place`, by `when`
     DUE = "due"  # bring something back to `place` by `when`
+    DISPATCH = "dispatch"  # a unit is given a matter at `place`, due by `when`; `token` ends its link
     ALARM = "alarm"  # for the operator
 
 

@@ -45,12 +45,6 @@ def _select_notifications_to_unit(locked: MatterTransaction, matter_number: str,
     return Notification.objects.filter(about=matter_number, number=recipient_number)
 
 
-def _ask_unit_to_assist(locked: MatterTransaction, unit: Group, part: str) -> None:
-    _apply_assistance_entry(locked, ASSISTANCE_ASKED, unit, part)
-    news = f"请贵单位协办（主办：{locked.matter.holder.name}）：{part}"
-    correcting.notify_units(locked.matter, [str(unit.uuid)], news, by=locked.writer.by, now=locked.writer.now)
-
-
 def carry_over_assistance(away: MatterTransaction, home: MatterTransaction) -> None:
     """Ask the units that still assist on a merged matter (`away`) to do their parts on the one that absorbs it."""
     waiting_units = {uuid for uuid, part in away.state.assistants.items() if not part.done}
@@ -62,7 +56,7 @@ def carry_over_assistance(away: MatterTransaction, home: MatterTransaction) -> N
     history = build_thread_history(away.matter.thread)
     part_text_by_unit = {unit.uuid: unit.part for unit in list_assisting_units(away.matter, history)}
     for unit in Group.objects.filter(uuid__in=units_to_ask & part_text_by_unit.keys(), ended_on=None).order_by("pk"):
-        _ask_unit_to_assist(home, unit, part_text_by_unit[str(unit.uuid)])
+        _apply_assistance_entry(home, ASSISTANCE_ASKED, unit, part_text_by_unit[str(unit.uuid)])
 
 
 def add_assisting_unit(*, number: str, unit: Group, text: str, by: Viewer, now: datetime, key: str = "") -> Matter:
@@ -77,7 +71,7 @@ def add_assisting_unit(*, number: str, unit: Group, text: str, by: Viewer, now: 
             unit.answers and unit.ended_on is None, _("%(unit)s目前不承接事项，请选择其他单位。") % {"unit": unit.title}
         )
 
-        _ask_unit_to_assist(locked, unit, part)
+        _apply_assistance_entry(locked, ASSISTANCE_ASKED, unit, part)
         return locked.save_and_notify()
 
 
@@ -128,9 +122,11 @@ def remove_assisting_unit(*, number: str, unit: Group, text: str, by: Viewer, no
         require(text.strip(), _("请填写取消协办的原因。"))
         _apply_assistance_entry(locked, ASSISTANCE_ENDED, unit, text.strip()[:MAX_PART_LENGTH])
 
-        retracting.retract_notifications(
-            _select_notifications_to_unit(locked, number, unit),
-            text=f"“{locked.matter.title}”：已取消贵单位的协办任务。",
-            now=now,
-        )
+        news = "已取消贵单位的协办任务。"
+        dispatch = locked.matter.dispatches.filter(unit=unit, ended_at=None).first()
+        if dispatch is None:  # it was asked before dispatches were kept, through the list of calls
+            notifications = _select_notifications_to_unit(locked, number, unit)
+            retracting.retract_notifications(notifications, text=f"“{locked.matter.title}”：{news}", now=now)
+        elif dispatch.delivered_at or dispatch.sent_at:
+            correcting.notify_units(locked.matter, [str(unit.uuid)], news, by=by, now=now)
         return locked.save_and_notify()

@@ -8,6 +8,7 @@ from datetime import datetime
 from django.db.models import QuerySet
 
 from mulin.apps.voice.actions.dispatch_proofs import record_delivery
+from mulin.apps.voice.actions.dispatch_sending import queue_dispatch
 from mulin.apps.voice.dispatch_links import compute_link_mac
 from mulin.apps.voice.models import Dispatch, Matter
 from mulin.apps.voice.queries.dispatches import is_viewer_of_unit
@@ -96,6 +97,6 @@ def _begin_dispatches(
             continue
 
         is_assisting = rules.is_only_assisting(state, str(unit.uuid))
-        dispatch = Dispatch(matter=matter, unit=unit, is_assisting=is_assisting, created_at=now, call_from=now)
+        dispatch = Dispatch(matter=matter, unit=unit, is_assisting=is_assisting, created_at=now)
         dispatch.link_mac = compute_link_mac(dispatch)
-        dispatch.save()
+        queue_dispatch(dispatch, now)

@@ -70,7 +70,7 @@ def build_assistance_actions(matter: Matter, viewer: Viewer, now: datetime) -> d
             lambda form: assistance.add_assisting_unit(**arguments, **form.cleaned_data),
             build_adding_form,
             offered=matter.phase in LIVE,
-            note=_("系统将通知协办单位，主办单位和办理时限不变。您可以随时取消协办。"),
+            note=_("系统按协办单位的派单方式发消息，未送达的列入待办。主办单位和办理时限不变，可随时取消协办。"),
             icon="users-round",
             group=_("跟进"),
         )

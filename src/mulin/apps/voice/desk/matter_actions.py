@@ -198,7 +198,7 @@ class MatterActions:
                 self._run_with_all_fields(matters.assign_matter_to_unit),
                 partial(matter_forms.build_unit_assignment_form, matter),
                 offered=matter.phase in {Phase.OPEN, Phase.ASKED} or may_reassign,
-                note=_("派单后，承办单位可在“本单位事项”中查看。单位签收后，系统会通知反映人。办理时限不变。"),
+                note=_("系统按该单位的派单方式发消息，未送达的列入待办。单位签收后，反映人会收到通知。办理时限不变。"),
                 icon="send",
             ),
             "refer": follow_up(

@@ -14,6 +14,7 @@ from django.utils.translation import pgettext
 from mulin.apps.voice.desk.deadlines import build_deadline_cell
 from mulin.apps.voice.models import Channel, Matter
 from mulin.apps.voice.queries import categories
+from mulin.apps.voice.queries.dispatches import match_urgent_matters
 from mulin.apps.voice.queries.matter_filters import HOTLINE, match_matter_intake_channel
 from mulin.apps.voice.queries.status_labels import get_staff_status
 from mulin.apps.voice.rules.matter import JUDGING, LIVE, Phase
@@ -28,11 +29,17 @@ def annotate_matter_list(rows: QuerySet[Matter]) -> QuerySet[Matter]:
     # `due` and `step` (the phase's position among the phases) exist only for sorting.
     progress = Case(*(When(phase=phase, then=position) for position, phase in enumerate(Phase)))
     rows = rows.select_related("thread", "holder").alias(due=F("due_at"), step=progress)
-    return rows.annotate(channel=F("thread__voice__channel"), has_ticket=match_matter_intake_channel(HOTLINE))
+    return rows.annotate(
+        channel=F("thread__voice__channel"),
+        has_ticket=match_matter_intake_channel(HOTLINE),
+        is_urgent=match_urgent_matters(),
+    )
 
 
-def list_matter_tags(matter: Matter) -> Iterator[tuple[str, str]]:
+def list_matter_tags(matter: Matter, *, is_urgent: bool) -> Iterator[tuple[str, str]]:
     """Yield a label and colour for each special condition of a matter, such as reopened or paused."""
+    if is_urgent and matter.phase in LIVE:
+        yield _("紧急"), "warm"
     if matter.round > 1 and matter.phase in LIVE:
         yield _("未解决重办"), "warm"
     if matter.proposal:
@@ -82,10 +89,11 @@ def build_matter_list_columns(
 ) -> list[Column]:
     """Return the table columns of the staff list of matters; each row links to `page`."""
 
-    def build_title_cell(matter: Matter) -> Cell:
+    def build_title_cell(matter: Any) -> Cell:
         number = matter.thread.number
         note = f"{number} · {categories.get_category_name(matter.category)}"
-        return Cell(matter.title, href=reverse(page, args=[number]), note=note, tags=tuple(list_matter_tags(matter)))
+        tags = tuple(list_matter_tags(matter, is_urgent=matter.is_urgent))
+        return Cell(matter.title, href=reverse(page, args=[number]), note=note, tags=tags)
 
     return [
         Column(pgettext("kind", "事项"), build_title_cell, sort="title"),

@@ -105,8 +105,13 @@ def _describe_steps(matter: Matter, current: _Step, day_by_verb: Mapping[str, da
     }
 
 
-def build_progress_steps(matter: Matter, lines: Sequence[HistoryLine], now: datetime) -> list[PublicStep]:
-    """Build the progress steps of a matter's current round; the last is ticked only if it was solved."""
+def build_progress_steps(
+    matter: Matter, lines: Sequence[HistoryLine], now: datetime, *, undelivered: str = ""
+) -> list[PublicStep]:
+    """Build the progress steps of a matter's current round; the last is ticked only if it was solved.
+
+    `undelivered` is the status of a dispatch that the unit is not known to have; assigning is then not yet done.
+    """
     if matter.phase == Phase.MERGED:
         return []
 
@@ -114,13 +119,15 @@ def build_progress_steps(matter: Matter, lines: Sequence[HistoryLine], now: date
     reopened_seq = max((line.seq for line in lines if line.verb == "reopened"), default=0)
     day_by_verb = _map_verbs_to_days(lines, since_seq=reopened_seq)
 
-    current = _CURRENT_STEP[matter.phase]
+    current = _Step.ASSIGNMENT if undelivered else _CURRENT_STEP[matter.phase]
     is_completed = current > _Step.COMPLETION
     is_explained = is_completed and "explained" in day_by_verb
     is_unsolved = matter.outcome not in {Outcome.NONE, Outcome.SOLVED}
 
     names = _name_steps(matter, is_reopened=bool(reopened_seq), is_explained=is_explained, is_unsolved=is_unsolved)
     notes = _describe_steps(matter, current, day_by_verb, now)
+    if undelivered:
+        notes[_Step.ASSIGNMENT] = undelivered
     states = {step: _get_step_state(step, current) for step in names}
     if is_unsolved:
         states[_Step.EVALUATION] = "todo"
@@ -195,7 +202,9 @@ def _build_waiting_step(matter: Matter, text: str, step: str, offered: set[str],
         if is_late:
             text += _("已逾期，请先电话联系单位。")
         text += _("单位口头答复的，可以代为录入。")
-    return NextStep(text, step)
+
+    # Accepting in the unit's name would end the wait without the unit having said anything, so it stays in the menu.
+    return NextStep(text, "" if step == "accept" else step)
 
 
 def _find_next_step_for_request(matter: Matter, viewer: Viewer, offered: set[str]) -> NextStep | None:

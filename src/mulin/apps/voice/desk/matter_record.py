@@ -17,6 +17,7 @@ from mulin.apps.voice.actions import unit_actions
 from mulin.apps.voice.desk.assistance import build_assistance_actions, find_assisting_unit_next_step
 from mulin.apps.voice.desk.corrections import build_matter_correction_action
 from mulin.apps.voice.desk.deadlines import build_deadline_cell
+from mulin.apps.voice.desk.dispatches import MatterDispatches
 from mulin.apps.voice.desk.legacy_urls import set_requested_action
 from mulin.apps.voice.desk.link_actions import build_link_actions
 from mulin.apps.voice.desk.matter_actions import MatterActions
@@ -98,7 +99,9 @@ def _list_extension_requests(lines: Sequence[HistoryLine], commitments: Iterable
     return date_requests[-1:]
 
 
-def _build_matter_context(request: Request, matter: Matter, next_step: NextStep, now: datetime) -> dict[str, Any]:
+def _build_matter_context(
+    request: Request, matter: Matter, next_step: NextStep, dispatches: MatterDispatches, now: datetime
+) -> dict[str, Any]:
     viewer = request.viewer
     is_staff = viewer.can("voice.read", matter.place_path)
     voices = list_linked_voices(matter)
@@ -124,8 +127,9 @@ def _build_matter_context(request: Request, matter: Matter, next_step: NextStep,
         "matter": matter,
         "works_here": is_staff,
         "status": get_staff_status(matter.phase, matter.outcome),
-        "tags": list(list_matter_tags(matter)),
-        "steps": build_progress_steps(matter, lines, now),
+        "tags": list(list_matter_tags(matter, is_urgent=dispatches.is_urgent)),
+        "steps": build_progress_steps(matter, lines, now, undelivered=dispatches.undelivered_label),
+        "dispatches": dispatches,
         "due": build_deadline_cell(matter.due_at, now),
         "follow_up_due": build_deadline_cell(follow_up_ends, now),
         "turn": next_step,
@@ -138,7 +142,7 @@ def _build_matter_context(request: Request, matter: Matter, next_step: NextStep,
         "promises": commitments,
         "assisting": list_assisting_units(matter, lines),
         "extensions": list(history.build_entry_timeline(extension_requests)),
-        "handler": get_matter_handler_name(matter, lines, viewer, now),
+        "handler": get_matter_handler_name(matter, lines, now),
         "category": categories.get_category_name(matter.category),
         "klass": response_classes.describe_response_class(matter),
         "community": get_community_title(matter.place_path),
@@ -246,7 +250,12 @@ def _serve_matter(request: Request, number: str, action_name: str, url_name: str
     if matter is None or not gate.has_permission(viewer, "work", matter):
         raise Http404
 
+    dispatches = MatterDispatches(request, matter, now)
+    if request.method == "GET":
+        dispatches.record_opening()
+
     actions = MatterActions(request, matter, now).build_permitted_actions()
+    actions |= dispatches.build_actions()
     actions[CORRECT] = build_matter_correction_action(request, matter, now)
     actions |= build_assistance_actions(matter, viewer, now)
     actions |= build_link_actions(request, matter, now)
@@ -273,13 +282,14 @@ def _serve_matter(request: Request, number: str, action_name: str, url_name: str
         url=reverse(url_name, args=[number]),
         parent=list_link if is_staff_page else Link(_("本单位事项"), reverse("voice:unit")),
         template="voice/matter_finish.html" if finishes_here else "voice/matter_desk.html",
-        group_post=number if is_staff_page else "",
+        # Beside 复制到微信, the button for the residents' group would be pressed by mistake.
+        group_post=number if is_staff_page and not dispatches.find_main_button() else "",
         facts="voice/matter_side.html",
-        context=lambda: _build_matter_context(request, matter, next_step, now) | {"actions": actions},
+        context=lambda: _build_matter_context(request, matter, next_step, dispatches, now) | {"actions": actions},
     )
 
     links = _list_menu_links(matter, viewer, actions, is_staff=is_staff_page)
-    main_button = _choose_main_button(
+    main_button = dispatches.find_main_button() or _choose_main_button(
         matter, next_step, follow_ups, is_staff_page=is_staff_page, finishes_here=finishes_here
     )
     return serve_record(request, record, actions, next_step=main_button, links=links)

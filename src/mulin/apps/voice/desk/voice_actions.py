@@ -18,6 +18,7 @@ from mulin.apps.voice.actions import attention, intake, linking, location, matte
 from mulin.apps.voice.desk.acceptance import OMIT_WORDS, USE_WORDS, Acceptance
 from mulin.apps.voice.desk.attention import read_seen_additions
 from mulin.apps.voice.desk.bulk import read_selected_reference_numbers
+from mulin.apps.voice.desk.dispatches import describe_new_dispatch
 from mulin.apps.voice.desk.saved_phrases import with_saved_replies
 from mulin.apps.voice.desk.tickets import build_ticket_actions
 from mulin.apps.voice.forms import LocateForm, OpenMatterForm, TransferVoiceForm, build_single_textarea_form
@@ -211,7 +212,7 @@ class VoiceActions:
         message = _("已受理，编号仍为 %(number)s。") % {"number": self.number}
         assigned_unit = data["ask"]
         if assigned_unit:
-            message += _("已派给%(unit)s。") % {"unit": assigned_unit.title}
+            message += describe_new_dispatch(self.number, assigned_unit.title, self.now)
         return _TriageResult(message, reverse("voice:matter_desk", args=[self.number]))
 
     def _link_to_matter(self, data: dict[str, Any]) -> _TriageResult:

@@ -5,15 +5,40 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 
+from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.models import UnitContact
+from mulin.apps.voice.models import Dispatch, Matter, UnitContact, Voice, VoiceLink
+from mulin.apps.voice.queries.urgency import DANGER_CLASS
 from mulin.core.access.models import Login
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.notifications import backends
 from mulin.core.notifications.models import Channel
-from mulin.core.people.phone import extract_phone_digits
+from mulin.core.parsing.phones import is_mobile_number
+
+
+def _list_links_to_dangers() -> QuerySet[VoiceLink]:
+    return VoiceLink.objects.filter(undone_at=None, voice__danger__gt="").exclude(voice__state__in=Voice.GONE)
+
+
+def match_urgent_matters(prefix: str = "") -> Q:
+    """Match the matters that have the deadline for dangers, or a report that is marked as urgent."""
+    has_urgent_report = Exists(_list_links_to_dangers().filter(matter=OuterRef(f"{prefix}pk")))
+    return Q((f"{prefix}klass", DANGER_CLASS)) | has_urgent_report
+
+
+def is_matter_urgent(matter: Matter) -> bool:
+    """Return whether `match_urgent_matters` holds for a loaded matter."""
+    return matter.klass == DANGER_CLASS or _list_links_to_dangers().filter(matter=matter).exists()
+
+
+def list_undelivered_dispatches() -> QuerySet[Dispatch]:
+    return Dispatch.objects.filter(ended_at=None, delivered_at=None)
+
+
+def has_sms_gateway() -> bool:
+    return backends.find_channel_backend(Channel.SMS) is not None
 
 
 def is_viewer_of_unit(viewer: Viewer, unit: Group) -> bool:
@@ -32,6 +57,7 @@ class UnitReach:
     robot_url: str = ""
     robot_secret: str = ""
     has_login: bool = False
+    phone: str = ""  # for a call
 
     @property
     def is_automatic(self) -> bool:
@@ -61,18 +87,23 @@ def load_unit_reaches(units: Iterable[Group]) -> dict[int, UnitReach]:
     units = list(units)
     contacts = {contact.unit_id: contact for contact in UnitContact.objects.filter(unit__in=units)}
     units_with_login = set(Login.objects.filter(group__in=units, is_active=True).values_list("group", flat=True))
-    has_sms = backends.find_channel_backend(Channel.SMS) is not None
+    has_sms = has_sms_gateway()
     has_email = backends.find_channel_backend(Channel.EMAIL) is not None
 
     reaches = {}
     for unit in units:
         contact = contacts.get(unit.pk) or UnitContact()
-        mobile = extract_phone_digits(contact.mobile)
+        phone = contact.mobile or unit.phone
         reaches[unit.pk] = UnitReach(
-            mobile=mobile if has_sms else "",
+            mobile=phone if has_sms and is_mobile_number(phone) else "",
             email=contact.email if has_email else "",
             robot_url=contact.robot_url,
             robot_secret=contact.robot_secret,
             has_login=unit.pk in units_with_login or unit.kind == GroupKind.OFFICE,
+            phone=phone,
         )
     return reaches
+
+
+def get_unit_reach(unit: Group) -> UnitReach:
+    return load_unit_reaches([unit])[unit.pk]

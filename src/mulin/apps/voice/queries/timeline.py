@@ -271,7 +271,7 @@ _DESCRIBERS: dict[str, EntryDescriber] = {
     ),
     "edited": lambda payload: (_("已修改标题和说明"), payload["title"]),
     "asked": lambda payload: (
-        _("已交给%(unit)s办理") % {"unit": NAMES.translate_name(payload["to_name"])},
+        _("已安排%(unit)s办理") % {"unit": NAMES.translate_name(payload["to_name"])},
         "\n".join(part for part in (payload["text"], describe_assignment_reason(payload.get("why", ""))) if part),
     ),
     "handover_proposed": lambda payload: (
