@@ -71,7 +71,7 @@ from mulin.apps.voice.actions.dispatch_texts import ReleasedContent
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.actions.receipts import Receipt
 from mulin.apps.voice.actions.transition import lock_matter
-from mulin.apps.voice.models import Dispatch, Commitment, Learnt, Matter, Sheet, Voice
+from mulin.apps.voice.models import Commitment, Dispatch, Learnt, Matter, Sheet, Voice
 from mulin.apps.voice.queries.speaker_choices import SpeakerChoice
 from mulin.apps.voice.rules import petition
 from mulin.core.gate import Viewer

@@ -31,7 +31,7 @@ from mulin.apps.voice.actions import (
 )
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.actions.photos import Photo
-from mulin.apps.voice.models import Channel, Commitment, Matter, Round, Voice
+from mulin.apps.voice.models import Channel, Commitment, Dispatch, Matter, Round, Voice
 from mulin.apps.voice.queries.call_list import list_speakers_to_call
 from mulin.apps.voice.queries.matter_filters import match_matter_flag
 from mulin.apps.voice.queries.speaker_input import load_locations_and_supplements
@@ -404,7 +404,7 @@ def test_a_second_unit_does_its_part_while_the_first_stays_responsible(world: Wo
     number = open_matter(world)
     arguments = {"number": number, "unit": world.water, "now": later(hours=1)}
     assistance.add_assisting_unit(text="查水管", by=world.worker, **arguments)
-    assert "请贵单位协办" in read_pending(ANY_UNIT)
+    assert Dispatch.objects.get(is_assisting=True, ended_at=None).unit == world.water
     assert list_task_names(world.water_unit) == ["voice.assist"]
     assert list_unit_matters((world.water.pk,)).count() == 1
     with pytest.raises(Http404):

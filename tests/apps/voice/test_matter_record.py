@@ -44,7 +44,8 @@ def test_the_filled_button_follows_whose_turn_it_is(world: World) -> None:
     assert read_button(colleague, desk_url) == "派单"
 
     matters.assign_matter_to_unit(number=number, unit=world.property, by=world.worker, now=now)
-    assert read_buttons() == ("签收", "办结")
+    assert read_buttons() == ("复制到微信", "办结")
+    assert read_buttons() == ("", "办结")  # the unit has opened its page, and nobody accepts in its name unasked
 
     response = unit.post(f"/unit/matter/{number}/?do=accept")
     assert response.status_code == 302
@@ -101,8 +102,11 @@ def test_the_office_urges_a_late_unit(world: World) -> None:
     office = signed_in("office-1", "office", world.street)
     worker = signed_in("gh-worker", "worker", world.gh)
 
+    assert read_button(office, desk_url) == "复制到微信"  # a unit is not urged before it knows
+
+    signed_in("unit-gh-property", role=None, place=world.gh).get(f"/unit/matter/{number}/")
     assert read_button(office, desk_url) == "催办"
-    assert read_button(worker, desk_url) == "签收"
+    assert read_button(worker, desk_url) == ""
 
 
 def test_the_unit_reads_no_name_no_words_and_no_form_of_the_staff(world: World) -> None:

@@ -17,8 +17,9 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.voice.actions import alarms, evaluations, finishing, intake, linking, location, matters
+from mulin.apps.voice.actions.dispatch_proofs import record_dispatch_opened
 from mulin.apps.voice.actions.routes import add_assignment_route
-from mulin.apps.voice.models import EmergencyPhones, Voice
+from mulin.apps.voice.models import Dispatch, EmergencyPhones, Voice
 from mulin.apps.voice.personal_data import erase_voice
 from mulin.apps.voice.queries import routes, voices
 from mulin.core.access.actions.tasks import claim_or_release_tasks
@@ -52,6 +53,7 @@ def add_words(number: str, words: str, **options: Any) -> None:
 def accept_voice(world: World, number: str, klass: str = "ordinary") -> None:
     wording = {"title": "楼道", "description": "楼道", "category": "shared", "klass": klass}
     matters.open_matter(number=number, ask=world.property, by=world.worker, now=timezone.now(), **wording)
+    record_dispatch_opened(Dispatch.objects.get(matter__thread__number=number), timezone.now())
 
 
 def accept_and_finish(world: World, number: str) -> None:

@@ -25,6 +25,8 @@ def _name_dispatch(dispatch: Dispatch) -> str:
     is_urgent = is_matter_urgent(dispatch.matter)
     if dispatch.is_assisting:
         return "紧急协办" if is_urgent else "协办"
+    if dispatch.matter.handover == str(dispatch.unit.uuid):
+        return "紧急转派" if is_urgent else "转派待签收"
     return "紧急派单" if is_urgent else "新派单"
 
 
