@@ -342,6 +342,28 @@ def test_late_matter_is_escalated_one_step_at_a_time_and_never_twice(world: Worl
     assert not list(checks.run_integrity_checks())
 
 
+def test_the_offices_own_late_matter_goes_only_to_its_leaders(world: World) -> None:
+    number = open_matter(world)
+    matters.assign_matter_to_unit(number=number, unit=world.office, by=world.worker, now=NOON)
+    end = load_matter(number).due_at
+
+    assert deadlines.escalate_overdue_matters(now=end + timedelta(hours=25)) == 0
+    assert [deadlines.escalate_overdue_matters(now=end + timedelta(days=7)) for _ in range(2)] == [1, 0]
+    assert list_escalations(number) == ["已逾期，已上报街道办事处领导班子"]
+    assert not list(checks.run_integrity_checks())
+
+
+def test_the_office_cannot_put_its_own_matter_on_hold(world: World) -> None:
+    number = open_matter(world)
+    matters.assign_matter_to_unit(number=number, unit=world.office, by=world.worker, now=NOON)
+    clerk_by_role_alone = replace(world.clerk, groups=frozenset())
+
+    with pytest.raises(Refusal, match="不能自行挂起"):
+        deadlines.pause_matter_clock(
+            number=number, reason="weather", until=date(2026, 3, 4), text="", by=clerk_by_role_alone, now=NOON
+        )
+
+
 def test_dangerous_matter_is_escalated_the_minute_it_is_late(world: World) -> None:
     number = open_matter(world, "danger")
     count_before_deadline = deadlines.escalate_overdue_matters(now=later(hours=1, minutes=59))

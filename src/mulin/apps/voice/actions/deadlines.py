@@ -16,6 +16,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.actions.projection import save_commitment_dates
 from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter, matter_transaction
 from mulin.apps.voice.models import Commitment, Matter, ResponseClass
+from mulin.apps.voice.queries.dispatches import is_viewer_of_unit
 from mulin.apps.voice.rules import deadlines
 from mulin.apps.voice.rules.commitments import NEAREST_DEADLINE_MARKER
 from mulin.apps.voice.rules.deadlines import TimeAllowance
@@ -24,6 +25,7 @@ from mulin.apps.voice.rules.pausing import PAUSE_REASONS
 from mulin.core.dates import end_of_day, to_deadline_day, to_local_date
 from mulin.core.events import MatterLate, publish_event
 from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.groups.models import GroupKind
 from mulin.core.groups.queries import get_community_committee, get_subdistrict_office
 from mulin.core.i18n.language import format_short_date
 from mulin.core.places.queries import is_community_alone
@@ -123,7 +125,7 @@ def pause_matter_clock(*, number: str, reason: str, until: date, text: str, by: 
 
     with matter_transaction(number, "matter.open", by=by, now=now) as locked:
         responsible_units = {locked.state.holder, *(commitment.owner for commitment in locked.state.open_commitments)}
-        if by.groups & responsible_units:
+        if by.groups & responsible_units or is_viewer_of_unit(by, locked.matter.holder):
             raise Refusal(_("承办单位不能自行挂起，请联系社区办理。"))
 
         payload: dict[str, Any] = {"reason": reason, "until": clean_due_date(until, now), "text": text.strip()}
@@ -174,13 +176,13 @@ def resume_locked_matter_clock(locked: MatterTransaction, now: datetime) -> None
     save_commitment_dates(locked.matter, locked.state)
 
 
-def _list_overdue_matters(now: datetime) -> QuerySet[Matter, tuple[str, str, date, datetime | None, int]]:
+def _list_overdue_matters(now: datetime) -> QuerySet[Matter, tuple[str, str, date, datetime | None, int, str]]:
     """Return the overdue matters that can still be escalated; `told` is how many steps have been taken."""
     # Some installations are run by a single community, without its sub-district office. Nobody above the community
     # would see an escalation there, so it stops at the community.
     last_step = deadlines.COMMUNITY if is_community_alone() else len(deadlines.STEPS)
     late = Matter.objects.filter(phase__in=[*LIVE], due_at__lte=now, told__lt=last_step)
-    return late.order_by("pk").values_list("thread__number", "klass", "klass_from", "due_at", "told")
+    return late.order_by("pk").values_list("thread__number", "klass", "klass_from", "due_at", "told", "holder__kind")
 
 
 def resume_expired_pauses(*, now: datetime) -> int:
@@ -197,6 +199,11 @@ def resume_expired_pauses(*, now: datetime) -> int:
     return resumed_count
 
 
+def _count_steps_passed(steps_taken: int, holder_kind: str) -> int:
+    """Return how many steps of escalation lie behind a matter; above the office's own there are only its leaders."""
+    return max(steps_taken, deadlines.OFFICE) if holder_kind == GroupKind.OFFICE else steps_taken
+
+
 def escalate_overdue_matters(*, now: datetime) -> int:
     """Escalate each overdue matter whose next step is due, and return the number of steps taken.
 
@@ -211,7 +218,8 @@ def escalate_overdue_matters(*, now: datetime) -> int:
 
     response_classes = {(row.code, row.starts_on): row for row in ResponseClass.objects.all()}
     steps = 0
-    for number, code, starts_on, due, steps_taken in overdue:
+    for number, code, starts_on, due, told, holder_kind in overdue:
+        steps_taken = _count_steps_passed(told, holder_kind)
         thresholds = _get_escalation_threshold_hours(response_classes[code, starts_on])
         if deadlines.is_escalation_due(due, steps_taken, thresholds, now=now):
             with write_to_register(by=SYSTEM, now=now) as writer:
@@ -258,10 +266,11 @@ def _escalate_overdue_matter_one_level(locked: MatterTransaction, now: datetime)
     if state.phase not in LIVE:
         return 0
     thresholds = _get_escalation_threshold_hours(get_matter_response_class(locked))
-    if not deadlines.is_escalation_due(state.due, state.escalation_steps, thresholds, now=now):
+    steps_passed = _count_steps_passed(state.escalation_steps, matter.holder.kind)
+    if not deadlines.is_escalation_due(state.due, steps_passed, thresholds, now=now):
         return 0
 
-    step = state.escalation_steps + 1
+    step = steps_passed + 1
     recipient = get_community_committee(matter.place_path) if step == deadlines.COMMUNITY else get_subdistrict_office()
     recipient_name = recipient.name
     if step == deadlines.LEADERS:
@@ -272,6 +281,8 @@ def _escalate_overdue_matter_one_level(locked: MatterTransaction, now: datetime)
         "to_name": recipient_name,
         "due": state.due.isoformat() if state.due else "",
     }
+    if steps_passed > state.escalation_steps:
+        payload["skipped"] = steps_passed - state.escalation_steps
 
     locked.apply_entry("late_told", payload, on_behalf_of="")
     locked.save_and_notify()

@@ -24,6 +24,7 @@ from mulin.apps.voice.desk.saved_phrases import with_saved_replies
 from mulin.apps.voice.forms import build_single_textarea_form, matter_handling
 from mulin.apps.voice.forms.reminders import EndSupervisionForm, SuperviseForm, UrgeForm
 from mulin.apps.voice.models import Matter
+from mulin.apps.voice.queries.dispatches import is_viewer_of_unit
 from mulin.apps.voice.queries.matters import find_matter_by_number, has_only_resolved_commitments
 from mulin.apps.voice.rules.handovers import HANDOVER_PHASES
 from mulin.apps.voice.rules.matter import LIVE, Phase
@@ -184,6 +185,7 @@ class MatterActions:
     def _build_matter_dispatch_actions(self) -> Actions:
         matter = self.matter
         follow_up = partial(Action, group=_("跟进"))
+        is_own_matter = is_viewer_of_unit(self.viewer, matter.holder)
         may_reassign = matter.phase == Phase.RETURNED and gate.has_permission(
             self.viewer, reminders.STEER_PERMISSION, matter
         )
@@ -224,7 +226,7 @@ class MatterActions:
                 _("挂起（暂停计时）"),
                 self._run_with_all_fields(deadlines.pause_matter_clock),
                 matter_handling.PauseForm,
-                offered=matter.phase in ANSWERING and matter.paused_until is None and not self.is_holder,
+                offered=matter.phase in ANSWERING and matter.paused_until is None and not is_own_matter,
                 note=_("理由和日期将公开，到期自动恢复计时。"),
                 button=_("挂起"),
                 icon="pause",

@@ -152,5 +152,6 @@ def apply_clock_resumed(state: MatterState, entry: EntryData) -> MatterState:
 def apply_overdue_escalated(state: MatterState, entry: EntryData) -> MatterState:
     """Record that an overdue matter was reported to the next level up."""
     require(state.phase in LIVE and state.due and state.due <= entry.at, _("该事项未逾期。"))
-    require(entry.payload["step"] == state.escalation_steps + 1, _("逾期须逐级上报，不能重复或越级。"))
-    return replace(state, escalation_steps=state.escalation_steps + 1)
+    next_step = state.escalation_steps + entry.payload.get("skipped", 0) + 1  # levels not above the responsible unit
+    require(entry.payload["step"] == next_step, _("逾期须逐级上报，不能重复或越级。"))
+    return replace(state, escalation_steps=next_step)
