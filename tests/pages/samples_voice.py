@@ -21,6 +21,7 @@ from mulin.apps.diary.actions import entries
 from mulin.apps.diary.actions.handover import hand_over_diary
 from mulin.apps.reports.models import Topic
 from mulin.apps.voice.actions import categories, intake, matters, paper_forms, unit_actions
+from mulin.apps.voice.actions.dispatch_proofs import record_dispatch_opened
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.actions.location import ProblemLocation
 from mulin.apps.voice.actions.unit_actions import Photo
@@ -146,6 +147,9 @@ def create_voices_and_matters() -> None:
 
     duty = {"category": "green", "starts_on": to_local_date(now), "source": "物业服务合同", "set_by": town.clerk.ref}
     Route.objects.create(place=town.gh, place_path=town.gh.path, unit=town.property, set_at=now, **duty)
+
+    # The first opening of a link is recorded as proof of delivery; the walks over all pages must write nothing.
+    record_dispatch_opened(Dispatch.objects.get(matter__thread__number=NUMBERS["running"]), now)
 
     # The unit asks for a call about the running matter, and finishes the other.
     unit_actions.request_call_to_reporting_resident(

@@ -29,7 +29,8 @@ from mulin.apps.care.models import Emergency, Pair, Visit
 from mulin.apps.culture.models import SignUp
 from mulin.apps.sharing.models import Loan
 from mulin.apps.timebank.models import Help
-from mulin.apps.voice.models import Matter, Petition, Voice
+from mulin.apps.voice.dispatch_links import build_link_viewer
+from mulin.apps.voice.models import Dispatch, Matter, Petition, Voice
 from mulin.apps.voice.queries.petitions import list_sealed_letter_texts
 from mulin.apps.voice.rules.attachment_roles import RESIDENT_PHOTO_ROLES
 from mulin.core import gate
@@ -372,7 +373,14 @@ def test_no_page_shows_a_private_word_to_whom_the_gate_hides_its_row(ground: Gro
 
     # Everybody reads every page, and that changes nothing.
     viewers = {visitor: client.get("/").wsgi_request.viewer for visitor, client in all_clients.items()}
-    sightings = collect_sightings(paths, posts=suggestion_requests, clients=all_clients, viewers=viewers)
+    link_paths = [path for path in paths if _resolve_path(path).view_name in {"voice:job", "voice:job_photo"}]
+    other_paths = [path for path in paths if path not in link_paths]
+    sightings = collect_sightings(other_paths, posts=suggestion_requests, clients=all_clients, viewers=viewers)
+
+    # Whoever holds a unit's link reads as that unit, signed in or not.
+    link_holder = {"link": build_link_viewer(Dispatch.objects.get(matter__thread__number=NUMBERS["running"]))}
+    sightings |= collect_sightings(link_paths, posts={}, clients={"link": Client()}, viewers=link_holder)
+    viewers |= link_holder
 
     changed_tables = {table for table, value in compute_table_checksums().items() if value != before[table]}
     assert changed_tables <= WRITTEN_BY_READING

@@ -529,7 +529,7 @@ def test_who_may_handle_petitions_and_set_local_rules(s: Scene) -> None:
     {
         link_revocation.revoke_dispatch_link: OPENER,
         link_revocation.renew_dispatch_link: OPENER,
-        matter_corrections.take_back_unit_answer: HOLDER,
+        matter_corrections.take_back_unit_answer: "unit",
     }
 )
 def test_who_may_change_a_link_or_take_back_an_answer(s: Scene) -> None:

@@ -360,7 +360,7 @@ def test_the_office_cannot_put_its_own_matter_on_hold(world: World) -> None:
 
     with pytest.raises(Refusal, match="不能自行挂起"):
         deadlines.pause_matter_clock(
-            number=number, reason="weather", until=date(2026, 3, 4), text="", by=clerk_by_role_alone, now=NOON
+            number=number, reason="season", until=date(2026, 3, 4), text="", by=clerk_by_role_alone, now=NOON
         )
 
 

@@ -134,7 +134,7 @@ def test_opening_shows_the_job_and_proves_delivery_without_accepting(world: Worl
     page = open_link(get_link(world.property) + "。")
 
     assert f"派给桂花新村物业 · {number} {TITLE}" in page.text
-    assert "3月9日前完成 剩 7 天" in page.text
+    assert "3月9日（星期一）前完成 剩 7 天" in page.text
     assert DISPATCH_TEXT in page.text
     assert list_buttons(page) == ["已完成", "约时间", "不归我们"]
     assert page.main.xpath('.//a[normalize-space()="打给社区"]/@href') == ["tel:00087654321"]
@@ -210,7 +210,7 @@ def test_done_needs_nothing_typed_and_a_second_press_stores_nothing(world: World
 
     assert "已告知社区，谢谢您" in after.text
     assert "没有保存" not in after.text
-    assert read_history()[-1] == ("桂花新村物业（通过派单链接）", "已办好，请反映人评价", "已处理完毕。")
+    assert read_history()[-1] == ("桂花新村物业（通过链接）", "已办好，请反映人评价", "已处理完毕。")
     assert Entry.objects.get(verb="delivered").actor == f"link:{world.property.uuid}"
     assert list_buttons(after) == []
 
@@ -383,7 +383,7 @@ def test_a_worker_stops_a_link_and_makes_a_new_one(world: World, number: str) ->
     desk = Page(signed_in("gh-worker", "worker", world.gh), f"/desk/matter/{number}/")
 
     desk = desk.follow("停用链接").press("停用链接")
-    assert "已停用桂花新村物业的派单链接" in desk.text
+    assert "已停用桂花新村物业的答复链接" in desk.text
     assert open_link(old_link).status == 410
 
     form = desk.follow("生成新链接")
@@ -432,7 +432,7 @@ def test_ringing_the_resident_is_logged_and_then_shows_the_number(world: World, 
     look = Look.objects.get()
     assert f"tel:{RESIDENT_PHONE}" in page.main.xpath(".//a/@href")
     assert (look.subject, look.field, look.purpose) == (world.wang.uuid, "phone", number)
-    assert get_actor_names_for_data_subject([look.viewer])[look.viewer] == "桂花新村物业（通过派单链接）"
+    assert get_actor_names_for_data_subject([look.viewer])[look.viewer] == "桂花新村物业（通过链接）"
 
 
 @pytest.mark.parametrize("obstacle", ["no consent", "confidential", "withdrawn", "dead"])

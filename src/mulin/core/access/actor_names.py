@@ -55,7 +55,7 @@ def get_public_actor_names(refs: Iterable[str]) -> dict[str, str]:
 
     for unit_uuid in link_uuids:
         if unit_name := names.get(f"unit:{unit_uuid}", ""):
-            names[f"{LINK_HOLDER}{unit_uuid}"] = _("%(unit)s（通过派单链接）") % {"unit": unit_name}
+            names[f"{LINK_HOLDER}{unit_uuid}"] = _("%(unit)s（通过链接）") % {"unit": unit_name}
 
     if key_uuids:
         names |= {api_key.ref: api_key.name for api_key in ApiKey.objects.filter(uuid__in=key_uuids)}

@@ -48,6 +48,11 @@ def consume_rate_limit_attempt(bucket: str, *, limit: int, window: timedelta, no
     return bool(available_counter.update(**changes))
 
 
+def is_rate_limit_reached(bucket: str, *, limit: int, now: datetime) -> bool:
+    """Return whether a rate limit is used up, without writing; for a secret that comes with every page view."""
+    return Attempt.objects.filter(bucket=_build_bucket_key(bucket), window_ends_at__gt=now, count__gte=limit).exists()
+
+
 def refund_rate_limit_attempt(bucket: str) -> None:
     """Take a successful attempt off a rate limit's count: many neighbours may share one IP address."""
     Attempt.objects.filter(bucket=_build_bucket_key(bucket), count__gt=0).update(count=F("count") - 1)

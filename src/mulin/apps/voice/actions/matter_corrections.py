@@ -414,7 +414,7 @@ def _list_steps_of_answer(answer: UndoableAnswer, entries: Sequence[EntryData]) 
 def take_back_unit_answer(*, number: str, by: Viewer, now: datetime, key: str = "") -> Matter:
     """Take back a unit's refusal, the date that it named or its report as assistant, within ten minutes.
 
-    Whoever gave the answer may, although a unit that declined has no other right on the matter; so may a worker.
+    Only whoever gave the answer may, and a unit that declined has no other right on the matter.
     """
     with matter_transaction(number, permission=None, by=by, now=now, key=key) as locked:
         answered = locked.state
@@ -422,7 +422,7 @@ def take_back_unit_answer(*, number: str, by: Viewer, now: datetime, key: str = 
         if answer is None:
             gate.require_permission(by, "work", locked.matter)
         elif answer.actor != by.ref:
-            gate.require_permission(by, "matter.open", locked.matter)
+            raise Http404
 
         if locked.is_replay:
             return locked.matter

@@ -119,9 +119,9 @@ def _describe_urgency_correction(payload: dict[str, Any]) -> tuple[str, str]:
 
 def _describe_answer_taken_back(verb: str) -> str:
     if verb == "declined":
-        return _("更正：撤回退单，仍由原单位办理")
+        return _("更正：不再退回，仍由原单位办理")
     if verb == "handover_refused":
-        return _("更正：撤回拒收，转派等待答复")
+        return _("更正：撤回“未接单”，等待该单位重新答复")
     if verb == ASSISTANCE_REPORTED:
         return _("更正：撤回协办反馈")
     return _("更正：撤回所报的时间，按原期限继续办理")

@@ -359,11 +359,11 @@ _DESCRIBERS: dict[str, EntryDescriber] = {
         payload["text"],
     ),
     "dispatch_link_revoked": lambda payload: (
-        _("已停用%(unit)s的派单链接") % {"unit": NAMES.translate_name(payload["to_name"])},
+        _("已停用%(unit)s的答复链接") % {"unit": NAMES.translate_name(payload["to_name"])},
         "",
     ),
     "dispatch_link_renewed": lambda payload: (
-        _("已为%(unit)s生成新的派单链接") % {"unit": NAMES.translate_name(payload["to_name"])},
+        _("已为%(unit)s生成新的答复链接") % {"unit": NAMES.translate_name(payload["to_name"])},
         "",
     ),
     "call_wanted": lambda payload: (_("请窗口联系反映人"), ""),

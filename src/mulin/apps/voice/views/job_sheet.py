@@ -5,6 +5,7 @@ The link starts no session. Its token is checked on every request, so a dead lin
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from datetime import datetime, timedelta
 from http import HTTPStatus
@@ -51,19 +52,24 @@ WRONG_TOKENS = 30  # from one address
 ANSWERS_PER_LINK = 30
 WINDOW = timedelta(minutes=10)
 PHOTO_TYPE = "image/jpeg"
+# A messaging app may take the punctuation after a link for a part of it.
+_TOKEN = re.compile(rf"([A-Za-z0-9]{{{dispatch_links.TOKEN_LENGTH}}})[^A-Za-z0-9]*")
 
 
 @sensitive_variables("token")
 def _find_dispatch(request: Request, token: str, now: datetime) -> Dispatch | None:
     """Return a token's dispatch, or raise `TooManyTries`; only wrong tokens count, as many share an address."""
+    well_formed = _TOKEN.fullmatch(token)
+    if well_formed is None:
+        return None
+
     bucket = f"job-link:{rate_limits.get_client_ip(request)}"
-    if not rate_limits.consume_rate_limit_attempt(bucket, limit=WRONG_TOKENS, window=WINDOW, now=now):
+    if rate_limits.is_rate_limit_reached(bucket, limit=WRONG_TOKENS, now=now):
         raise TooManyTries
 
-    # A messaging app may take the punctuation after a link for a part of it.
-    dispatch = dispatch_links.find_dispatch_by_token(token[: dispatch_links.TOKEN_LENGTH])
-    if dispatch is not None:
-        rate_limits.refund_rate_limit_attempt(bucket)
+    dispatch = dispatch_links.find_dispatch_by_token(well_formed[1])
+    if dispatch is None:
+        rate_limits.consume_rate_limit_attempt(bucket, limit=WRONG_TOKENS, window=WINDOW, now=now)
     return dispatch
 
 
