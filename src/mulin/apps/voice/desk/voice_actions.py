@@ -257,7 +257,7 @@ class VoiceActions:
         refer = triage_action(
             _("转外部门"),
             self._wrap_triage_action_with_redirect(self._refer_elsewhere),
-            build_single_textarea_form(_("转办部门和联系人"), referral_help),
+            build_single_textarea_form(_("转办部门和联系人（公开）"), referral_help),
             note=_("适用于应由外部门办理的诉求，转出后不再计时。"),
             icon="log-out",
         )
