@@ -18,6 +18,7 @@ SOURCE_SCANS = (
     "tests/portal/test_print_links.py",
     "tests/test_no_compulsion.py",
     "tests/test_operating_system.py",
+    "tests/test_public_fields.py",
     "tests/test_registration_points.py",
     "tests/test_translation.py",
     "tests/trust/test_forbidden_code.py",

@@ -29,6 +29,7 @@ from mulin.apps.voice.actions import (
     intake,
     reminders,
     tickets,
+    unit_actions,
 )
 from mulin.apps.voice.models import Dispatch, Matter
 from mulin.core import jobs
@@ -236,6 +237,15 @@ def miss_asset(scene: Scene) -> None:
 def let_training_expire(scene: Scene) -> None:
     pair_household_and_helper(scene)
     Helper.objects.update(trained_until=scene.today)
+
+
+def release_words(scene: Scene) -> None:
+    intake.set_voice_publication_consent(number=open_matter(scene), public=True, by=scene.worker, now=scene.now)
+
+
+def report_progress_with_a_name(scene: Scene) -> None:
+    number = open_matter(scene)
+    unit_actions.report_matter_progress(number=number, text="李志强家也看了", by=scene.world.unit, now=scene.now)
 
 
 def plan_round(kind: str, scene: Scene) -> None:

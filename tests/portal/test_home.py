@@ -13,7 +13,7 @@ from django.test import Client
 from django.utils import timezone
 from PIL import Image
 
-from mulin.apps.voice.actions import evaluations, intake, unit_actions
+from mulin.apps.voice.actions import evaluations, intake, released_words, unit_actions
 from mulin.apps.voice.actions.unit_actions import Photo
 from mulin.core.records import checks
 from mulin.core.records.models import Attachment
@@ -96,6 +96,9 @@ def test_words_and_photos_are_shown_only_while_the_reporter_consents(world: Worl
 
     number = slip.voice.thread.number
     intake.set_voice_publication_consent(number=number, public=True, by=build_slip_holder(slip), now=later(hours=5))
+    assert read_card() == (False, [])
+
+    released_words.review_released_words(number=number, text=WORDS, by=world.worker, now=later(hours=5))
     assert read_card() == (True, ["办理前", "办理后"])
 
     intake.set_voice_publication_consent(number=number, public=False, by=build_slip_holder(slip), now=later(hours=6))
@@ -110,6 +113,9 @@ def test_a_matter_with_consent_comes_before_newer_ones(world: World) -> None:
 
     intake.set_voice_publication_consent(
         number=slips[0].voice.thread.number, public=True, by=build_slip_holder(slips[0]), now=later(hours=9)
+    )
+    released_words.review_released_words(
+        number=slips[0].voice.thread.number, text=WORDS, by=world.worker, now=later(hours=9)
     )
     with no_query_per_row():
         cards = find_elements("/", "solved")

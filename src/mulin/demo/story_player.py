@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from datetime import datetime, timedelta
 
-from mulin.apps.voice.actions import intake, linking, matters
+from mulin.apps.voice.actions import intake, linking, matters, released_words
 from mulin.apps.voice.actions.intake import ANONYMOUS, Speaker
 from mulin.apps.voice.actions.location import parse_problem_location
+from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.rules.categories import DEFAULT_CATEGORIES
 from mulin.core.gate import ANONYMOUS as PASSER_BY
@@ -51,6 +52,7 @@ class StoryPlayer(StorySteps):
                 now=self.now,
                 reason="同一件事",
             )
+            self._pass_released_words(self.numbers[event.voice])
             self._update_matter(matter)
         elif event.step is not None:
             step = event.step
@@ -59,6 +61,12 @@ class StoryPlayer(StorySteps):
             if handler is None:
                 raise BadStory(f"{self.story.key}: {step.do}")
             handler(step, event)
+
+    def _pass_released_words(self, number: str) -> None:
+        voice = Voice.objects.get(thread__number=number)
+        if voice.has_released_words:
+            text = released_words.propose_public_words(voice)
+            released_words.review_released_words(number=number, text=text, by=self._get_worker(), now=self.now)
 
     def _record_voice(self, index: int) -> None:
         voice = (self.story.first, *self.story.also)[index]

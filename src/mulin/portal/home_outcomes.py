@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 
 from django.db.models import Count, Exists, OuterRef, Q, QuerySet
+from django.db.models.functions import Coalesce
 
 from mulin.apps.voice.models import Evaluation, Matter, Voice
 from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
@@ -32,7 +33,7 @@ class SuccessStory:
 
 
 def _list_voices_with_public_text() -> QuerySet[Voice]:
-    return Voice.objects.filter(words_public=True, words__shredded_at=None).exclude(state__in=Voice.GONE)
+    return Voice.objects.filter(Voice.match_shown_words())
 
 
 def _list_public_photos() -> QuerySet[Attachment]:
@@ -73,7 +74,8 @@ def list_success_stories(within: str, *, now: datetime) -> list[SuccessStory]:
 
     voices = _list_voices_with_public_text().filter(links__matter__in=matters, links__undone_at__isnull=True)
     # The earliest voice comes last, so its text wins.
-    quotes = dict(voices.order_by("-pk").values_list("links__matter", "words__text"))
+    public_words = Coalesce("shortened_words__text", "words__text")
+    quotes = dict(voices.order_by("-pk").values_list("links__matter", public_words))
     photos = list(_list_public_photos().filter(thread__in=[matter.thread_id for matter in matters]).order_by("pk"))
     return [_build_solved_matter_story(matter, quotes.get(matter.pk, ""), photos) for matter in matters]
 

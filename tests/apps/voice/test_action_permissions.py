@@ -52,6 +52,7 @@ from mulin.apps.voice.actions import (
     photos,
     receipts,
     referrals,
+    released_words,
     reminders,
     reopening,
     routes,
@@ -66,6 +67,7 @@ from mulin.apps.voice.actions import (
     unit_contacts,
     voice_corrections,
     voiding,
+    withheld_texts,
 )
 from mulin.apps.voice.actions.dispatch_texts import ReleasedContent
 from mulin.apps.voice.actions.intake import Speaker
@@ -141,6 +143,7 @@ def open_matter(s: Scene, speaker: Person | None = None) -> str:
     {
         intake.add_voice_supplement: OWN,
         intake.set_voice_publication_consent: OWN,
+        released_words.review_released_words: OPENER,
         intake.confirm_transcribed_voice_text: f"{OWN} but not recorder",
         intake.withdraw_voice: OWN,
         speaker_actions.run_action_on_own_voice: OWN,
@@ -169,6 +172,7 @@ def test_who_may_act_on_a_voice(s: Scene) -> None:
     number = record_voice_with_parties(s)
     do(intake.add_voice_supplement, number=number, words="是三楼的灯")
     do(intake.set_voice_publication_consent, number=number, public=True)
+    do(released_words.review_released_words, number=number, text="")
     do(speaker_actions.run_action_on_own_voice, number=number, what="hide", text="")
     do(intake.confirm_transcribed_voice_text, number=number, by=s.colleague)
     do(location.set_voice_location, number=number, text="三楼", at_home=False)
@@ -266,6 +270,7 @@ def test_who_may_set_urgency_and_handle_later_words(s: Scene) -> None:
         matters.open_matter: OPENER,
         matters.edit_matter_text: OPENER,
         matters.edit_dispatch_texts: OPENER,
+        withheld_texts.confirm_withheld_text_read: OPENER,
         matters.assign_matter_to_unit: OPENER,
         categories.recategorise_matter: OPENER,
         linking.link_voice_to_matter: OPENER,
@@ -286,6 +291,7 @@ def test_who_may_open_link_and_merge_matters(s: Scene) -> None:
     do(matters.edit_dispatch_texts, number=number, contents={number: ReleasedContent("二楼的灯不亮")})
     do(matters.assign_matter_to_unit, number=number, unit=s.world.property)
     s.party("unit", s.world.unit)
+    do(withheld_texts.confirm_withheld_text_read, number=number, seen="")
     do(categories.recategorise_matter, number=number, category="other", reason="分错了")
 
     second_number = record_voice_with_parties(s, s.world.li)

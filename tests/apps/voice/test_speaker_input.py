@@ -191,7 +191,10 @@ def test_no_public_text_names_the_door_of_whoever_spoke(world: World) -> None:
 
     open_sample_matter(world, number, title="3 幢 202 门口漏水", where="3 幢二楼")
     with pytest.raises(Refusal, match="不能包含反映人的门牌"):
-        unit_actions.report_matter_progress(number=number, text="3幢201修好了", by=world.unit, now=later(hours=2))
+        unit_actions.report_matter_progress(number=number, text="3幢201修好了", by=world.worker, now=later(hours=2))
+
+    unit_actions.report_matter_progress(number=number, text="3幢201修好了", by=world.unit, now=later(hours=2))
+    assert "3幢某户修好了" in Client().get(f"/t/{number}/").text
 
     unit_actions.report_matter_progress(
         number=number, text="3 幢修好了，2026-3-201 号单", by=world.unit, now=later(hours=2)

@@ -29,10 +29,10 @@ def world(db: None) -> World:
 
 
 def finish_named_matter(world: World) -> str:
-    """Finish a matter with a photo and with `NOTE`, which names a resident, and return its number."""
+    """Have a worker finish a matter with a photo and with `NOTE`, which names a resident; return its number."""
     number = open_matter(world)
     picture = Photo(build_jpeg("red", (900, 600)), "新灯")
-    finishing.finish_matter(number=number, text=NOTE, photos=[picture], by=world.unit, now=later(hours=1))
+    finishing.finish_matter(number=number, text=NOTE, photos=[picture], by=world.worker, now=later(hours=1))
     return number
 
 

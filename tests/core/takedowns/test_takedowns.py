@@ -87,7 +87,7 @@ def edit_matter(world: World, number: str, **changes: str) -> None:
 
 def finish_with_note(world: World, number: str, text: str) -> None:
     finish_matter(
-        number=number, text=text, photos=[unit_actions.Photo(build_jpeg())], by=world.unit, now=timezone.now()
+        number=number, text=text, photos=[unit_actions.Photo(build_jpeg())], by=world.worker, now=timezone.now()
     )
 
 

@@ -26,6 +26,7 @@ from mulin.apps.collective.models import Asset, Books, Contract
 from mulin.apps.collective.rules import measures, rent
 from mulin.core import parsing
 from mulin.core.forms.fields import AmountField, DayField, ParsedTextField
+from mulin.core.forms.public_text import PublicTextField
 from mulin.core.groups.queries import list_office_holders
 from mulin.core.parsing import amounts
 from mulin.core.records.models import Thread
@@ -148,7 +149,7 @@ class SignForm(SignedCopyForm):
     signed_on = DayField(label=_("签订日期"), initial=timezone.localdate)
     starts_on = DayField(label=_("起始日期"), help_text=_("可晚于草案中的日期，到期日期不变"))
     minutes_on = DayField(label=_("理事会或业委会会议日期"))
-    minutes = forms.CharField(label=_("纪要名称（公开）"), max_length=120)
+    minutes = PublicTextField(label=_("纪要名称（公开）"), max_length=120)
     aside = forms.BooleanField(label=_("纪要已载明与承租方有关联的人员回避"), required=False)
 
     def __init__(self, *args: Any, by_minutes: bool, **kwargs: Any) -> None:

@@ -16,6 +16,7 @@ from mulin.apps.collective.models import Asset, Books, Payout
 from mulin.apps.collective.rules import rent
 from mulin.core.dates import add_months
 from mulin.core.forms.fields import AmountField, AreaField, DayField, ParsedTextField, TokenField, WholeNumberField
+from mulin.core.forms.public_text import PublicTextField
 from mulin.core.groups.models import GroupKind
 from mulin.core.meetings.rules.shipped_procedures import SHIPPED
 from mulin.core.places.form_mixins import PlaceChoicesMixin
@@ -67,7 +68,7 @@ class TokenForm(forms.Form):
 class PublicReasonForm(TokenForm):
     """A form that asks for a reason, which is made public."""
 
-    why = forms.CharField(label=_("原因（公开）"), max_length=120)
+    why = PublicTextField(label=_("原因（公开）"), max_length=120)
 
 
 class PostingIntervalForm(TokenForm):
@@ -109,7 +110,7 @@ class LocalRuleForm(TokenForm):
 class AssetForm(TokenForm):
     """A form to add an asset, or to correct the one with the same code or name."""
 
-    name = forms.CharField(label=_("名称"), max_length=80, help_text=_("已有的资产只更新所填项目"))
+    name = PublicTextField(label=_("名称"), max_length=80, help_text=_("已有的资产只更新所填项目"))
     code = forms.CharField(label=_("资产编号"), max_length=40, required=False)
     kind = forms.ChoiceField(label=_("类别"), choices=[CHOOSE, *Asset.Kind.choices])
     area = AreaField(label=_("面积"), unit="", empty=None, help_text=_("请注明单位，如 3.5亩、120平方米"))
@@ -138,7 +139,7 @@ class AssetStateForm(AssetSelectionForm):
     state = forms.ChoiceField(
         label=_("资产状态"), required=False, choices=[("", _("资产仍在，状态不变")), *Asset.State.choices]
     )
-    note = forms.CharField(label=_("说明（公开）"), max_length=200, required=False)
+    note = PublicTextField(label=_("说明（公开）"), max_length=200, required=False)
 
 
 class ProposeForm(TokenForm):
@@ -171,7 +172,7 @@ class PayoutPaymentForm(PaymentForm):
 class PayoutPlanForm(TokenForm):
     """A form to plan a payout to members."""
 
-    title = forms.CharField(label=_("名称"), max_length=60, help_text=_("如“2026 年度收益分配”"))
+    title = PublicTextField(label=_("名称"), max_length=60, help_text=_("如“2026 年度收益分配”"))
     source = forms.ChoiceField(label=_("资金来源"), choices=Payout.Source.choices, required=False)
     fen = AmountField(label=_("可分配的收益"))
     reserve = AmountField(label=_("提取公积金"), required=False)

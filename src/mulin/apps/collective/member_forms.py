@@ -18,6 +18,7 @@ from mulin.apps.collective.models import Stake
 from mulin.apps.collective.rules import law, measures
 from mulin.core import parsing
 from mulin.core.forms.fields import DayField, ParsedTextField, YearField
+from mulin.core.forms.public_text import PublicTextField
 
 HOUSEHOLD_HELP = _("户号相同的成员为一户，分红由一人统一领取。不填则由本人领取")
 
@@ -107,7 +108,7 @@ class ReturnedPaymentsForm(TokenForm):
     """A form to record household payments that came back."""
 
     on = DayField(label=_("退回日期"), initial=timezone.localdate)
-    why = forms.CharField(label=_("原因（公开）"), max_length=120, help_text=_("如“账号有误，银行退回”，请勿填写姓名"))
+    why = PublicTextField(label=_("原因（公开）"), max_length=120, help_text=_("如“账号有误，银行退回”，请勿填写姓名"))
     payments = forms.MultipleChoiceField(label=_("款项被退回的户"), widget=forms.CheckboxSelectMultiple)
 
     def __init__(self, *args: Any, payments: Sequence[HouseholdPayment], **kwargs: Any) -> None:

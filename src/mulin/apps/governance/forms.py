@@ -11,6 +11,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.governance.models import Demand
 from mulin.apps.governance.rules import GRADES
 from mulin.core.forms.fields import DayField, TokenForm, WholeNumberField
+from mulin.core.forms.public_text import PublicTextField
 from mulin.core.meetings.models import Listed
 from mulin.core.meetings.rules.powers import SUBJECTS, list_topics_assembly_may_delegate
 from mulin.core.places.models import Kind, Place
@@ -43,7 +44,7 @@ class DemandForm(SignForm, TokenForm):
     """The form for a new demand for a meeting; a worker also names the initiator."""
 
     who = forms.CharField(label=_("发起人"), max_length=120, help_text=_("姓名、门牌或卡号"))
-    topic = forms.CharField(label=_("提议的议题"), max_length=120, help_text=_("议题会公开，请勿填写他人姓名"))
+    topic = PublicTextField(label=_("提议的议题"), max_length=120, help_text=_("议题会公开，请勿填写他人姓名"))
     body = forms.ChoiceField(
         label=_("会议类别"), choices=Demand.Body.choices, initial="assembly", widget=forms.RadioSelect
     )
@@ -65,13 +66,13 @@ class DemandForm(SignForm, TokenForm):
 class ReasonForm(forms.Form):
     """The form for the public reason for stopping a demand or ending a mandate."""
 
-    reason = forms.CharField(label=_("理由（公开）"), max_length=200)
+    reason = PublicTextField(label=_("理由（公开）"), max_length=200)
 
 
 class MandateForm(TokenForm):
     """The form for a mandate from an assembly to the representatives: subjects, source and period."""
 
-    record = forms.CharField(
+    record = PublicTextField(
         label=_("授权依据"),
         max_length=120,
         help_text=_("填写居民（村民）会议决议的编号；早期的纸质记录，请填写记录本名称和页码"),
@@ -93,7 +94,7 @@ class SubjectForm(TokenForm):
 
     subject = forms.ChoiceField(label=_("议题类别"), choices=list(SUBJECTS.items()), widget=forms.RadioSelect)
     party_on = DayField(label=_("党组织研究日期"), required=False, help_text=_("日常事务和业主事项无需填写"))
-    party_record = forms.CharField(label=_("研究记录出处（公开）"), max_length=120, required=False)
+    party_record = PublicTextField(label=_("研究记录出处（公开）"), max_length=120, required=False)
 
     def clean(self) -> dict[str, Any]:
         """Require the discussion's date when its record is given, since the record alone would be dropped silently."""

@@ -15,6 +15,7 @@ from mulin.apps.press.actions import articles, photos
 from mulin.apps.press.rules.blocks import Paragraph
 from mulin.core import storage
 from mulin.core.forms.fields import TokenForm
+from mulin.core.people.mentions import find_personal_details, remove_personal_details
 from mulin.core.practices.state import get_feature_switches
 from mulin.core.records.writing import write_to_register
 from mulin.core.web.pages import Request
@@ -45,25 +46,26 @@ class EventReportForm(TokenForm):
 
 
 def _list_draft_paragraphs(event: Event) -> list[str]:
-    """Return the draft's text. A point that became a report, or that names an attendee, stays private."""
+    """Return the draft's text. A point that became a report, or that has personal details, stays private."""
     names = [attendee.name for attendee in queries.load_event_details(event).attendees]
     points = [note.text for note in queries.list_notes(event) if not note.report_number]
     if event.writeup:
         points += event.writeup.agreed.splitlines()
 
-    unnamed_points = [point for point in points if point and not any(name in point for name in names)]
-    return [queries.compose_group_post(event), *unnamed_points]
+    unnamed_points = [point for point in points if point and not find_personal_details(point, names=names)]
+    return [remove_personal_details(queries.compose_group_post(event)), *unnamed_points]
 
 
 def _create_draft(request: Request, event: Event, form: EventReportForm) -> str:
     by = request.viewer
     now = timezone.now()
     chosen_photos = [photo for photo in event.photos if str(photo.uuid) in form.cleaned_data.get("photos", ())]
-    content = articles.ArticleContent(event.title, tuple(map(Paragraph, _list_draft_paragraphs(event))))
+    title = remove_personal_details(event.title) or str(event.category.label)
+    content = articles.ArticleContent(title, tuple(map(Paragraph, _list_draft_paragraphs(event))))
 
     with write_to_register(by=by, now=now):
         article = articles.create_article(said=content, place=event.place, by=by, now=now, key=form.cleaned_data["key"])
-        details = photos.PhotoDetails(alt=event.title, credit=event.place.name)
+        details = photos.PhotoDetails(alt=title, credit=event.place.name)
         if not article.photos.exists():  # a repeated submission returns the draft that has them already
             for photo in chosen_photos:
                 data = storage.read_file(photo.path) or b""
@@ -84,7 +86,7 @@ def _build_report_action(request: Request, event: Event) -> dict[str, Action]:
         _("写成报道"),
         partial(_create_draft, request, event),
         partial(EventReportForm, event=event),
-        note=_("含参加人员姓名的要点不会写入草稿，但标题等处仍可能有姓名，请注意核对。草稿审核发布后才会公开。"),
+        note=_("含姓名、门牌或电话的要点不会写入草稿，请注意核对。草稿审核发布后才会公开。"),
         success=_("草稿已保存。"),
         button=_("生成草稿"),
         icon="newspaper",

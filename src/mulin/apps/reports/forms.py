@@ -9,6 +9,7 @@ from mulin.apps.reports.actions.brief import BriefText
 from mulin.apps.reports.rules.brief import LONGEST_ANSWER, LONGEST_ASK
 from mulin.apps.reports.rules.month import LONGEST_NOTE
 from mulin.core.forms.fields import DayField, TokenForm
+from mulin.core.forms.public_text import PublicTextField
 from mulin.core.places.form_mixins import PlaceChoicesMixin
 from mulin.core.places.models import Place
 
@@ -16,9 +17,9 @@ from mulin.core.places.models import Place
 class BriefTextForm(TokenForm):
     """A form for a brief's title, addressee and request; figures are counted, never typed."""
 
-    title = forms.CharField(label=_("标题"), max_length=80)
+    title = PublicTextField(label=_("标题"), max_length=80)
     asked = forms.CharField(label=_("主送单位"), max_length=80, help_text=_("如“区住建局”"))
-    ask = forms.CharField(
+    ask = PublicTextField(
         label=_("建议内容"),
         widget=forms.Textarea(attrs={"rows": 5}),
         max_length=LONGEST_ASK,
@@ -43,7 +44,7 @@ class NewBriefForm(PlaceChoicesMixin, BriefTextForm):
 class BriefAnswerForm(TokenForm):
     """A form to record the addressee's answer to a brief."""
 
-    text = forms.CharField(label=_("答复内容"), widget=forms.Textarea(attrs={"rows": 5}), max_length=LONGEST_ANSWER)
+    text = PublicTextField(label=_("答复内容"), widget=forms.Textarea(attrs={"rows": 5}), max_length=LONGEST_ANSWER)
     on = DayField(label=_("答复日期"))
 
 

@@ -139,7 +139,7 @@ def _build_brief_sections(brief: Brief, evidence: BriefEvidence) -> Iterator[typ
     if evidence.quotes:
         rows = [
             [
-                _truncate_quote(voice.words.text),
+                _truncate_quote(voice.public_words),
                 _format_quote_source(voice),
             ]
             for voice in evidence.quotes[:QUOTES]

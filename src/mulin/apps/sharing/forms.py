@@ -16,6 +16,7 @@ from mulin.apps.sharing.models import Copy, Item, ItemKind
 from mulin.apps.sharing.queries import scanning
 from mulin.apps.sharing.rules import call_numbers, codes
 from mulin.core.forms.fields import ClockField, DayField, TokenField, WholeNumberField, refusal_as_validation_error
+from mulin.core.forms.public_text import PublicTextField
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.records.attachments import BYTES
 
@@ -47,6 +48,10 @@ class ParsedTextField(forms.CharField):
     def clean(self, value: Any) -> Any:
         """Return the parsed value, turning a refusal into a validation error."""
         return _parse_or_raise_validation_error(self.read, super().clean(value))
+
+
+class PublicParsedTextField(ParsedTextField, PublicTextField):
+    """A line that becomes public."""
 
 
 class PhotoField(forms.FileField):
@@ -138,7 +143,7 @@ class ItemForm(QuerysetChoiceForm):
         widget=forms.TextInput(attrs={"list": "classes"}),
     )
     isbn = ParsedTextField(_("书号（ISBN）"), most=40, read=codes.require_valid_isbn)
-    about = ParsedTextField(_("说明"), most=300, help_text=_("对外公开，可填写规格、用法和注意事项"))
+    about = PublicParsedTextField(_("说明"), most=300, help_text=_("对外公开，可填写规格、用法和注意事项"))
     facility = _build_uuid_choice_field(_("对应的场地设施"), empty=_("非场地"), required=False)
     picture = PhotoField(_("照片（请勿拍到人）"))
     barcode = ParsedTextField(

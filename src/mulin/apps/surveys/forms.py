@@ -14,6 +14,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.surveys.models import CountingUnit
 from mulin.apps.surveys.rules import budget_results
 from mulin.core.forms.fields import DayField, IntegerInput, TokenForm, WholeNumberField
+from mulin.core.forms.public_text import PublicTextField
 from mulin.core.parsing import amounts
 from mulin.core.places.form_mixins import PlaceChoicesMixin
 from mulin.core.places.models import Place
@@ -60,8 +61,8 @@ RULE_CHOICES = (
 class SurveyPlanForm(PlaceChoicesMixin, TokenForm):
     """The form for a survey's subject, dates and respondents."""
 
-    title = forms.CharField(label=_("标题"), max_length=120)
-    purpose = forms.CharField(
+    title = PublicTextField(label=_("标题"), max_length=120)
+    purpose = PublicTextField(
         label=_("调查目的"),
         widget=forms.Textarea(attrs={"rows": 3}),
         max_length=1000,

@@ -29,6 +29,7 @@ class VoiceConfig(AppConfig):
             petitions,
             policies,
             profile,
+            public_text_tasks,
             public_texts,
             retention,
             search,
@@ -85,6 +86,7 @@ class VoiceConfig(AppConfig):
         attention_tasks.register_attention_tasks()
         help_calls.register_help_call_job()
         alarms.register_alarm_job()
+        public_text_tasks.register_public_text_tasks()
         deadline_tasks.register_deadline_tasks()
         dispatch_tasks.register_dispatch_tasks()
         dispatch_sending.register_dispatch_jobs()

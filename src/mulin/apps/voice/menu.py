@@ -32,7 +32,14 @@ register(
         order=10,
         verbs=("voice.read",),
         near=("/desk/say/", "/desk/voice/", "/desk/stack/", "/desk/paper/", "/desk/hers/"),
-        tasks=("voice.waiting", "voice.danger", "voice.possible_danger", "voice.unheard", "voice.later_words"),
+        tasks=(
+            "voice.waiting",
+            "voice.danger",
+            "voice.possible_danger",
+            "voice.unheard",
+            "voice.later_words",
+            "voice.released_words",
+        ),
     ),
     MenuEntry(
         "voice:desk",

@@ -21,6 +21,7 @@ from mulin.apps.voice.actions import speakers
 from mulin.apps.voice.actions.dispatch_texts import DISPATCH_TEXT_SAVED
 from mulin.apps.voice.actions.location import erase_voice_location
 from mulin.apps.voice.actions.photos import delete_resident_attachments
+from mulin.apps.voice.actions.released_words import WORDS_REVIEWED
 from mulin.apps.voice.models import CallRequest, Evaluation, Petition, Posted, Voice, VoiceLink, WeChatLink
 from mulin.apps.voice.public_texts import request_review_of_matters
 from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES, REPLACED_PHOTO, RESIDENT_PHOTO_ROLES
@@ -46,6 +47,7 @@ _VOICE_THREAD_EVENT_TYPES = (
     "answered",
     "ticket_reply_saved",
     DISPATCH_TEXT_SAVED,
+    WORDS_REVIEWED,
     *CORRECTION_EVENT_TYPES,
     *LETTERS,
 )
@@ -145,6 +147,7 @@ def _get_text_type_labels() -> dict[str, str]:
         "answered": _("社区答复"),
         "ticket_reply_saved": _("热线回复"),
         DISPATCH_TEXT_SAVED: _("派单内容"),
+        WORDS_REVIEWED: _("公开的原话"),
         **{verb: str(title) for verb, title in LETTERS.items()},
         **dict.fromkeys(CORRECTION_EVENT_TYPES, _("更正记录")),
         "judged": _("评价意见"),

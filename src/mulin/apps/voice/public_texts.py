@@ -11,6 +11,7 @@ from datetime import datetime
 
 from django.db.models import F, Q
 
+from mulin.apps.voice.actions.withheld_texts import erase_withheld_texts
 from mulin.apps.voice.models import Matter, Voice, VoiceLink
 from mulin.core.records.models import Sealed, Thread
 from mulin.core.takedowns import registry
@@ -19,11 +20,9 @@ from mulin.core.takedowns.actions import request_text_review
 
 def _list_quoted_voices(thread: Thread) -> Iterator[tuple[Voice, Sealed]]:
     """Yield the reports of a matter whose speakers agreed to be quoted, with their words."""
-    voices = Voice.objects.filter(
-        links__matter__thread=thread, links__undone_at__isnull=True, words_public=True, words__shredded_at=None
-    )
-    for voice in voices.exclude(state__in=Voice.GONE).select_related("words").order_by("pk"):
-        yield voice, voice.words
+    voices = Voice.objects.filter(Voice.match_shown_words(), links__matter__thread=thread, links__undone_at=None)
+    for voice in voices.select_related("words", "shortened_words").order_by("pk"):
+        yield voice, voice.shortened_words or voice.words
 
 
 def _outdate_open_forms(change: registry.TextChange) -> None:
@@ -39,6 +38,8 @@ def request_review_of_matters(voices: Collection[Voice], *, now: datetime) -> No
     matter_threads = VoiceLink.objects.filter(voice__in=voices).values("matter__thread")
     own_threads = [voice.thread_id for voice in voices]  # a matter shares the thread of the voice it began with
     request_text_review(Thread.objects.filter(Q(pk__in=matter_threads) | Q(pk__in=own_threads), kind="matter"), now=now)
+    # What a unit typed may name the speaker too, and is not needed for the record.
+    erase_withheld_texts(Matter.objects.filter(thread__in=matter_threads).exclude(withheld_text=None), now=now)
 
 
 def register_public_texts() -> None:

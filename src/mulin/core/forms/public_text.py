@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from contextvars import ContextVar
 from typing import Any
 
@@ -38,6 +38,11 @@ def use_detail_finder(finder: Finder) -> Iterator[None]:
         _finder.reset(token)
 
 
+def skip_public_text_checks() -> AbstractContextManager[None]:
+    """Ask nothing in a block whose actions take the personal details out by themselves."""
+    return use_detail_finder(lambda _text, _names: [])
+
+
 def _quote_details(details: Sequence[PersonalDetail], kind: DetailKind) -> str:
     texts = list(dict.fromkeys(detail.text for detail in details if detail.kind == kind))
     quotes = _("、").join(f"“{text}”" for text in texts[:_MOST_QUOTED])
@@ -64,6 +69,16 @@ def _hash_detail(detail: PersonalDetail) -> str:
     return hashlib.sha256(detail.key.encode("utf-8", "replace")).hexdigest()[:10]
 
 
+def format_confirmation(details: Sequence[PersonalDetail]) -> str:
+    """Return the value that confirms these details, and no others."""
+    return ".".join(sorted({_hash_detail(detail) for detail in details}))
+
+
+def are_details_confirmed(details: Sequence[PersonalDetail], confirmation: str) -> bool:
+    """Return whether a value of `format_confirmation` covers every one of these details."""
+    return {_hash_detail(detail) for detail in details} <= set(confirmation.split("."))
+
+
 class PublicTextBoundField(forms.BoundField):
     """A bound field that draws the warning under its input, wherever a template puts that."""
 
@@ -83,13 +98,12 @@ class PublicTextBoundField(forms.BoundField):
     @property
     def confirmation(self) -> str:
         """The value of the tick, which stands for the details shown."""
-        return ".".join(sorted({_hash_detail(detail) for detail in self.details}))
+        return format_confirmation(self.details)
 
     @property
     def is_confirmed(self) -> bool:
         """Whether the tick that was sent covers every detail that the text holds now."""
-        confirmed_hashes = str(self.form.data.get(self.confirmation_name, "")).split(".")
-        return all(_hash_detail(detail) in confirmed_hashes for detail in self.details)
+        return are_details_confirmed(self.details, str(self.form.data.get(self.confirmation_name, "")))
 
     @property
     def warning(self) -> str:

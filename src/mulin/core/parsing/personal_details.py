@@ -249,3 +249,15 @@ def remove_details(text: str, details: Sequence[PersonalDetail]) -> str:
         elif "\n" in clause["end"] and not result.endswith("\n"):
             result += "\n"
     return result.strip()
+
+
+def is_shortened_from(text: str, original: str) -> bool:
+    """Return whether a text says nothing but what the original does, in its order, apart from stand-ins.
+
+    >>> [is_shortened_from(text, "楼下陆文华家返水了") for text in ("楼下某居民家返水。", "楼下没有返水")]
+    [True, False]
+    """
+    for stand_in in _STAND_INS.values():
+        text = text.replace(stand_in, "")
+    remaining_characters = iter(original)
+    return all(character in remaining_characters for character in text if character.isalnum())

@@ -10,6 +10,7 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.forms.fields import AmountField, DayField, TokenField
+from mulin.core.forms.public_text import PublicTextField
 from mulin.core.parsing import amounts
 from mulin.core.records import money
 from mulin.core.records.models import Money
@@ -26,7 +27,7 @@ class MoneyForm(forms.Form):
     kind = forms.ChoiceField(label=_("收支类别"))
     fen = AmountField(label=_("金额（元）"))
     day = DayField(label=_("收支日期"), initial=timezone.localdate)
-    what = forms.CharField(label=_("摘要"), max_length=money.LONGEST, help_text=_("内容将公开，请勿填写居民姓名。"))
+    what = PublicTextField(label=_("摘要"), max_length=money.LONGEST, help_text=_("内容将公开，请勿填写居民姓名。"))
     receipt = forms.FileField(
         label=_("票据"),
         required=False,
@@ -62,7 +63,7 @@ class MoneyReversalForm(forms.Form):
     """A form to choose a mistaken money line; `line`, `why` and `key` are for `money.reverse_money_line`."""
 
     line = forms.ChoiceField(label=_("冲销的记录"))
-    why = forms.CharField(
+    why = PublicTextField(
         label=_("冲销原因"), max_length=money.LONGEST, help_text=_("原记录保留，并新增一笔冲销。正确金额请另行登记。")
     )
     key = TokenField()

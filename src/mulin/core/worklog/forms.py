@@ -25,6 +25,7 @@ from mulin.core.forms.fields import (
     WholeNumberField,
     read_sent_day,
 )
+from mulin.core.forms.public_text import PublicTextField
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.people.name_lists import ListedName, NameQuestions, match_name_list
@@ -303,7 +304,7 @@ class WriteupForm(UploadsForm):
 
     def _add_result_fields(self) -> None:
         for agenda_item in self.details.open_items:
-            self.fields[f"result-{agenda_item.order}"] = forms.CharField(
+            self.fields[f"result-{agenda_item.order}"] = PublicTextField(
                 label=_("议题“%(title)s”的结果（公开）") % {"title": agenda_item.title},
                 required=agenda_item.needs_result,
                 max_length=LONGEST_TEXT,

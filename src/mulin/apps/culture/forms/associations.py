@@ -18,6 +18,7 @@ from mulin.apps.culture.queries import associations as queries
 from mulin.apps.culture.rules import associations
 from mulin.core.access.person_lookup import get_person_by_typed_text
 from mulin.core.forms.fields import AmountField, DayField, PhoneField, TokenField, WholeNumberField
+from mulin.core.forms.public_text import PublicTextField
 from mulin.core.gate import Viewer
 from mulin.core.i18n.stored_titles import translate_stored_text
 from mulin.core.people.models import Person
@@ -59,11 +60,11 @@ class AssociationProfileForm(forms.Form):
     field = forms.ChoiceField(
         label=_("备案表上的领域"), choices=Association.Field.choices, initial=Association.Field.LEISURE
     )
-    purpose = forms.CharField(label=_("宗旨和活动内容"), max_length=300, widget=forms.Textarea(attrs={"rows": 3}))
-    meets = forms.CharField(
+    purpose = PublicTextField(label=_("宗旨和活动内容"), max_length=300, widget=forms.Textarea(attrs={"rows": 3}))
+    meets = PublicTextField(
         label=_("日常活动时间和地点"), max_length=120, required=False, help_text=_("例如：每周二上午九点，活动室")
     )
-    open_to = forms.CharField(label=_("加入条件"), max_length=120, required=False)
+    open_to = PublicTextField(label=_("加入条件"), max_length=120, required=False)
     phone = PhoneField(
         label=_("入会联系电话"),
         help_text=_("号码将公开，私人号码须先征得本人同意。留空则显示社区电话。"),
@@ -138,7 +139,7 @@ class RemoveMemberForm(forms.Form):
 class AssociationReasonForm(forms.Form):
     """The public reason for suspending or closing an association, or returning its filing request."""
 
-    why = forms.CharField(label=_("原因"), max_length=200, help_text=_("内容将公开，请勿填写居民姓名。"))
+    why = PublicTextField(label=_("原因"), max_length=200, help_text=_("内容将公开，请勿填写居民姓名。"))
 
 
 class AccountYearForm(forms.Form):

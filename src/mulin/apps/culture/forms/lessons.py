@@ -10,6 +10,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.culture.actions.lessons import LessonContent
 from mulin.apps.culture.models import Activity
 from mulin.core.forms.fields import TokenField
+from mulin.core.forms.public_text import PublicTextField
 from mulin.core.places.form_mixins import PlaceChoicesMixin
 from mulin.core.places.models import Place
 
@@ -25,7 +26,7 @@ class _CourseField(forms.ModelChoiceField):  # type: ignore[type-arg]
 class LessonContentForm(forms.Form):
     """The form for a lesson's title, teacher, course and text."""
 
-    title = forms.CharField(label=_("标题"), max_length=60)
+    title = PublicTextField(label=_("标题"), max_length=60)
     teacher = forms.CharField(
         label=_("主讲人"), max_length=60, required=False, help_text=_("将公开，请先征得本人同意。")
     )
@@ -36,7 +37,7 @@ class LessonContentForm(forms.Form):
         required=False,
         empty_label=_("不属于任何课程"),
     )
-    text = forms.CharField(
+    text = PublicTextField(
         label=_("正文"),
         max_length=12_000,
         widget=forms.Textarea(attrs={"rows": 14}),

@@ -20,7 +20,7 @@ from django.utils.translation import pgettext_lazy
 
 from mulin.apps.culture.actions.dates import MOST_HELPERS, OccasionPlan
 from mulin.apps.culture.actions.planning import MAX_TEXT_LENGTH, ActivityDescription, PlaceSettings
-from mulin.apps.culture.forms.step_form import ActivityActionForm, NameResolver, build_textarea_field
+from mulin.apps.culture.forms.step_form import ActivityActionForm, NameResolver
 from mulin.apps.culture.models import Activity
 from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries.activities import ActivityDetails
@@ -28,6 +28,7 @@ from mulin.apps.culture.rules import formatting, kinds, sign_up_period
 from mulin.apps.culture.rules.money import KINDS as MONEY_KINDS
 from mulin.core.dates import ZONE, to_local_date
 from mulin.core.forms.fields import ClockField, DayField, MomentField, TokenField, WholeNumberField
+from mulin.core.forms.public_text import PublicTextField
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.groups.queries import list_groups_managed_by
@@ -102,8 +103,14 @@ class _ScheduleForm(_RoomChoiceForm):
 class _DescriptionForm(forms.Form):
     """A base form for an activity's description and leader."""
 
-    title = forms.CharField(label=_("活动名称"), max_length=60)
-    text = build_textarea_field(_("活动介绍"), MAX_TEXT_LENGTH, 3, help_text=_("活动内容、授课人、需自带的物品"))
+    title = PublicTextField(label=_("活动名称"), max_length=60)
+    text = PublicTextField(
+        label=_("活动介绍"),
+        max_length=MAX_TEXT_LENGTH,
+        required=False,
+        widget=forms.Textarea(attrs={"rows": 3}),
+        help_text=_("活动内容、授课人、需自带的物品"),
+    )
     leader = forms.CharField(
         label=_("老师或带队人"),
         max_length=120,
@@ -112,9 +119,9 @@ class _DescriptionForm(forms.Form):
             "填写姓名或卡号，外聘人员请在姓名后加电话。姓名不公开。老师或带队人可用邻里卡登录，点名或调整时间。"
         ),
     )
-    needs = forms.CharField(label=_("所需物资"), max_length=200, required=False, help_text=_("例如：桌椅、电源、热水"))
-    rain_plan = forms.CharField(label=_("雨天预案"), max_length=200, required=False)
-    hope = forms.CharField(label=_("活动目标"), max_length=200, required=False)
+    needs = PublicTextField(label=_("所需物资"), max_length=200, required=False, help_text=_("例如：桌椅、电源、热水"))
+    rain_plan = PublicTextField(label=_("雨天预案"), max_length=200, required=False)
+    hope = PublicTextField(label=_("活动目标"), max_length=200, required=False)
     hoped = WholeNumberField(label=_("预计人次"), required=False, min_value=1, max_value=1_000_000)
 
     WORDS = ("title", "text", "needs", "rain_plan", "hope", "hoped")
@@ -306,7 +313,7 @@ class AddOccasionsForm(ActivityActionForm, _ScheduleForm):
 class MoveOccasionForm(AddOccasionsForm):
     """The form for changing one occasion's time, place or number of helpers."""
 
-    why = forms.CharField(
+    why = PublicTextField(
         label=_("调整原因（公开）"), max_length=120, required=False, help_text=_("仅修改志愿者人数时无需填写")
     )
 
@@ -331,7 +338,7 @@ class MoveOccasionForm(AddOccasionsForm):
 class CancelOccasionForm(ActivityActionForm):
     """The form for the public reason for cancelling an occasion."""
 
-    why = forms.CharField(label=_("原因（公开）"), max_length=120)
+    why = PublicTextField(label=_("原因（公开）"), max_length=120)
 
 
 class ChangeDayForm(ActivityActionForm, _RoomChoiceForm):
@@ -345,7 +352,7 @@ class ChangeDayForm(ActivityActionForm, _RoomChoiceForm):
         choices=[("move", _("改期或更换场地")), ("cancel", _("全部取消"))],
     )
     to = DayField(label=_("新日期"), required=False)
-    why = forms.CharField(label=_("原因（公开）"), max_length=120)
+    why = PublicTextField(label=_("原因（公开）"), max_length=120)
 
     def adapt_fields(self) -> None:
         """Offer the days that still have an occasion that can be changed."""
@@ -433,8 +440,11 @@ class ReverseMoneyForm(ActivityActionForm, money_forms.MoneyReversalForm):
 class OutcomeForm(ActivityActionForm):
     """The form for the written outcome of a finished activity."""
 
-    outcome = build_textarea_field(
-        _("活动总结"), MAX_TEXT_LENGTH, 4, required=True, help_text=_("人数、时长和收支自动统计，无需填写")
+    outcome = PublicTextField(
+        label=_("活动总结"),
+        max_length=MAX_TEXT_LENGTH,
+        widget=forms.Textarea(attrs={"rows": 4}),
+        help_text=_("人数、时长和收支自动统计，无需填写"),
     )
 
     def adapt_fields(self) -> None:

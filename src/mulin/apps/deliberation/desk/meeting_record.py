@@ -67,7 +67,11 @@ def _build_minutes_actions(follow_up: MeetingFollowUp, by: Viewer) -> dict[str, 
     is_unconfirmed = follow_up.minutes is not None and not follow_up.confirmed
 
     def build_form(data: Any = None, files: Any = None) -> MinutesForm:
-        text = follow_up.text() if data is None else ""
+        text = follow_up.text()
+        if data is not None and not follow_up.minutes:
+            # A sent form takes its initial text as public already. Of a draft, that holds only for the head, which
+            # names the office holders and the staff.
+            text, _heading, _items = text.partition("\n一、")
         return MinutesForm(data, files, initial={"text": text, "based_on": version})
 
     def build_confirmation_form(*form_args: Any) -> ConfirmMinutesForm:

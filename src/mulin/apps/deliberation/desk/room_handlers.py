@@ -10,6 +10,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation import actions
 from mulin.apps.deliberation.desk import sign_in
+from mulin.apps.deliberation.desk.room_public_texts import read_public_text
 from mulin.apps.deliberation.desk.submissions import RoomActionResult, RoomSubmission
 from mulin.apps.deliberation.desk.vote_counts import require_vote_shortfall_confirmed
 from mulin.apps.deliberation.forms import room as forms
@@ -141,9 +142,11 @@ def _get_target_motion_id(submission: RoomSubmission) -> UUID:
 
 def _handle_propose_motion(submission: RoomSubmission) -> RoomActionResult:
     mover_seat = _resolve_optional_seat_id(submission)
+    # An amendment shares its form with rewording, to which the buttons of a question would send it.
+    is_amendment = bool(submission.data["motion"])
     actions.propose_motion(
         item=submission.item,
-        text=submission.data["text"],
+        text=submission.data["text"] if is_amendment else read_public_text(submission, "text"),
         mover=mover_seat,
         amends=submission.data["motion"],
         **submission.action_kwargs,
@@ -160,7 +163,7 @@ def _handle_second_motion(submission: RoomSubmission) -> RoomActionResult:
 
 def _handle_reword_motion(submission: RoomSubmission) -> RoomActionResult:
     actions.reword_motion(
-        motion=_get_target_motion_id(submission), text=submission.data["text"], **submission.action_kwargs
+        motion=_get_target_motion_id(submission), text=read_public_text(submission, "text"), **submission.action_kwargs
     )
     return RoomActionResult(_("动议已修改，原文保留在公开台账中。"))
 
@@ -229,7 +232,7 @@ def _handle_agenda_item_result(submission: RoomSubmission) -> RoomActionResult:
     if load_meeting_room_state(submission.meeting).find_pending_motion(submission.item):
         raise Refusal(_("该议题还有动议未表决。请先表决，或在“修正、撤回”中撤回。"))
 
-    text = submission.data["text"]
+    text = read_public_text(submission, "text")
     if not text and submission.data["postponed"]:
         text = _("本次未审议，留待下次会议。")
     meetings.record_agenda_item_result(
@@ -239,7 +242,7 @@ def _handle_agenda_item_result(submission: RoomSubmission) -> RoomActionResult:
 
 
 def _handle_close_meeting(submission: RoomSubmission) -> RoomActionResult:
-    meetings.close_meeting(summary=submission.data["summary"], **submission.action_kwargs)
+    meetings.close_meeting(summary=read_public_text(submission, "summary"), **submission.action_kwargs)
     return RoomActionResult(_("已散会，请到会议详情页撰写纪要。"))
 
 

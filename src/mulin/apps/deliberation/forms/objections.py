@@ -10,6 +10,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.deliberation.forms.post_meeting import Choices, set_field_choices
 from mulin.apps.deliberation.models import ResolutionObjection
 from mulin.core.forms.fields import PhoneField, TokenForm
+from mulin.core.forms.public_text import PublicTextField
 
 Channel = ResolutionObjection.Channel
 Answer = ResolutionObjection.Answer
@@ -66,7 +67,7 @@ class ObjectionAnswerForm(TokenForm):
         coerce=lambda value: value == Answer.UPHELD,
         widget=forms.RadioSelect,
     )
-    reason = forms.CharField(
+    reason = PublicTextField(
         label=_("理由（公开）"),
         max_length=1000,
         widget=forms.Textarea(attrs={"rows": 3}),

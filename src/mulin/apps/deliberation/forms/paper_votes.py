@@ -12,6 +12,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.deliberation.actions.paper_votes import PaperVote
 from mulin.apps.deliberation.forms.post_meeting import Choices, set_field_choices
 from mulin.core.forms.fields import AreaField, DayField, TokenForm, WholeNumberField
+from mulin.core.forms.public_text import PublicTextField
 from mulin.core.groups.models import Group
 from mulin.core.meetings.rules import ChannelCount, Procedure
 from mulin.core.meetings.rules.procedure_text import CHANNEL
@@ -24,7 +25,7 @@ class PaperVoteForm(TokenForm):
     """The form for a paper vote: attendance, mover and count; absentees may be ticked instead, as most attend."""
 
     item = forms.TypedChoiceField(label=_("表决案"), coerce=int, widget=forms.RadioSelect)
-    text = forms.CharField(label=_("表决内容（公开）"), max_length=200)
+    text = PublicTextField(label=_("表决内容（公开）"), max_length=200)
     ticks = forms.ChoiceField(
         label=_("按签到表勾选"),
         choices=[("present", _("勾选到会人员")), ("absent", _("勾选缺席人员"))],

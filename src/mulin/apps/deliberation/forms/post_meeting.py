@@ -13,6 +13,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.deliberation.actions.follow_ups import FollowUpPlan
 from mulin.apps.deliberation.models import Opinion
 from mulin.core.forms.fields import AmountField, DayField, MomentField, TokenForm
+from mulin.core.forms.public_text import PublicTextField
 from mulin.core.groups.models import Group
 from mulin.core.meetings.models import Attendance
 
@@ -47,7 +48,7 @@ class CreateResolutionForm(TokenForm):
 class DutyForm(TokenForm):
     """The form for a resolution's duty: task, responsible unit, deadline, budget and related matter."""
 
-    what = forms.CharField(label=_("办理内容"), max_length=300)
+    what = PublicTextField(label=_("办理内容"), max_length=300)
     owner = forms.ModelChoiceField(
         label=_("承办单位"), queryset=Group.objects.none(), to_field_name="uuid", empty_label=_("请选择单位")
     )
@@ -80,7 +81,7 @@ class DeleteDutyForm(TokenForm):
 class PostResolutionForm(TokenForm):
     """The form for where and when a resolution was posted, with an optional photo."""
 
-    where = forms.CharField(label=_("张贴位置"), max_length=200, help_text=_("例如：居委会门口公开栏、3 幢楼下"))
+    where = PublicTextField(label=_("张贴位置"), max_length=200, help_text=_("例如：居委会门口公开栏、3 幢楼下"))
     photo = forms.FileField(label=_("现场照片"), required=False, help_text=_("请拍摄张贴现场，照片将公开"))
     posted_at = MomentField(
         label=_("张贴时间"),
@@ -93,7 +94,7 @@ class DutyDoneForm(TokenForm):
     """The form for choosing a duty that belongs to no matter and reporting how it was done."""
 
     duty = forms.ChoiceField(label=_("分工"))
-    text = forms.CharField(label=_("办理情况（公开）"), max_length=2000, widget=forms.Textarea(attrs={"rows": 3}))
+    text = PublicTextField(label=_("办理情况（公开）"), max_length=2000, widget=forms.Textarea(attrs={"rows": 3}))
 
     def __init__(self, *args: Any, duties: Choices, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -103,13 +104,13 @@ class DutyDoneForm(TokenForm):
 class DutyReportForm(TokenForm):
     """The form for reporting how a duty was done, on that duty's own page."""
 
-    text = forms.CharField(label=_("办理情况（公开）"), max_length=2000, widget=forms.Textarea(attrs={"rows": 3}))
+    text = PublicTextField(label=_("办理情况（公开）"), max_length=2000, widget=forms.Textarea(attrs={"rows": 3}))
 
 
 class RevokeResolutionForm(TokenForm):
     """The form for the public reason for revoking a resolution."""
 
-    reason = forms.CharField(
+    reason = PublicTextField(
         label=_("撤销原因和依据（公开）"), max_length=2000, widget=forms.Textarea(attrs={"rows": 2})
     )
 
@@ -122,7 +123,7 @@ class OpinionAnswerForm(TokenForm):
     """The form for answering an opinion: adopted, partly adopted or refused, always with a reason."""
 
     answer = forms.ChoiceField(label=_("处理结果"), choices=Opinion.Answer.choices, widget=forms.RadioSelect)
-    reason = forms.CharField(
+    reason = PublicTextField(
         label=_("理由（公开）"),
         max_length=4000,
         widget=forms.Textarea(attrs={"rows": 3}),
@@ -144,7 +145,7 @@ class MinutesObjectionForm(SeatsForm):
     """The form for an attendee's objection to the minutes."""
 
     seat = forms.ChoiceField(label=_("提出人（不公开）"))
-    text = forms.CharField(label=_("异议内容（公开）"), max_length=4000, widget=forms.Textarea(attrs={"rows": 3}))
+    text = PublicTextField(label=_("异议内容（公开）"), max_length=4000, widget=forms.Textarea(attrs={"rows": 3}))
 
 
 class ConfirmMinutesForm(SeatsForm):
@@ -158,7 +159,7 @@ class ConfirmMinutesForm(SeatsForm):
 class AnnotateMinutesForm(TokenForm):
     """The form for a note appended to confirmed minutes."""
 
-    text = forms.CharField(
+    text = PublicTextField(
         label=_("补充说明（公开）"),
         max_length=4000,
         widget=forms.Textarea(attrs={"rows": 3}),
@@ -170,7 +171,7 @@ class FollowUpMeetingForm(TokenForm):
     """The form for a follow-up meeting on the same matters."""
 
     procedure = forms.ChoiceField(label=_("会议类别"))
-    title = forms.CharField(label=_("会议名称"), max_length=120)
+    title = PublicTextField(label=_("会议名称"), max_length=120)
     starts_at = MomentField(label=_("会议时间"), required=False, planned=True)
     room = forms.CharField(label=_("会议地点"), required=False, max_length=80)
     same_people = forms.BooleanField(
@@ -190,7 +191,7 @@ class FollowUpMeetingForm(TokenForm):
 class MinutesForm(forms.Form):
     """The form for editing drafted minutes; `based_on`, the version edited, makes a resubmission count once."""
 
-    text = forms.CharField(
+    text = PublicTextField(
         label=_("会议纪要"),
         max_length=60_000,
         widget=forms.Textarea(attrs={"rows": 30}),

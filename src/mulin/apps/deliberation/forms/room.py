@@ -13,6 +13,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.deliberation.models import Count as StoredCount
 from mulin.apps.deliberation.models import Side
 from mulin.core.forms.fields import AreaField, MomentField, WholeNumberField
+from mulin.core.forms.public_text import PublicTextField
 from mulin.core.meetings.rules import ChannelCount
 from mulin.core.meetings.rules.procedure import CHANNELS
 
@@ -121,6 +122,7 @@ class MotionForm(AttendeeForm):
 
     motion = forms.UUIDField(required=False)
     text = forms.CharField(label=_("动议原文"), required=False, max_length=2000)
+    pick = forms.CharField(required=False, max_length=4000)  # the answer to a question about personal details
 
 
 class VoteCountForm(ActForm):
@@ -180,7 +182,7 @@ class CountCorrectionForm(VoteCountForm):
     """The form for a vote's corrected figures and the reason; `based_on` counts corrections at page load."""
 
     based_on = forms.IntegerField(required=False, min_value=0, widget=forms.HiddenInput)
-    reason = forms.CharField(label=_("更正原因（公开）"), max_length=200)
+    reason = PublicTextField(label=_("更正原因（公开）"), max_length=200)
 
     def __init__(self, *args: Any, channels: Sequence[str], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -233,6 +235,7 @@ class ItemResultForm(ActForm):
     """The form for an agenda item's result or postponement."""
 
     text = forms.CharField(label=_("议题结果"), required=False, max_length=4000)
+    pick = forms.CharField(required=False, max_length=4000)  # the answer to a question about personal details
     postponed = forms.BooleanField(label=_("本次未决定，留待下次"), required=False)
 
 
@@ -240,3 +243,4 @@ class CloseMeetingForm(ActForm):
     """The form for closing a meeting with a short summary."""
 
     summary = forms.CharField(label=_("会议结果摘要"), required=False, max_length=20_000)
+    pick = forms.CharField(required=False, max_length=4000)  # the answer to a question about personal details

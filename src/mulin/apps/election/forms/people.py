@@ -29,6 +29,7 @@ from mulin.apps.election.models import Pledge
 from mulin.apps.election.queries import schedule, voter_register
 from mulin.apps.election.rules import preparation, rules_text
 from mulin.core.forms.fields import DayField, WholeNumberField
+from mulin.core.forms.public_text import PublicTextField
 from mulin.core.i18n.language import format_short_date
 from mulin.core.people.choices import Sex
 from mulin.core.people.models import Person
@@ -368,7 +369,9 @@ class CandidateStepForm(StepForm):
 class CandidateProfileForm(CandidateStepForm, _CandidateForm):
     """The form for a candidate's statement and pledges."""
 
-    speech = build_multiline_field(_("任职设想（公开）"), 1000, rows=5, required=False)
+    speech = PublicTextField(
+        label=_("任职设想（公开）"), max_length=1000, widget=forms.Textarea(attrs={"rows": 5}), required=False
+    )
 
     def adapt_fields(self) -> None:
         """Add fields for the candidate's pledges so far and up to two more, and show the current profile."""
@@ -397,7 +400,7 @@ class CandidateProfileForm(CandidateStepForm, _CandidateForm):
         self.pledge_indexes = range(min(MAX_PLEDGES, len(pledges) + _SPARE_PLEDGE_LINES))
         field_order = ["speech"]
         for index in self.pledge_indexes:
-            self.fields[f"pledge{index}"] = forms.CharField(
+            self.fields[f"pledge{index}"] = PublicTextField(
                 label=gettext("承诺 %(n)s") % {"n": index + 1}, max_length=120, required=False
             )
             self.fields[f"day{index}"] = DayField(
@@ -446,4 +449,4 @@ class EligibilityCheckForm(CandidateStepForm):
 class WithdrawalForm(CandidateStepForm):
     """The form for the public reason why a candidate no longer stands."""
 
-    reason = forms.CharField(label=_("原因（公开）"), max_length=120, help_text=_("例如：本人退出、不符合条件"))
+    reason = PublicTextField(label=_("原因（公开）"), max_length=120, help_text=_("例如：本人退出、不符合条件"))

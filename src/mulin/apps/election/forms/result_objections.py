@@ -9,6 +9,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.election.forms.people import ObjectionForm
 from mulin.apps.election.forms.step_form import ReasonForm, StepForm, build_multiline_field, build_yes_no_field
 from mulin.apps.election.rules import result_text
+from mulin.core.forms.public_text import PublicTextField
 
 
 class OwnResultObjectionForm(StepForm):
@@ -31,7 +32,12 @@ class ResultRulingForm(StepForm):
 
     order = forms.TypedChoiceField(label=_("异议"), coerce=int, widget=forms.RadioSelect)
     upheld = build_yes_no_field(_("处理结果"), _("成立"), _("不成立"))
-    reason = build_multiline_field(_("原因（公开）"), most=200, help_text=_("请勿填写异议人姓名"))
+    reason = PublicTextField(
+        label=_("原因（公开）"),
+        max_length=200,
+        widget=forms.Textarea(attrs={"rows": 3}),
+        help_text=_("请勿填写异议人姓名"),
+    )
 
     def adapt_fields(self) -> None:
         """Offer the objections that await a ruling."""

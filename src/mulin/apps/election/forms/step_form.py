@@ -11,6 +11,7 @@ from mulin.apps.election.actions.election_transaction import PersonOrName
 from mulin.apps.election.queries.election_file import ElectionFile
 from mulin.core.access import person_lookup
 from mulin.core.forms.fields import TokenForm
+from mulin.core.forms.public_text import PublicTextField
 from mulin.core.gate import Viewer
 from mulin.core.meetings.queries.name_matching import parse_unregistered_name
 
@@ -77,4 +78,4 @@ class StepForm(TokenForm):
 class ReasonForm(StepForm):
     """The form for the public reason for cancelling, voiding or annulling."""
 
-    reason = forms.CharField(label=_("原因（公开）"), max_length=120)
+    reason = PublicTextField(label=_("原因（公开）"), max_length=120)

@@ -11,6 +11,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.nearby.rules.points import parse_map_points
 from mulin.core import parsing
 from mulin.core.forms.fields import DayField, ParsedTextField, PhoneField, TokenForm, WholeNumberField
+from mulin.core.forms.public_text import PublicTextField
 from mulin.core.places.form_mixins import CommunityChoicesMixin
 from mulin.core.places.models import Place, StepFree
 from mulin.core.places.opening_hours import describe_opening_hours
@@ -144,7 +145,7 @@ class ErrandForm(TokenForm):
         max_length=200,
         help_text=_("用顿号分隔，居民可按别称搜索。常见别称无需填写。"),
     )
-    papers = forms.CharField(
+    papers = PublicTextField(
         label=_("所需材料"),
         required=False,
         max_length=1000,
@@ -157,14 +158,14 @@ class FacilityPhotoForm(forms.Form):
     """The upload form for a facility's photo."""
 
     photo = forms.FileField(label=_("照片"), widget=forms.ClearableFileInput(attrs={"accept": "image/*"}))
-    caption = forms.CharField(label=_("照片说明"), required=False, max_length=200)
+    caption = PublicTextField(label=_("照片说明"), required=False, max_length=200)
 
 
 class HomeServiceForm(MapItemForm):
     """The form for a service that comes to people's homes."""
 
     name = forms.CharField(label=_("服务方"), max_length=80)
-    does = forms.CharField(label=_("服务内容"), max_length=200)
+    does = PublicTextField(label=_("服务内容"), max_length=200)
     need = forms.ChoiceField(label=_("类别"), required=False)
     phone = PhoneField(required=True)
     hours = HoursField(label=_("服务时间"))

@@ -12,6 +12,7 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.press.actions.branding import PUBLISH_PERMISSION
 from mulin.apps.press.actions.home_photo import remove_home_photo, set_home_photo
 from mulin.apps.press.queries.branding import find_community_by_code, find_home_photo
+from mulin.core.forms.public_text import PublicTextField
 from mulin.core.places.queries import find_subdistrict
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, serve_record
@@ -25,7 +26,7 @@ class HomePhotoForm(forms.Form):
         help_text=gettext_lazy("建议使用横版照片，支持 JPG、PNG 或 WebP。"),
         widget=forms.FileInput(attrs={"accept": "image/*"}),
     )
-    caption = forms.CharField(
+    caption = PublicTextField(
         label=gettext_lazy("照片描述"), help_text=gettext_lazy("供读屏软件为视障人士朗读。"), max_length=200
     )
     nobody = forms.BooleanField(

@@ -15,6 +15,7 @@ from mulin.apps.press.rules.article_markup import MarkupVocabulary, format_artic
 from mulin.apps.press.rules.blocks import Block, Picture
 from mulin.core.dates import to_local_date
 from mulin.core.forms.fields import DayField, MomentField, TokenField, refusal_as_validation_error
+from mulin.core.forms.public_text import PublicTextField
 from mulin.core.people.models import Person
 from mulin.core.places.form_mixins import PlaceChoicesMixin
 from mulin.core.places.models import Place
@@ -30,9 +31,9 @@ class ArticleForm(forms.Form):
     """
 
     kind = forms.ChoiceField(label=_("类别"), choices=SELECTABLE_KINDS, widget=forms.RadioSelect, initial=Kind.STORY)
-    title = forms.CharField(label=_("标题"), max_length=120)
-    deck = forms.CharField(label=_("副题"), max_length=120, required=False, help_text=_("显示在标题下方"))
-    text = forms.CharField(
+    title = PublicTextField(label=_("标题"), max_length=120)
+    deck = PublicTextField(label=_("副题"), max_length=120, required=False, help_text=_("显示在标题下方"))
+    text = PublicTextField(
         label=_("正文"),
         max_length=MAX_ARTICLE_LENGTH + 3000,
         widget=forms.Textarea(attrs={"rows": 18, "data-marks": "marks"}),
@@ -41,7 +42,7 @@ class ArticleForm(forms.Form):
     byline = forms.CharField(label=_("署名"), max_length=60, required=False)
     section = forms.CharField(label=_("栏目"), max_length=12, required=False, help_text=_("如“邻里”“办事”“学堂”"))
     until = DayField(label=_("有效期至"), required=False, help_text=_("到期后不再显示在列表中。发布公告时建议填写"))
-    title_en = forms.CharField(label=_("英文标题"), max_length=200, required=False)
+    title_en = PublicTextField(label=_("英文标题"), max_length=200, required=False)
     based_on = forms.IntegerField(widget=forms.HiddenInput, required=False, min_value=0, max_value=10**6)
 
     def __init__(self, *args: Any, names: MarkupVocabulary, **kwargs: Any) -> None:
@@ -92,7 +93,7 @@ class NewArticleForm(PlaceChoicesMixin, ArticleForm):
 class ArticleCorrectionForm(ArticleForm):
     """The form for correcting a published article, with a public note of the mistake."""
 
-    correction = forms.CharField(
+    correction = PublicTextField(
         label=_("更正说明"), max_length=300, help_text=_("对读者公开。如：路灯损坏时间应为三个月，原文误作两个月")
     )
     field_order = ("correction",)
@@ -120,8 +121,8 @@ class PraiseForm(forms.Form):
         initial="善举",
         widget=forms.RadioSelect,
     )
-    title = forms.CharField(label=_("标题"), max_length=120)
-    text = forms.CharField(
+    title = PublicTextField(label=_("标题"), max_length=120)
+    text = PublicTextField(
         label=_("正文"),
         max_length=MAX_ARTICLE_LENGTH,
         widget=forms.Textarea(attrs={"rows": 8}),
@@ -156,7 +157,7 @@ class ReviewNoteForm(forms.Form):
 class WithdrawalReasonForm(forms.Form):
     """The form for the public reason an article is withdrawn."""
 
-    why = forms.CharField(label=_("撤稿原因"), max_length=300, help_text=_("对读者公开"))
+    why = PublicTextField(label=_("撤稿原因"), max_length=300, help_text=_("对读者公开"))
 
 
 class PublishForm(forms.Form):
@@ -184,7 +185,7 @@ FOCUS_CHOICES = {
 class PhotoDescriptionForm(forms.Form):
     """The form for a photo's alternative text and photographer."""
 
-    alt = forms.CharField(
+    alt = PublicTextField(
         label=_("照片说明"), max_length=300, help_text=_("供读屏软件朗读，如：3幢楼道里亮着一盏新换的灯")
     )
     credit = forms.CharField(label=_("摄影"), max_length=40)

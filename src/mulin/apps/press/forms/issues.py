@@ -13,6 +13,7 @@ from mulin.apps.press.models import Photo
 from mulin.apps.press.models.issues import Slot
 from mulin.apps.press.rules.issue_composition import LEAD_WEIGHT, PAGE_COUNTS, PieceEdit
 from mulin.core.forms.fields import DayField, TokenField
+from mulin.core.forms.public_text import PublicTextField
 from mulin.core.places.form_mixins import PlaceChoicesMixin
 from mulin.core.places.models import Place
 
@@ -74,7 +75,7 @@ class SlotForm(forms.Form):
         required=False,
         help_text=_("10 为头条。权重越高，位置越靠前，越优先上版。"),
     )
-    title = forms.CharField(
+    title = PublicTextField(
         label=_("标题"),
         max_length=200,
         required=False,
@@ -82,8 +83,8 @@ class SlotForm(forms.Form):
         widget=forms.Textarea(attrs={"rows": 2}),
         help_text=_("按回车可指定断行位置。"),
     )
-    deck = forms.CharField(label=_("副题"), max_length=200, required=False, show_hidden_initial=True)
-    text = forms.CharField(
+    deck = PublicTextField(label=_("副题"), max_length=200, required=False, show_hidden_initial=True)
+    text = PublicTextField(
         label=_("正文"),
         required=False,
         show_hidden_initial=True,
@@ -129,7 +130,7 @@ class IssueCorrectionForm(forms.Form):
     """The form for a correction to a printed newspaper piece."""
 
     piece = forms.ChoiceField(label=_("稿件"))
-    text = forms.CharField(label=_("更正说明"), max_length=300, widget=forms.Textarea(attrs={"rows": 2}))
+    text = PublicTextField(label=_("更正说明"), max_length=300, widget=forms.Textarea(attrs={"rows": 2}))
 
     def __init__(self, *args: Any, pieces: list[tuple[str, str]], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

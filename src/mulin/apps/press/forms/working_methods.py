@@ -10,6 +10,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.press.rules.working_method_file import MAX_FILE_BYTES
 from mulin.apps.press.rules.working_methods import MAX_STEP_LENGTH, MAX_STEPS, PARTS, MethodCard
 from mulin.core.forms.fields import TokenField
+from mulin.core.forms.public_text import PublicTextField
 from mulin.core.places.form_mixins import PlaceChoicesMixin
 from mulin.core.places.models import Place
 from mulin.core.records import figures
@@ -27,15 +28,15 @@ _TITLE_LABEL, _MAX_TITLE_LENGTH = PARTS["title"]
 def _build_textarea_field(name: str, rows: int) -> forms.CharField:
     title, max_length = PARTS[name]
     widget = forms.Textarea(attrs={"rows": rows})
-    return forms.CharField(label=cast("str", title), max_length=max_length, help_text=HINTS[name], widget=widget)
+    return PublicTextField(label=cast("str", title), max_length=max_length, help_text=HINTS[name], widget=widget)
 
 
 class MethodForm(forms.Form):
     """The form for a working method; the reason for changes (`why`) is asked only for a copied one."""
 
-    title = forms.CharField(label=cast("str", _TITLE_LABEL), max_length=_MAX_TITLE_LENGTH)
+    title = PublicTextField(label=cast("str", _TITLE_LABEL), max_length=_MAX_TITLE_LENGTH)
     problem = _build_textarea_field("problem", rows=3)
-    steps = forms.CharField(
+    steps = PublicTextField(
         label=_("具体做法"),
         help_text=_("每行一个步骤，请写具体，便于他人参照"),
         max_length=(MAX_STEP_LENGTH + len("\r\n")) * MAX_STEPS,

@@ -182,7 +182,7 @@ def compute_brief_evidence(brief: Brief, *, now: datetime) -> BriefEvidence:
     community_counts = Counter(get_community_path(matter.place_path) for matter in matters)
     category_counts = Counter(matter.category for matter in matters)
     quotes = (
-        list_brief_voices(brief).filter(words_public=True, words__shredded_at=None).select_related("words", "thread")
+        list_brief_voices(brief).filter(Voice.match_shown_words()).select_related("words", "shortened_words", "thread")
     )
     places = [
         (path, get_community_title(path), community_counts[path])

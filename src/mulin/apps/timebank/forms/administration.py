@@ -9,6 +9,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.timebank.rules.packs import load_city_rule_packs
 from mulin.core.forms.fields import DayField, WholeNumberField
+from mulin.core.forms.public_text import PublicTextField
 
 # Form field -> (the figure of the rules that it sets, the figure's units in one typed unit).
 FIGURES = {
@@ -72,7 +73,7 @@ class RuleSetForm(forms.Form):
     store_hours = WholeNumberField(label=_("个人存储上限（小时）"), required=False, min_value=1, max_value=100_000)
     years = WholeNumberField(label=_("有效期（年）"), required=False, min_value=1, max_value=50)
     redeem_age = WholeNumberField(label=_("兑换最低年龄"), required=False, min_value=1, max_value=100)
-    decided = forms.CharField(label=_("依据"), required=False, max_length=300, help_text=_("修改数值时必填，对外公开"))
+    decided = PublicTextField(label=_("依据"), required=False, max_length=300, help_text=_("修改数值时必填，对外公开"))
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

@@ -9,6 +9,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.timebank.models import Service
 from mulin.core.forms.fields import TokenField
+from mulin.core.forms.public_text import PublicTextField
 
 
 class _OnBehalfForm(forms.Form):
@@ -26,7 +27,7 @@ class _OnBehalfForm(forms.Form):
 class SkillOfferForm(_OnBehalfForm):
     """A form for a resident's skill and the consent to publish it."""
 
-    words = forms.CharField(label=_("技能介绍"), max_length=120, help_text=_("用本人的话介绍，如：会修收音机"))
+    words = PublicTextField(label=_("技能介绍"), max_length=120, help_text=_("用本人的话介绍，如：会修收音机"))
     service = forms.ChoiceField(label=_("服务类别"), choices=[("", _("请选择")), *Service.choices])
     called = forms.CharField(label=_("公开称呼"), max_length=20, help_text=_("如：老周、李阿姨"))
     agreed = forms.BooleanField(label=_("本人同意公开以上介绍、称呼和所在社区，并向求助的邻居告知姓名。可随时撤下。"))

@@ -153,8 +153,11 @@ def add_or_reschedule_commitment(
     """
     clean_due_date(due, now)  # only to refuse an invalid date
     holder = locked.matter.holder
+    typed_wording = what
+    what = locked.withhold_details(typed_wording)
     for commitment in locked.state.open_commitments:
-        if commitment.owner == str(holder.uuid) and is_same_wording(commitment.what, what):
+        is_repeated = is_same_wording(commitment.what, what) or is_same_wording(commitment.what, typed_wording)
+        if commitment.owner == str(holder.uuid) and is_repeated:
             reschedule_commitment(locked, commitment, due, text="", now=now)
             return
 

@@ -43,7 +43,7 @@ def on_consent_withdrawn(event: ConsentWithdrawn) -> bool:
 
 
 def set_voice_publication_consent(*, number: str, public: bool, by: Viewer, now: datetime) -> Voice:
-    """Give or withdraw consent to showing a voice's words on the public page."""
+    """Give or withdraw consent to showing a voice's words on the public page, which a worker then checks."""
     with write_to_register(by=by, now=now) as writer:
         voice = lock_voice(number)
         require_speaker_or_worker(by, voice)
@@ -58,7 +58,10 @@ def set_voice_publication_consent(*, number: str, public: bool, by: Viewer, now:
 
         if voice.words_public != public:
             voice.words_public = public
-            voice.save(update_fields=["words_public"])
+            if public:
+                voice.words_released_at = now
+                voice.words_review = Voice.WordsReview.WAITING
+            voice.save(update_fields=["words_public", "words_released_at", "words_review"])
             verb = "consented" if public else "consent_withdrawn"
             writer.add_entry(voice.thread, verb, {}, on_behalf_of=get_represented_speaker(by, voice))
     return voice

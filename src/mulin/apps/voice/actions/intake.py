@@ -23,6 +23,7 @@ from mulin.apps.voice.actions.locking import (
 )
 from mulin.apps.voice.actions.photos import Photo, delete_resident_attachments, store_resident_photos
 from mulin.apps.voice.actions.receipts import Receipt
+from mulin.apps.voice.actions.released_words import list_sealed_shortened_words
 from mulin.apps.voice.models import Channel, Correction, Posted, Voice, VoiceKind, WeChatLink
 from mulin.apps.voice.public_texts import request_review_of_matters
 from mulin.apps.voice.queries.corrections import list_sealed_correction_texts
@@ -303,6 +304,8 @@ def record_voice(
             recorded_at=now,
             due_at=due,
             words_public=report.words_public,
+            words_released_at=now if report.words_public else None,
+            words_review=Voice.WordsReview.WAITING if report.words_public else Voice.WordsReview.PASSED,
             words_for_unit=words_for_unit and not confidential,
             unit_may_call=unit_may_call and not confidential,
             wants_sms=wants_sms and not confidential,
@@ -483,6 +486,7 @@ def _erase_withdrawn_voice(writer: RegisterWriter, voice: Voice, *, by: Viewer, 
     staff_correction_texts = list_sealed_correction_texts(writer.list_thread_entries(voice.thread))
     sealed_texts = [voice.words, *supplement_texts, *comment_texts, *letter_texts, *staff_correction_texts]
     sealed_texts += list_sealed_dispatch_texts(writer.list_thread_entries(voice.thread))
+    sealed_texts += list_sealed_shortened_words(writer.list_thread_entries(voice.thread))
     writer.add_entry(voice.thread, "redacted", {"sealed": [str(sealed_text.uuid) for sealed_text in sealed_texts]})
     for sealed_text in sealed_texts:
         erase_sealed_text(sealed_text, now=now)

@@ -291,6 +291,7 @@ def correct_unit_report(
         require(not step.undone, _("该操作已撤回。"))
 
         changed_texts = _collect_changed_texts(step, entries, text=text, ground=ground)
+        changed_texts = {name: locked.withhold_details(typed_text) for name, typed_text in changed_texts.items()}
         old_hashes = step.entry.payload.get("photos", ())
         removed_hashes = [digest for digest in old_hashes if digest in remove]
         require(changed_texts or removed_hashes or photos, _("内容没有变化。"))

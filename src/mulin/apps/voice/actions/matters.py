@@ -18,6 +18,7 @@ from mulin.apps.voice.actions.location import MAX_LOCATION_LENGTH
 from mulin.apps.voice.actions.locking import require_active_voice
 from mulin.apps.voice.actions.matter_creation import clean_matter_text, create_matter
 from mulin.apps.voice.actions.projection import save_commitment_dates
+from mulin.apps.voice.actions.released_words import propose_public_words, store_words_review
 from mulin.apps.voice.actions.transition import MatterTransaction, matter_transaction
 from mulin.apps.voice.models import CallRequest, Matter, Voice
 from mulin.apps.voice.queries.routes import AssignmentReason
@@ -49,6 +50,8 @@ def open_matter(
     where: str = "",
     dispatch_text: str = "",
     withholds_photos: bool = False,
+    public_words: str | None = None,
+    reviews_words: bool = True,
     ask: Group | None = None,
     message: str = "",
     why: AssignmentReason | None = None,
@@ -63,7 +66,8 @@ def open_matter(
     `suggested` is the proposed category; the suggestions learn from the worker's own choice. `where` is
     public. Other waiting voices may be linked at once: those in `together` and, with `same`, all in the
     community with identical text. `dispatch_text` is what the units read of the voice's words; they also see
-    its photos, unless `withholds_photos`.
+    its photos, unless `withholds_photos`. If the speaker released the words, `public_words` is what becomes public
+    of them; by default, all but their personal details. Without `reviews_words` they stay private, as a task.
     """
     text = clean_matter_text(title=title, description=description, category=category, klass=klass, where=where)
     with write_to_register(by=by, now=now) as writer:
@@ -77,6 +81,8 @@ def open_matter(
             raise Refusal(_("该诉求尚未确定社区，请先转给所在社区或村。"))
 
         store_dispatch_text(writer, voice, ReleasedContent(dispatch_text, withholds_photos))
+        if voice.has_released_words and reviews_words:
+            store_words_review(writer, voice, propose_public_words(voice) if public_words is None else public_words)
         locked = create_matter(writer, [voice], text, holder=get_community_committee(voice.place_path))
         record_category_decision(locked.matter, category, suggested=suggested, by=by, now=now)
         if ask is not None:

@@ -15,6 +15,7 @@ from mulin.apps.voice.actions import notifying, speaker_marks
 from mulin.apps.voice.actions.confidential import forbid_naming_confidential_callers
 from mulin.apps.voice.actions.dispatch_projection import save_matter_dispatches
 from mulin.apps.voice.actions.projection import save_matter_state
+from mulin.apps.voice.actions.withheld_texts import withhold_personal_details
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.rules import matter as rules
 from mulin.apps.voice.rules.door_numbers import (
@@ -84,7 +85,14 @@ class MatterTransaction(FoldedTransaction[rules.MatterState]):
         self, event_type: str, payload: dict[str, Any], *, on_behalf_of: str | None = None
     ) -> rules.MatterState:
         """Apply an entry to the matter, adding who in the unit gave the answer if a worker relayed it."""
-        return super().apply_entry(event_type, {**payload, **self.relayed}, on_behalf_of=on_behalf_of)
+        texts = collect_public_texts(payload)
+        texts.pop("what", None)  # a commitment's wording is checked once, when it is made; later entries repeat it
+        public_texts = {name: self.withhold_details(text) for name, text in texts.items()}
+        return super().apply_entry(event_type, {**payload, **public_texts, **self.relayed}, on_behalf_of=on_behalf_of)
+
+    def withhold_details(self, text: str) -> str:
+        """Return what becomes public of the actor's text: a unit's loses its personal details."""
+        return withhold_personal_details(self.matter, text, author=self.writer.by, now=self.writer.now)
 
     def check_entry(self, entry: EntryData) -> rules.MatterState:
         """Apply the matter's rules, and refuse a public text that names a speaker's door or a confidential caller."""

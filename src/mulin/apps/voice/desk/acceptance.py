@@ -10,6 +10,7 @@ from typing import Any
 from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 
+from mulin.apps.voice.desk.public_texts import build_public_words_field
 from mulin.apps.voice.forms import OpenMatterForm
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries import categories, proposals, response_classes, routes, urgency
@@ -131,6 +132,7 @@ class Acceptance:
             category_note=self.category_note,
             has_photos=not voice.confidential and any(photo.audience != Attachment.WORDS for photo in self.photos),
             speaker_names=proposals.list_speaker_names(voice),
+            public_words=build_public_words_field(voice) if voice.has_released_words else None,
             initial=initial,
             **options,
         )

@@ -17,11 +17,13 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import deadlines, finishing, matters, referrals, reminders, unit_actions
 from mulin.apps.voice.actions.photos import read_uploaded_photos
+from mulin.apps.voice.actions.withheld_texts import is_writing_as_unit
 from mulin.apps.voice.desk import matter_forms, relayed_answers
 from mulin.apps.voice.desk.matter_editing import build_editing_actions
 from mulin.apps.voice.desk.relayed_answers import read_who_answered_and_when
 from mulin.apps.voice.desk.saved_phrases import with_saved_replies
 from mulin.apps.voice.forms import build_single_textarea_form, matter_handling
+from mulin.apps.voice.forms.intake import build_public_textarea_form
 from mulin.apps.voice.forms.reminders import EndSupervisionForm, SuperviseForm, UrgeForm
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries.dispatches import is_viewer_of_unit
@@ -39,6 +41,7 @@ from mulin.core.workbench import Action
 ACTIONS_WITH_SAVED_REPLIES = ("reply", "report", "decline", "explain")  # saved replies are offered for these
 # These set a date that a hotline's deadline overrules.
 DATE_SETTING_ACTIONS = ("promise", "plan", "propose", "agree", "pause")
+ACTIONS_WITH_RESULTS = (*ACTIONS_WITH_SAVED_REPLIES, "deliver", "promise")  # a unit may well name a resident in these
 FREQUENT = ("urge", "deliver", "reply", "ask", "report", "propose", "handover", "decline")  # shown outside the menu too
 Actions = dict[str, Action]
 
@@ -111,6 +114,10 @@ class MatterActions:
             hotline_note = _("热线时限为 %(day)s，延期和挂起均不影响该时限。") % {"day": format_deadline(hotline_due)}
             note = f"{hotline_note} {note}"
 
+        if name in ACTIONS_WITH_RESULTS and is_writing_as_unit(self.viewer, self.matter):
+            privacy_note = _("居民的姓名、门牌和电话不会公开，只有社区能看到。")
+            note = f"{note} {privacy_note}"
+
         # `success` is a general message by default, and "" for an action that adds its own.
         success = _("已保存：%(what)s") % {"what": action.label} if action.success else ""
 
@@ -174,7 +181,7 @@ class MatterActions:
         reply = Action(
             _("答复反映人"),
             self._run_with_named_fields(unit_actions.reply_to_evaluation, "text", "key"),
-            build_single_textarea_form(_("答复内容（公开）")),
+            build_public_textarea_form(_("答复内容（公开）")),
             offered=self.matter.phase != Phase.MERGED,
             note=_("答复将公开，反映人可凭回执查看，发布后不能撤回。"),
             icon="message-circle-heart",
@@ -373,7 +380,7 @@ class MatterActions:
                     reason=form.cleaned_data["text"],
                     relayed=read_who_answered_and_when(form.cleaned_data),
                 ),
-                build_single_textarea_form(_("退单理由（公开）")),
+                build_public_textarea_form(_("退单理由（公开）")),
                 offered=matter.phase in {Phase.ASKED, Phase.ACCEPTED},
                 note=_("退单后，事项将退回等待重新派单，办理时限不变。"),
                 icon="undo-2",

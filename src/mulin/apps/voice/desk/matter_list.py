@@ -21,8 +21,8 @@ from mulin.apps.voice.desk.list_filters import build_matter_filters, list_staff_
 from mulin.apps.voice.desk.matter_columns import annotate_matter_list, build_matter_list_columns
 from mulin.apps.voice.desk.matter_export import build_matter_export
 from mulin.apps.voice.desk.saved_phrases import with_saved_replies
-from mulin.apps.voice.forms import build_single_textarea_form
 from mulin.apps.voice.forms.bulk import BulkAssignForm, BulkMergeForm
+from mulin.apps.voice.forms.intake import build_public_textarea_form
 from mulin.apps.voice.forms.reminders import UrgeForm
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries import matter_filters as conditions
@@ -115,7 +115,7 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
             request,
             ticked,
             _("批量答复"),
-            build_single_textarea_form(_("答复内容（公开）")),
+            build_public_textarea_form(_("答复内容（公开）")),
             lambda number, data, now: unit_actions.reply_to_evaluation(
                 number=number, text=data["text"], by=by, now=now
             ),

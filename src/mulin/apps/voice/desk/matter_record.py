@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
+from contextlib import nullcontext
 from dataclasses import replace
 from datetime import datetime
 from typing import Any, NamedTuple
@@ -14,6 +15,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import unit_actions
+from mulin.apps.voice.actions.withheld_texts import is_writing_as_unit
 from mulin.apps.voice.desk.assistance import build_assistance_actions, find_assisting_unit_next_step
 from mulin.apps.voice.desk.corrections import build_matter_correction_action
 from mulin.apps.voice.desk.deadlines import build_deadline_cell
@@ -23,6 +25,7 @@ from mulin.apps.voice.desk.link_actions import build_link_actions
 from mulin.apps.voice.desk.matter_actions import MatterActions
 from mulin.apps.voice.desk.matter_columns import list_matter_tags
 from mulin.apps.voice.desk.matter_progress import FOLLOW_UP, NextStep, build_progress_steps, compute_matter_next_step
+from mulin.apps.voice.desk.public_texts import READ_WITHHELD, build_withheld_text_action
 from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.apps.voice.queries import categories, history, response_classes
 from mulin.apps.voice.queries.assistance import list_assisting_units
@@ -42,6 +45,7 @@ from mulin.apps.voice.queries.voices import list_voices_awaiting_evaluation
 from mulin.apps.voice.rules.matter import JUDGING
 from mulin.core import gate
 from mulin.core.dates import to_local_date
+from mulin.core.forms.public_text import skip_public_text_checks
 from mulin.core.gate import Viewer
 from mulin.core.places.queries import get_community_title
 from mulin.core.web.pages import Request, declare_page_access
@@ -259,6 +263,8 @@ def _serve_matter(request: Request, number: str, action_name: str, url_name: str
     actions[CORRECT] = build_matter_correction_action(request, matter, now)
     actions |= build_assistance_actions(matter, viewer, now)
     actions |= build_link_actions(request, matter, now)
+    if gate.has_permission(viewer, "matter.open", matter):
+        actions[READ_WITHHELD] = build_withheld_text_action(matter, viewer, now)
     # `serve_record` answers 404 to an action that is not in `actions`. That is right for a posted form, whereas an old
     # link to such an action only opens the matter's page.
     if action_name and (action_name in actions or request.method == "POST"):
@@ -292,7 +298,9 @@ def _serve_matter(request: Request, number: str, action_name: str, url_name: str
     main_button = dispatches.find_main_button() or _choose_main_button(
         matter, next_step, follow_ups, is_staff_page=is_staff_page, finishes_here=finishes_here
     )
-    return serve_record(request, record, actions, next_step=main_button, links=links)
+    # A unit is not asked to confirm personal details, as its actions publish none.
+    with skip_public_text_checks() if is_writing_as_unit(viewer, matter) else nullcontext():
+        return serve_record(request, record, actions, next_step=main_button, links=links)
 
 
 @declare_page_access(verb="voice.read", post=True)

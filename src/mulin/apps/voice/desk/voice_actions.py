@@ -22,6 +22,7 @@ from mulin.apps.voice.desk.dispatches import describe_new_dispatch
 from mulin.apps.voice.desk.saved_phrases import with_saved_replies
 from mulin.apps.voice.desk.tickets import build_ticket_actions
 from mulin.apps.voice.forms import LocateForm, OpenMatterForm, TransferVoiceForm, build_single_textarea_form
+from mulin.apps.voice.forms.intake import build_public_textarea_form
 from mulin.apps.voice.forms.matter_handling import ChooseMatterForm
 from mulin.apps.voice.group_replies import is_pasted_from_group
 from mulin.apps.voice.models import Matter, Voice
@@ -257,7 +258,7 @@ class VoiceActions:
         refer = triage_action(
             _("转外部门"),
             self._wrap_triage_action_with_redirect(self._refer_elsewhere),
-            build_single_textarea_form(_("转办部门和联系人（公开）"), referral_help),
+            build_public_textarea_form(_("转办部门和联系人（公开）"), referral_help),
             note=_("适用于应由外部门办理的诉求，转出后不再计时。"),
             icon="log-out",
         )

@@ -15,6 +15,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.desk.corrections import build_voice_correction_action
 from mulin.apps.voice.desk.deadlines import build_deadline_cell
 from mulin.apps.voice.desk.legacy_urls import set_requested_action
+from mulin.apps.voice.desk.public_texts import REVIEW_WORDS, build_words_review_action
 from mulin.apps.voice.desk.voice_actions import BACK_TO_NEXT, VoiceActions
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import history
@@ -142,6 +143,8 @@ def show_voice(request: Request, number: str, what: str = "") -> HttpResponse:
     actions = voice_actions.build_permitted_actions()
     if gate.has_permission(viewer, "voice.record", voice):
         actions[CORRECT] = build_voice_correction_action(request, voice, now)
+    if voice_actions.may_open:
+        actions[REVIEW_WORDS] = build_words_review_action(request, voice, now)
     # For an action that is not permitted, a GET just shows the page. A POST keeps the name and so gets a 404.
     if what and (what in actions or request.method == "POST"):
         set_requested_action(request, what)

@@ -13,6 +13,7 @@ from mulin.apps.voice.forms.fields import UnitField
 from mulin.apps.voice.forms.matter_handling import AssignUnitForm, PublicReasonForm
 from mulin.apps.voice.models import Matter
 from mulin.core.forms.fields import TokenForm, refusal_as_validation_error
+from mulin.core.forms.public_text import PublicTextField
 from mulin.core.groups.queries import list_units_for_place
 from mulin.core.records.numbering import parse_register_number
 
@@ -21,7 +22,7 @@ class BulkLinkForm(TokenForm):
     """A form that names the matter to which the ticked voices are linked."""
 
     number = forms.CharField(label=_("合并到的事项编号"), max_length=40)
-    reason = forms.CharField(label=_("原因（公开）"), max_length=200, initial=_("反映的是同一问题"))
+    reason = PublicTextField(label=_("原因（公开）"), max_length=200, initial=_("反映的是同一问题"))
 
     def clean_number(self) -> str:
         """Return the normalised number, rejecting one that no matter has."""

@@ -12,8 +12,14 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.actions.assistance import MAX_PART_LENGTH
-from mulin.apps.voice.forms.fields import PhotosField, UnitField, WordsField, build_resident_photos_field
+from mulin.apps.voice.forms.fields import (
+    PhotosField,
+    PublicWordsField,
+    UnitField,
+    build_resident_photos_field,
+)
 from mulin.core.forms.fields import PhoneField, TickedKeysField, TokenForm
+from mulin.core.forms.public_text import PublicTextField
 from mulin.core.groups.models import Group
 from mulin.core.records.models import Attachment
 
@@ -80,13 +86,14 @@ class EndingCorrectionForm(CorrectionForm):
     """A form that replaces a voice's answer or referral, or puts the voice back to waiting."""
 
     how = _build_manner_field(_("处理有误，退回待受理"))
-    text = WordsField(required=False)
+    text = PublicWordsField(required=False)
 
     def __init__(self, *args: Any, is_answer: bool, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.require_unless_taken_back("text")
         if is_answer:
             self.fields["text"].label = _("答复内容（不公开）")
+            self.fields["text"].is_public = False  # type: ignore[attr-defined]
         else:
             self.fields["text"].label = _("转办部门和联系人")
             self.fields["text"].help_text = _("反映人可凭回执查看。内容将记入公开台账，请勿填写反映人的姓名和门牌。")
@@ -96,10 +103,10 @@ class ReportCorrectionForm(CorrectionForm):
     """A form that replaces the text and photos of a unit's report or, for a result, takes it back."""
 
     how = _build_manner_field(_("误报，撤回后按原期限继续办理"))
-    text = forms.CharField(
+    text = PublicTextField(
         label=_("更正后的内容（公开）"), required=False, widget=forms.Textarea(attrs={"rows": 3}), max_length=2000
     )
-    ground = forms.CharField(label=_("依据（公开）"), required=False, max_length=500)
+    ground = PublicTextField(label=_("依据（公开）"), required=False, max_length=500)
     remove = TickedKeysField(label=_("要移除的照片"), required=False)
     photos = PhotosField(label=_("补充照片（公开）"), required=False)
 
@@ -144,7 +151,7 @@ class AssistingUnitForm(TokenForm):
     """A form that names an assisting unit, with a text; the only possible unit is chosen beforehand."""
 
     unit = UnitField(empty=_("请选择单位"))
-    text = forms.CharField(max_length=MAX_PART_LENGTH)
+    text = PublicTextField(max_length=MAX_PART_LENGTH)
 
     def __init__(self, *args: Any, units: Sequence[Group], label: str) -> None:
         super().__init__(*args)
@@ -158,6 +165,6 @@ class AssistingUnitForm(TokenForm):
 class AssistanceReportForm(AssistingUnitForm):
     """A form in which an assisting unit reports on its part."""
 
-    text = forms.CharField(widget=forms.Textarea(attrs={"rows": 2}), max_length=1000)
+    text = PublicTextField(widget=forms.Textarea(attrs={"rows": 2}), max_length=1000)
     photos = PhotosField(label=_("照片（公开，可多选）"), required=False)
     done = forms.BooleanField(label=_("协办部分已完成"), required=False, initial=True)

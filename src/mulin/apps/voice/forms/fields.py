@@ -13,6 +13,7 @@ from mulin.apps.voice.actions.location import MAX_LOCATION_LENGTH
 from mulin.apps.voice.actions.photos import MAX_PHOTOS
 from mulin.apps.voice.rules.text_cleaning import clean_limited_text, strip_unstorable_characters
 from mulin.core.forms.fields import ManyFilesInput, refusal_as_validation_error
+from mulin.core.forms.public_text import PublicTextField
 from mulin.core.groups.models import Group
 from mulin.core.people import phone
 from mulin.core.places.normalization import collapse_whitespace
@@ -76,6 +77,10 @@ class WordsField(forms.CharField):
         super().validate(value)
         with refusal_as_validation_error("long"):
             self.fit(value)
+
+
+class PublicWordsField(PublicTextField, WordsField):
+    """A free-text field whose text becomes public."""
 
 
 def build_resident_photos_field() -> PhotosField:

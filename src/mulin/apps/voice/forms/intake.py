@@ -13,6 +13,7 @@ from mulin.apps.voice.forms.fields import (
     UNIT_READS_WORDS_NOTICE,
     LocationField,
     NameField,
+    PublicWordsField,
     WordsField,
     build_resident_photos_field,
     format_identical_voices_label,
@@ -20,6 +21,7 @@ from mulin.apps.voice.forms.fields import (
 from mulin.apps.voice.models import Channel, VoiceKind
 from mulin.apps.voice.queries.speaker_choices import has_sms_gateway
 from mulin.core.forms.fields import DayField, PhoneField, TokenForm
+from mulin.core.forms.public_text import PublicTextField
 from mulin.core.forms.recording_field import (
     CompactRecordingInput,
     RecordingField,
@@ -202,6 +204,17 @@ def build_single_textarea_form(label: str, readers: str = "") -> Callable[..., W
     return lambda *form_args: WordsForm(*form_args).set_text_label(label, readers)
 
 
+class PublicWordsForm(WordsForm):
+    """A form with one text box whose text becomes public."""
+
+    text = PublicWordsField(widget=forms.Textarea(attrs={"rows": 3}))
+
+
+def build_public_textarea_form(label: str, readers: str = "") -> Callable[..., WordsForm]:
+    """Return a factory for forms with one text box for a public text, which has this label and help text."""
+    return lambda *form_args: PublicWordsForm(*form_args).set_text_label(label, readers)
+
+
 class SupplementForm(WordsForm):
     """A form for a speaker's supplement or recurrence report; the unit gets text and photos, never the audio."""
 
@@ -279,7 +292,7 @@ class NumberAndReasonForm(forms.Form):
     """A form for a register number and a reason."""
 
     number = forms.CharField(label=_("编号"), max_length=40)
-    reason = forms.CharField(label=_("原因"), max_length=200)
+    reason = PublicTextField(label=_("原因"), max_length=200)
 
 
 class LinkVoiceForm(NumberAndReasonForm):

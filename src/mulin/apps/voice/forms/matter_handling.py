@@ -110,6 +110,7 @@ class OpenMatterForm(TokenForm):
 
     `ask` is the unit to assign it to, and `routes` the suggested unit by category. `near` are the choices of similar
     voices to accept with it, and `same` is the number of identical ones. `reaches` says how each unit is told.
+    `public_words` is the field for the words of a speaker who released them.
     """
 
     title = PublicTextField(
@@ -142,6 +143,7 @@ class OpenMatterForm(TokenForm):
         reaches: Mapping[Group, str],
         has_photos: bool = False,
         speaker_names: Sequence[str] = (),
+        public_words: forms.Field | None = None,
         near: Sequence[tuple[str, str]] = (),
         same: int = 0,
         suggested: Sequence[CategorySuggestion] = (),
@@ -150,6 +152,9 @@ class OpenMatterForm(TokenForm):
     ) -> None:
         super().__init__(*args, **kwargs)
         self.routes = routes
+        if public_words:
+            self.fields["public_words"] = public_words
+            self.order_fields(["key", "dispatch_text", "sends_photos", "where", "title", "public_words"])
         for field in self.fields.values():
             if isinstance(field, PublicTextField):
                 field.names = speaker_names
@@ -188,6 +193,9 @@ class OpenMatterForm(TokenForm):
         sends_photos = data.pop("sends_photos", True)
         data["withholds_photos"] = "dispatch_text" in self.data and not sends_photos
 
+        # The speaker may have released the words after the page was opened, and then nobody has checked them.
+        data["reviews_words"] = "public_words" in self.data
+
         # `UnitField` cleans both ROUTED and "" to None, so only the raw value tells them apart.
         is_routed = self.data.get("ask") == self.ROUTED
         suggested = self.routes.get(data.get("category", "")) if is_routed else None
@@ -204,7 +212,7 @@ class MatterHandoverForm(TokenForm):
     """A form for choosing the unit that is asked to take a matter over."""
 
     unit = UnitField(empty=_("请选择单位"))
-    text = forms.CharField(label=_("转派理由（公开）"), max_length=300)
+    text = PublicTextField(label=_("转派理由（公开）"), max_length=300)
 
     def __init__(self, *args: Any, units: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -217,14 +225,14 @@ class AnswerHandoverForm(forms.Form):
     agreed = forms.ChoiceField(
         label=_("是否签收"), choices=[("yes", _("签收")), ("no", _("拒收"))], widget=forms.RadioSelect
     )
-    text = forms.CharField(label=_("说明（公开）"), required=False, max_length=300)
+    text = PublicTextField(label=_("说明（公开）"), required=False, max_length=300)
 
 
 class AssignUnitForm(TokenForm):
     """A form for choosing the unit to which a matter is assigned."""
 
     unit = UnitField(empty=_("请选择单位"))
-    message = forms.CharField(label=_("派单说明（公开）"), required=False, max_length=300)
+    message = PublicTextField(label=_("派单说明（公开）"), required=False, max_length=300)
 
     def __init__(self, *args: Any, units: Any, suggested: UnitSuggestion | None, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -247,8 +255,8 @@ class AssignUnitForm(TokenForm):
 class EditMatterForm(forms.Form):
     """A form for a matter's title, description and location, with the version on which the edit is based."""
 
-    title = forms.CharField(label=_("标题（公开）"), max_length=60)
-    description = forms.CharField(
+    title = PublicTextField(label=_("标题（公开）"), max_length=60)
+    description = PublicTextField(
         label=_("说明（公开）"), required=False, widget=forms.Textarea(attrs={"rows": 4}), max_length=4000
     )
     where = build_public_location_field()
@@ -268,14 +276,14 @@ class _DueForm(TokenForm):
 class PromiseForm(_DueForm):
     """A form for a commitment's content and due date."""
 
-    text = forms.CharField(label=_("承诺内容（公开）"), max_length=300)
+    text = PublicTextField(label=_("承诺内容（公开）"), max_length=300)
     field_order = ("key", "text", "due")
 
 
 class ReferOutsideForm(_DueForm):
     """A form for the outside body that a matter was handed to, and the day by which its result is reported."""
 
-    where = forms.CharField(label=_("转办部门（公开）"), help_text=_("例如：青禾街道城管科"), max_length=60)
+    where = PublicTextField(label=_("转办部门（公开）"), help_text=_("例如：青禾街道城管科"), max_length=60)
     field_order = ("key", "where", "due")
 
 
@@ -298,15 +306,15 @@ class RescheduleForm(_CommitmentChoiceForm, TokenForm):
     """A form for a commitment's new due date and the reason."""
 
     due = DayField(label=_("新日期"), planned=True, help_text=_("日期提前可立即生效，推迟须经社区同意。"))
-    text = forms.CharField(label=_("原因（公开）"), max_length=500)
+    text = PublicTextField(label=_("原因（公开）"), max_length=500)
 
 
 class PlanForm(_DueForm):
     """A form for a planned matter's next milestone and its date."""
 
-    text = forms.CharField(label=_("下一步安排（公开）"), max_length=300)
+    text = PublicTextField(label=_("下一步安排（公开）"), max_length=300)
     due = DayField(label=_("下一步期限"), planned=True)
-    later = forms.CharField(
+    later = PublicTextField(
         label=_("后续节点（公开）"),
         required=False,
         max_length=200,
@@ -321,7 +329,7 @@ class PauseForm(forms.Form):
 
     reason = forms.ChoiceField(label=_("理由"), choices=[*PAUSE_REASONS.items()])
     until = DayField(label=_("挂起截止日期"), planned=True)
-    text = forms.CharField(label=_("具体情况（公开）"), max_length=300, required=False)
+    text = PublicTextField(label=_("具体情况（公开）"), max_length=300, required=False)
 
 
 class ReviewExtensionForm(_CommitmentChoiceForm):
@@ -330,7 +338,7 @@ class ReviewExtensionForm(_CommitmentChoiceForm):
     agreed = forms.ChoiceField(
         label=_("审核意见"), choices=[("yes", _("同意延期")), ("no", _("不同意"))], widget=forms.RadioSelect
     )
-    text = forms.CharField(
+    text = PublicTextField(
         label=_("说明（公开）"), widget=forms.Textarea(attrs={"rows": 2}), required=False, max_length=300
     )
 
@@ -338,14 +346,14 @@ class ReviewExtensionForm(_CommitmentChoiceForm):
 class ExplainForm(forms.Form):
     """A form for the reason and ground why a matter cannot be resolved."""
 
-    text = forms.CharField(label=_("无法办理的原因（公开）"), widget=forms.Textarea(attrs={"rows": 3}), max_length=2000)
-    ground = forms.CharField(label=_("依据（公开）"), max_length=500, help_text=_("相关规定或实际情况"))
+    text = PublicTextField(label=_("无法办理的原因（公开）"), widget=forms.Textarea(attrs={"rows": 3}), max_length=2000)
+    ground = PublicTextField(label=_("依据（公开）"), max_length=500, help_text=_("相关规定或实际情况"))
 
 
 class ProgressForm(TokenForm):
     """A form for a progress note with photos."""
 
-    text = forms.CharField(label=_("进展（公开）"), widget=forms.Textarea(attrs={"rows": 2}), max_length=1000)
+    text = PublicTextField(label=_("进展（公开）"), widget=forms.Textarea(attrs={"rows": 2}), max_length=1000)
     photos = PhotosField(label=_("照片（公开，可多选）"), required=False)
 
 
@@ -371,7 +379,7 @@ class DeliverForm(TokenForm):
     commitment = _CommitmentsField(label=_("办结的承诺"), coerce=UUID, required=False)
     photos = PhotosField(label=_("处理后的照片或单据"), required=False)
     without_photo = forms.BooleanField(label=_("不附照片"), required=False)
-    text = forms.CharField(label=_("办理结果（公开）"), widget=forms.Textarea(attrs={"rows": 2}), max_length=1000)
+    text = PublicTextField(label=_("办理结果（公开）"), widget=forms.Textarea(attrs={"rows": 2}), max_length=1000)
 
     def __init__(
         self, *args: Any, commitments: Sequence[tuple[str, str]], own: Sequence[str] = (), **kwargs: Any
@@ -395,7 +403,7 @@ class RecategoriseForm(forms.Form):
     """A form for a matter's new category and the reason."""
 
     category = forms.ChoiceField(label=_("新类别"), choices=[])
-    reason = forms.CharField(label=_("原因（公开）"), max_length=200)
+    reason = PublicTextField(label=_("原因（公开）"), max_length=200)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -405,7 +413,7 @@ class RecategoriseForm(forms.Form):
 class PublicReasonForm(forms.Form):
     """A form for the public reason for an action."""
 
-    reason = forms.CharField(label=_("原因（公开）"), max_length=200)
+    reason = PublicTextField(label=_("原因（公开）"), max_length=200)
 
 
 class MergeForm(forms.Form):
@@ -459,7 +467,7 @@ class UnlinkForm(forms.Form):
     """A form for choosing the voice to unlink from a matter, with a reason."""
 
     number = forms.ChoiceField(label=pgettext_lazy("voice", "要移出的诉求"), widget=forms.RadioSelect)
-    reason = forms.CharField(label=_("原因"), max_length=200)
+    reason = PublicTextField(label=_("原因"), max_length=200)
 
     def __init__(self, *args: Any, voices: Sequence[tuple[str, str]], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -474,7 +482,7 @@ class SplitForm(forms.Form):
     description = OpenMatterForm.base_fields["description"]
     category = forms.ChoiceField(label=_("类别"), choices=[])
     klass = forms.ChoiceField(label=_("紧急程度"), choices=[])
-    reason = forms.CharField(label=_("拆分原因（公开）"), max_length=200)
+    reason = PublicTextField(label=_("拆分原因（公开）"), max_length=200)
 
     def __init__(
         self, *args: Any, voices: Sequence[tuple[str, str]], classes: list[tuple[str, str]], **kwargs: Any

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable
 from datetime import date, timedelta
 
-from django import forms
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.forms.fields import DayField, TokenForm
+from mulin.core.forms.public_text import PublicTextField
 
 
 def _make_future_date_default(days: int) -> Callable[[], date]:
@@ -19,7 +19,7 @@ def _make_future_date_default(days: int) -> Callable[[], date]:
 class UrgeForm(TokenForm):
     """A form for a reminder to a matter's responsible unit, with the date by which it must respond."""
 
-    text = forms.CharField(label=_("催办内容（公开）"), max_length=300)
+    text = PublicTextField(label=_("催办内容（公开）"), max_length=300)
     due = DayField(
         label=_("回复期限"), planned=True, initial=_make_future_date_default(days=2), help_text=_("办理时限不变。")
     )
@@ -28,7 +28,7 @@ class UrgeForm(TokenForm):
 class SuperviseForm(TokenForm):
     """A form for the office's supervision demand and its next review date."""
 
-    text = forms.CharField(label=_("督办要求（公开）"), max_length=300)
+    text = PublicTextField(label=_("督办要求（公开）"), max_length=300)
     due = DayField(
         label=_("下次检查日期"),
         planned=True,
@@ -40,4 +40,4 @@ class SuperviseForm(TokenForm):
 class EndSupervisionForm(TokenForm):
     """A form for the reason why the office ends its supervision of a matter."""
 
-    text = forms.CharField(label=_("原因（公开）"), max_length=300)
+    text = PublicTextField(label=_("原因（公开）"), max_length=300)

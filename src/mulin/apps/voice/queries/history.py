@@ -186,7 +186,7 @@ def build_original_words_timeline(voices: Iterable[Voice], *, staff: bool) -> It
     for voice in voices:
         if voice.words.shredded_at:
             continue
-        if not staff and (not voice.words_public or voice.state in Voice.GONE):
+        if not staff and not voice.shows_words:
             continue
 
         readers = gettext("本人同意公开") if voice.words_public else gettext("原话不公开")
@@ -194,7 +194,7 @@ def build_original_words_timeline(voices: Iterable[Voice], *, staff: bool) -> It
             voice.heard_at,
             _("诉求原话"),
             f"{voice.speaker_label} · {readers}" if staff else readers,
-            quote=voice.shown_words,
+            quote=voice.shown_words if staff else voice.public_words,
             href=reverse("voice:voice_desk", args=[voice.thread.number]) if staff else "",
             icon="message-circle-heart",
         )

@@ -284,7 +284,7 @@ def list_linked_voices(matter: Matter) -> list[Voice]:
     voices = Voice.objects.filter(links__matter=matter, links__undone_at__isnull=True)
     voices = voices.annotate(judges=F("links__judges"), same_as=F("links__same_as"))
     related = ("thread", "words", "speaker", "speaker_group", "spoken_by", "place", "spot", "dispatch_text")
-    return list(voices.select_related(*related).order_by("pk")[:MAX_VOICES_SHOWN])
+    return list(voices.select_related(*related, "shortened_words").order_by("pk")[:MAX_VOICES_SHOWN])
 
 
 def list_merged_threads(matter: Matter, voices: Sequence[Voice]) -> list[Thread]:
@@ -297,10 +297,10 @@ def list_merged_threads(matter: Matter, voices: Sequence[Voice]) -> list[Thread]
 
 
 def _load_public_voices(matter: int) -> QuerySet[Voice]:
-    voices = Voice.objects.filter(links__matter=matter, links__undone_at__isnull=True, words_public=True)
+    voices = Voice.objects.filter(links__matter=matter, links__undone_at__isnull=True).filter(Voice.match_shown_words())
     return (
-        voices.select_related("words")
-        .only("heard_at", "state", "words_public", *WORDS_COLUMNS)
+        voices.select_related("words", "shortened_words")
+        .only("heard_at", "state", "words_public", "words_review", "shortened_words__text", *WORDS_COLUMNS)
         .order_by("pk")[:MAX_VOICES_SHOWN]
     )
 
@@ -319,11 +319,7 @@ def build_matter_page(matter: Matter, *, now: datetime, voices: Sequence[Voice] 
     """Build the data for a matter's public page; already loaded `voices` are used unless they may be truncated."""
     if voices is None or len(voices) == MAX_VOICES_SHOWN:
         voices = list(_load_public_voices(matter.pk))
-    quotes = [
-        PublicQuote(voice.words.text, voice.heard_at)
-        for voice in voices
-        if voice.words_public and voice.words.shredded_at is None and voice.state not in Voice.GONE
-    ]
+    quotes = [PublicQuote(voice.public_words, voice.heard_at) for voice in voices if voice.shows_words]
 
     lines = build_thread_history(matter.thread)
     return MatterPage(

@@ -209,6 +209,7 @@ _DESCRIBERS: dict[str, EntryDescriber] = {
     "recording_converted": lambda _payload: (_("录音已转换格式"), ""),
     "confirmed": lambda payload: (_("反映人确认记录无误"), ""),
     "consented": lambda payload: (_("反映人同意公开原话"), ""),
+    "words_reviewed": lambda payload: (_("原话经核对后公开") if payload["published"] else _("原话经核对后不公开"), ""),
     "consent_withdrawn": lambda payload: (_("反映人不再公开原话"), ""),
     "speaker_corrected": lambda _payload: (_("已更正反映人"), ""),
     "answered": _describe_answer_entry,
@@ -380,7 +381,7 @@ WORDING_EVENT_TYPES = frozenset({"opened", "edited"})
 TICKET_EVENT_TYPES = frozenset({"ticket_noted", "ticket_reply_saved", "ticket_replied", "ticket_reply_taken_back"})
 PRIVATE = TICKET_EVENT_TYPES | {"slip_issued", "consented", "consent_withdrawn", "corrected", "confirmed", "located"}
 PRIVATE |= {"urgency_raised", "urgency_lowered", "danger_attended", "addition_handled", "recording_heard"}
-PRIVATE |= {"choice_changed", "danger_denied", corrections.VOICE_CORRECTED}
+PRIVATE |= {"choice_changed", "danger_denied", "words_reviewed", corrections.VOICE_CORRECTED}
 # A matter shares the thread of its first voice. These are the entries that the voice's own page shows; the others
 # belong to the matter. "corrected" (the speaker added something) is left out, as that page lists the additions itself.
 VOICE_EVENT_TYPES = (PRIVATE - {"corrected"}) | {

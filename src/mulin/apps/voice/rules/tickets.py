@@ -13,15 +13,13 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.rules.state import MatterState, parse_entry_datetime
 from mulin.core.parsing import normalize_input
+from mulin.core.parsing.personal_details import DetailKind, find_written_details, is_generic_name
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import require
 
 TICKET_DUE_SET = "ticket_due_set"  # an entry of the matter
 TICKET_REPLY_SAVED = "ticket_reply_saved"  # an entry of the voice
-# A mobile number (139 0000 1234), a landline with its area code (0512-66668888), or an 18-character identity number.
-_PHONE_OR_ID_NUMBER = re.compile(r"(?<!\d)(?:1[3-9]\d[ -]?\d{4}[ -]?\d{4}|0\d{2,3}[ -]?\d{7,8}|\d{17}[\dXx])(?!\d)")
-# A name that tells nobody apart, such as 热心市民, an empty one, or a single character.
-_GENERIC_NAME = re.compile(r"(?:匿名|保密|热心|某)?(?:用户|市民|群众|居民|村民|网友|业主|先生|女士)?|.")
+_NUMBER_KINDS = frozenset({DetailKind.PHONE, DetailKind.IDENTITY_NUMBER})
 _MOBILE_DIGITS = 11
 _FEWEST_PHONE_DIGITS = 7
 
@@ -40,7 +38,7 @@ def redact_caller_details(text: str, name: str, phone: str) -> str:
     digits = re.sub(r"\D", "", phone)[-_MOBILE_DIGITS:]  # without a country code
     if len(digits) >= _FEWEST_PHONE_DIGITS:
         text = re.sub("[ -]?".join(digits), "***", text)  # a space or hyphen may stand between any two digits
-    if not _GENERIC_NAME.fullmatch(name):
+    if not is_generic_name(name):
         text = text.replace(name, "***")
     return text
 
@@ -56,7 +54,10 @@ def mask_caller_identity(text: str, name: str, phone: str) -> str:
     >>> mask_caller_identity("甄女士（66668888）说车主电话是13800000001", "甄女士", "66668888")
     '***（***）说车主电话是***'
     """
-    return redact_caller_details(_PHONE_OR_ID_NUMBER.sub("***", text), name, phone)
+    for detail in reversed(find_written_details(text)):
+        if detail.kind in _NUMBER_KINDS:
+            text = f"{text[: detail.start]}***{text[detail.end :]}"
+    return redact_caller_details(text, name, phone)
 
 
 def set_hotline_deadline(state: MatterState, voice: str, due: str) -> MatterState:

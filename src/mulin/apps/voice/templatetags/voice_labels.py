@@ -19,7 +19,7 @@ _OWN_ACTIONS = {
     "withdraw": gettext_lazy("撤回反映"),
 }
 _OWN_ACTION_EFFECTS = {
-    "show": gettext_lazy("您的原话将显示在这件事的公开页面上，不显示姓名。您可以随时取消公开。"),
+    "show": gettext_lazy("社区核对后，您的原话将显示在这件事的公开页面上，不显示姓名。您可以随时取消公开。"),
     "hide": gettext_lazy("您的原话将从公开页面移除。"),
     "confirm": gettext_lazy("请确认社工代您记录的内容无误。如有出入，请补充说明，原记录和补充都会保留。"),
     "forget": gettext_lazy("原话和您留下的姓名、电话将被永久删除，无法恢复。台账中只保留“应本人要求，原话已删除”。"),

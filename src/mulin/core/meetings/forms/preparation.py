@@ -11,6 +11,7 @@ from django.utils.translation import gettext_lazy as _
 from django.utils.translation import ngettext
 
 from mulin.core.forms.fields import MomentField, TokenForm
+from mulin.core.forms.public_text import PublicTextField
 from mulin.core.groups.models import Group, Office
 from mulin.core.meetings.forms.scheduling import format_office_choice
 from mulin.core.meetings.models import Answer, Capacity
@@ -130,7 +131,7 @@ class InvitationAnswerForm(TokenForm):
     """Form for the answer to a meeting invitation."""
 
     answer = forms.ChoiceField(label=_("是否参会"), choices=Answer.choices, widget=forms.RadioSelect)
-    words = forms.CharField(
+    words = PublicTextField(
         label=_("答复内容（公开）"), required=False, max_length=1000, widget=forms.Textarea(attrs={"rows": 2})
     )
 
@@ -139,7 +140,7 @@ class NoticePostedForm(TokenForm):
     """Form for recording when and where a meeting's notice was posted."""
 
     posted_at = MomentField(label=_("张贴时间"))
-    where = forms.CharField(
+    where = PublicTextField(
         label=_("张贴位置"), max_length=200, help_text=_("多处张贴的请全部填写，例如：东门宣传栏、3 幢楼道")
     )
     photo = forms.FileField(label=_("现场照片"), required=False, help_text=_("请拍到通知及周边环境，照片将公开"))
@@ -148,7 +149,7 @@ class NoticePostedForm(TokenForm):
 class MaterialForm(TokenForm):
     """Form for the reading material of an agenda item."""
 
-    text = forms.CharField(
+    text = PublicTextField(
         label=_("说明（公开）"), required=False, max_length=20_000, widget=forms.Textarea(attrs={"rows": 6})
     )
     file = forms.FileField(label=_("文件"), required=False, help_text=_("照片或 PDF，上传后公开"))

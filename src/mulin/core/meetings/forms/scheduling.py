@@ -11,6 +11,7 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.forms.fields import AreaField, MomentField, TokenForm, WholeNumberField
+from mulin.core.forms.public_text import PublicTextField
 from mulin.core.groups.models import Group, Office
 from mulin.core.meetings.actions.convening import CallDetails
 from mulin.core.meetings.models import Meeting
@@ -91,7 +92,7 @@ class NewMeetingForm(PlaceChoicesMixin, ProcedureChoiceForm):
     """Form for creating a meeting directly, rather than for an escalated matter."""
 
     way = ProcedureChoiceField()
-    title = forms.CharField(label=_("会议名称"), max_length=120)
+    title = PublicTextField(label=_("会议名称"), max_length=120)
     place = forms.ModelChoiceField(label=_("所属社区"), queryset=Place.objects.none(), empty_label=_("请选择"))
 
 
@@ -99,7 +100,7 @@ class CallMeetingForm(ProcedureChoiceForm):
     """Form for a meeting's time, room, convenor, number of voters and notice text."""
 
     way = ProcedureChoiceField()
-    title = forms.CharField(label=_("会议名称"), max_length=120)
+    title = PublicTextField(label=_("会议名称"), max_length=120)
     starts_at = MomentField(label=_("会议时间"), planned=True)
     room = forms.CharField(
         label=_("会议地点"),
@@ -126,14 +127,14 @@ class CallMeetingForm(ProcedureChoiceForm):
     )
     area = AreaField(label=_("全体业主的专有部分面积（平方米）"), required=True)
     women = WholeNumberField(label=_("妇女代表人数"), required=False, min_value=0, max_value=2000)
-    urgent = forms.CharField(
+    urgent = PublicTextField(
         label=_("临时通知的原因"),
         required=False,
         max_length=200,
         help_text=_("仅临时通知时填写，将印在通知上"),
     )
     posted = forms.BooleanField(label=_("通知已按时张贴，本次为补录"), required=False)
-    notice = forms.CharField(
+    notice = PublicTextField(
         label=_("通知内容"),
         required=False,
         max_length=2000,
@@ -175,7 +176,7 @@ class CallMeetingForm(ProcedureChoiceForm):
 class AgendaItemForm(TokenForm):
     """Form for adding or editing an agenda item."""
 
-    title = forms.CharField(label=_("议题"), max_length=120)
+    title = PublicTextField(label=_("议题"), max_length=120)
     about = forms.CharField(label=_("关联事项编号"), required=False, max_length=40)
     purpose = forms.ChoiceField(
         label=_("议题类型"),
@@ -198,10 +199,10 @@ class AgendaItemForm(TokenForm):
 class RemoveAgendaItemForm(TokenForm):
     """Form for the public reason why an item is removed from the agenda."""
 
-    reason = forms.CharField(label=_("删除原因（公开）"), max_length=200)
+    reason = PublicTextField(label=_("删除原因（公开）"), max_length=200)
 
 
 class CancelMeetingForm(TokenForm):
     """Form for the public reason why a meeting is cancelled."""
 
-    reason = forms.CharField(label=_("取消原因（公开）"), max_length=2000, widget=forms.Textarea(attrs={"rows": 2}))
+    reason = PublicTextField(label=_("取消原因（公开）"), max_length=2000, widget=forms.Textarea(attrs={"rows": 2}))
