@@ -17,6 +17,7 @@ from mulin.apps.diary.queries.entries import list_residents_at_diary_address
 from mulin.apps.voice.actions import intake, matters, unit_actions
 from mulin.core.dates import ZONE
 from mulin.core.gate import Viewer
+from mulin.core.people.mentions import remove_personal_details
 from mulin.core.people.models import Person
 from mulin.demo import stories
 from mulin.demo.context import DemoContext, build_story_form_token
@@ -177,6 +178,7 @@ class DiarySeeder:
             number=number,
             title=raw["title"],
             description=raw["public"],
+            dispatch_text=remove_personal_details(raw["voice"]),
             category=raw["category"],
             klass=KLASS,
             by=self.worker,

@@ -119,6 +119,7 @@ def _seed_ticket(stage: DemoContext, index: int, call: TicketSpec) -> Iterator[d
         return
 
     wording = {"title": call.title, "description": f"{call.title}，由热线交办。", "where": call.where}
+    wording["dispatch_text"] = call.words
     matters.open_matter(number=number, category="shared", klass="ordinary", ask=unit, by=worker, now=now, **wording)  # type: ignore[arg-type]
 
     yield (now := now + 4 * HOUR)

@@ -35,6 +35,10 @@ PLACES = CommunityPlaces(
         ("我住的楼没水", "我住的楼没水"),
         ("物业费涨到2.5元,太贵", "物业费涨到2.5元"),
         ("The lamp at the north gate is out. Please come.", "The lamp at the north gate is out"),
+        (
+            "小区建于九十年代。北门有一排车棚，雨棚破损后一直没人修。" + "请关注。" * 20,
+            "北门有一排车棚，雨棚破损后一直没人修",
+        ),
         ("堵" * 61, "堵" * 59 + "…"),
         ("您好！", ""),
         ("", ""),

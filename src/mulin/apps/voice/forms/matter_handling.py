@@ -131,7 +131,18 @@ class OpenMatterForm(TokenForm):
     )
     same = forms.BooleanField(required=False, initial=True)
 
-    field_order = ("key", "dispatch_text", "sends_photos", "where", "title", "category", "klass", "ask", "description")
+    field_order = (
+        "key",
+        "dispatch_text",
+        "sends_photos",
+        "title",
+        "where",
+        "category",
+        "klass",
+        "ask",
+        "description",
+        "message",
+    )
     ROUTED = "routed"
 
     def __init__(
@@ -181,6 +192,10 @@ class OpenMatterForm(TokenForm):
         current_category = self["category"].value() or ""
         self.fields["ask"].set_unit_choices(units, routed_choices)  # type: ignore[attr-defined]
         self.fields["ask"].help_text = _describe_route(current_category, routes, reaches)
+
+    def list_further_fields(self) -> list[forms.BoundField]:
+        """Return the fields that only some reports have, which follow those that the page lays out."""
+        return [field for field in self.visible_fields() if field.name not in self.field_order]
 
     def list_route_sentences(self) -> list[str]:
         """Return the routing rules that apply, each once: a rule for everything serves many categories."""

@@ -1,16 +1,17 @@
 """Finding the clause in which a report first says its problem, which a worker is offered as the matter's title.
 
 The patterns know only how a message opens: with a greeting, an address, a self-introduction, a date or a setting.
-They know nothing about problems.
+They know nothing about the things that go wrong.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 LONGEST_TITLE = 60  # characters
 _SHORTEST_STATEMENT = 3  # characters, as in 停水了
+_LONGEST_SHORT_REPORT = 100  # characters; a longer one is a letter, which opens with its background
 _READ_CHARACTERS = 400  # what a long letter says later is seldom its subject
 
 # A mark between two digits belongs to a number or a time, and a blank ends a clause only between Chinese characters.
@@ -39,6 +40,8 @@ _SETTING = re.compile(
     r"|[^在到]*(?:[幢栋旁处边侧区]|号楼|单元|[\d一二三四五六七八九十]楼|门口|楼下|附近|对面|以来|那[里儿]|这[里儿]|[路街村镇]上?|时)"
 )
 _SAYS_SOMETHING = re.compile("[了不没无太很]")  # 灯不亮在楼下 is more than a setting
+# How a sentence complains, whatever about: it denies, exaggerates or says "but".
+_COMPLAINS = re.compile("[没无未太却竟]|不(?![断少过仅但久])|严重|[违非]法|违规|擅自|为什么|为何")
 
 
 def _list_statements(words: str) -> Iterator[str]:
@@ -51,6 +54,26 @@ def _list_statements(words: str) -> Iterator[str]:
             yield clause
 
 
+def _find_first_statement(statements: Sequence[str]) -> str:
+    """Return the first clause that is more than a setting, after the settings before it."""
+    clauses = []
+    for clause in statements:
+        clauses.append(clause)
+        is_setting = _SETTING.fullmatch(clause) and not _SAYS_SOMETHING.search(clause)
+        if len(clause) >= _SHORTEST_STATEMENT and not is_setting:
+            break
+    return "，".join(clauses)
+
+
+def _find_first_complaint(statements: Sequence[str]) -> str:
+    """Return the first clause that complains, after the one before it, which usually has its subject; else ""."""
+    for index, clause in enumerate(statements):
+        if _COMPLAINS.search(clause):
+            with_subject = "，".join(statements[max(index - 1, 0) : index + 1])
+            return with_subject if len(with_subject) <= LONGEST_TITLE else clause
+    return ""
+
+
 def find_problem_clause(words: str) -> str:
     """Return the first clause of a report that says something about the problem, fit for a title; "" if none does.
 
@@ -59,12 +82,8 @@ def find_problem_clause(words: str) -> str:
     >>> find_problem_clause("北门车棚旁，路灯坏了三天。"), find_problem_clause("你好，在吗？")
     ('北门车棚旁，路灯坏了三天', '')
     """
-    clauses = []
-    for clause in _list_statements(words):
-        clauses.append(clause)
-        is_setting = _SETTING.fullmatch(clause) and not _SAYS_SOMETHING.search(clause)
-        if len(clause) >= _SHORTEST_STATEMENT and not is_setting:
-            break
-
-    title = "，".join(clauses)
+    statements = list(_list_statements(words))
+    is_letter = len(words) > _LONGEST_SHORT_REPORT
+    complaint = _find_first_complaint(statements) if is_letter else ""
+    title = complaint or _find_first_statement(statements)
     return title if len(title) <= LONGEST_TITLE else title[: LONGEST_TITLE - 1] + "…"
