@@ -11,6 +11,7 @@ _REMEDY = "(?:修|换|处理|处置|排除|消除|封堵|扑灭|救出|拆除|�
 # 已安排维修 (repair arranged) and 已报修 (reported for repair) mend nothing, and neither does 未修好 (not mended).
 _MENDED = re.compile(f"已(?:(?![报派叫请约转未没无]|安排|联系|通知).){{0,8}}?{_REMEDY}|{_REMEDY}.?(?:好了?$|完毕|完成)")
 _NOT_YET = re.compile(f"(?:[未没待需请再]|无法|不能|正在|才能|预计|明天|争取).{{0,6}}{_REMEDY}|不[了好]")
+_WORSENING = re.compile("(?:还是|仍然?)有|越来越|更[重浓大严]|扩大|加重|再次")
 _TWO_CHARACTERS = re.compile("(?=([一-鿿]{2}))")
 
 
@@ -36,6 +37,11 @@ def drop_what_is_mended(text: str, subject: str = "") -> str:
         elif not _is_about(clause, subject):
             open_clauses.clear()
     return "，".join(open_clauses)
+
+
+def tells_of_worsening(text: str) -> bool:
+    """Return whether a report says that something grows, or is back."""
+    return _WORSENING.search(text) is not None
 
 
 def read_danger_in_work_report(text: str, subject: str = "") -> DangerSign | None:

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import re
-
 from django.db.models import QuerySet
 
 from mulin.apps.voice.actions import attention
@@ -11,11 +9,10 @@ from mulin.apps.voice.actions.locking import lock_voice
 from mulin.apps.voice.actions.transition import MatterTransaction
 from mulin.apps.voice.models import Matter, Voice
 from mulin.core.danger.reading import DangerSign
-from mulin.core.danger.work_reports import read_danger_in_work_report
+from mulin.core.danger.work_reports import read_danger_in_work_report, tells_of_worsening
 from mulin.core.events import FaultFound, publish_event
 from mulin.core.places.queries import get_community_path
 
-_GETS_WORSE = re.compile("还是|仍然?有|越来越|更[重浓大严]|扩大|加重|再次")
 
 
 def _list_active_voices(matter: Matter) -> QuerySet[Voice]:
@@ -58,7 +55,7 @@ def note_unit_words(locked: MatterTransaction, text: str, *, needs_others: bool 
         return
 
     voices = _list_active_voices(matter)
-    is_news_even_if_known = sign.is_sure and (needs_others or _GETS_WORSE.search(text))
+    is_news_even_if_known = sign.is_sure and (needs_others or tells_of_worsening(text))
     if _is_known(sign, voices) and not is_news_even_if_known:
         return
 
