@@ -50,5 +50,6 @@ def is_narrowed(kind: tasks.TaskType) -> bool:
 
 
 @pytest.mark.django_db
-def test_only_tasks_of_the_whole_street_ignore_where_the_viewer_works() -> None:
+def test_only_tasks_of_the_whole_street_ignore_where_the_viewer_works(settings) -> None:
+    settings.MULIN_SMS = "console"  # without any channel, the query for failing ones is empty
     assert {kind.name: kind.verb for kind in tasks.list_task_types() if not is_narrowed(kind)} == WHOLE_STREET

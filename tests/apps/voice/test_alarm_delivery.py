@@ -116,6 +116,7 @@ def test_a_failed_escalation_is_named(world: World, provider: Provider, mobiles:
 
 
 def test_the_secretarys_message_does_not_pass_for_the_duty_workers(world: World, provider: Provider) -> None:
+    Place.objects.filter(pk=world.gh.pk).update(phone="0571-88001234")
     EmergencyPhones.objects.create(place=world.street, secretary="13800000002")
     report_gas(world)
     run_jobs(minutes_later=16)
