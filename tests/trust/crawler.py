@@ -45,7 +45,8 @@ WALK = pytest.mark.postgresql if os.environ.get("DATABASE_URL") else pytest.mark
 Cookies = dict[str, str]
 SHAPES = ("what", "kind", "name", "role", "value")  # arguments that make another page of the same view
 TYPED = frozenset(["text", "search", "tel", "email", "url", "textarea"])
-WRITTEN_BY_READING = {"access_look"}  # that somebody looked is written down: the one thing a GET may leave
+# All that a GET may leave: that somebody looked at a resident's data, and that a unit has opened its matter.
+WRITTEN_BY_READING = {"access_look", "voice_dispatch"}
 WRITING = re.compile(r'(?:INSERT (?:OR \w+ )?INTO|UPDATE|DELETE FROM) "?(\w+)')
 
 

@@ -281,7 +281,7 @@ def test_an_appointment_taken_back_leaves_no_commitment_and_no_message(world: Wo
     assert Matter.objects.get().proposal is None
     assert not Commitment.objects.exists()
     assert [what for _who, what, _text in read_history()[-2:]] == [
-        "已交给桂花新村物业办理",
+        "已安排桂花新村物业办理",
         "更正：撤回所报的时间，按原期限继续办理",
     ]
     assert not Notification.objects.filter(done_at=None, text__contains="上门").exists()
