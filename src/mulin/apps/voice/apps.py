@@ -38,21 +38,16 @@ class VoiceConfig(AppConfig):
             ticket_rows,
         )
         from mulin.apps.voice.actions import (
-            alarms,
-            classifier_training,
             consent,
-            dispatch_sending,
             faults,
             help_calls,
             meetings,
             notifying,
             projection,
-            recordings,
             speakers,
         )
         from mulin.apps.voice.imports import import_types
         from mulin.apps.voice.queries import pre_meeting_input, timeline, voices
-        from mulin.apps.voice.wechat import media
         from mulin.core import events
         from mulin.core.meetings.pre_meeting_input import register as register_meeting_input
         from mulin.core.notifications import contacts, kinds
@@ -65,8 +60,6 @@ class VoiceConfig(AppConfig):
         contacts.register(notifying.APP, notifying.get_speaker_contacts)
         kinds.register(notifying.ASSESSMENT)
         kinds.register(notifying.KEPT_SAY)
-        classifier_training.register_training_job()
-        recordings.register_audio_conversion_job()
         personal_data.register_personal_data()
         merging.register_merging()
         history.register_history()
@@ -77,7 +70,7 @@ class VoiceConfig(AppConfig):
         ticket_rows.register_ticket_rows()
         distances.register_distances()
         petitions.register_petitions()
-        media.register_media_job()
+        _register_jobs()
         post_migrate.connect(defaults.create_voice_defaults, sender=self)
         post_migrate.connect(projection.backfill_matter_rounds, sender=self)
         checks.register_checks()
@@ -85,11 +78,9 @@ class VoiceConfig(AppConfig):
         tasks.register_tasks()
         attention_tasks.register_attention_tasks()
         help_calls.register_help_call_job()
-        alarms.register_alarm_job()
         public_text_tasks.register_public_text_tasks()
         deadline_tasks.register_deadline_tasks()
         dispatch_tasks.register_dispatch_tasks()
-        dispatch_sending.register_dispatch_jobs()
         meetings.subscribe_to_meeting_events()
         speakers.subscribe_to_people_events()
         events.subscribe(events.HelpCalled, help_calls.on_help_called)
@@ -100,3 +91,14 @@ class VoiceConfig(AppConfig):
         entry_text.register(("voice", "matter"), timeline.describe_voice_entry)
         public_texts.register_public_texts()
         summary.register_summary()
+
+
+def _register_jobs() -> None:
+    from mulin.apps.voice.actions import alarms, classifier_training, dispatch_sending, recordings
+    from mulin.apps.voice.wechat import media
+
+    alarms.register_alarm_job()
+    classifier_training.register_training_job()
+    dispatch_sending.register_dispatch_jobs()
+    media.register_media_job()
+    recordings.register_audio_conversion_job()

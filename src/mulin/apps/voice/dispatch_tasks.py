@@ -61,7 +61,7 @@ def register_dispatch_tasks() -> None:
     tasks.register(
         tasks.TaskType(
             name="voice.dispatch_urgent",
-            title=_("紧急事项待通知单位"),
+            title=_("通知承办单位"),
             verb=PERMISSION,
             rows=_list_dangers_without_unit,
             day="clock_start",
