@@ -129,6 +129,7 @@ OPEN = {
     "press.Photo.credit": "who took a photo is named beside it",
     "press.Photo.names": "who agreed to be shown is named beside the photo",
     "voice.Voice.danger": "a code, emptied with the words",
+    "voice.Voice.possible_danger": "a code, emptied with the words",
     "voice.Voice.alarm_messages": "codes, and the ids of messages to staff",
     "voice.Voice.category": "a code",
     "voice.Petition.aside": "references",

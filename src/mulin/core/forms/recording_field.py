@@ -60,12 +60,9 @@ class RecordingInput(forms.FileInput):
 
 
 class CompactRecordingInput(RecordingInput):
-    """A recording input that is one small labelled button, for a form that the browser does not validate."""
+    """A recording input that is one small labelled button, to stand beside others."""
 
     is_compact = True
-
-    def __init__(self) -> None:
-        super().__init__({"required": True, "aria-required": "false"})  # lets the style sheet tick a chosen file
 
 
 class RecordingField(forms.FileField):

@@ -170,10 +170,10 @@ def test_thirty_messages_a_day_and_retries_do_not_count():
         phone.deliver(first_message)
 
     for _message in range(29):
-        reply = phone.write("快来")
+        reply = phone.write("还没修好")
         assert reply.startswith("已补充到")
 
-    reply_over_limit = phone.write("快来")
+    reply_over_limit = phone.write("还没修好")
     assert reply_over_limit.startswith("这条消息未能登记。今日提交次数已达上限")
     assert len(list_supplements()) == 29
 
