@@ -29,7 +29,7 @@ from mulin.core.records import checks
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from mulin.core.web.public_links import to_public_url
-from tests.checklist.test_steps import save_setup_step, submit_first_form
+from tests.checklist.test_steps import save_setup_step, submit_first_form, suggest_unit_name
 from tests.engines.typeset.pdf_text import extract_pdf_text
 
 
@@ -202,6 +202,14 @@ def test_a_deadline_rule_asks_only_when_the_community_is_reminded(secretary):
     rule = ResponseClass.objects.filter(code="ordinary").latest("pk")
     assert "上报街道" not in form.text
     assert (rule.tell_community, rule.tell_office, rule.tell_leaders) == (100, 100, 100)
+
+
+def test_the_only_firm_gets_the_repairs_although_no_place_was_typed(secretary, django_capture_on_commit_callbacks):
+    save_setup_step(secretary, "units", lines="安和物业")
+    with django_capture_on_commit_callbacks(execute=True):
+        save_setup_step(secretary, "routes")
+
+    assert suggest_unit_name("DXA/DX/", "shared") == "安和物业"
 
 
 def test_a_new_activity_belongs_to_the_only_community(secretary):

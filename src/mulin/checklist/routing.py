@@ -107,7 +107,10 @@ class RoutingTable:
         # to be served by the firm of its whole community. A hamlet (a rural village) is assumed to have no firm.
         local_firms = [firm for firm in firms if firm.place_path == place.path]
         if not local_firms and place.kind != Kind.HAMLET:
-            local_firms = [firm for firm in firms if firm.place_path == get_community_path(place.path)]
+            community_paths = {get_community_path(place.path)}
+            if is_community_alone():  # there, a firm that was typed without a place belongs to the root
+                community_paths |= {firm.place_path for firm in firms if _is_street_path(firm.place_path)}
+            local_firms = [firm for firm in firms if firm.place_path in community_paths]
         return local_firms[0] if len(local_firms) == 1 else None
 
     def find_handler(self, category: str) -> str:
