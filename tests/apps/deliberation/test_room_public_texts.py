@@ -12,11 +12,13 @@ from tests.apps.deliberation.meeting_setup import create_evening
 pytestmark = pytest.mark.django_db
 
 
-def test_a_motion_that_names_a_resident_is_shortened_or_confirmed() -> None:
+def test_details_in_a_speech_or_motion_are_removed_or_confirmed() -> None:
     evening = create_evening()
     for name_query in ("lcm", "沈国", "gx", "范建平", "汤玉兰"):
         evening.submit_form("come", who=name_query)
     evening.submit_form("open")
+    assert "含门牌“201”" in evening.submit_form("say", item=1, who="2", words="3幢201总占道", usual="speech")
+
     motion = {"item": 1, "who": "1", "text": "钥匙交王桂芳保管"}
 
     question = evening.submit_form("move", **motion)

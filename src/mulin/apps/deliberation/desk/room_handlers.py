@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation import actions
 from mulin.apps.deliberation.desk import sign_in
-from mulin.apps.deliberation.desk.room_public_texts import read_public_text
+from mulin.apps.deliberation.desk.room_public_texts import read_public_text, require_details_confirmed
 from mulin.apps.deliberation.desk.submissions import RoomActionResult, RoomSubmission
 from mulin.apps.deliberation.desk.vote_counts import require_vote_shortfall_confirmed
 from mulin.apps.deliberation.forms import room as forms
@@ -87,6 +87,10 @@ def _handle_speech_opinion_or_remark(submission: RoomSubmission) -> RoomActionRe
     if kind == "hand":
         actions.request_floor(item=item, seat=seat, side=side, **submission.action_kwargs)
         return RoomActionResult(_("已加入发言队列。"))
+
+    # The buttons of a question send the form as its main button does, so only words sent that way can be asked about.
+    if kind == (meeting_default_kind or "speech"):
+        require_details_confirmed(submission, "words")
     if kind == "opinion":
         actions.record_opinion(item=item, seat=seat, side=side, text=data["words"], **submission.action_kwargs)
         return RoomActionResult(_("意见已记录。"))

@@ -100,6 +100,7 @@ class ContributionForm(AttendeeForm):
     )
     usual = forms.ChoiceField(required=False, choices=[(kind, kind) for kind in ("", "speech", "opinion", "remark")])
     seconds = WholeNumberField(required=False, min_value=0, max_value=86_400)
+    pick = forms.CharField(required=False, max_length=4000)  # the answer to a question about personal details
 
     def clean(self) -> dict[str, Any]:
         """Read the speaker's side from a trailing sign: `7+` is for, `7-` against, `7?` a question."""
