@@ -111,3 +111,14 @@ def test_the_roll_gives_the_names_in_three_queries(padding: str, django_assert_n
 def test_the_roll_can_be_left_out_and_other_names_added() -> None:
     assert find_personal_details("陆文华家返水", reads_roll=False) == []
     assert remove_personal_details("甄女士说陆文华家返水", names=["甄女士"]) == "某居民说某居民家返水"
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [("楼里已恢复安静", "楼里已恢复安静"), ("已去过安静家", "已去过某居民家"), ("安静欠钱不还", "某居民欠钱不还")],
+)
+def test_a_name_that_is_also_a_word_counts_only_where_it_is_used_as_one(
+    community: Place, text: str, expected: str
+) -> None:
+    Person.objects.create(name="安静", name_key="安静", place=community, place_path="JG/", added_at=timezone.now())
+    assert remove_personal_details(text) == expected

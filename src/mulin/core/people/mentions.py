@@ -6,10 +6,10 @@ a unit's, names those columns in `PUBLIC_PHONE_FIELDS`; these numbers are not pe
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable
 
 from django.apps import apps
-from django.db.models.functions import Left
 
 from mulin.core.parsing.personal_details import (
     DetailKind,
@@ -20,23 +20,32 @@ from mulin.core.parsing.personal_details import (
     squeeze_name,
 )
 from mulin.core.parsing.phones import extract_phone_digits
+from mulin.core.parsing.sign_up_remarks import PLAIN_SURNAMES
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
 
-_MOST_PARAMETERS = 900  # for a longer text, reading every name is quicker than asking for its beginnings
+_LONGEST_SHORT_TEXT = 150  # for a longer text, reading every name is quicker than asking for each of its parts
+_NAME_LENGTHS = range(2, 21)
+_WORD_LENGTH = 2
+_BEFORE_NAME = re.compile(
+    r"(?:^|[\W\d找叫是和与跟给被让向请由经室]|\d的|联系|居民|村民|业主|住户|邻居|感谢|楼[上下]|隔壁|对门)$"
+)
+_AFTER_NAME = re.compile(r"[家说等、\d（(]|反映|同意|电话|女士|先生|阿姨|师傅|老师|同志|老人")
 _LOCAL_DIGITS = 7  # the shortest number without its area code
 
 
 def _list_names_on_roll(text: str) -> list[str]:
     """Return the names in a text of residents and guests, also of those who have left or died."""
     squeezed_text = squeeze_name(text)
-    beginnings = {squeezed_text[index : index + 2] for index in range(len(squeezed_text) - 1)}
+    name_keys = Person.records.values_list("name_key", flat=True)
+    if len(squeezed_text) <= _LONGEST_SHORT_TEXT:
+        parts = {
+            squeezed_text[start : start + length] for start in range(len(squeezed_text)) for length in _NAME_LENGTHS
+        }
+        return list(name_keys.filter(name_key__in=parts))
 
-    people = Person.records.all()
-    if len(beginnings) <= _MOST_PARAMETERS:
-        people = people.alias(beginning=Left("name_key", 2)).filter(beginning__in=beginnings)
-    name_keys = people.values_list("name_key", flat=True)
-    return [name for name in name_keys if name[:2] in beginnings and name in squeezed_text]
+    pairs = {squeezed_text[start : start + 2] for start in range(len(squeezed_text))}
+    return [name for name in name_keys if name[:2] in pairs and name in squeezed_text]
 
 
 def _list_public_phones() -> set[str]:
@@ -79,6 +88,14 @@ def _drop_parts_of_place_names(text: str, details: list[PersonalDetail]) -> list
     return [detail for detail in details if detail not in parts]
 
 
+def _stands_for_a_person(text: str, name: PersonalDetail) -> bool:
+    """Return whether a name from the roll is used as one: some resident is called 安静, but 恢复安静 is about noise."""
+    may_be_a_word = len(name.key) == _WORD_LENGTH and name.key[0] not in PLAIN_SURNAMES
+    if not may_be_a_word:
+        return True
+    return bool(_BEFORE_NAME.search(text[max(0, name.start - 2) : name.start]) or _AFTER_NAME.match(text, name.end))
+
+
 def find_personal_details(text: str, *, names: Iterable[str] = (), reads_roll: bool = True) -> list[PersonalDetail]:
     """Return the telephones, identity numbers, doors and residents' names in a text, in order; at most three queries.
 
@@ -86,7 +103,8 @@ def find_personal_details(text: str, *, names: Iterable[str] = (), reads_roll: b
     know the residents sees the result.
     """
     names_on_roll = _list_names_on_roll(text) if reads_roll else []
-    details = find_written_details(text, [*names, *names_on_roll])
+    used_names = [name.text for name in find_names(text, names_on_roll) if _stands_for_a_person(text, name)]
+    details = find_written_details(text, [*names, *used_names])
     return _drop_parts_of_place_names(text, _drop_public_phones(details))
 
 
