@@ -321,12 +321,36 @@ def test_returning_ends_the_link_and_can_be_taken_back_from_it(
     assert DISPATCH_TEXT not in returned.text
     assert read_history()[-1][2] == "不在服务范围。市政管道，请找城管科"
     assert not Commitment.objects.filter(dropped_at=None).exists()
+    assert read_phase_and_deadline() == ("returned", date(2026, 3, 9))
     assert_register_agrees()
 
     assert DISPATCH_TEXT in returned.press("撤回").text
     assert Matter.objects.values_list("phase", "holder").get() == (phase, world.property.pk)
     assert Commitment.objects.filter(dropped_at=None).exists() == has_appointment
     assert_register_agrees()
+
+
+def test_a_name_and_a_telephone_in_an_answer_reach_only_the_community(world: World, number: str) -> None:
+    open_link(get_link(world.property)).press("告知社区", text="已疏通，王桂芳在场，有事打13800000002")
+
+    _who, _what, public_text = read_history()[-1]
+    assert "已疏通" in public_text
+    assert "王桂芳" not in public_text
+    assert "13800000002" not in public_text
+    assert "13800000002" in Matter.objects.values_list("withheld_text__text", flat=True).get()
+
+
+def test_a_unit_that_finds_gas_is_told_whom_to_ring_and_an_old_link_is_not(
+    world: World, number: str, time_machine: TimeMachineFixture
+) -> None:
+    link = get_link(world.property)
+    returned = open_link(link).press("退回这件事", why="other", text="到现场发现是燃气管漏气，煤气味很重")
+
+    assert "tel:119" in returned.main.xpath(".//a/@href")
+    assert Voice.objects.get().danger == "gas"
+
+    time_machine.move_to(later(minutes=15))
+    assert "燃气" not in open_link(link).text
 
 
 def test_a_promise_of_the_result_still_cannot_be_returned(world: World, number: str) -> None:

@@ -62,8 +62,10 @@ def apply_commitment_made(state: MatterState, entry: EntryData) -> MatterState:
         payload["owner"],
         payload["what"],
         parse_entry_date(payload["due"]),
-        is_appointment="appointment" in payload,
     )
+    if "appointment" in payload:
+        commitment = replace(commitment, is_appointment=True, replaced_deadline=state.due)
+
     after = replace(
         state,
         phase=Phase.PROMISED,

@@ -193,10 +193,13 @@ def _apply_matter_declined(state: MatterState, entry: EntryData) -> MatterState:
     if state.phase is not Phase.PROMISED:
         return returned
 
-    # The unit came and saw that the work is not its own, so its appointment ends.
+    # The unit came and saw that the work is not its own, so its appointment ends. An early one must not shorten the
+    # time of whoever gets the matter next.
     appointment_ids = {appointment.id for appointment in state.open_commitments}
+    deadlines = [state.due, *(appointment.replaced_deadline for appointment in state.open_commitments)]
     return replace(
         returned,
+        due=max(filter(None, deadlines), default=None),
         commitments=tuple(commitment for commitment in state.commitments if commitment.delivered),
         released_commitment_ids=state.released_commitment_ids | appointment_ids,
     )

@@ -96,6 +96,7 @@ class CommitmentState:
     unpaused_due: date | None = None
     promised: bool = True
     is_appointment: bool = False
+    replaced_deadline: datetime | None = None  # the matter's, before an appointment
 
     def with_due_date(self, day: date, *, unpaused_due: date | None = None) -> CommitmentState:
         """Return a copy of the commitment with another due date, remembering the original one."""

@@ -62,7 +62,7 @@ class JobAnswers:
             else:
                 finishing.finish_matter(**self.kwargs, **report, without_photo=True)
 
-        note = _("照片和这句话会公开，解决与否由居民确认。")
+        note = _("照片和这句话会公开，文字里的姓名、门牌和电话会略去。解决与否由居民确认。")
         return Action(_("已完成"), finish, DoneForm, note=note, button=_("告知社区"), success="", icon="check")
 
     def _build_take_action(self) -> Action:
@@ -120,7 +120,7 @@ class JobAnswers:
             _("反馈进展"),
             report_progress,
             ProgressForm,
-            note=_("这句话会公开。"),
+            note=_("这句话会公开，姓名、门牌和电话只有社区能看到。"),
             button=_("告知社区"),
             success=_("已告知社区。"),
         )
@@ -132,7 +132,14 @@ class JobAnswers:
             else:
                 unit_actions.decline_matter(**self.kwargs, reason=form.read_reason())
 
-        return Action(_("不归我们"), decline, DeclineForm, note=_("理由会公开。"), button=_("退回这件事"), success="")
+        return Action(
+            _("不归我们"),
+            decline,
+            DeclineForm,
+            note=_("理由会公开，姓名、门牌和电话只有社区能看到。"),
+            button=_("退回这件事"),
+            success="",
+        )
 
     def find_way_back(self) -> WayBack | None:
         """Return the unit's last step if it can still be taken back."""

@@ -89,7 +89,10 @@ def _render_page(
 def _render_dead_link(request: Request, job: JobSheet, now: datetime) -> HttpResponse:
     """Say that a link is dead; a unit that has just returned the matter is told so, and can take that back."""
     way_back = None if request.viewer.grants else JobAnswers(job, now).find_way_back()
-    context = {"way_back": way_back, "token_form": TokenForm()}
+    context: dict[str, Any] = {"way_back": way_back, "token_form": TokenForm()}
+    if way_back is None:
+        context["advice"] = None  # it would tell what another unit has found there
+
     status = HTTPStatus.OK if way_back else HTTPStatus.GONE
     return _render_page(request, "voice/job_ended.html", job.dispatch, context, status)
 
@@ -183,7 +186,7 @@ def _save_answer(request: Request, job: JobSheet, now: datetime) -> HttpResponse
             except Http404:  # the unit lost the matter a moment ago, perhaps by a first press of the same button
                 return redirect(request.path)
             if action.success:
-                messages.success(request, action.success)
+                messages.success(request, str(action.success))
             return redirect(request.path)
     return _render_job_sheet(request, job, now, sent={name: form})
 
