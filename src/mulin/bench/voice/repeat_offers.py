@@ -8,10 +8,10 @@ from django.db import transaction
 from django.utils import timezone
 
 from mulin.apps.voice.actions import intake, matters
-from mulin.apps.voice.actions.matter_creation import LONGEST_TITLE
 from mulin.apps.voice.models import Channel
 from mulin.apps.voice.queries.similar import find_similar_items
 from mulin.apps.voice.queries.similarity_index import build_full_similarity_index, keeper
+from mulin.apps.voice.rules.titles import LONGEST_TITLE
 from mulin.bench import Figure
 from mulin.bench.repeat_data import Complaint, RepeatSet
 from mulin.core.dates import to_local_date

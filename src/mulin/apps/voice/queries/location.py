@@ -127,17 +127,17 @@ def load_community_places(path: str) -> CommunityPlaces:
     estate_kinds = (Kind.COMPOUND, Kind.HAMLET)
     kinds = (*COMMUNITIES, *estate_kinds, Kind.BUILDING)
     places = Place.objects.filter(kind__in=kinds, path__below=community_path).order_by("path")
-    rows = list(places.values_list("kind", "name", "path", "parent__kind", "parent__name", named=True))
+    rows = list(places.values("kind", "name", "path", "parent__kind", "parent__name"))
 
     buildings = [
-        KnownPlace(row.name, row.path, row.parent__name if row.parent__kind in estate_kinds else "")
+        KnownPlace(row["name"], row["path"], row["parent__name"] if row["parent__kind"] in estate_kinds else "")
         for row in rows
-        if row.kind == Kind.BUILDING
+        if row["kind"] == Kind.BUILDING
     ]
     facilities = Facility.objects.filter(place_path__below=community_path, ends_on=None).order_by("pk")
     return CommunityPlaces(
-        community=next((row.name for row in rows if row.path == community_path), ""),
-        estates=[KnownPlace(row.name, row.path) for row in rows if row.kind in estate_kinds],
+        community=next((row["name"] for row in rows if row["path"] == community_path), ""),
+        estates=[KnownPlace(row["name"], row["path"]) for row in rows if row["kind"] in estate_kinds],
         buildings=buildings,
         facilities=[KnownPlace(name) for name in facilities.values_list("name", flat=True)],
     )
