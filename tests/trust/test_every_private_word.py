@@ -155,7 +155,10 @@ def may_read(row: Any, viewer: Viewer) -> bool:
     label = row._meta.label
     model = type(row)
     if label == "records.Sealed":
-        return any(may_read(owner, viewer) for owner in _list_owners(row))
+        # The text for the unit is also read by whoever works on the matter of its report.
+        dispatched = Matter.objects.filter(links__voice__dispatch_text=row, links__undone_at=None)
+        works_on_matter = any(gate.has_permission(viewer, "work", matter) for matter in dispatched)
+        return works_on_matter or any(may_read(owner, viewer) for owner in _list_owners(row))
 
     # What somebody sent with her words is seen with them.
     if label == "records.Attachment" and row.role in RESIDENT_PHOTO_ROLES:
