@@ -71,6 +71,7 @@ OPEN = {
     "care.Visit.recorder": "a reference",
     "care.Visit.confirmer": "a reference",
     "notifications.Notification.kind": "a code",
+    "notifications.Notification.receipt_id": "a hash, or the number that a provider gave the message",
     "notifications.Notification.link": "the path of a page, which passes the gate itself",
     "culture.Activity.title": "what is announced is public",
     "culture.Activity.text": "what is announced is public",

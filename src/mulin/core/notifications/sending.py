@@ -6,7 +6,6 @@ Call it outside a transaction: a slow provider must not hold SQLite's one write 
 from __future__ import annotations
 
 import logging
-import socket
 from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import datetime
@@ -16,13 +15,13 @@ from uuid import UUID
 from mulin.core.notifications import backends, health
 from mulin.core.notifications.failures import Failure
 from mulin.core.notifications.gateways.group_robot import WEBHOOK, GroupRobot, find_group_robot
-from mulin.core.notifications.health import ROBOT
 from mulin.core.notifications.message import UNKNOWN_RECEIPT, Message, Receipt, RefusedError
 from mulin.core.notifications.models import Channel
 from mulin.core.parsing.phones import is_mobile_number
 
+ROBOT = health.ROBOT
 # No connection was made. urllib raises URLError only until the request has been sent.
-_NOT_CONNECTED = (ConnectionRefusedError, socket.gaierror, URLError)
+_NOT_CONNECTED = (ConnectionRefusedError, URLError)
 log = logging.getLogger(__name__)
 
 
