@@ -131,7 +131,6 @@ OPEN = {
     "press.Photo.names": "who agreed to be shown is named beside the photo",
     "voice.Voice.danger": "a code, emptied with the words",
     "voice.Voice.possible_danger": "a code, emptied with the words",
-    "voice.Voice.alarm_messages": "codes, and the ids of messages to staff",
     "voice.Voice.category": "a code",
     "voice.Petition.aside": "references",
     "people.Proof.services": "codes",
