@@ -21,6 +21,7 @@ def group_arguments_for(key: str) -> Any:
 page("groups", sign_in=as_worker, desk=True)
 page("groups", query="?q=没有的", sign_in=as_office, desk=True)
 page("group", group_arguments_for("GH:property"), sign_in=as_worker, desk=True)
+page("group", group_arguments_for("GH:property"), query="?do=contact", sign_in=as_worker, desk=True)
 page("group", group_arguments_for("GH:committee"), sign_in=as_office, desk=True)
 page("offices", group_arguments_for("GH:committee"), sign_in=as_office, desk=True)
 # `samples_meetings` is imported because its rows include an `Office`: that of the committee's head.

@@ -90,6 +90,7 @@ def _create_recategorised_matter(town: street.World, number: str, now: datetime)
         description="单元门口。",
         category="other",
         klass="ordinary",
+        ask=town.water,  # which has not heard of it yet
         by=town.worker,
         now=now,
     )
@@ -206,6 +207,10 @@ def name_colleague() -> dict[str, Any]:
     return {"uuid": Login.objects.get(username="gh-colleague").uuid}
 
 
+def name_undelivered_matter() -> dict[str, Any]:
+    return {"number": Dispatch.objects.get(matter__title="石阶松了").matter.thread.number}
+
+
 def name_wang() -> dict[str, Any]:
     return {"uuid": Person.objects.get(name="王桂芳").uuid}
 
@@ -311,6 +316,8 @@ page("voice:voice_desk", waiting, query="?back=next", sign_in=as_worker, desk=Tr
 page("voice:matter_desk", running, query="?do=promise", sign_in=as_worker, desk=True)
 page("voice:matter_desk", running, query="?do=correct", sign_in=as_worker, desk=True)
 page("voice:matter_desk", running, sign_in=as_worker, desk=True)
+page("voice:matter_desk", name_undelivered_matter, sign_in=as_worker, desk=True)
+page("voice:matter_desk", name_undelivered_matter, query="?do=copy", sign_in=as_worker, desk=True)
 page("voice:matter_do", lambda: running() | {"what": "edit"}, sign_in=as_worker, desk=True)
 page("notifications:waiting", sign_in=as_worker, desk=True)
 page("voice:calls", sign_in=as_worker, desk=True)

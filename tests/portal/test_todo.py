@@ -103,6 +103,7 @@ def test_each_number_links_to_as_many_rows(world: World, time_machine: Any) -> N
     assert [figure.number for figure in figures] == [1, 2, 1, 1, 0]
     assert linked_row_counts == [1, 2, 1, 1, 0]
     assert read_rows(worker, "?view=late") == [
+        ("voice.dispatch_call", 1),  # nobody has told the late matter's unit
         ("notifications.tell", 1),  # the matters' steps queued news for the speaker, and nobody has called her
         ("voice.waiting", 1),
         ("voice.overdue", 1),

@@ -7,15 +7,17 @@ from datetime import datetime, timedelta
 from mulin.apps.voice.actions.dispatch_proofs import record_delivery, record_dispatch_opened
 from mulin.apps.voice.models import Dispatch
 from mulin.apps.voice.queries.dispatches import list_undelivered_dispatches, load_unit_reaches, match_urgent_matters
+from mulin.core.dates import start_of_day, to_local_date
 
-STILL_TO_RING = timedelta(days=1)
 TIME_TO_TELL = timedelta(minutes=10)
 
 
 def settle_unanswered_dispatches(now: datetime) -> None:
-    """Let each unit open its matter, or be rung if it has no login; only the newest may still wait for its call."""
+    """Let each unit open its matter, or be rung if it has no login; only today's newest still waits for its call."""
     undelivered = list_undelivered_dispatches().select_related("unit").order_by("created_at", "pk")
-    recent = undelivered.filter(created_at__gt=now - STILL_TO_RING).exclude(match_urgent_matters("matter__"))
+    recent = undelivered.filter(created_at__gte=start_of_day(to_local_date(now))).exclude(
+        match_urgent_matters("matter__")
+    )
     still_to_ring = recent.last()
 
     dispatches = [dispatch for dispatch in undelivered if dispatch != still_to_ring]

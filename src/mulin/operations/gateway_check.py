@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 CHANNELS = ("sms", "email", "wechat")
 ROBOT = "robot"
 TEST_TEXT = "这是睦邻的测试消息，请忽略。"
-FORMS = ("news", "date", "moved", "cancelled", "answer", "due", "alarm")
+FORMS = ("news", "date", "moved", "cancelled", "answer", "due", "dispatch", "alarm")
 
 
 def add_send_test_parser(commands: Any) -> None:
@@ -44,6 +44,8 @@ def build_test_message(to: str, form: str, now: datetime) -> Message:
         )
 
     message = build_text_message(to, TEST_TEXT, uuid4().hex, now, short_message)
+    if form == TemplateKind.DISPATCH:
+        message = replace(message, variables={**message.variables, "token": "TestLink"})
     return message if to == ROBOT else replace(message, link=f"{settings.MULIN_ORIGIN}/")
 
 

@@ -25,7 +25,7 @@ def _list_links_to_dangers() -> QuerySet[VoiceLink]:
 def match_urgent_matters(prefix: str = "") -> Q:
     """Match the matters that have the deadline for dangers, or a report that is marked as urgent."""
     has_urgent_report = Exists(_list_links_to_dangers().filter(matter=OuterRef(f"{prefix}pk")))
-    return Q((f"{prefix}klass", DANGER_CLASS)) | has_urgent_report
+    return Q((f"{prefix}klass", DANGER_CLASS)) | Q(has_urgent_report)
 
 
 def is_matter_urgent(matter: Matter) -> bool:
