@@ -86,7 +86,7 @@ def _build_report_action(request: Request, event: Event) -> dict[str, Action]:
         _("写成报道"),
         partial(_create_draft, request, event),
         partial(EventReportForm, event=event),
-        note=_("含姓名、门牌或电话的要点不会写入草稿，请注意核对。草稿审核发布后才会公开。"),
+        note=_("含姓名、门牌或电话的要点不会写入草稿，但标题等处仍可能有姓名，请注意核对。草稿审核发布后才会公开。"),
         success=_("草稿已保存。"),
         button=_("生成草稿"),
         icon="newspaper",
