@@ -255,7 +255,7 @@ CASES = {
         Step("do=petition_answered"),
         Step("do=petition_served"),
     ),
-    "voice.possible_danger": Case("", Step("do=no"), then=situations.leave_danger_question_unanswered),
+    "voice.possible_danger": Case("", Step("do=yes"), then=situations.leave_danger_question_unanswered),
     "voice.promise_due": Case("apps.voice:who_may_answer_a_matter", FINISH_MATTER, days=45),
     "voice.released_words": Case("", Step(text=""), then=situations.release_words),
     "voice.returned": Case("apps.voice:who_may_answer_a_matter", Step()),

@@ -228,7 +228,7 @@ def test_urgent_receipt_promises_no_reply_by_the_next_day(world: World, words: s
         assert ("最迟" in phone.open(address).text) == is_promised, address
 
 
-@pytest.mark.parametrize(("words", "is_shown"), [("隔壁的孩子好久没去上学", True), (LAMP, False)])
+@pytest.mark.parametrize(("words", "is_shown"), [("想给孩子申请低保", True), (LAMP, False)])
 def test_duty_to_report_is_named_only_where_it_may_apply(
     world: World, worker: Phone, words: str, *, is_shown: bool
 ) -> None:
