@@ -112,8 +112,8 @@ def work_through_checklist(page: Page, checklist: str) -> None:
     click_and_wait(page, "保存")
 
     click_and_wait(page, "填写值班电话", "link")
-    page.get_by_label("百果街道").fill("0571-88000000")
-    page.get_by_label("荷塘村").fill("0571-88003333")
+    page.get_by_role("group", name="百果街道").get_by_label("值班电话").fill("0571-88000000")
+    page.get_by_role("group", name="荷塘村").get_by_label("值班电话").fill("0571-88003333")
     click_and_wait(page, "保存")
 
     click_and_wait(page, "保存恢复密钥", "link")
