@@ -14,6 +14,7 @@ from mulin.apps.timebank.actions import applications, transfers
 from mulin.apps.timebank.forms.card_uses import CARD_USES, SELF_SERVICE_USES, CardUseForm
 from mulin.apps.timebank.models import Holder, LostCard
 from mulin.apps.timebank.queries.person_lookup import get_own_card, get_relative_by_card, match_card_number
+from mulin.apps.timebank.views.danger import advise_on_danger
 from mulin.core.gate import ANONYMOUS
 from mulin.core.people.models import Person
 from mulin.core.people.queries import get_signed_in_resident
@@ -62,6 +63,7 @@ def use_own_timebank_hours(request: Request, what: str) -> HttpResponse:
     if request.method == "POST" and form.is_valid():
         with refusal_as_form_error(form):
             messages.success(request, _submit_donation_or_application(what, person, form, request))
+            advise_on_danger(request, form.cleaned_data.get("words", ""))
             return redirect("timebank:mine")
 
     title, about, _fields = CARD_USES[what]

@@ -17,6 +17,7 @@ from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION
 from mulin.apps.timebank.forms.skills import SkillOfferForm, SkillRequestForm
 from mulin.apps.timebank.models import Service, Skill
 from mulin.apps.timebank.queries.open_requests import list_unmet_requests
+from mulin.apps.timebank.views.danger import advise_on_danger
 from mulin.core import gate
 from mulin.core.access.person_lookup import resolve_person_field
 from mulin.core.gate import Viewer
@@ -125,6 +126,7 @@ def show_skill(request: Request, uuid: UUID) -> HttpResponse:
                 skill=skill, person=_get_person_acted_for(form, viewer), by=viewer, now=timezone.now(), **request_fields
             )
             messages.success(request, _("已收到。社区会和您约时间，服务完成后时长记入对方的爱心储蓄卡。"))
+            advise_on_danger(request, form.cleaned_data["words"])
             is_entered_by_worker = "who" in form.fields
             page_name = "timebank:help" if is_entered_by_worker else "timebank:own_help"
             return redirect(page_name, help_request.uuid)
