@@ -58,7 +58,14 @@ def test_sign_in_a_letter_is_sure_if_it_is_happening_now() -> None:
 
 
 @pytest.mark.parametrize(
-    "text", ["低保申请被打了回来", "这家公司垄断煤气供应", "催收的说要打我的电话", "我妈上个月摔了一跤，想借轮椅"]
+    "text",
+    [
+        "低保申请被打了回来",
+        "这家公司垄断煤气供应",
+        "催收的说要打我的电话",
+        "救命通道刷红漆",
+        "我妈上个月摔了一跤，想借轮椅",
+    ],
 )
 def test_words_that_only_look_like_a_danger_are_not_even_asked_about(text: str) -> None:
     assert read_danger(text) is None
