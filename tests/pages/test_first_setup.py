@@ -182,6 +182,7 @@ def test_from_an_empty_installation_to_a_solved_report(live_server, windows, tmp
     page.goto(f"{url}/desk/voice/{number}/")
     open_next_step(page, "受理")
     page.get_by_label("标题").fill("路灯不亮")
+    page.get_by_text("添加公开说明").click()
     page.get_by_label(re.compile("^说明")).fill("晚上看不见台阶。")
     page.get_by_label("类别").select_option("shared")
     submit_action_form(page, "受理")  # the routing table names the unit

@@ -94,6 +94,7 @@ def test_from_a_recording_to_a_solved_matter(phones: Phones) -> None:
     worker.goto(f"{worker_phone.url}/desk/voice/{number}/?do=open")
     assert worker.locator("audio").first.evaluate(PLAY) is None
     worker.get_by_label("标题").fill("大门台阶缺一块")
+    worker.get_by_text("添加公开说明").click()
     worker.locator("[name=description]").fill("雨天容易滑倒。")
     worker.get_by_label("类别").select_option("shared")
     worker.get_by_label("承办单位").select_option(label=world.property.name)

@@ -54,7 +54,7 @@ def test_the_public_title_is_her_first_clause_unless_that_points_at_somebody() -
     titles = {
         "我们楼下的垃圾没人收": "我们楼下的垃圾没人收",
         "儿子拿走存折还动手打人，别让他知道": "",  # a victim's words
-        "3幢二单元的狗天天半夜叫，太吵了": "狗天天半夜叫",  # without the building of a quarrel
+        "3幢二单元的狗天天半夜叫，太吵了": "狗天天半夜叫，太吵了",  # without the building of a quarrel
         "我住3幢，菜场的路灯坏了": "菜场的路灯坏了",  # without 3幢, which is the speaker's home
     }
     for words, title in titles.items():

@@ -144,6 +144,8 @@ class Acceptance:
         fields["title"].widget.attrs["autofocus"] = not form.is_bound and not self.texts.title
         if self.texts.title and self.texts.title in self.texts.dispatch_text:
             fields["title"].help_text = _("取自原话，受理后人人可见，可直接修改。")
+        if self.reservation and not self.reservation.is_final:
+            fields["title"].error_messages["required"] = _("请概括问题作为标题，或点上方的“填入原话”。")
         if self.texts.removed:
             fields["dispatch_text"].help_text = _("只给承办单位看。划掉的姓名、门牌和电话已去除，可直接修改。")
         fields["where"].help_text = self._describe_namesakes() or fields["where"].help_text

@@ -268,7 +268,6 @@ class VoiceActions:
                 _("受理"),
                 self._wrap_triage_action_with_redirect(self._open_matter),
                 self._build_new_matter_form,
-                note=_("标题、说明和位置公开；派单内容只给承办单位看。选择承办单位即同时派单。"),
                 button=_("受理，下一条") if self.next_voice_number else "",
                 intro="voice/accept_intro.html",
                 icon="inbox",

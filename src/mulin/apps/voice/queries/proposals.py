@@ -21,7 +21,7 @@ from mulin.apps.voice.queries.speaker_input import get_public_place_name
 from mulin.apps.voice.queries.urgency import propose_urgent_category
 from mulin.apps.voice.rules.place_mentions import PlaceMention, find_place_mention, remove_building_mentions
 from mulin.apps.voice.rules.text_cleaning import is_media_placeholder
-from mulin.apps.voice.rules.titles import find_problem_clause
+from mulin.apps.voice.rules.titles import find_problem_clause, is_letter
 from mulin.core.access.queries import list_employing_units
 from mulin.core.danger.words import Danger
 from mulin.core.groups.models import Group
@@ -155,7 +155,10 @@ def propose_texts(voice: Voice, mention: PlaceMention | None, *, category: str, 
     details = _find_details_in_words(voice)
     text = remove_details(voice.words.text, details)
     title = find_problem_clause(text)
-    if is_personal and category in _INTIMATE_CATEGORIES:
+    is_intimate = is_personal and category in _INTIMATE_CATEGORIES
+    if is_intimate and is_letter(text):
+        title = ""  # a letter names many things, so its category is too unsure to stand as a public title
+    elif is_intimate:
         with translation.override("zh-hans"):
             title = f"{get_category_name(category)}问题"
     elif is_personal:

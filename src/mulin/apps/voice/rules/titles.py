@@ -11,6 +11,7 @@ from collections.abc import Iterator, Sequence
 
 LONGEST_TITLE = 60  # characters
 _SHORTEST_STATEMENT = 3  # characters, as in 停水了
+_LONGEST_JOINED = 48  # characters of several clauses that together say the problem
 _LONGEST_SHORT_REPORT = 100  # characters; a longer one is a letter, which opens with its background
 _READ_CHARACTERS = 400  # what a long letter says later is seldom its subject
 
@@ -20,14 +21,14 @@ _GREETING = r"(?:[您你]们?好啊?|大家好|[早晚]上好|[上下中]午好|
 _ADDRESSEE = (
     r"(?:领导|同志|书记|主任|[市县区镇乡局厅省]长|政府|社区|居委会|村委会|街道办?|部门|社工|网格员|工作人员)们?"
 )
-_ADDRESS = re.compile(rf"(?:尊敬|敬爱|亲爱)的.*|.{{0,6}}{_ADDRESSEE}{_GREETING}?|.{{0,10}}{_GREETING}|@\S+")
+_ADDRESS = re.compile(rf"(?:尊敬|敬爱|亲爱)的.*|.{{0,6}}{_ADDRESSEE}(?:好|{_GREETING})?|.{{0,10}}{_GREETING}|@\S+")
 _SELF_INTRODUCTION = re.compile(
     r"(?:我们?|本人|我家)(?:都?是(?![想要来说])|系|叫|姓|作为|现?[居家就]?住(?!的)|今年)|家住|作为|我家在"
 )
 # These words only announce the problem, and may stand before it in its own clause.
 _LEAD_IN = re.compile(
     rf"(?:@\S+\s+|{_GREETING})?"
-    r"(?:(?:我们?|本人)?(?:现在?|今天|特此?)?[想要来]*(?:[向跟和][^反]{1,6})?"
+    r"(?:(?:我们?|本人)?(?:现在?|今天|特此?)?[想要来]*(?:[向像跟和][^反]{1,6})?"
     r"(?:(?:反映|反应|咨询|投诉|举报|请问|请教|问|说)(?:一?下|一?[个件](?:问题|情况|事情?)|的(?:问题|情况)?是)|请问|反映$))?"
 )
 _TIME_ONLY = re.compile(
@@ -41,7 +42,8 @@ _SETTING = re.compile(
 )
 _SAYS_SOMETHING = re.compile("[了不没无太很]")  # 灯不亮在楼下 is more than a setting
 # How a sentence complains, whatever about: it denies, exaggerates or says "but".
-_COMPLAINS = re.compile("[没无未太却竟]|不(?![断少过仅但久])|严重|[违非]法|违规|擅自|为什么|为何")
+_COMPLAINS = re.compile("[没无未太却竟]|不(?![断少过仅但久])|严重|[违非]法|违规|[擅私]自|为什么|为何")
+_STATES = re.compile(f"{_SAYS_SOMETHING.pattern}|{_COMPLAINS.pattern}")
 
 
 def _list_statements(words: str) -> Iterator[str]:
@@ -65,6 +67,20 @@ def _find_first_statement(statements: Sequence[str]) -> str:
     return "，".join(clauses)
 
 
+def _join_until_statement(statements: Sequence[str], mark: re.Pattern[str]) -> str:
+    """Return the first clauses up to one with the mark of a statement, as a bare subject says nothing; else ""."""
+    for count, clause in enumerate(statements, start=1):
+        if mark.search(clause):
+            joined = "，".join(statements[:count])
+            return joined if count == 1 or len(joined) <= _LONGEST_JOINED else ""
+    return ""
+
+
+def is_letter(words: str) -> bool:
+    """Return whether a report is so long that it probably opens with its background."""
+    return len(words) > _LONGEST_SHORT_REPORT
+
+
 def _find_first_complaint(statements: Sequence[str]) -> str:
     """Return the first clause that complains, after the one before it, which usually has its subject; else ""."""
     for index, clause in enumerate(statements):
@@ -83,7 +99,6 @@ def find_problem_clause(words: str) -> str:
     ('北门车棚旁，路灯坏了三天', '')
     """
     statements = list(_list_statements(words))
-    is_letter = len(words) > _LONGEST_SHORT_REPORT
-    complaint = _find_first_complaint(statements) if is_letter else ""
-    title = complaint or _find_first_statement(statements)
+    opening = _join_until_statement(statements, _COMPLAINS if is_letter(words) else _STATES)
+    title = opening or _find_first_complaint(statements) or _find_first_statement(statements)
     return title if len(title) <= LONGEST_TITLE else title[: LONGEST_TITLE - 1] + "…"
