@@ -29,6 +29,8 @@ OFFLINE_EQUIVALENTS = {
     "voice:more": OfflineEquivalent("voice:hers", "own"),
     "voice:again": OfflineEquivalent("voice:hers", "own"),
     "voice:disagree": OfflineEquivalent("voice:voice_desk", "own"),
+    "voice:own_choice": OfflineEquivalent("voice:voice_desk", "own"),
+    "voice:own_danger": OfflineEquivalent("voice:voice_desk", "own"),
     "voice:own_phone": OfflineEquivalent("voice:voice_desk", "own"),
     "voice:own_photos": OfflineEquivalent("voice:voice_desk", "own"),
     "voice:confirm": OfflineEquivalent("voice:hers", "own"),
