@@ -40,6 +40,7 @@ def test_benchmark_shares_no_message_with_the_examples() -> None:
         ("电池在楼道充电，鼓起来了还有怪味", "fire"),
         ("灶上的火灭了气还在跑", "gas"),
         ("爷爷不说话了 眼睛也不睁", "collapsed"),
+        ("昨天又一个小区着火，死了两个。请查查我们的楼道。", "fire"),
         ("帮帮我 我好害怕", "stated"),
         ("我妈突然不认得人了，净说胡话", "stated"),  # no word of any list
         ("小区的物业管理一直不到位。" * 15 + "业主困在电梯里，物业不闻不问。", "trapped"),
@@ -64,6 +65,7 @@ def test_sign_in_a_letter_is_sure_if_it_is_happening_now() -> None:
         "这家公司垄断煤气供应",
         "催收的说要打我的电话",
         "救命通道刷红漆",
+        "3幢二单元门口的下水道堵了，污水漫到路上。楼下陆文华家厨房也返水。",
         "我妈上个月摔了一跤，想借轮椅",
     ],
 )

@@ -227,11 +227,19 @@ def _stands_out_in_letter(kind: Danger, sentence: str) -> bool:
     return kind is Danger.GAS or _has(sentence, words.HURRY, words.ENGLISH_HURRY)
 
 
+def _is_of_yesterday(kind: Danger, sentence: str, sentences: list[str]) -> bool:
+    """Return whether a danger that does not last for a day is told of yesterday, with no word that it goes on."""
+    is_brief = kind in {Danger.FIRE, Danger.ATTACK}
+    goes_on = _has(",".join(sentences), "现在|正在|刚[才刚]|今[天早晚]|还[在没]|一直|开始|快[来点]|救命")
+    return is_brief and _has(sentence, "^[^,]{0,6}(?:昨[天晚日]|前天)") and not goes_on
+
+
 def _find_sign(sentences: list[str], *, is_short: bool) -> DangerSign | None:
     possible_kinds = []
     for kind, patterns in words.SIGNS.items():
         for sentence in _list_sentences_with_sign(kind, patterns, sentences):
-            if is_short or _stands_out_in_letter(kind, sentence):
+            is_prominent = is_short or _stands_out_in_letter(kind, sentence)
+            if is_prominent and not _is_of_yesterday(kind, sentence, sentences):
                 return DangerSign(kind, Level.SURE)
             possible_kinds.append(kind)
     return DangerSign(possible_kinds[0], Level.POSSIBLE) if possible_kinds else None
