@@ -78,10 +78,10 @@ def test_a_text_field_that_a_form_adds_later_has_a_limit_too() -> None:
     char_fields = []
     for path in Path(mulin.__file__).parent.rglob("*.py"):
         source = path.read_text("utf-8")
-        if "forms.CharField(" not in source:
+        if "forms.CharField(" not in source and "PublicTextField(" not in source:
             continue
         for node in list_nodes(source):
-            if isinstance(node, ast.Call) and ast.unparse(node.func) == "forms.CharField":
+            if isinstance(node, ast.Call) and ast.unparse(node.func) in {"forms.CharField", "PublicTextField"}:
                 keywords = {keyword.arg for keyword in node.keywords}
                 char_fields.append((f"{path.name}:{node.lineno}", keywords))
 
