@@ -122,7 +122,6 @@ NOBODY = {
     "sheets.Answer": "which community has reported",
     "sheets.Fill": "a file that may name anybody is encrypted under a browser's key; it and the answers go after a day",
     "voice.Route": "units and places",
-    "voice.Matter": "a worker's public words about a thing, never who spoke",
     "voice.Sheet": "codes of printed forms; whose voice it was printed for is covered with the voice",
     "voice.Category": "names and words of categories",
     "voice.Decision": "which category a worker chose for a public matter",

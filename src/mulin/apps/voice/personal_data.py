@@ -346,6 +346,7 @@ def register_personal_data() -> None:
             "voice.Correction",
             "voice.Evaluation",
             "voice.CallRequest",
+            "voice.Matter",  # for what a unit typed beyond the public text
             "voice.WeChatLink",
             "voice.WeChatMessage",
             "records.Sealed",
