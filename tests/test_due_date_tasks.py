@@ -17,6 +17,7 @@ UNWATCHED = {
         "culture.SignUp.offer_until",
         "jobs.Job.due_at",
         "jobs.Job.lease_until",
+        "notifications.Notification.receipt_due_at",
         "voice.Matter.paused_until",
         "care.Helper.away_until",
         "care.Visit.ends_at",

@@ -74,7 +74,7 @@ class ResidentVoiceForm(TokenForm):
         empty_label=_("选择社区"),
         error_messages={"required": _("请选择社区。")},
     )
-    estate = forms.CharField(label=_("小区"), required=False, widget=forms.Select)
+    estate = forms.CharField(label=_("小区"), required=False, max_length=120, widget=forms.Select)
     where = LocationField(
         label=_("在哪里"), help_text="", widget=forms.TextInput(attrs={"placeholder": _("如：3幢门口")})
     )
