@@ -122,7 +122,7 @@ class PublicTextBoundField(forms.BoundField):
     def __str__(self) -> SafeString:
         widget_html = super().__str__()
         if not self.details and self.shortened_text is None:
-            return SafeString(widget_html)
+            return format_html("{}", widget_html)
         return format_html("{}{}", widget_html, render_to_string("django/forms/public_text.html", {"field": self}))
 
 

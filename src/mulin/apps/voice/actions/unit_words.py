@@ -14,7 +14,6 @@ from mulin.core.events import FaultFound, publish_event
 from mulin.core.places.queries import get_community_path
 
 
-
 def _list_active_voices(matter: Matter) -> QuerySet[Voice]:
     voices = Voice.objects.filter(links__matter=matter, links__undone_at=None, words__shredded_at=None)
     return voices.exclude(state__in=Voice.GONE).select_related("thread").order_by("pk")
