@@ -129,6 +129,13 @@ OPEN = {
     "press.Photo.alt": "read to everybody who cannot see the photo",
     "press.Photo.credit": "who took a photo is named beside it",
     "press.Photo.names": "who agreed to be shown is named beside the photo",
+    **{
+        f"voice.Matter.{column}": "a matter's texts are public"
+        for column in ("title", "description", "where", "milestone")
+    },
+    **{f"voice.Matter.{column}": "a code" for column in ("category", "klass", "phase", "outcome")},
+    "voice.Matter.handover": "a reference",
+    "voice.Matter.merged_into": "a reference",
     "voice.Voice.danger": "a code, emptied with the words",
     "voice.Voice.possible_danger": "a code, emptied with the words",
     "voice.Voice.category": "a code",

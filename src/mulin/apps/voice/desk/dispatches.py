@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import datetime
 from enum import StrEnum
-from functools import cached_property
+from functools import cached_property, partial
 from typing import Any
 
 from django import forms
@@ -301,9 +301,7 @@ class MatterDispatches:
         bar = self.chosen_bar
         initial = {"dispatch": bar.dispatch.uuid, "mobile": bar.dispatch.mobile or bar.reach.mobile} if bar else {}
         saves_number = bar is not None and may_set_unit_contact(viewer, bar.dispatch.unit)
-
-        def build_form(*data: Any) -> DispatchForm:
-            return DispatchForm(*data, initial=initial)
+        build_form = partial(DispatchForm, initial=initial)
 
         def record_told(form: DispatchForm) -> None:
             dispatches.record_unit_told(**arguments, dispatch=form.cleaned_data["dispatch"])

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import datetime
+from functools import partial
 from typing import Any
 
 from django import forms
@@ -70,17 +71,13 @@ class WithheldTextForm(forms.Form):
 
 def build_withheld_text_action(matter: Matter, viewer: Viewer, now: datetime) -> Action:
     """Return the action that shows a worker a unit's full text, and erases it once she has read it."""
-
-    def build_form(*form_args: Any) -> WithheldTextForm:
-        shown_uuid = str(matter.withheld_text.uuid) if matter.withheld_text else ""
-        return WithheldTextForm(*form_args, initial={"based_on": shown_uuid})
-
+    shown_uuid = str(matter.withheld_text.uuid) if matter.withheld_text else ""
     return Action(
         _("核对单位填写的原文"),
         lambda form: withheld_texts.confirm_withheld_text_read(
             number=matter.thread.number, seen=form.cleaned_data["based_on"], by=viewer, now=now
         ),
-        build_form,
+        partial(WithheldTextForm, initial={"based_on": shown_uuid}),
         offered=matter.withheld_since is not None,
         note=_("公开页面只显示去除个人信息后的内容。确需公开的，请先用“更正”补上；核对后，原文即删除。"),
         button=_("已核对"),

@@ -56,7 +56,8 @@ class UnitContactForm(forms.Form):
     removes_robot = forms.BooleanField(label=gettext_lazy("不再发到该群"), required=False)
 
     def __init__(self, *args: Any, contact: UnitContact, **kwargs: Any) -> None:
-        super().__init__(*args, initial={"mobile": contact.mobile, "email": contact.email}, **kwargs)
+        super().__init__(*args, **kwargs)
+        self.initial = {"mobile": contact.mobile, "email": contact.email}
         if contact.robot_url:
             self.fields["robot_url"].help_text = _("已设置。不填则不变，填写则更换")
         else:

@@ -36,11 +36,11 @@ def has_speaker_choices(voice: Voice) -> bool:
 
 
 @register.inclusion_tag("voice/speaker_choices.html")
-def speaker_choices(voice: Voice, back: str = "", only: str = "") -> dict[str, Any]:
-    """Show a voice's choices, or `only` one; `back` names the page to return to."""
+def speaker_choices(voice: Voice, back: str = "", single_choice: str = "") -> dict[str, Any]:
+    """Show a voice's choices, or a single one; `back` names the page to return to."""
     rows = [
         (choice, is_on, _WORDINGS[choice, is_on])
         for choice, is_on in map_speaker_choices(voice).items()
-        if not only or choice == only
+        if not single_choice or choice == single_choice
     ]
     return {"number": voice.thread.number, "rows": rows, "back": back}
