@@ -103,11 +103,11 @@ def test_matter_judged_unsolved_after_delivery_is_reopened(
     submit_action_form(worker, "受理")
     assert worker.url.endswith(f"/desk/matter/{matter_number}/")
 
-    # The unit sees the place and the photos but not the resident's words. It promises and finishes.
+    # The unit sees the resident's words, the place and the photos. It promises and finishes.
     staff = Login.objects.get(username="unit-gh-property")
     unit = open_desk_window(staff.username, role=None)
     unit.goto(f"{server.url}/unit/matter/{matter_number}/")
-    assert "雨天滑" not in unit.locator("main").inner_text()
+    assert "门口的台阶缺了一块，雨天滑。" in unit.locator("main").inner_text()
     assert "3 幢门口" in unit.locator("main").inner_text()
     assert unit.locator(".timeline img").count() == 3
 

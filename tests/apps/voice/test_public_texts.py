@@ -20,6 +20,7 @@ from mulin.core.forms.public_text import PublicTextField
 from mulin.core.records import checks
 from mulin.core.records.models import Entry, Sealed
 from tests.browsers import signed_in
+from tests.browsing import Page
 from tests.open_tasks import list_tasks_starting_with
 from tests.world import World, build_world
 
@@ -171,9 +172,11 @@ def test_accepting_shows_what_becomes_public_of_released_words(world: World, wor
     form = worker.get(url).text
     assert not re.search("原话(和反映人|全文)?不公开", form)
     assert "保存后人人可见" in form
-    assert re.search(r'name="public_words"[^>]*>\s*5幢某居民是个骗子，欠钱不还</textarea>', form)
+    assert re.search(rf'name="public_words"[^>]*>\s*{ACCUSATION}</textarea>', form)
 
     assert "含居民姓名“李志强”" in worker.post(url, WORDING | {"public_words": ACCUSATION}).text
+    shortened = worker.post(url, WORDING | {"public_words": ACCUSATION, "public_words_remove": "1"}).text
+    assert re.search(r'name="public_words"[^>]*>\s*5幢某居民是个骗子，欠钱不还</textarea>', shortened)
     assert "不能改写" in worker.post(url, WORDING | {"public_words": "邻居很好"}).text
     worker.post(url, WORDING | {"public_words": "某居民欠钱不还"})
 
@@ -182,6 +185,15 @@ def test_accepting_shows_what_becomes_public_of_released_words(world: World, wor
     assert "骗子" not in page
     assert Voice.objects.get().words.text == ACCUSATION
     assert not list(checks.run_integrity_checks())
+
+
+def test_one_press_does_not_publish_words_about_somebody_who_is_not_on_the_roll(world: World, worker: Client) -> None:
+    number = record_voice(world, "5幢302的上官小红是个骗子，她电话13699990000", public=True)
+
+    answer = Page(worker, f"/desk/voice/{number}/?do=open").send(**WORDING)
+
+    assert "公开后人人可见" in answer.text
+    assert "上官小红" not in read_public_page(number)
 
 
 def test_words_that_the_accepting_form_did_not_show_wait_for_a_worker(world: World, worker: Client) -> None:

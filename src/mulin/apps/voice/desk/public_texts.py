@@ -23,11 +23,15 @@ READ_WITHHELD = "withheld"
 
 
 def build_public_words_field(voice: Voice) -> PublicWordsField:
-    """Build the field in which a worker passes a speaker's released words, proposed without personal details."""
+    """Build the field in which a worker passes a speaker's released words.
+
+    It starts with her own wording, so that a door or telephone in it brings the warning. Such words are about somebody,
+    who may be named in a way that Mulin cannot know, and one press must not publish them.
+    """
     field = PublicWordsField(
         label=_("公开的原话"),
         required=False,
-        initial=lambda: released_words.propose_public_words(voice),
+        initial=voice.public_words,
         widget=forms.Textarea(attrs={"rows": 3}),
         help_text=_("反映人同意公开原话，保存后人人可见。请删去仍能认出他人的内容，不要改写；清空则不公开。"),
     )
