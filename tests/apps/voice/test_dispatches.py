@@ -149,7 +149,7 @@ def test_a_gas_leak_stays_urgent_until_the_unit_is_told(world: World, worker: Cl
     assert list_tasks(world.worker) == ["voice.dispatch_urgent"]
 
     page = page.press("我已告知")
-    assert "已由社工告知（12:00）。等待自来水营业所签收。" in page.text
+    assert "已由桂花新村居委会 · gh-worker告知（12:00）。等待自来水营业所签收。" in page.text
     assert read_main_buttons(page) == []
     assert list_tasks(world.worker) == []
 

@@ -32,7 +32,9 @@ def record_unit_told(*, number: str, dispatch: UUID, by: Viewer, now: datetime) 
     """Record that a worker has told the unit herself (我已告知); a proof that is there already stays."""
     with matter_transaction(number, PERMISSION, by=by, now=now) as locked:
         running = _lock_running_dispatch(locked, dispatch)
-        record_delivery(Dispatch.objects.filter(pk=running.pk), Dispatch.Proof.TOLD, now)
+        this_dispatch = Dispatch.objects.filter(pk=running.pk)
+        if record_delivery(this_dispatch, Dispatch.Proof.TOLD, now):
+            this_dispatch.update(told_by=by.ref)
 
 
 def undo_unit_told(*, number: str, dispatch: UUID, by: Viewer, now: datetime) -> None:

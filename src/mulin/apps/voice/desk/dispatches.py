@@ -29,6 +29,7 @@ from mulin.apps.voice.queries.dispatches import (
 )
 from mulin.apps.voice.rules.state import LIVE, Phase
 from mulin.core import gate
+from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.dates import to_local_date, to_local_time
 from mulin.core.forms.fields import TokenForm
 from mulin.core.i18n.language import format_short_date
@@ -126,9 +127,17 @@ class DispatchBar:
     def _format(self, moment: datetime) -> str:
         return _format_moment(moment, self.now)
 
+    def _name_proof(self) -> str:
+        dispatch = self.dispatch
+        if dispatch.proof != Dispatch.Proof.TOLD:
+            return dispatch.get_proof_display()
+
+        name = get_public_actor_names([dispatch.told_by]).get(dispatch.told_by)
+        return _("已由%(name)s告知") % {"name": name} if name else dispatch.get_proof_display()
+
     def _describe_proof(self) -> str:
         dispatch = self.dispatch
-        facts = {"proof": dispatch.get_proof_display(), "time": self._format(dispatch.delivered_at or self.now)}
+        facts = {"proof": self._name_proof(), "time": self._format(dispatch.delivered_at or self.now)}
         text = _("%(proof)s（%(time)s）。") % facts
         if not self.is_holders:
             text = _("%(unit)s：%(text)s") % {"unit": dispatch.unit.title, "text": text}
