@@ -27,6 +27,7 @@ from mulin.core.groups.models import Group
 from mulin.core.jobs.running import run_next_job
 from mulin.core.notifications.gateways import aliyun, group_robot
 from mulin.core.notifications.models import Notification
+from mulin.core.places.models import Place
 from tests.browsers import signed_in
 from tests.browsing import Page
 from tests.open_tasks import list_tasks_starting_with
@@ -164,6 +165,14 @@ def test_a_danger_without_a_unit_is_urgent_for_whoever_must_assign_it(world: Wor
     matters.assign_matter_to_unit(number=number, unit=world.property, by=world.worker, now=NOON)
     unit_actions.decline_matter(number=number, reason="请找燃气公司", by=world.unit, now=NOON)
     assert list_tasks(world.clerk) == ["voice.dispatch_urgent"]
+
+
+def test_the_public_hotline_is_not_called_the_communitys_number(world: World, worker: Client) -> None:
+    Place.objects.update(phone="")
+
+    page = open_page(worker, assign(world, world.property)).follow("复制到微信")
+
+    assert page.main.xpath("string(.//textarea)").endswith("前办理。详情和办理结果请联系社区。")
 
 
 def test_without_a_gateway_the_text_is_copied_and_copying_proves_nothing(world: World, worker: Client) -> None:

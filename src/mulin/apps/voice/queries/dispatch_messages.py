@@ -17,7 +17,7 @@ from mulin.core.i18n.language import format_deadline
 from mulin.core.notifications import backends
 from mulin.core.notifications.message import Message, build_text_message
 from mulin.core.notifications.template_fields import ShortMessage, TemplateKind
-from mulin.core.places.queries import find_community_of_path, get_duty_phone
+from mulin.core.places.queries import HOTLINE, find_community_of_path, get_duty_phone
 
 
 def _name_dispatch(dispatch: Dispatch) -> str:
@@ -46,9 +46,11 @@ def compose_dispatch_text(dispatch: Dispatch) -> str:
 
     if url := build_dispatch_url(dispatch):
         return f"{text}打开链接查看和反馈，无需登录：{url}"
-    if phone := get_duty_phone(find_community_of_path(matter.place_path)):
-        return f"{text}详情和办理结果请致电社区 {phone}。"
-    return text
+
+    phone = get_duty_phone(find_community_of_path(matter.place_path))
+    if phone == HOTLINE:  # no number was entered, and the hotline knows nothing of the matter
+        return f"{text}详情和办理结果请联系社区。"
+    return f"{text}详情和办理结果请致电社区 {phone}。"
 
 
 def compute_message_key(dispatch: Dispatch, way: str) -> str:
