@@ -237,7 +237,7 @@ def test_photos_too_large_to_carry_are_asked_for_again(world: World, settings: A
 
 def test_a_recording_that_a_form_gave_back_is_not_shown_as_her_words(world: World) -> None:
     client, form_values = open_form(world)
-    refusal = client.post("/say/", form_values | {"phone": "123", "recording": build_recording_upload(build_wav())})
+    refusal = client.post("/say/", form_values | {"kind": "none", "recording": build_recording_upload(build_wav())})
     kept_recording = re.findall(r'name="recording_kept" value="([^"]+)"', refusal.text)[0]
     with refused():
         page = client.post("/say/", form_values | {"recording_kept": kept_recording}).text
