@@ -14,7 +14,7 @@ import mulin
 from mulin.apps.collective.rules import measures
 from mulin.core import parsing, spreadsheet
 from mulin.core.parsing import amounts
-from mulin.core.people import phone
+from mulin.core.people.rules import phone
 from mulin.core.places import address
 from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.refusals import Refusal

@@ -18,7 +18,7 @@ from mulin.apps.voice.models import Voice
 from mulin.core import storage
 from mulin.core.imports import staging
 from mulin.core.jobs.running import run_next_job
-from mulin.core.people.erasure import erase_person
+from mulin.core.people.changes.erasure import erase_person
 from mulin.core.records import attachments, file_checks
 from mulin.core.records.models import Attachment
 from mulin.operations.backup import creation, restore_drill

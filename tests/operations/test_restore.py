@@ -16,7 +16,7 @@ from django.utils import timezone
 
 from mulin.apps.culture import recording_storage
 from mulin.apps.voice.actions import intake
-from mulin.core.people.erasure import erase_person
+from mulin.core.people.changes.erasure import erase_person
 from mulin.core.people.models import Person
 from mulin.core.records import attachments
 from mulin.core.records.models import Entry

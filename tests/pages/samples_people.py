@@ -11,11 +11,11 @@ from mulin.core.people.actions.dwellings import update_dwelling
 from mulin.core.people.actions.mark_kinds import propose_resident_mark_kind
 from mulin.core.people.actions.marks import add_resident_mark, set_resident_column
 from mulin.core.people.actions.personal_details import set_identity_number, update_personal_details
-from mulin.core.people.data_handovers import log_data_handover
+from mulin.core.people.changes.data_handovers import log_data_handover
+from mulin.core.people.changes.households import create_household
 from mulin.core.people.guests import GuestDetails, get_or_create_guest
-from mulin.core.people.households import create_household
 from mulin.core.people.models import Mark, MarkKind, Person, Vacancy
-from mulin.core.people.residence_models import RecordReview
+from mulin.core.people.models.residence import RecordReview
 from mulin.core.places.actions import add_place
 from mulin.core.places.models import Place
 from tests.pages.samples import not_a_page, page

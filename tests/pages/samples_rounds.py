@@ -25,7 +25,7 @@ from mulin.apps.rounds.rules.kinds import TEMPLATES
 from mulin.core.access.actions import issue_neighbour_card
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
-from mulin.core.people.contacts import CALL_SOURCE
+from mulin.core.people.changes.contacts import CALL_SOURCE
 from mulin.core.people.models import ContactRecord, Person
 from tests.pages.samples import not_a_page, page
 from tests.pages.samples_voice import as_worker

@@ -22,8 +22,8 @@ from mulin.apps.voice.actions import intake, linking, matters
 from mulin.apps.voice.models import Voice
 from mulin.core.dates import to_local_date
 from mulin.core.parsing.sign_up_lines import parse_sign_up_line
+from mulin.core.people.matching.pasted_lines import match_signups_to_residents
 from mulin.core.people.models import Person
-from mulin.core.people.pasted_lines import match_signups_to_residents
 from mulin.core.places.actions import get_or_create_door
 from mulin.core.places.models import Place
 from tests.apps.culture.activity_setup import Class, at_day_hour

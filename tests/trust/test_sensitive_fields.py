@@ -34,7 +34,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.people import actions
 from mulin.core.people.actions.marks import delete_resident_mark
 from mulin.core.people.actions.personal_details import remove_identity_number, update_personal_details
-from mulin.core.people.data_handovers import log_data_handover
+from mulin.core.people.changes.data_handovers import log_data_handover
 from mulin.core.people.models import IdentityNumber, Mark, Person
 from mulin.engines import typeset
 from mulin.operations.backup import creation

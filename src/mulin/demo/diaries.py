@@ -17,8 +17,8 @@ from mulin.apps.diary.queries.entries import list_residents_at_diary_address
 from mulin.apps.voice.actions import intake, matters, unit_actions
 from mulin.core.dates import ZONE
 from mulin.core.gate import Viewer
-from mulin.core.people.mentions import remove_personal_details
 from mulin.core.people.models import Person
+from mulin.core.people.queries.details_in_text import remove_personal_details
 from mulin.demo import stories
 from mulin.demo.context import DemoContext, build_story_form_token
 from mulin.demo.schedule import get_demo_date

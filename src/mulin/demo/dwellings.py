@@ -7,14 +7,14 @@ from collections.abc import Sequence
 from datetime import datetime
 from itertools import chain
 
-from mulin.core.people import mark_kinds
 from mulin.core.people.actions.dwellings import update_dwelling
 from mulin.core.people.actions.marks import set_resident_mark_reviewed
-from mulin.core.people.ages import compute_age
-from mulin.core.people.choices import DoorUse, HukouKind
 from mulin.core.people.guests import GuestDetails
 from mulin.core.people.models import Mark, Person
-from mulin.core.people.residence_models import Dwelling
+from mulin.core.people.models.residence import Dwelling
+from mulin.core.people.queries import mark_kinds
+from mulin.core.people.rules.ages import compute_age
+from mulin.core.people.rules.choices import DoorUse, HukouKind
 from mulin.core.places.models import Place
 from mulin.demo.context import DemoContext
 

@@ -14,11 +14,12 @@ from datetime import date, datetime, timedelta
 from django.db import connection
 
 from mulin.core.parsing.identity_numbers import compute_identity_check_digit
-from mulin.core.people import encryption, mark_kinds
+from mulin.core.people import encryption
 from mulin.core.people.actions.mark_kinds import approve_resident_mark_kind, propose_resident_mark_kind
 from mulin.core.people.actions.marks import set_resident_mark_reviewed
-from mulin.core.people.choices import HukouArea, HukouKind, Relation, Sex
 from mulin.core.people.models import IdentityNumber, Mark, MarkKind, Person
+from mulin.core.people.queries import mark_kinds
+from mulin.core.people.rules.choices import HukouArea, HukouKind, Relation, Sex
 from mulin.demo.context import DemoContext
 from mulin.demo.dwellings import seed_dwellings
 from mulin.demo.layout import COMMUNITIES, CommunityPlan

@@ -13,7 +13,7 @@ from mulin.apps.voice.queries import categories
 from mulin.apps.voice.rules.categories import DEFAULT_CATEGORIES
 from mulin.core.gate import ANONYMOUS as PASSER_BY
 from mulin.core.gate import Viewer
-from mulin.core.people.mentions import remove_personal_details
+from mulin.core.people.queries.details_in_text import remove_personal_details
 from mulin.demo.context import FORM_KEY_PREFIX, build_story_form_token
 from mulin.demo.schedule import StoryEvent, pick_time_report_was_made, schedule_story_events
 from mulin.demo.stories import BadStory, StoryStep, StoryVoice

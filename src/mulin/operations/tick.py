@@ -24,8 +24,8 @@ from mulin.core.imports import staging
 from mulin.core.jobs import queueing
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications import arrangement_checks, delivery, receipts
-from mulin.core.people import departures
-from mulin.core.people.identity_numbers import reencrypt_identity_numbers
+from mulin.core.people.changes import departures
+from mulin.core.people.queries.identity_numbers import reencrypt_identity_numbers
 from mulin.core.records.days import record_missing_daily_checksums
 from mulin.core.registry import Registry
 from mulin.core.storage import StorageUnavailable

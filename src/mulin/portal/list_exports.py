@@ -26,7 +26,7 @@ from mulin.core.gate import Viewer
 from mulin.core.jobs.models import Job
 from mulin.core.jobs.work import JobRun
 from mulin.core.people.models import Person
-from mulin.core.people.sensitive_reads import split_into_batches
+from mulin.core.people.queries.sensitive_reads import split_into_batches
 from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import list_export

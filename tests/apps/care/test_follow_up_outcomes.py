@@ -19,7 +19,7 @@ from mulin.core.access.actions import grant_role
 from mulin.core.access.models import Login, Look
 from mulin.core.gate import SYSTEM
 from mulin.core.people.actions.moves import record_departure, undo_departure
-from mulin.core.people.departures import has_died
+from mulin.core.people.changes.departures import has_died
 from mulin.core.refusals import Refusal
 from tests.apps.care.town import (
     complete_visit,

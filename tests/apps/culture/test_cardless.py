@@ -31,7 +31,7 @@ from mulin.core.gate import ANONYMOUS, SYSTEM
 from mulin.core.people import personal_data
 from mulin.core.people.actions import withdraw_consent
 from mulin.core.people.actions.merging import unmerge_people
-from mulin.core.people.erasure import erase_person
+from mulin.core.people.changes.erasure import erase_person
 from mulin.core.people.models import Consent, Merge, Person
 from mulin.core.records import retention
 from mulin.core.records import tasks as records_tasks

@@ -18,9 +18,9 @@ from mulin.apps.voice.models import Voice
 from mulin.core.gate import SYSTEM
 from mulin.core.people import actions as people
 from mulin.core.people.actions.dwellings import update_dwelling
-from mulin.core.people.erasure import erase_person
+from mulin.core.people.changes.erasure import erase_person
 from mulin.core.people.models import ContactRecord
-from mulin.core.people.residence_models import Dwelling
+from mulin.core.people.models.residence import Dwelling
 from mulin.core.places.actions import add_place, get_or_create_door
 from mulin.core.practices.actions import disable_optional_features
 from mulin.core.records.retention import delete_all_expired

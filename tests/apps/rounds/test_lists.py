@@ -32,7 +32,7 @@ from mulin.core.access.viewers import build_login_viewer
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.people import actions as people
-from mulin.core.people.erasure import erase_person
+from mulin.core.people.changes.erasure import erase_person
 from mulin.core.people.models import Person
 from mulin.core.places.models import Grid
 from mulin.portal.todo.rows import list_task_items

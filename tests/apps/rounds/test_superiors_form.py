@@ -16,7 +16,7 @@ from mulin.apps.sheets.models import Fill
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.people import actions as people
-from mulin.core.people.erasure import erase_person
+from mulin.core.people.changes.erasure import erase_person
 from mulin.core.places.actions import add_place
 from mulin.core.places.models import Place
 from tests.apps.sheets.form_filling import Desk, build_sheet, read_rows

@@ -11,7 +11,7 @@ from mulin.apps.voice import search
 from mulin.apps.voice.actions import intake, matters
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Matter, Voice
-from mulin.core.people import erasure
+from mulin.core.people.changes import erasure
 from mulin.core.records import checks
 from mulin.core.records import search as search_index
 from mulin.core.records.models import Findable

@@ -23,8 +23,8 @@ from mulin.core.imports.roll.columns import PEOPLE
 from mulin.core.imports.roll.people import PeopleImport
 from mulin.core.imports.roll.resident_index import ResidentIndex
 from mulin.core.people.actions import merge_people, record_departure
-from mulin.core.people.match_rows import PersonInRow
-from mulin.core.people.matching import MatchDoubt, MatchResult
+from mulin.core.people.matching.imported_rows import MatchDoubt, MatchResult
+from mulin.core.people.matching.rows import PersonInRow
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.spreadsheet import Sheet, read_spreadsheet

@@ -17,7 +17,7 @@ from mulin.core.meetings.models import Listed
 from mulin.core.notifications import arrangement_checks, following
 from mulin.core.notifications.models import Notification
 from mulin.core.people.actions.merging import merge_people
-from mulin.core.people.erasure import erase_person
+from mulin.core.people.changes.erasure import erase_person
 from mulin.core.records import checks, tasks
 from tests.apps.culture.activity_setup import at_day_hour, get_or_create_room
 from tests.browsers import signed_in

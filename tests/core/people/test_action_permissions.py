@@ -13,7 +13,7 @@ from __future__ import annotations
 
 from functools import partial
 
-from mulin.core.people import actions, departures, erasure, own_personal_data
+from mulin.core.people import actions
 from mulin.core.people.actions import (
     calls,
     dwellings,
@@ -25,8 +25,10 @@ from mulin.core.people.actions import (
     personal_details,
     undoing,
 )
+from mulin.core.people.changes import departures, erasure
+from mulin.core.people.declarations import personal_data
 from mulin.core.people.models import ContactRecord, DataRequest, Merge, Vacancy
-from mulin.core.people.residence_models import RecordReview
+from mulin.core.people.models.residence import RecordReview
 from tests.actions.permission_lines import Step
 from tests.actions.scenarios import Scene, who_may
 
@@ -41,7 +43,7 @@ UNCHECKED = {
     departures.undo_departures: Step(actions.undo_departure),
     departures.record_return_of_departed_people: Step(actions.move_person),
     erasure.erase_person: Step(actions.grant_erasure_request),
-    own_personal_data.erase_data_request_texts: Step(actions.grant_erasure_request, through=own_personal_data),
+    personal_data.erase_data_request_texts: Step(actions.grant_erasure_request, through=personal_data),
 }
 
 

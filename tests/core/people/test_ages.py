@@ -7,9 +7,9 @@ import pytest
 from mulin.apps.election.actions import voters
 from mulin.core.groups import eligibility
 from mulin.core.meetings.queries.electorate import list_adult_residents
-from mulin.core.people import ages
-from mulin.core.people.consent import may_be_under_14
 from mulin.core.people.models import Person
+from mulin.core.people.rules import ages
+from mulin.core.people.rules.consent import may_be_under_14
 from tests import world as worlds
 
 

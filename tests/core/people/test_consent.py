@@ -2,7 +2,13 @@ from datetime import UTC, date, datetime, timedelta
 
 import pytest
 
-from mulin.core.people.consent import ConsentFacts, DelegationTerms, GivenConsent, has_valid_consent, may_be_under_14
+from mulin.core.people.rules.consent import (
+    ConsentFacts,
+    DelegationTerms,
+    GivenConsent,
+    has_valid_consent,
+    may_be_under_14,
+)
 
 NOW = datetime(2026, 11, 24, 2, tzinfo=UTC)
 DAY = timedelta(days=1)

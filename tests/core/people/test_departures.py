@@ -17,7 +17,8 @@ from mulin.core.groups.models import Group, Membership, Office
 from mulin.core.groups.queries import list_office_holders
 from mulin.core.imports.steps.state_words import is_death_remark
 from mulin.core.notifications.models import Notification
-from mulin.core.people import actions, departures, queries
+from mulin.core.people import actions, queries
+from mulin.core.people.changes import departures
 from mulin.core.people.models import Delegation, Merge, Person, Vacancy
 from mulin.core.records import checks, tasks
 from mulin.core.refusals import Refusal

@@ -7,9 +7,9 @@ from django.urls import reverse
 
 from mulin.core.gate import SYSTEM
 from mulin.core.people import actions, facts
+from mulin.core.people.declarations.personal_data import _list_person_data
 from mulin.core.people.facts import catalogue
 from mulin.core.people.models import Person
-from mulin.core.people.own_personal_data import _list_person_data
 from mulin.operations.backup import keys_file
 from tests.core.imports.import_runner import import_rows, undo_last_import
 from tests.core.street_setup import NOW, build, sign_in_with_role

@@ -9,8 +9,8 @@ import doctest
 
 import pytest
 
-from mulin.core.people import floor_plan
-from mulin.core.people.floor_plan import FloorPlanWing, arrange_doors_by_floor
+from mulin.core.people.rules import floor_plan
+from mulin.core.people.rules.floor_plan import FloorPlanWing, arrange_doors_by_floor
 
 
 def test_floor_plan_doctests_pass():

@@ -8,7 +8,7 @@ from django.utils import timezone
 from mulin.core.gate import SYSTEM
 from mulin.core.people import actions, guests, queries
 from mulin.core.people.models import DataRequest, Person
-from mulin.core.people.phone import split_off_phone
+from mulin.core.people.rules.phone import split_off_phone
 from mulin.core.records import checks, tasks
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in

@@ -17,8 +17,8 @@ from django.utils import timezone
 from mulin.core.access.models import Look
 from mulin.core.gate import SYSTEM
 from mulin.core.jobs.running import run_next_job
-from mulin.core.people import list_desk
-from mulin.core.people.erasure import erase_person
+from mulin.core.people.changes.erasure import erase_person
+from mulin.core.people.desk import resident_list
 from mulin.core.people.models import Dwelling, Mark, MarkKind, Person
 from mulin.core.workbench import list_export
 from tests.new_street import street as street  # noqa: PLC0414 - a fixture
@@ -104,7 +104,7 @@ def test_without_the_script_a_cell_links_to_a_form(street):
 
 
 def test_one_value_goes_to_the_rows_of_all_pages_and_is_undone_where_nobody_changed_it_since(street, monkeypatch):
-    monkeypatch.setattr(list_desk, "ROWS", 4)
+    monkeypatch.setattr(resident_list, "ROWS", 4)
     page = open_list(street).follow("全选 11 项")
 
     filled_page = page.open("?all_pages=1&do=fill&fill_column=hukou").submit(value="local")

@@ -8,11 +8,11 @@ import pytest
 from django.utils import timezone
 
 from mulin.core.gate import SYSTEM
-from mulin.core.people import reviews
 from mulin.core.people.actions import add_person
 from mulin.core.people.actions.marks import add_resident_mark, set_resident_column
+from mulin.core.people.changes import reviews
 from mulin.core.people.models import Mark
-from mulin.core.people.residence_models import RecordReview
+from mulin.core.people.models.residence import RecordReview
 from tests.new_street import street as street  # noqa: PLC0414 - a fixture
 from tests.roll_pages import get_person, read_columns, save_cell
 

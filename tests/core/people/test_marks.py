@@ -15,10 +15,10 @@ from mulin.core.gate import SYSTEM
 from mulin.core.people import actions
 from mulin.core.people.actions.mark_kinds import approve_resident_mark_kind, propose_resident_mark_kind
 from mulin.core.people.actions.marks import add_resident_mark
-from mulin.core.people.data_handovers import log_data_handover
-from mulin.core.people.mark_kinds import list_visible_resident_mark_kinds
-from mulin.core.people.marks import list_resident_marks_to_review
+from mulin.core.people.changes.data_handovers import log_data_handover
 from mulin.core.people.models import Handover, Mark, MarkKind
+from mulin.core.people.queries.mark_kinds import list_visible_resident_mark_kinds
+from mulin.core.people.queries.marks import list_resident_marks_to_review
 from mulin.core.records import retention
 from mulin.core.refusals import Refusal
 from tests import world as worlds

@@ -8,15 +8,15 @@ from itertools import product
 
 import pytest
 
-from mulin.core.people.match_candidates import CandidateIndex
-from mulin.core.people.match_rows import (
+from mulin.core.people.matching.candidates import CandidateIndex
+from mulin.core.people.matching.imported_rows import MatchDoubt, match_row_to_person
+from mulin.core.people.matching.rows import (
     ImportedListIndex,
     PersonInRow,
     RegisteredPerson,
     get_door_or_building_path,
     list_person_lookup_keys,
 )
-from mulin.core.people.matching import MatchDoubt, match_row_to_person
 
 HERE = "BG/GH/"
 DOOR = "BG/GH/3/201/"

@@ -21,8 +21,8 @@ from collections.abc import Sequence
 
 import pytest
 
-from mulin.core.people.match_rows import EMPTY_LIST_INDEX, ImportedListIndex, PersonInRow, RegisteredPerson
-from mulin.core.people.matching import MatchDoubt, MatchResult, match_row_to_person
+from mulin.core.people.matching.imported_rows import MatchDoubt, MatchResult, match_row_to_person
+from mulin.core.people.matching.rows import EMPTY_LIST_INDEX, ImportedListIndex, PersonInRow, RegisteredPerson
 
 COMMUNITY = "BG/GH/"
 DOOR = "BG/GH/3/201/"

@@ -8,8 +8,8 @@ import pytest
 from django.utils import timezone
 
 from mulin.core.parsing.personal_details import find_written_details, remove_details
-from mulin.core.people.mentions import find_personal_details, remove_personal_details
 from mulin.core.people.models import Person
+from mulin.core.people.queries.details_in_text import find_personal_details, remove_personal_details
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.normalization import build_name_key
 

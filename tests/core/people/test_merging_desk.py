@@ -11,8 +11,9 @@ import re
 import pytest
 
 from mulin.core.gate import SYSTEM
-from mulin.core.people import actions, duplicates
+from mulin.core.people import actions
 from mulin.core.people.models import Person
+from mulin.core.people.queries import duplicates
 from tests.core.street_setup import NOW, build, sign_in_with_role
 from tests.queries import no_query_per_row
 

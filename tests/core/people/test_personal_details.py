@@ -11,13 +11,14 @@ from django.utils import timezone
 
 from mulin.core.access.models import Look
 from mulin.core.gate import SYSTEM
-from mulin.core.people import actions, encryption, erasure, personal_data
+from mulin.core.people import actions, encryption, personal_data
 from mulin.core.people.actions.marks import add_resident_mark
 from mulin.core.people.actions.personal_details import set_identity_number, update_personal_details
-from mulin.core.people.data_handovers import list_data_handovers, log_data_handover
-from mulin.core.people.duplicates import list_likely_duplicate_people
-from mulin.core.people.identity_numbers import list_numbers_under_old_keys
+from mulin.core.people.changes import erasure
+from mulin.core.people.changes.data_handovers import list_data_handovers, log_data_handover
 from mulin.core.people.models import Handover, IdentityNumber, Mark, Merge, Person
+from mulin.core.people.queries.duplicates import list_likely_duplicate_people
+from mulin.core.people.queries.identity_numbers import list_numbers_under_old_keys
 from mulin.core.refusals import Refusal
 from mulin.operations.checking import database
 from mulin.operations.tick import run_minute_tick

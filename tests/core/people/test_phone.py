@@ -6,7 +6,7 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from mulin.core.people.phone import clean_phone_number, extract_phone_digits, mask_phone
+from mulin.core.people.rules.phone import clean_phone_number, extract_phone_digits, mask_phone
 from mulin.core.refusals import Refusal
 
 

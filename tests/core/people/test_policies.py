@@ -31,7 +31,7 @@ from mulin.core.people.models import (
     Proof,
     Vacancy,
 )
-from mulin.core.people.residence_models import Dwelling, RecordReview
+from mulin.core.people.models.residence import Dwelling, RecordReview
 from tests.access.tables import access_table
 from tests.access.town import NOW
 

@@ -6,8 +6,8 @@ import pytest
 
 from mulin.core.access.saved_lists import list_saved_resident_lists
 from mulin.core.gate import SYSTEM
-from mulin.core.people.record_personal_details import build_personal_details_context, list_personal_details_links
-from mulin.core.people.sensitive_reads import SENSITIVE
+from mulin.core.people.desk.details_section import build_personal_details_context, list_personal_details_links
+from mulin.core.people.queries.sensitive_reads import SENSITIVE
 from tests.world import NOON, build_world
 
 pytestmark = pytest.mark.django_db

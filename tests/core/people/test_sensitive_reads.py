@@ -15,14 +15,14 @@ import pytest
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Look
 from mulin.core.gate import Grant, Viewer
-from mulin.core.people.data_handovers import describe_handover, list_data_handovers, log_data_handover
-from mulin.core.people.identity_numbers import (
+from mulin.core.people.changes.data_handovers import describe_handover, list_data_handovers, log_data_handover
+from mulin.core.people.models import IdentityNumber, Person
+from mulin.core.people.queries.identity_numbers import (
     find_people_by_identity_numbers,
     list_undecryptable_numbers,
     read_identity_numbers,
 )
-from mulin.core.people.marks import read_resident_marks
-from mulin.core.people.models import IdentityNumber, Person
+from mulin.core.people.queries.marks import read_resident_marks
 from mulin.core.refusals import Refusal
 from tests import world as worlds
 from tests.sample_residents import DAY, build_roll

@@ -29,7 +29,7 @@ from mulin.apps.voice.actions.finishing import finish_matter
 from mulin.apps.voice.models import Matter, Voice
 from mulin.core.meetings import actions as meetings
 from mulin.core.notifications.models import Notification
-from mulin.core.people.erasure import erase_person
+from mulin.core.people.changes.erasure import erase_person
 from mulin.core.records import checks, tasks
 from mulin.core.records.models import Attachment, Entry, EntryMask, Sealed, Thread
 from mulin.core.refusals import Changed, Refusal

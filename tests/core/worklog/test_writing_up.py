@@ -25,7 +25,7 @@ from mulin.apps.voice.models import Voice
 from mulin.core.dates import ZONE
 from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.meetings.models import Attendance, Meeting
-from mulin.core.people.erasure import erase_person
+from mulin.core.people.changes.erasure import erase_person
 from mulin.core.people.personal_data import list_personal_data_stores
 from mulin.core.records.models import Attachment
 from mulin.core.worklog.files import delete_expired_temporary_files

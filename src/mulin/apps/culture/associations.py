@@ -23,9 +23,10 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.models import Group
 from mulin.core.groups.queries import list_groups_managed_by, may_manage_group
-from mulin.core.people import personal_data, phone
+from mulin.core.people import personal_data
 from mulin.core.people.models import Person
 from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
+from mulin.core.people.rules import phone
 from mulin.core.records import checks, entry_text, tasks
 from mulin.core.records.models import Entry
 from mulin.core.records.writing import EntryData, group_entries_by_thread

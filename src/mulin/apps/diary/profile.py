@@ -13,7 +13,7 @@ from mulin.apps.diary.models import DiaryEntry
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people import history, profile
-from mulin.core.people.cells import build_record_visit_link
+from mulin.core.people.desk.cells import build_record_visit_link
 from mulin.core.people.history import HistoryItem, Topic
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind

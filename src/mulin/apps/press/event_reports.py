@@ -15,7 +15,7 @@ from mulin.apps.press.actions import articles, photos
 from mulin.apps.press.rules.blocks import Paragraph
 from mulin.core import storage
 from mulin.core.forms.fields import TokenForm
-from mulin.core.people.mentions import find_personal_details, remove_personal_details
+from mulin.core.people.queries.details_in_text import find_personal_details, remove_personal_details
 from mulin.core.practices.state import get_feature_switches
 from mulin.core.records.writing import write_to_register
 from mulin.core.web.pages import Request

@@ -21,9 +21,9 @@ from mulin.core.dates import to_local_date
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.people import personal_data
 from mulin.core.people.actions.data_requests import ANSWER_DAYS
-from mulin.core.people.consent import CONSENT_AGE
-from mulin.core.people.mark_kinds import list_mark_kinds_for_places
 from mulin.core.people.models import Consent, Person, Purpose
+from mulin.core.people.queries.mark_kinds import list_mark_kinds_for_places
+from mulin.core.people.rules.consent import CONSENT_AGE
 from mulin.core.places.models import Place
 from mulin.core.places.queries import find_subdistrict, is_community_alone
 from mulin.core.records import retention

@@ -20,7 +20,7 @@ from mulin.core.exports.disclosure import NOBODY, Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date, is_english_active
-from mulin.core.people.departures import annotate_deaths
+from mulin.core.people.changes.departures import annotate_deaths
 from mulin.core.people.models import Person
 from mulin.core.people.queries import get_phone_for_calls
 from mulin.core.places import opening_hours

@@ -33,7 +33,7 @@ from mulin.core.gate import Viewer
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
 from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
-from mulin.core.people.phone import extract_phone_digits
+from mulin.core.people.rules.phone import extract_phone_digits
 from mulin.core.records.models import Entry, Sealed, Thread
 from mulin.core.records.sealed_texts import erase_sealed_text
 from mulin.core.records.writing import write_to_register

@@ -15,9 +15,9 @@ from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.i18n.language import is_english_active
-from mulin.core.people.data_handovers import describe_handover, list_data_handovers
+from mulin.core.people.changes.data_handovers import describe_handover, list_data_handovers
 from mulin.core.people.models import Person
-from mulin.core.people.sensitive_reads import FIELDS
+from mulin.core.people.queries.sensitive_reads import FIELDS
 from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict
 from mulin.engines import typeset
 from mulin.engines.typeset.dates import format_chinese_date, format_english_date

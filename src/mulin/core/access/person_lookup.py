@@ -14,9 +14,11 @@ from mulin.core import gate
 from mulin.core.access.models import Card
 from mulin.core.access.queries import find_card_by_number, find_card_by_token, is_card_searchable
 from mulin.core.gate import Viewer
-from mulin.core.people import disambiguation, phone, queries, search
-from mulin.core.people.disambiguation import MOST
+from mulin.core.people import queries, search
+from mulin.core.people.forms import disambiguation
+from mulin.core.people.forms.disambiguation import MOST
 from mulin.core.people.models import Person
+from mulin.core.people.rules import phone
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import get_community_path

@@ -22,7 +22,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.forms.public_text import use_detail_finder
 from mulin.core.gate import ANONYMOUS, Grant, Viewer
 from mulin.core.parsing.personal_details import PersonalDetail
-from mulin.core.people.mentions import find_personal_details
+from mulin.core.people.queries.details_in_text import find_personal_details
 from mulin.core.places.queries import get_community_path, is_community_alone
 
 RECEIPTS_SESSION_KEY = "slips"  # session key: numbers whose secret was shown in this visit

@@ -41,7 +41,7 @@ class EscalationLevel(models.IntegerChoices):
 class Group(models.Model):
     """An organisation; `answers` says it can be responsible for matters, `level` is its rank in escalation."""
 
-    PUBLIC_PHONE_FIELDS = ("phone",)  # see `core.people.mentions`
+    PUBLIC_PHONE_FIELDS = ("phone",)  # see `core.people.queries.details_in_text`
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     key = models.CharField(max_length=60, unique=True)  # a short unique code, such as GH:property

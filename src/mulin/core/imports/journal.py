@@ -21,7 +21,7 @@ from django.db.models.functions import Coalesce
 
 from mulin.core.access.models import Login, RoleGrant
 from mulin.core.people.models import Household, Person
-from mulin.core.people.residence_models import Dwelling
+from mulin.core.people.models.residence import Dwelling
 from mulin.core.places.models import GridPlace
 
 BATCH = 500

@@ -16,7 +16,7 @@ from mulin.core.jobs.work import JobRun
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
 from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
-from mulin.core.people.phone import extract_phone_digits
+from mulin.core.people.rules.phone import extract_phone_digits
 from mulin.core.places.normalization import build_name_key
 from mulin.core.records import retention
 from mulin.core.records.retention import RetentionCategory

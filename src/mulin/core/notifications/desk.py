@@ -33,7 +33,7 @@ from mulin.core.notifications.profile import CHANNEL_LABELS
 from mulin.core.notifications.queries import RecipientRow
 from mulin.core.notifications.table import build_recipient_export_rows
 from mulin.core.notifications.views import build_preference_form_context
-from mulin.core.people.record_desk import build_person_action_page_header, get_person_or_404
+from mulin.core.people.desk.resident_record import build_person_action_page_header, get_person_or_404
 from mulin.core.places.queries import find_community_of_path, find_subdistrict, get_duty_phone
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (

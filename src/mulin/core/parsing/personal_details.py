@@ -1,6 +1,7 @@
 """Finding telephones, identity numbers, doors and given names in a text, and taking them out; no database.
 
-`core.people.mentions` adds what only the installation knows: the residents' names and the public telephones.
+`core.people.queries.details_in_text` adds what only the installation knows: the residents' names and the public
+telephones.
 """
 
 from __future__ import annotations

@@ -16,9 +16,9 @@ from django.db import transaction
 from django.db.models import Exists, OuterRef, Q, QuerySet
 
 from mulin.core.parsing import normalize_input
-from mulin.core.people import phone as phones
 from mulin.core.people import queries
 from mulin.core.people.models import Different, Person
+from mulin.core.people.rules import phone as phones
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key

@@ -8,8 +8,8 @@ from collections.abc import Callable, Iterable
 from django.db.models import Q
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.people.ages import compute_latest_birth_date
 from mulin.core.people.models import Person
+from mulin.core.people.rules.ages import compute_latest_birth_date
 from mulin.core.records import indicator_definitions
 from mulin.core.records.indicator_definitions import IndicatorDefinition, IndicatorLink, MonthRange, Observation
 from mulin.core.registry import Registry

@@ -26,8 +26,8 @@ from mulin.core.people.models import (
     Proof,
     Vacancy,
 )
+from mulin.core.people.models.residence import Dwelling, RecordReview
 from mulin.core.people.queries import build_second_home_filter
-from mulin.core.people.residence_models import Dwelling, RecordReview
 
 
 class PersonPolicy:

@@ -11,9 +11,9 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.people import guests, personal_data
-from mulin.core.people.erasure import erase_person
+from mulin.core.people.changes.erasure import erase_person
+from mulin.core.people.declarations.personal_data import erase_data_request_texts
 from mulin.core.people.models import Consent, DataRequest, Delegation, Handover, Mark, Person, Purpose
-from mulin.core.people.own_personal_data import erase_data_request_texts
 from mulin.core.records import retention
 from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
 from mulin.core.refusals import Refusal

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 from django.db.models import QuerySet
 
 from mulin.core.people.models import Person
-from mulin.core.people.phone import mask_phone
+from mulin.core.people.rules.phone import mask_phone
 from mulin.core.places.grids import GridMap
 from mulin.core.places.queries import get_community_path, list_communities
 from mulin.core.places.table import HomeAddressFormatter

@@ -12,10 +12,10 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people import guests
-from mulin.core.people.marks import list_resident_marks_to_review
+from mulin.core.people.changes.reviews import list_open_reviews
 from mulin.core.people.models import APPROVE, SENSITIVE, DataRequest, MarkKind, Vacancy
-from mulin.core.people.residence_models import RecordReview
-from mulin.core.people.reviews import list_open_reviews
+from mulin.core.people.models.residence import RecordReview
+from mulin.core.people.queries.marks import list_resident_marks_to_review
 from mulin.core.records import tasks
 
 

@@ -28,7 +28,7 @@ from mulin.core.forms.fields import (
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind
-from mulin.core.people.name_lists import ListedName, NameQuestions, match_name_list
+from mulin.core.people.matching.name_lists import ListedName, NameQuestions, match_name_list
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.queries import get_community_path, list_permitted_places

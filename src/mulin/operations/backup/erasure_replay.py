@@ -15,7 +15,7 @@ from mulin.apps.voice.actions import intake
 from mulin.apps.voice.models import Voice
 from mulin.core.db.labels import get_model_by_stored_label, get_stored_label
 from mulin.core.gate import Grant, Viewer
-from mulin.core.people.erasure import erase_person
+from mulin.core.people.changes.erasure import erase_person
 from mulin.core.people.models import Person
 from mulin.core.records import attachments, search, vacuum
 from mulin.core.records.models import Attachment, Entry, Sealed, SealKey, Thread

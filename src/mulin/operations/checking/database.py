@@ -11,7 +11,7 @@ from django.db.migrations.recorder import MigrationRecorder
 
 from mulin.core.dates import to_local_date
 from mulin.core.jobs import queries as jobs
-from mulin.core.people.identity_numbers import list_numbers_under_old_keys, list_undecryptable_numbers
+from mulin.core.people.queries.identity_numbers import list_numbers_under_old_keys, list_undecryptable_numbers
 from mulin.core.records import appendonly
 from mulin.core.records.models import Entry
 from mulin.core.records.queries import find_latest_day_with_checksum

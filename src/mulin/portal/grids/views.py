@@ -20,7 +20,7 @@ from mulin.core.access.grid_workers import MANAGE, get_grid_worker_names
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import Viewer
-from mulin.core.people.cells import get_home_url
+from mulin.core.people.desk.cells import get_home_url
 from mulin.core.people.models import Person
 from mulin.core.people.queries import list_current_residents
 from mulin.core.places.grids import NO_GRID, get_grid_title, list_grids, select_places_with_grid

@@ -12,9 +12,9 @@ from mulin.core.forms.fields import DayField
 from mulin.core.gate import Viewer
 from mulin.core.groups.member_actions import MembershipDetails, NewMember, compute_membership_version
 from mulin.core.groups.models import Group, GroupKind, Membership
-from mulin.core.people.disambiguation import describe_person_among_namesakes
+from mulin.core.people.forms.disambiguation import describe_person_among_namesakes
 from mulin.core.people.guests import GuestDetails
-from mulin.core.people.name_lists import ListedName, NameQuestions, match_name_list
+from mulin.core.people.matching.name_lists import ListedName, NameQuestions, match_name_list
 from mulin.core.people.queries import build_namesake_details
 from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import catch_refusal

@@ -25,7 +25,7 @@ from mulin.core.gate import Viewer
 from mulin.core.groups import member_actions
 from mulin.core.groups.models import Group, Membership
 from mulin.core.groups.queries import list_office_holders
-from mulin.core.people.name_lists import parse_name_list
+from mulin.core.people.matching.name_lists import parse_name_list
 from mulin.core.refusals import require
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action, ActionSubject

@@ -24,7 +24,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.parsing import normalize_input
-from mulin.core.people import phone as phones
+from mulin.core.people.rules import phone as phones
 from mulin.core.places.models import Facility, Need
 from mulin.core.places.walking_network import build_in_force_filter
 from mulin.core.records import search as index

@@ -37,9 +37,9 @@ from mulin.core.danger.advice import DangerAdvice
 from mulin.core.danger.reading import detect_danger
 from mulin.core.gate import Viewer
 from mulin.core.parsing import normalize_input
-from mulin.core.people import phone as phones
 from mulin.core.people import queries as people
 from mulin.core.people.models import Person
+from mulin.core.people.rules import phone as phones
 from mulin.core.places.queries import find_subdistrict, get_community_path, list_cached_communities
 from mulin.core.records import search as search_index
 from mulin.core.records.models import Thread

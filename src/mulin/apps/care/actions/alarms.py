@@ -20,7 +20,7 @@ from mulin.apps.care.queries.risk import is_at_risk
 from mulin.core.dates import to_local_date
 from mulin.core.events import ContactsChanged
 from mulin.core.gate import SYSTEM
-from mulin.core.people.contacts import IN_PERSON, Channel, Finding
+from mulin.core.people.changes.contacts import IN_PERSON, Channel, Finding
 from mulin.core.people.models import ContactRecord, Person
 
 Kind = FollowUp.Kind

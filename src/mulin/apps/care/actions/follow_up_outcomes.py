@@ -13,7 +13,7 @@ from mulin.apps.care.models import URGENT, Assessment, FollowUp, Pair, Visit
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.actions.moves import record_departure
-from mulin.core.people.departures import has_died
+from mulin.core.people.changes.departures import has_died
 from mulin.core.people.models import Person
 from mulin.core.places.permission import require_permission_at
 from mulin.core.refusals import require

@@ -7,7 +7,7 @@ from datetime import datetime
 
 from mulin.apps.care.models import Visit
 from mulin.apps.care.rules.codes import DANGER, NOT_MET
-from mulin.core.people.contacts import Channel, Finding, replace_contacts
+from mulin.core.people.changes.contacts import Channel, Finding, replace_contacts
 from mulin.core.people.models import ContactRecord
 
 FINDINGS = {NOT_MET: Finding.MISSED, DANGER: Finding.NEEDS_HELP}

@@ -31,10 +31,10 @@ from mulin.core import gate
 from mulin.core.access.person_lookup import resolve_person_field
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.people import mark_kinds
 from mulin.core.people.history import Topic, list_person_history
-from mulin.core.people.marks import read_column_values
 from mulin.core.people.models import Person
+from mulin.core.people.queries import mark_kinds
+from mulin.core.people.queries.marks import read_column_values
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, serve_action, serve_record
 

@@ -18,8 +18,8 @@ from mulin.apps.care.rules.codes import OUTCOMES
 from mulin.core.dates import ZONE
 from mulin.core.forms.fields import ClockField, DayField, TokenForm, WholeNumberField, read_sent_day
 from mulin.core.gate import Viewer
+from mulin.core.people.matching.name_lists import NameQuestions, match_name_list
 from mulin.core.people.models import Person
-from mulin.core.people.name_lists import NameQuestions, match_name_list
 from mulin.core.records import idempotency
 from mulin.core.refusals import catch_refusal, require
 from mulin.core.web.pages import Request

@@ -8,7 +8,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.care.forms.assessments import build_photo_field
 from mulin.apps.care.models import Contact, Emergency
 from mulin.core.forms.fields import PhoneField
-from mulin.core.people import disambiguation
+from mulin.core.people.forms import disambiguation
 from mulin.core.people.models import Person
 from mulin.core.people.queries import Namesake, list_residents_by_name
 from mulin.core.places.form_mixins import CommunityChoicesMixin

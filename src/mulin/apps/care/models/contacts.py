@@ -24,7 +24,7 @@ class Contact(models.Model):
         GRID = "grid", _("网格员")
         STAIR = "stair", _("楼组长")
 
-    PUBLIC_PHONE_FIELDS = ("phone",)  # see `core.people.mentions`
+    PUBLIC_PHONE_FIELDS = ("phone",)  # see `core.people.queries.details_in_text`
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     place = models.ForeignKey("places.Place", on_delete=models.PROTECT, related_name="+")

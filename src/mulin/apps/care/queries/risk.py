@@ -5,10 +5,9 @@ from __future__ import annotations
 from datetime import date
 
 from mulin.apps.care.models import Assessment
-from mulin.core.people import mark_kinds
-from mulin.core.people.ages import compute_age
 from mulin.core.people.models import Mark, Person
-from mulin.core.people.queries import list_current_residents
+from mulin.core.people.queries import list_current_residents, mark_kinds
+from mulin.core.people.rules.ages import compute_age
 from mulin.core.places.models import Kind
 
 ADULT_AGE = 18

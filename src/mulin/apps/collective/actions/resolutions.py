@@ -21,7 +21,7 @@ from mulin.core.meetings import actions as meetings
 from mulin.core.meetings import queries as meeting_queries
 from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.rules.statutory import ADULT, MEMBER_ASSEMBLY
-from mulin.core.people.ages import compute_latest_birth_date
+from mulin.core.people.rules.ages import compute_latest_birth_date
 from mulin.core.places.queries import find_community_of_path
 from mulin.core.refusals import catch_refusal, require
 

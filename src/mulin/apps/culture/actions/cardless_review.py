@@ -25,9 +25,10 @@ from mulin.apps.culture.queries import cardless_review
 from mulin.apps.culture.queries.activities import ACTIVE
 from mulin.core.gate import Viewer
 from mulin.core.notifications import private_notices
-from mulin.core.people import availability, guests, phone
+from mulin.core.people import availability, guests
 from mulin.core.people.actions.merging import merge_people, record_not_duplicates
 from mulin.core.people.models import Person
+from mulin.core.people.rules import phone
 from mulin.core.refusals import require
 
 State = SignUp.State

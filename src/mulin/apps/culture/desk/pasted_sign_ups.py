@@ -21,10 +21,10 @@ from mulin.apps.culture.queries.sign_up_lists import group_sign_ups_into_parties
 from mulin.core.gate import Viewer
 from mulin.core.parsing.sign_up_lines import choose_written_name
 from mulin.core.parsing.sign_up_lists import SignUpLine
+from mulin.core.people.desk.pasting import serve_signup_paste_page
 from mulin.core.people.guests import GuestDetails
+from mulin.core.people.matching.pasted_lists import SignUpListMember
 from mulin.core.people.models import Person
-from mulin.core.people.pasted_lists import SignUpListMember
-from mulin.core.people.pasting_desk import serve_signup_paste_page
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import ActionSubject, Link
 

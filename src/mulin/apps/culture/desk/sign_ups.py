@@ -20,7 +20,7 @@ from mulin.apps.culture.rules.codes import parse_sign_up_code
 from mulin.core import gate
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
-from mulin.core.people.call_button import build_call_cell
+from mulin.core.people.desk.call_button import build_call_cell
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,

@@ -16,7 +16,7 @@ from mulin.apps.culture.forms.sign_ups import ShiftSignUpForm
 from mulin.apps.culture.forms.step_form import ActivityActionForm
 from mulin.apps.culture.queries.cardless_review import ResidentMatch
 from mulin.core.forms.fields import PhoneField
-from mulin.core.people import disambiguation
+from mulin.core.people.forms import disambiguation
 from mulin.core.people.queries import build_namesake_details
 from mulin.core.places.actions import clean_place_name
 from mulin.core.refusals import catch_refusal

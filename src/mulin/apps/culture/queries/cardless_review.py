@@ -15,9 +15,9 @@ from mulin.apps.culture.rules import kinds
 from mulin.apps.culture.rules.cardless_limits import compute_unverified_sign_up_limit
 from mulin.core.gate import Viewer
 from mulin.core.parsing.sign_up_lines import SignUpParty
-from mulin.core.people import phone
+from mulin.core.people.matching.pasted_lines import LineMatch, match_signups_to_residents
 from mulin.core.people.models import Person
-from mulin.core.people.pasted_lines import LineMatch, match_signups_to_residents
+from mulin.core.people.rules import phone
 
 State = SignUp.State
 

@@ -21,7 +21,7 @@ from mulin.core.meetings.actions.postponing import carry_agenda_items_to_new_mee
 from mulin.core.meetings.actions.scheduling import clean_long_text
 from mulin.core.meetings.actions.transition import meeting_transaction
 from mulin.core.people.models import Person
-from mulin.core.people.phone import clean_phone_number
+from mulin.core.people.rules.phone import clean_phone_number
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records.calendar import load_working_calendar
 from mulin.core.records.sealed_texts import store_sealed_text

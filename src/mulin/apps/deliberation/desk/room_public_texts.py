@@ -7,7 +7,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.deliberation.desk.submissions import Choices, Rest, RoomSubmission
 from mulin.core.forms.public_text import are_details_confirmed, describe_details, format_confirmation
 from mulin.core.parsing.personal_details import remove_details
-from mulin.core.people.mentions import find_personal_details
+from mulin.core.people.queries.details_in_text import find_personal_details
 
 REMOVE = "remove"
 

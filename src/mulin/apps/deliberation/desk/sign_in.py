@@ -28,7 +28,7 @@ from mulin.core.meetings.actions.seating import Namesake
 from mulin.core.meetings.models import Attendance, Capacity, Meeting
 from mulin.core.meetings.rules.procedure import ELIGIBLE
 from mulin.core.meetings.rules.time_formats import format_clock_time
-from mulin.core.people.disambiguation import MOST
+from mulin.core.people.forms.disambiguation import MOST
 from mulin.core.people.models import Person
 from mulin.core.places.address import Address, parse_address
 from mulin.core.places.normalization import build_name_key

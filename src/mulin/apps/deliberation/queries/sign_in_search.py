@@ -16,7 +16,7 @@ from mulin.core.groups.queries import list_local_offices
 from mulin.core.meetings import queries as meetings
 from mulin.core.meetings.models import Capacity, Listed, Meeting
 from mulin.core.meetings.queries.name_matching import find_resident_by_typed_name
-from mulin.core.people.disambiguation import MOST
+from mulin.core.people.forms.disambiguation import MOST
 from mulin.core.people.models import Person
 from mulin.core.places.normalization import build_name_key
 

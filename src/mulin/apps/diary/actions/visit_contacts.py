@@ -7,7 +7,7 @@ from datetime import datetime
 from django.db.models import F
 
 from mulin.apps.diary.models import DiaryEntry, VisitResult
-from mulin.core.people.contacts import IN_PERSON, Channel, Finding, choose_channel, replace_contacts
+from mulin.core.people.changes.contacts import IN_PERSON, Channel, Finding, choose_channel, replace_contacts
 from mulin.core.people.models import ContactRecord, Person
 from mulin.core.people.queries import list_current_residents
 from mulin.core.places.models import Kind

@@ -26,8 +26,8 @@ from mulin.apps.election.rules.defaults import ADULT
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.meetings.actions.scheduling import clean_long_text
-from mulin.core.people.ages import has_reached_age
 from mulin.core.people.models import Person
+from mulin.core.people.rules.ages import has_reached_age
 from mulin.core.places.models import Kind
 from mulin.core.records.sealed_texts import store_sealed_text
 from mulin.core.refusals import Refusal, require

@@ -28,7 +28,7 @@ from mulin.apps.election.queries.election_file import ElectionFile, get_election
 from mulin.apps.election.rules import ballots
 from mulin.core import gate
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
-from mulin.core.people.call_button import build_call_cell
+from mulin.core.people.desk.call_button import build_call_cell
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.web.pages import Request, declare_page_access

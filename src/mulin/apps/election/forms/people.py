@@ -31,8 +31,8 @@ from mulin.apps.election.rules import preparation, rules_text
 from mulin.core.forms.fields import DayField, WholeNumberField
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.i18n.language import format_short_date
-from mulin.core.people.choices import Sex
 from mulin.core.people.models import Person
+from mulin.core.people.rules.choices import Sex
 from mulin.core.refusals import Refusal
 
 _SPARE_NOMINEE_LINES = 2  # of each post, beyond its open seats

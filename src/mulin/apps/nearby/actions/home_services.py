@@ -13,7 +13,7 @@ from mulin.apps.nearby.actions.map_thread import map_transaction
 from mulin.apps.nearby.models import HomeService
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.people import phone as phones
+from mulin.core.people.rules import phone as phones
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import collapse_whitespace

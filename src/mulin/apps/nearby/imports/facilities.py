@@ -27,7 +27,7 @@ from mulin.core.imports.place_index import PlaceIndex
 from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
 from mulin.core.imports.steps.states import ENDED
 from mulin.core.notifications import arrangement_checks
-from mulin.core.people import phone as phones
+from mulin.core.people.rules import phone as phones
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.coordinates import CoordinateSystem
 from mulin.core.places.models import Facility, Need, Place, StepFree

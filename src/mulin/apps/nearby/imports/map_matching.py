@@ -14,7 +14,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.nearby.queries.map_features import MapBuilding, MapFacility
 from mulin.core.imports.address_parser import GROUP, parse_home_address
 from mulin.core.imports.estate_names import build_estate_key
-from mulin.core.people import phone as phones
+from mulin.core.people.rules import phone as phones
 from mulin.core.places import geometry
 from mulin.core.places.models import Facility, Kind, Need, Place
 from mulin.core.places.normalization import build_name_key

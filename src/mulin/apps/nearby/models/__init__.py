@@ -58,7 +58,7 @@ class Picture(models.Model):
 class HomeService(models.Model):
     """A service that visits homes between two dates, for people who cannot walk to one or have none near."""
 
-    PUBLIC_PHONE_FIELDS = ("phone",)  # see `core.people.mentions`
+    PUBLIC_PHONE_FIELDS = ("phone",)  # see `core.people.queries.details_in_text`
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     place_path = models.CharField(max_length=120, db_index=True)  # the place whose homes the service visits

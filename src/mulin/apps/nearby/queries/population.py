@@ -11,8 +11,8 @@ from numpy.typing import NDArray
 
 from mulin.apps.nearby.rules.ages import UNKNOWN_AGE_GROUP, get_age_group
 from mulin.core.dates import to_local_date
-from mulin.core.people.ages import build_age_column
 from mulin.core.people.queries import list_current_residents
+from mulin.core.people.rules.ages import build_age_column
 from mulin.core.places.models import Kind
 from mulin.core.places.walking_network import WalkingMap
 

@@ -22,9 +22,9 @@ from mulin.core.dates import to_local_date
 from mulin.core.events import ConsentWithdrawn
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people.actions.consents import record_consent
-from mulin.core.people.consent import may_be_under_14
 from mulin.core.people.models import Person, Purpose
 from mulin.core.people.queries import has_consented
+from mulin.core.people.rules.consent import may_be_under_14
 from mulin.core.publications import news
 from mulin.core.records import attachments
 from mulin.core.records.models import Attachment

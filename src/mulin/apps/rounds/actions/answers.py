@@ -29,7 +29,7 @@ from mulin.core.danger.words import Danger
 from mulin.core.danger.work_reports import drop_what_is_mended, read_danger_in_work_report
 from mulin.core.gate import Viewer
 from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
-from mulin.core.people.fact_editing import mask_fact_text, parse_fact_text
+from mulin.core.people.changes.fact_editing import mask_fact_text, parse_fact_text
 from mulin.core.people.facts import Fact, FactType
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.records.attachments import sanitize_upload

@@ -22,8 +22,8 @@ from mulin.apps.rounds.queries.stops import RELATED, find_kept_stop, load_people
 from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.actions.marks import confirm_resident_marks_still_true
-from mulin.core.people.contacts import choose_channel
-from mulin.core.people.fact_editing import get_mark_code
+from mulin.core.people.changes.contacts import choose_channel
+from mulin.core.people.changes.fact_editing import get_mark_code
 from mulin.core.people.models import Mark, Person
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency

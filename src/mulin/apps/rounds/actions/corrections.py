@@ -34,7 +34,7 @@ from mulin.apps.rounds.rules.questions import RoundQuestion
 from mulin.apps.rounds.sealing import open_value
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.people.fact_editing import mask_fact_text
+from mulin.core.people.changes.fact_editing import mask_fact_text
 from mulin.core.refusals import Refusal, catch_refusal, require
 
 

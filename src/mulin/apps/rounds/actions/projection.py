@@ -12,7 +12,7 @@ from uuid import UUID
 
 from mulin.apps.rounds.models import Attempt, Channel, Round, Stop
 from mulin.apps.rounds.queries.stops import RELATED, load_people_at_stops, load_progress
-from mulin.core.people.contacts import Finding, replace_contacts
+from mulin.core.people.changes.contacts import Finding, replace_contacts
 from mulin.core.people.models import ContactRecord
 from mulin.core.records.locking import bulk_save_locked_rows
 

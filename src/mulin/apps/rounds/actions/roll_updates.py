@@ -21,9 +21,9 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.actions.dwellings import update_dwelling
 from mulin.core.people.actions.marks import confirm_resident_marks_still_true
-from mulin.core.people.fact_editing import find_fact_change_time, get_mark_code, write_fact
+from mulin.core.people.changes.fact_editing import find_fact_change_time, get_mark_code, write_fact
+from mulin.core.people.changes.side_values import SideValues, read_side_values, restore_side_values
 from mulin.core.people.facts import NO, Fact, FactType
-from mulin.core.people.side_values import SideValues, read_side_values, restore_side_values
 from mulin.core.refusals import Changed, catch_refusal
 
 

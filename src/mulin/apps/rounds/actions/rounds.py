@@ -27,7 +27,7 @@ from mulin.core.dates import add_months, to_local_date
 from mulin.core.events import FormRoundExtended, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people.facts.dwellings import DOOR_USE
-from mulin.core.people.mark_rules import find_forbidden_topic_in_text
+from mulin.core.people.rules.marks import find_forbidden_topic_in_text
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.normalization import build_natural_sort_key
 from mulin.core.places.permission import require_permission_at

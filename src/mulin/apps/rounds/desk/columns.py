@@ -28,8 +28,8 @@ from mulin.apps.rounds.rules.questions import DECLINED, UNSURE, RoundQuestion, t
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.dates import to_local_date
 from mulin.core.i18n.language import format_short_date
-from mulin.core.people.call_button import build_call_cell
-from mulin.core.people.fact_editing import list_fact_choices
+from mulin.core.people.changes.fact_editing import list_fact_choices
+from mulin.core.people.desk.call_button import build_call_cell
 from mulin.core.people.models import Person
 from mulin.core.questions import ONE
 from mulin.core.web.pages import Request

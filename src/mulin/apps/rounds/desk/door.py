@@ -43,8 +43,8 @@ from mulin.core import gate
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.dates import to_local_date
 from mulin.core.parsing import parse_uuid
-from mulin.core.people.call_button import may_call_person, reveal_phone
-from mulin.core.people.cells import describe_age
+from mulin.core.people.desk.call_button import may_call_person, reveal_phone
+from mulin.core.people.desk.cells import describe_age
 from mulin.core.people.models import Person
 from mulin.core.people.queries import has_refused_calls
 from mulin.core.places.naming import name_place

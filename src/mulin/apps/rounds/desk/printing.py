@@ -27,7 +27,7 @@ from mulin.apps.rounds.rules.progress import StopProgress
 from mulin.apps.rounds.rules.questions import DECLINED, UNCHANGED, RoundQuestion, translate_wording
 from mulin.core.exports.disclosure import Disclosure, render_printout
 from mulin.core.gate import Viewer
-from mulin.core.people.fact_editing import PHONE, get_mark_code, list_fact_choices
+from mulin.core.people.changes.fact_editing import PHONE, get_mark_code, list_fact_choices
 from mulin.core.people.facts import Fact, load_fact_values
 from mulin.core.people.models import Person
 from mulin.core.places.naming import name_places

@@ -26,7 +26,7 @@ from mulin.apps.rounds.queries.roll_values import RollValues, get_asked_facts, l
 from mulin.apps.rounds.queries.stops import load_people_at_stops, log_round_access
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.people.fact_editing import mask_fact_text
+from mulin.core.people.changes.fact_editing import mask_fact_text
 from mulin.core.refusals import catch_refusal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, serve_record

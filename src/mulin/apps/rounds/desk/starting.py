@@ -36,8 +36,8 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
 from mulin.core.people.facts import list_facts
-from mulin.core.people.list_query import ResidentQuery
 from mulin.core.people.models import Person
+from mulin.core.people.queries.list_query import ResidentQuery
 from mulin.core.places.grids import list_grids
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.naming import name_places

@@ -22,7 +22,7 @@ from mulin.apps.rounds.rules.consequences import Consequence, find_consequence
 from mulin.apps.rounds.rules.option_lists import SEPARATOR
 from mulin.apps.rounds.rules.questions import DECLINED, NOTHING, UNCHANGED, UNSURE, RoundQuestion, translate_wording
 from mulin.core.forms.fields import TickedKeysField
-from mulin.core.people.fact_editing import is_phone_fact, list_fact_choices
+from mulin.core.people.changes.fact_editing import is_phone_fact, list_fact_choices
 from mulin.core.people.facts import Fact, FactType
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.questions import MANY, NUMBER

@@ -16,7 +16,7 @@ from mulin.apps.rounds.rules.kinds import PERIODS
 from mulin.apps.rounds.rules.option_lists import split_options
 from mulin.apps.rounds.rules.questions import RoundQuestion, translate_wording
 from mulin.core.forms.fields import DayField, TokenForm
-from mulin.core.people.fact_editing import is_editable_fact, list_fact_choices
+from mulin.core.people.changes.fact_editing import is_editable_fact, list_fact_choices
 from mulin.core.people.facts import Fact, find_fact_by_heading
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.questions import LONGEST_LABEL, MANY, NUMBER, ONE, TEXT

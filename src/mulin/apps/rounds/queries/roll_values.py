@@ -15,10 +15,10 @@ from mulin.apps.rounds.queries.stops import PURPOSE
 from mulin.apps.rounds.rules.option_lists import SEPARATOR
 from mulin.apps.rounds.rules.questions import DECLINED_OR_UNSURE, NOTHING, RoundQuestion, translate_wording
 from mulin.core.gate import Viewer
-from mulin.core.people.fact_editing import format_fact_text, list_fact_choices, mask_fact_text
+from mulin.core.people.changes.fact_editing import format_fact_text, list_fact_choices, mask_fact_text
 from mulin.core.people.facts import NO, Fact, get_facts, load_fact_values
 from mulin.core.people.facts.dwellings import DOOR_USE
-from mulin.core.people.residence_models import Dwelling
+from mulin.core.people.models.residence import Dwelling
 from mulin.core.questions import MANY, ONE
 
 SALT_LENGTH = 8

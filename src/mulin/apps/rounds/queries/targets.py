@@ -14,13 +14,13 @@ from django.utils.translation import gettext as _
 from mulin.apps.rounds.models import ROUND_PERMISSION, Round
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.people.choices import ETHNICITIES
 from mulin.core.people.facts import Selection
 from mulin.core.people.facts.marks import PREFIX
 from mulin.core.people.facts.selection import SelectionResult
-from mulin.core.people.mark_kinds import BUILTIN_KINDS, get_resident_mark_kinds_by_code
 from mulin.core.people.models import Person
 from mulin.core.people.queries import list_current_residents
+from mulin.core.people.queries.mark_kinds import BUILTIN_KINDS, get_resident_mark_kinds_by_code
+from mulin.core.people.rules.choices import ETHNICITIES
 from mulin.core.places.models import Kind, Place
 from mulin.core.refusals import require
 

@@ -6,7 +6,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.rules.option_lists import SEPARATOR, find_spelled_out_options
 from mulin.apps.rounds.rules.questions import DECLINED_OR_UNSURE, RoundQuestion
-from mulin.core.people.personal_details import clean_unencrypted_text
+from mulin.core.people.queries.personal_details import clean_unencrypted_text
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.questions import MANY, NUMBER, TEXT, parse_question_answer
 from mulin.core.refusals import require

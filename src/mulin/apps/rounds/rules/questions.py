@@ -12,7 +12,7 @@ from django.utils.translation import gettext_noop
 
 from mulin.apps.rounds.rules.consequences import Consequence, collect_consequences
 from mulin.apps.rounds.rules.option_lists import contains_option
-from mulin.core.people.mark_rules import find_forbidden_topic_in_text
+from mulin.core.people.rules.marks import find_forbidden_topic_in_text
 from mulin.core.questions import MANY, NUMBER, ONE, TEXT, Question, require_valid_question
 from mulin.core.refusals import Refusal, require
 

@@ -36,10 +36,10 @@ from mulin.core import gate
 from mulin.core.events import FormRoundExtended
 from mulin.core.gate import Viewer
 from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
-from mulin.core.people.data_handovers import log_data_handover
+from mulin.core.people.changes.data_handovers import log_data_handover
 from mulin.core.people.encryption import encrypt_file
 from mulin.core.people.models import Person
-from mulin.core.people.sensitive_reads import split_into_batches
+from mulin.core.people.queries.sensitive_reads import split_into_batches
 from mulin.core.places.models import Place
 from mulin.core.refusals import require
 from mulin.engines.workbook import empty_form

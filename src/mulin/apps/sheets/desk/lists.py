@@ -27,8 +27,8 @@ from mulin.apps.sheets.tasks import list_unsubmitted_community_forms
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.parsing import parse_uuid
+from mulin.core.people.desk.resident_record import get_person_or_404
 from mulin.core.people.models import Person
-from mulin.core.people.record_desk import get_person_or_404
 from mulin.core.places.models import Place
 from mulin.core.places.queries import find_community_of_path, list_permitted_places
 from mulin.core.refusals import Refusal, require

@@ -28,7 +28,7 @@ from mulin.apps.sheets.rules.setup import (
     strip_dates_from_title,
 )
 from mulin.core.exports.form_gaps import FormGap, get_gap_filler
-from mulin.core.people.fact_editing import is_editable_fact
+from mulin.core.people.changes.fact_editing import is_editable_fact
 from mulin.core.people.facts import Fact
 
 _FROM_BIRTH_DATE = ("age", "birth_year", "birthday")

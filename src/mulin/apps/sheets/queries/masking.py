@@ -11,7 +11,7 @@ from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.rules import value_formats
 from mulin.apps.sheets.rules.setup import Slot
 from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
-from mulin.core.people.fact_editing import is_phone_fact
+from mulin.core.people.changes.fact_editing import is_phone_fact
 from mulin.core.people.facts import masks
 
 

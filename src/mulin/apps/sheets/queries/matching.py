@@ -15,8 +15,8 @@ from mulin.apps.sheets.rules.value_formats import is_masked, is_same_address, ma
 from mulin.core import gate
 from mulin.core.parsing import identity_numbers
 from mulin.core.people import facts
-from mulin.core.people.identity_numbers import find_people_by_identity_numbers
 from mulin.core.people.models import Person
+from mulin.core.people.queries.identity_numbers import find_people_by_identity_numbers
 from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import catch_refusal
 from mulin.engines.workbook import Row

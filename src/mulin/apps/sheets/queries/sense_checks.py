@@ -25,7 +25,7 @@ from mulin.apps.sheets.rules.parts import Whole, find_wholes
 from mulin.apps.sheets.rules.setup import FACT, HEAD, MEMBER, SERIAL, RowMode, Slot, SlotAssignment
 from mulin.apps.sheets.rules.value_formats import matches_resident_roll_value
 from mulin.core.parsing.identity_numbers import extract_birth_date, parse_identity_number
-from mulin.core.people.personal_details import parse_sex_from_identity_number
+from mulin.core.people.queries.personal_details import parse_sex_from_identity_number
 from mulin.core.refusals import catch_refusal
 from mulin.engines.workbook import Row, format_value_for_column
 

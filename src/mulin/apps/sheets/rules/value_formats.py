@@ -14,7 +14,7 @@ from decimal import Decimal
 
 from mulin.apps.sheets.rules.setup import Slot, SlotAssignment
 from mulin.core.parsing import normalize_input
-from mulin.core.people import phone
+from mulin.core.people.rules import phone
 
 _CODE_FIRST = re.compile(r"[(\[]?[0-9a-z]{1,12}(?:[-._:=、)\]|]+|(?=[^\x00-\x7f]))(.+)")  # 2-女; the group is 女
 _CODE_LAST = re.compile(r"(.+?)[-:=(\[][0-9a-z]{1,12}[)\]]?")  # 户主(02); the group is 户主

@@ -18,8 +18,8 @@ from mulin.apps.timebank.rules.refusal_text import describe_ledger_refusal
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.people.ages import compute_age
 from mulin.core.people.models import Person
+from mulin.core.people.rules.ages import compute_age
 from mulin.core.records.locking import bulk_save_locked_rows
 from mulin.core.refusals import Refusal, require
 from mulin.engines.ledger import Command, Posted, Refused, Result, Settings, in_force

@@ -33,7 +33,7 @@ from mulin.core.access.person_lookup import find_people_by_typed_text, resolve_p
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
-from mulin.core.people.disambiguation import MOST
+from mulin.core.people.forms.disambiguation import MOST
 from mulin.core.people.models import Person
 from mulin.core.people.queries import build_namesake_details
 from mulin.core.places.list_filters import build_community_filter

@@ -18,7 +18,7 @@ from mulin.core.access.person_lookup import resolve_person_field
 from mulin.core.dates import ZONE
 from mulin.core.forms.fields import ClockField, DayField, TokenForm, read_sent_day
 from mulin.core.gate import Viewer
-from mulin.core.people.name_lists import ListedName, NameQuestions, match_name_list
+from mulin.core.people.matching.name_lists import ListedName, NameQuestions, match_name_list
 from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import catch_refusal, require
 from mulin.core.web.pages import Request

@@ -28,7 +28,7 @@ from mulin.core.groups.models import Group, GroupKind, Membership
 from mulin.core.groups.queries import list_group_memberships
 from mulin.core.groups.table import build_member_export_rows
 from mulin.core.i18n.begun_periods import mark_begun_year
-from mulin.core.people.call_button import build_call_cell
+from mulin.core.people.desk.call_button import build_call_cell
 from mulin.core.places.list_filters import build_community_filter
 from mulin.core.places.queries import get_community_title
 from mulin.core.web.pages import Request, declare_page_access

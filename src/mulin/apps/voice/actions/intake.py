@@ -41,8 +41,8 @@ from mulin.core.dates import to_local_date
 from mulin.core.events import VoiceHeard, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
-from mulin.core.people import phone
 from mulin.core.people.models import Person
+from mulin.core.people.rules import phone
 from mulin.core.places.models import Place
 from mulin.core.places.queries import find_community_of_path, get_community_path
 from mulin.core.records import idempotency

@@ -37,7 +37,7 @@ from mulin.core.notifications.contacts import Contact
 from mulin.core.notifications.models import Notification
 from mulin.core.notifications.rules import MAX_PENDING_AGE
 from mulin.core.notifications.template_fields import ShortMessage, format_brief_time
-from mulin.core.people.phone import extract_phone_digits
+from mulin.core.people.rules.phone import extract_phone_digits
 from mulin.core.places.normalization import build_name_key
 from mulin.core.records.writing import EntryData, RegisterWriter
 

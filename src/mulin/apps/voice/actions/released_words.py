@@ -17,7 +17,7 @@ from mulin.apps.voice.queries.proposals import list_speaker_names
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.parsing.personal_details import is_shortened_from
-from mulin.core.people.mentions import remove_personal_details
+from mulin.core.people.queries.details_in_text import remove_personal_details
 from mulin.core.records.models import Sealed
 from mulin.core.records.sealed_texts import store_sealed_text
 from mulin.core.records.writing import EntryData, RegisterWriter, write_to_register

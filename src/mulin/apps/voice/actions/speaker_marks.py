@@ -16,7 +16,7 @@ from mulin.apps.voice.rules import matter as rules
 from mulin.apps.voice.rules import speakers
 from mulin.apps.voice.rules.matter import JUDGING, LIVE
 from mulin.apps.voice.rules.speakers import SpeakerIdentity, SpeakerMark
-from mulin.core.people.phone import extract_phone_digits, is_masked_phone
+from mulin.core.people.rules.phone import extract_phone_digits, is_masked_phone
 from mulin.core.places.normalization import build_name_key
 from mulin.core.records.transaction import FoldedTransaction
 

@@ -42,7 +42,7 @@ from mulin.core.notifications import delivery_records, retracting
 from mulin.core.notifications.models import Notification
 from mulin.core.parsing.phones import clean_phone_number
 from mulin.core.people.actions import update_person
-from mulin.core.people.phone import extract_phone_digits
+from mulin.core.people.rules.phone import extract_phone_digits
 from mulin.core.records import idempotency
 from mulin.core.records.models import Attachment, Thread
 from mulin.core.records.sealed_texts import store_sealed_text

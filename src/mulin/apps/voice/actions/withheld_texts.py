@@ -14,7 +14,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.models import Matter, Voice
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.people.mentions import remove_personal_details
+from mulin.core.people.queries.details_in_text import remove_personal_details
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.sealed_texts import erase_sealed_text, store_sealed_text
 from mulin.core.records.writing import write_to_register

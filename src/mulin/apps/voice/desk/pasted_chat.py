@@ -33,9 +33,9 @@ from mulin.core.forms.fields import MomentField
 from mulin.core.gate import Viewer
 from mulin.core.parsing.chats import ChatMessage, parse_chat_messages
 from mulin.core.parsing.sign_up_lines import parse_sign_up_line
-from mulin.core.people import disambiguation
+from mulin.core.people.forms import disambiguation
+from mulin.core.people.matching.pasted_lines import match_signups_to_residents
 from mulin.core.people.models import Person
-from mulin.core.people.pasted_lines import match_signups_to_residents
 from mulin.core.people.queries import build_namesake_details
 from mulin.core.places.form_mixins import limit_place_choices
 from mulin.core.places.models import Place

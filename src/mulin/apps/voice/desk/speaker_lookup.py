@@ -23,8 +23,8 @@ from mulin.core.access.person_lookup import (
 )
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import find_unit_by_name
-from mulin.core.people import disambiguation
 from mulin.core.people.actions.registration import find_or_add_person
+from mulin.core.people.forms import disambiguation
 from mulin.core.people.models import Person
 from mulin.core.people.queries import Namesake, build_namesake_details, list_visible_namesakes
 from mulin.core.places.models import Place

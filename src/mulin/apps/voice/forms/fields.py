@@ -15,7 +15,7 @@ from mulin.apps.voice.rules.text_cleaning import clean_limited_text, strip_unsto
 from mulin.core.forms.fields import ManyFilesInput, refusal_as_validation_error
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.groups.models import Group
-from mulin.core.people import phone
+from mulin.core.people.rules import phone
 from mulin.core.places.normalization import collapse_whitespace
 
 # A text typed under this notice is stored as `for_unit`.

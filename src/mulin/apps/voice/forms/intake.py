@@ -28,7 +28,7 @@ from mulin.core.forms.recording_field import (
     TextareaBesideRecording,
     make_text_optional_with_audio,
 )
-from mulin.core.people.disambiguation import LONGEST_ANSWER
+from mulin.core.people.forms.disambiguation import LONGEST_ANSWER
 from mulin.core.places.fields import DoorField
 from mulin.core.places.form_mixins import limit_place_choices
 from mulin.core.places.models import Kind, Place

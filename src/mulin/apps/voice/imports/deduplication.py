@@ -28,7 +28,7 @@ from mulin.apps.voice.models import Channel, Voice
 from mulin.apps.voice.rules.tickets import redact_caller_details
 from mulin.core import parsing
 from mulin.core.dates import ZONE, to_optional_local_date
-from mulin.core.people.phone import extract_phone_digits
+from mulin.core.people.rules.phone import extract_phone_digits
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path
 from mulin.core.records.numbering import BadNumber, parse_register_number

@@ -11,7 +11,7 @@ class EmergencyPhones(models.Model):
     `gas` is the gas company's public repair line. `duty` and `secretary` are mobiles that are sent the alarm.
     """
 
-    PUBLIC_PHONE_FIELDS = ("gas", "duty")  # see `core.people.mentions`
+    PUBLIC_PHONE_FIELDS = ("gas", "duty")  # see `core.people.queries.details_in_text`
 
     place = models.OneToOneField("places.Place", on_delete=models.CASCADE, related_name="+")
     gas = models.CharField(max_length=40, blank=True)

@@ -11,7 +11,7 @@ from mulin.core.access.queries import list_employing_units, list_login_actor_ref
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
-from mulin.core.people.phone import extract_phone_digits
+from mulin.core.people.rules.phone import extract_phone_digits
 from mulin.core.places.normalization import build_name_key
 from mulin.core.records.writing import load_thread_entries
 

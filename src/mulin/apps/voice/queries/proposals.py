@@ -26,7 +26,7 @@ from mulin.core.access.queries import list_employing_units
 from mulin.core.danger.words import Danger
 from mulin.core.groups.models import Group
 from mulin.core.parsing.personal_details import PersonalDetail, remove_details
-from mulin.core.people.mentions import find_personal_details
+from mulin.core.people.queries.details_in_text import find_personal_details
 from mulin.core.places.models import Kind
 
 # With a building, a public text of these would point at somebody who is ill, poor, in a quarrel or a victim.

@@ -27,9 +27,9 @@ from mulin.apps.voice.rules.matter import JUDGING
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
-from mulin.core.people import phone
 from mulin.core.people.models import Person
 from mulin.core.people.queries import has_refused_calls
+from mulin.core.people.rules import phone
 from mulin.core.places.models import Kind
 from mulin.core.places.queries import find_place_by_address, get_community_path
 from mulin.core.records.models import Entry

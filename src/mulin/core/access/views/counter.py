@@ -20,7 +20,7 @@ from mulin.core.access.forms import IdempotentForm, IssueCardForm
 from mulin.core.access.models import Card
 from mulin.core.exports.disclosure import NOBODY, Disclosure, render_printout
 from mulin.core.groups.models import Group
-from mulin.core.people.record_desk import build_person_action_page_header, get_person_or_404
+from mulin.core.people.desk.resident_record import build_person_action_page_header, get_person_or_404
 from mulin.core.places.queries import find_community_of_path
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, ActionSubject, Link, serve_action

@@ -29,10 +29,15 @@ from mulin.core.gate import Viewer
 from mulin.core.people import actions, personal_data, queries
 from mulin.core.people.actions.data_requests import Correction
 from mulin.core.people.actions.delegations import RIGHTS
-from mulin.core.people.forms import CorrectionRequestForm, DataRequestForm, ErasureConfirmationForm, RequestRefusalForm
-from mulin.core.people.list_desk import list_more_resident_views, list_resident_tabs
+from mulin.core.people.desk.resident_list import list_more_resident_views, list_resident_tabs
+from mulin.core.people.desk.resident_record import build_person_action_page_header, get_person_or_404
+from mulin.core.people.forms.residents import (
+    CorrectionRequestForm,
+    DataRequestForm,
+    ErasureConfirmationForm,
+    RequestRefusalForm,
+)
 from mulin.core.people.models import REQUEST_STATUS, DataRequest, Person
-from mulin.core.people.record_desk import build_person_action_page_header, get_person_or_404
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,

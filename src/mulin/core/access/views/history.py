@@ -8,7 +8,7 @@ from django.http import HttpResponse
 from django.shortcuts import redirect
 from django.urls import reverse
 
-from mulin.core.people.record_desk import get_person_or_404
+from mulin.core.people.desk.resident_record import get_person_or_404
 from mulin.core.web.pages import Request, declare_page_access
 
 

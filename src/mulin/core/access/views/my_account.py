@@ -13,10 +13,10 @@ from django.utils.translation import gettext
 from mulin.core import gate
 from mulin.core.access import access_log_pdf, queries
 from mulin.core.access.actor_names import get_access_log_field_labels, get_actor_names_for_data_subject
-from mulin.core.people.data_handovers import describe_handover, list_own_handovers
+from mulin.core.people.changes.data_handovers import describe_handover, list_own_handovers
 from mulin.core.people.models import Person
 from mulin.core.people.queries import get_signed_in_resident
-from mulin.core.people.sensitive_reads import may_see_sensitive_data
+from mulin.core.people.queries.sensitive_reads import may_see_sensitive_data
 from mulin.core.web.pages import Request, declare_page_access
 
 PAGE = 20

@@ -16,7 +16,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure
 from mulin.core.gate import Viewer
 from mulin.core.people import actions, personal_data, queries
-from mulin.core.people.forms import OwnCorrectionForm, OwnErasureForm
+from mulin.core.people.forms.residents import OwnCorrectionForm, OwnErasureForm
 from mulin.core.people.models import Consent, DataRequest, Person
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error

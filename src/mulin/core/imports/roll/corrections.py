@@ -10,10 +10,10 @@ from django.utils.translation import gettext as _
 from mulin.core.imports.questions import ImportDraft, ImportQuestion
 from mulin.core.imports.roll.dwelling_columns import DWELLING_TEXTS
 from mulin.core.imports.roll.fact_columns import get_viewer_for_resident_lookups
-from mulin.core.people import former_values
-from mulin.core.people.registered_people import select_people_ever_named
-from mulin.core.people.residence_models import Dwelling, FormerValue
-from mulin.core.people.sensitive_reads import split_into_batches
+from mulin.core.people.changes import former_values
+from mulin.core.people.matching.registered_people import select_people_ever_named
+from mulin.core.people.models.residence import Dwelling, FormerValue
+from mulin.core.people.queries.sensitive_reads import split_into_batches
 from mulin.core.places.normalization import build_name_key
 from mulin.core.spreadsheet import Sheet
 

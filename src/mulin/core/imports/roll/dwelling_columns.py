@@ -16,9 +16,9 @@ from mulin.core.imports.roll.fact_columns import (
     read_address_texts,
 )
 from mulin.core.imports.steps.dropped_values import ask_about_dropped_values
-from mulin.core.people.choices import DoorUse
 from mulin.core.people.facts.dwellings import DOOR_USE, OWNER_NAME
-from mulin.core.people.phone import parse_imported_phone, split_off_phone
+from mulin.core.people.rules.choices import DoorUse
+from mulin.core.people.rules.phone import parse_imported_phone, split_off_phone
 from mulin.core.refusals import Refusal
 from mulin.core.spreadsheet import SheetRow, vocabulary
 from mulin.core.spreadsheet.import_field import EMPTY_WORDS

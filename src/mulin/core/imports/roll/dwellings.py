@@ -16,12 +16,12 @@ from mulin.core.imports.plan import ImportRow
 from mulin.core.imports.roll.corrections import NewerCorrections
 from mulin.core.imports.roll.dwelling_columns import OWNER, OWNER_PHONE, USE
 from mulin.core.people.actions.dwellings import update_dwelling
-from mulin.core.people.choices import DoorUse
 from mulin.core.people.guests import GuestDetails
 from mulin.core.people.models import Person
-from mulin.core.people.phone import extract_phone_digits, mask_phone
-from mulin.core.people.residence_models import Dwelling
-from mulin.core.people.sensitive_reads import split_into_batches
+from mulin.core.people.models.residence import Dwelling
+from mulin.core.people.queries.sensitive_reads import split_into_batches
+from mulin.core.people.rules.choices import DoorUse
+from mulin.core.people.rules.phone import extract_phone_digits, mask_phone
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.normalization import build_name_key
 

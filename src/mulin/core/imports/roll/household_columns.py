@@ -17,8 +17,8 @@ from mulin.core.imports.roll.fact_columns import (
 from mulin.core.imports.steps.dropped_values import ask_about_dropped_values
 from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
 from mulin.core.people.actions.households import LONGEST_NUMBER
-from mulin.core.people.choices import Relation
 from mulin.core.people.facts.dwellings import HOUSEHOLD_NUMBER
+from mulin.core.people.rules.choices import Relation
 from mulin.core.spreadsheet import SheetRow, vocabulary
 from mulin.core.spreadsheet.import_field import EMPTY_WORDS
 

@@ -15,14 +15,14 @@ from mulin.core.imports.journal import ImportJournal
 from mulin.core.imports.plan import ImportRow
 from mulin.core.imports.roll.corrections import NewerCorrections
 from mulin.core.imports.roll.household_columns import HEAD, NUMBER
-from mulin.core.people import former_values, reviews
-from mulin.core.people.choices import Relation
+from mulin.core.people.changes import former_values, reviews
+from mulin.core.people.changes.households import build_household
 from mulin.core.people.facts.households import get_member_sort_key
-from mulin.core.people.households import build_household
-from mulin.core.people.match_rows import RegisteredPerson
+from mulin.core.people.matching.rows import RegisteredPerson
 from mulin.core.people.models import Household, Person
 from mulin.core.people.queries import list_current_residents
-from mulin.core.people.sensitive_reads import split_into_batches
+from mulin.core.people.queries.sensitive_reads import split_into_batches
+from mulin.core.people.rules.choices import Relation
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.normalization import build_name_key
 

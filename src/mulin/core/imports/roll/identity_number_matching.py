@@ -8,8 +8,8 @@ from mulin.core.imports.plan import ImportRow, Wrong
 from mulin.core.imports.roll.personal_details import NUMBER
 from mulin.core.imports.roll.resident_details import StoredDetails
 from mulin.core.imports.roll.resident_index import ResidentIndex
-from mulin.core.people.match_rows import PersonInRow, RegisteredPerson
-from mulin.core.people.matching import MatchDoubt, MatchResult
+from mulin.core.people.matching.imported_rows import MatchDoubt, MatchResult
+from mulin.core.people.matching.rows import PersonInRow, RegisteredPerson
 from mulin.core.places.queries import get_community_path
 
 

@@ -26,8 +26,8 @@ from mulin.core.imports.roll.resident_warnings import list_resident_warnings
 from mulin.core.imports.roll.undo import register_undo_handlers
 from mulin.core.people import facts
 from mulin.core.people.actions.mark_kinds import LONGEST_NAME
-from mulin.core.people.mark_rules import require_mark_not_duplicating_field, require_no_forbidden_topic
 from mulin.core.people.models import SENSITIVE
+from mulin.core.people.rules.marks import require_mark_not_duplicating_field, require_no_forbidden_topic
 from mulin.core.refusals import catch_refusal, require_max_length
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 

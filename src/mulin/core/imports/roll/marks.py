@@ -32,13 +32,14 @@ from mulin.core.imports.roll.fact_columns import (
     list_distinct_values,
 )
 from mulin.core.imports.steps.dropped_values import ask_about_dropped_values
-from mulin.core.people import facts, mark_kinds
+from mulin.core.people import facts
 from mulin.core.people.actions.marks import LONGEST_VALUE
 from mulin.core.people.facts import Fact, FactType
-from mulin.core.people.mark_kinds import BUILTIN_COLUMNS
-from mulin.core.people.mark_rules import require_no_forbidden_topic
-from mulin.core.people.personal_details import clean_unencrypted_text
-from mulin.core.people.phone import split_off_phone
+from mulin.core.people.queries import mark_kinds
+from mulin.core.people.queries.mark_kinds import BUILTIN_COLUMNS
+from mulin.core.people.queries.personal_details import clean_unencrypted_text
+from mulin.core.people.rules.marks import require_no_forbidden_topic
+from mulin.core.people.rules.phone import split_off_phone
 from mulin.core.refusals import Refusal
 from mulin.core.spreadsheet import vocabulary
 from mulin.core.spreadsheet.column_owners import RELATIVES

@@ -26,8 +26,8 @@ from mulin.core.imports.roll.resident_details import StoredDetails
 from mulin.core.imports.roll.resident_index import ResidentIndex
 from mulin.core.imports.roll.resident_updates import ResidentUpdatePlanner
 from mulin.core.imports.steps.states import ENDED
-from mulin.core.people.match_rows import EMPTY_LIST_INDEX, ImportedListIndex, PersonInRow, RegisteredPerson
-from mulin.core.people.matching import MatchDoubt, MatchResult
+from mulin.core.people.matching.imported_rows import MatchDoubt, MatchResult
+from mulin.core.people.matching.rows import EMPTY_LIST_INDEX, ImportedListIndex, PersonInRow, RegisteredPerson
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import get_community_path

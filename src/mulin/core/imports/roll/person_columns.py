@@ -25,9 +25,9 @@ from mulin.core.imports.plan import ImportRow, Wrong
 from mulin.core.imports.roll.columns import ADDRESS_FIELDS, PEOPLE
 from mulin.core.imports.roll.personal_details import NUMBER
 from mulin.core.parsing.identity_numbers import extract_birth_date, normalise_identity_number
-from mulin.core.people import phone as phones
 from mulin.core.people.actions.registration import LONGEST_NAME, clean_birth_year
-from mulin.core.people.match_rows import ImportedListIndex, PersonInRow
+from mulin.core.people.matching.rows import ImportedListIndex, PersonInRow
+from mulin.core.people.rules import phone as phones
 from mulin.core.places import address
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Place

@@ -32,11 +32,11 @@ from mulin.core.parsing.identity_numbers import (
     parse_identity_number,
 )
 from mulin.core.people import facts
-from mulin.core.people.choices import HukouArea, HukouKind
 from mulin.core.people.facts import Fact
 from mulin.core.people.facts.details import get_column_length
 from mulin.core.people.models import SENSITIVE
-from mulin.core.people.personal_details import clean_unencrypted_text, parse_sex_from_identity_number
+from mulin.core.people.queries.personal_details import clean_unencrypted_text, parse_sex_from_identity_number
+from mulin.core.people.rules.choices import HukouArea, HukouKind
 from mulin.core.refusals import Refusal, catch_refusal
 from mulin.core.spreadsheet import LONGEST_CELL, SheetRow
 

@@ -22,7 +22,7 @@ from mulin.core.imports.roll.resident_details import DetailChanges, attach_ident
 from mulin.core.people.actions import ImportedPerson as PersonToRegister
 from mulin.core.people.actions import bulk_register_people, record_departure
 from mulin.core.people.actions.imported_facts import save_imported_id_numbers_and_marks
-from mulin.core.people.match_rows import RegisteredPerson
+from mulin.core.people.matching.rows import RegisteredPerson
 from mulin.core.people.models import Mark, Person
 from mulin.core.places.bulk import bulk_create_doors, bulk_create_places
 from mulin.core.places.models import Place

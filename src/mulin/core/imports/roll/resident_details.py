@@ -30,13 +30,14 @@ from mulin.core.imports.roll.marks import (
 )
 from mulin.core.imports.roll.personal_details import NUMBER
 from mulin.core.parsing.identity_numbers import extract_birth_date
-from mulin.core.people import encryption, facts, former_values
+from mulin.core.people import encryption, facts
 from mulin.core.people.actions.marks import set_resident_mark_reviewed
-from mulin.core.people.identity_numbers import find_people_by_identity_numbers
-from mulin.core.people.mark_kinds import list_visible_resident_mark_kinds
+from mulin.core.people.changes import former_values
 from mulin.core.people.models import SENSITIVE, IdentityNumber, Mark, MarkKind, Person
-from mulin.core.people.personal_details import clean_birth_date, parse_sex_from_identity_number
-from mulin.core.people.sensitive_reads import authorize_sensitive_read, split_into_batches
+from mulin.core.people.queries.identity_numbers import find_people_by_identity_numbers
+from mulin.core.people.queries.mark_kinds import list_visible_resident_mark_kinds
+from mulin.core.people.queries.personal_details import clean_birth_date, parse_sex_from_identity_number
+from mulin.core.people.queries.sensitive_reads import authorize_sensitive_read, split_into_batches
 from mulin.core.refusals import Refusal
 from mulin.core.spreadsheet import Sheet
 

@@ -10,19 +10,19 @@ from django.utils.translation import gettext as _
 
 from mulin.core.imports.roll.person_columns import PersonRowParser
 from mulin.core.imports.row_numbers import compare_names_by_number, find_row_numbers
-from mulin.core.people import phone as phones
-from mulin.core.people.match_candidates import CandidateIndex
-from mulin.core.people.match_rows import ImportedListIndex, PersonInRow, RegisteredPerson
-from mulin.core.people.matching import MatchDoubt, MatchResult, is_institution_phone, match_row_to_person
-from mulin.core.people.models import Departure, Person
-from mulin.core.people.registered_people import (
+from mulin.core.people.matching.candidates import CandidateIndex
+from mulin.core.people.matching.imported_rows import MatchDoubt, MatchResult, is_institution_phone, match_row_to_person
+from mulin.core.people.matching.registered_people import (
     COLUMNS,
     build_registered_person,
     list_former_entries,
     list_merged_entries,
     select_people_ever_named,
 )
-from mulin.core.people.sensitive_reads import split_into_batches
+from mulin.core.people.matching.rows import ImportedListIndex, PersonInRow, RegisteredPerson
+from mulin.core.people.models import Departure, Person
+from mulin.core.people.queries.sensitive_reads import split_into_batches
+from mulin.core.people.rules import phone as phones
 
 _NAME_POSITION = COLUMNS.index("name")
 _MAX_CANDIDATES_SHOWN = 5

@@ -18,9 +18,9 @@ from mulin.core.imports.roll.person_columns import ImportedPerson, PersonRowPars
 from mulin.core.imports.roll.resident_changes import PendingResident, ResidentChanges
 from mulin.core.imports.roll.resident_details import DetailChanges, StoredDetails
 from mulin.core.imports.roll.resident_index import ResidentIndex
-from mulin.core.people import former_values
-from mulin.core.people import phone as phones
-from mulin.core.people.match_rows import PersonInRow, RegisteredPerson, is_mere_row_counter
+from mulin.core.people.changes import former_values
+from mulin.core.people.matching.rows import PersonInRow, RegisteredPerson, is_mere_row_counter
+from mulin.core.people.rules import phone as phones
 
 
 class ResidentUpdatePlanner:

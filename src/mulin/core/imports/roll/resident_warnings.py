@@ -7,7 +7,7 @@ import re
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from mulin.core.people import phone as phones
+from mulin.core.people.rules import phone as phones
 from mulin.core.spreadsheet import Sheet
 from mulin.core.spreadsheet.fields import Mapped
 

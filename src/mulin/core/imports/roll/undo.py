@@ -19,7 +19,7 @@ from mulin.core.people.actions.imported_facts import (
 )
 from mulin.core.people.actions.undoing import delete_unused_people, restore_person_fields
 from mulin.core.people.models import Household, Mark, Person
-from mulin.core.people.residence_models import Dwelling
+from mulin.core.people.models.residence import Dwelling
 from mulin.core.places.imported_grids import remove_imported_grids, restore_previous_grid_of_place
 from mulin.core.places.permission import require_permission_at
 

@@ -25,7 +25,7 @@ from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wro
 from mulin.core.imports.row_numbers import compare_names_by_number, find_row_numbers
 from mulin.core.imports.steps.states import ENDED
 from mulin.core.imports.street.columns import UNITS
-from mulin.core.people import phone as phones
+from mulin.core.people.rules import phone as phones
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place

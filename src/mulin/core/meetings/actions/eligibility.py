@@ -15,8 +15,8 @@ from mulin.core.groups.office_holders import ServingMember, list_serving_members
 from mulin.core.meetings import rules
 from mulin.core.meetings.models import Attendance, Capacity, Listed
 from mulin.core.meetings.rules.procedure import ELIGIBLE, Procedure
-from mulin.core.people.ages import has_reached_age
 from mulin.core.people.models import Merge, Person
+from mulin.core.people.rules.ages import has_reached_age
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.refusals import Refusal, require
 from mulin.core.registry import Registry

@@ -20,10 +20,10 @@ from mulin.core.meetings.models import Capacity, Meeting
 from mulin.core.meetings.rules.procedure import ELIGIBLE
 from mulin.core.meetings.views.page_context import get_managed_meeting_or_404
 from mulin.core.meetings.views.record import build_meeting_link
+from mulin.core.people.desk.pasting import serve_signup_paste_page
 from mulin.core.people.guests import GuestDetails, get_or_create_guest
+from mulin.core.people.matching.pasted_lists import SignUpListMember
 from mulin.core.people.models import Person
-from mulin.core.people.pasted_lists import SignUpListMember
-from mulin.core.people.pasting_desk import serve_signup_paste_page
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import ActionSubject
 

@@ -31,7 +31,7 @@ from mulin.core.meetings.rules.procedure import ELIGIBLE
 from mulin.core.meetings.table import build_roll_export_rows
 from mulin.core.meetings.views.page_context import get_managed_meeting_or_404, list_groups_in_meeting_area
 from mulin.core.meetings.views.record import build_meeting_link, build_meeting_subject
-from mulin.core.people.call_button import build_call_cell
+from mulin.core.people.desk.call_button import build_call_cell
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,

@@ -11,14 +11,15 @@ from django.db import transaction
 
 from mulin.core.events import PeopleMoved, publish_event
 from mulin.core.gate import Viewer
-from mulin.core.people import departures, facts, former_values, reviews, search
-from mulin.core.people import phone as phones
+from mulin.core.people import facts, search
 from mulin.core.people.actions.registration import LONGEST_NAME, clean_birth_year
-from mulin.core.people.households import get_or_create_default_households
+from mulin.core.people.changes import departures, former_values, reviews
+from mulin.core.people.changes.households import get_or_create_default_households
+from mulin.core.people.changes.relocation import require_residential_place
 from mulin.core.people.models import Departure, Household, Person
+from mulin.core.people.models.residence import FormerValue
 from mulin.core.people.queries import list_current_residents
-from mulin.core.people.relocation import require_residential_place
-from mulin.core.people.residence_models import FormerValue
+from mulin.core.people.rules import phone as phones
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key, collapse_whitespace

@@ -9,7 +9,7 @@ from django.db import transaction
 from django.http import Http404
 
 from mulin.core.gate import Viewer
-from mulin.core.people.contacts import CALL_SOURCE, CONTACT_PERMISSION, Channel, Finding, replace_contacts
+from mulin.core.people.changes.contacts import CALL_SOURCE, CONTACT_PERMISSION, Channel, Finding, replace_contacts
 from mulin.core.people.models import ContactRecord, Person
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency

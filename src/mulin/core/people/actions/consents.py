@@ -13,9 +13,9 @@ from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.events import ConsentWithdrawn, publish_event
 from mulin.core.gate import Viewer
-from mulin.core.people import consent
 from mulin.core.people.models import Consent, Person, Purpose
 from mulin.core.people.queries import has_consented, load_person_consent_data
+from mulin.core.people.rules import consent
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.refusals import Refusal
 

@@ -19,13 +19,13 @@ from django.utils.translation import gettext_lazy
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.people import consent
 from mulin.core.people.actions.delegations import RIGHTS
 from mulin.core.people.actions.registration import update_person
+from mulin.core.people.changes.erasure import AppErasureResult, erase_person
 from mulin.core.people.entry_text import KIND
-from mulin.core.people.erasure import AppErasureResult, erase_person
 from mulin.core.people.models import DataRequest, Person
 from mulin.core.people.queries import load_person_consent_data
+from mulin.core.people.rules import consent
 from mulin.core.places.actions import get_or_create_door
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import collapse_whitespace

@@ -12,11 +12,11 @@ from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
 from mulin.core.people import guests
-from mulin.core.people import phone as phones
-from mulin.core.people.choices import DoorUse
 from mulin.core.people.guests import GuestDetails
 from mulin.core.people.models import Person
-from mulin.core.people.residence_models import Dwelling
+from mulin.core.people.models.residence import Dwelling
+from mulin.core.people.rules import phone as phones
+from mulin.core.people.rules.choices import DoorUse
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.permission import require_permission_at

@@ -10,22 +10,22 @@ from django.utils.translation import gettext as _
 
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.people import former_values, mark_kinds, reviews
 from mulin.core.people.actions.marks import set_resident_column
 from mulin.core.people.actions.personal_details import update_personal_details
-from mulin.core.people.choices import Relation
-from mulin.core.people.facts.catalogue import YES
-from mulin.core.people.households import (
+from mulin.core.people.changes import former_values, reviews
+from mulin.core.people.changes.households import (
     create_household,
     delete_unused_households,
     get_or_create_household,
     list_households_at_door,
 )
+from mulin.core.people.changes.relocation import relocate_people
+from mulin.core.people.facts.catalogue import YES
 from mulin.core.people.models import Household, Person
-from mulin.core.people.personal_details import clean_unencrypted_text
-from mulin.core.people.queries import list_current_residents
-from mulin.core.people.relocation import relocate_people
-from mulin.core.people.residence_models import RecordReview
+from mulin.core.people.models.residence import RecordReview
+from mulin.core.people.queries import list_current_residents, mark_kinds
+from mulin.core.people.queries.personal_details import clean_unencrypted_text
+from mulin.core.people.rules.choices import Relation
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import COMMUNITIES, get_community_path

@@ -10,9 +10,10 @@ from django.db import IntegrityError, transaction
 from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
-from mulin.core.people import encryption, former_values
+from mulin.core.people import encryption
+from mulin.core.people.changes import former_values
 from mulin.core.people.models import SENSITIVE, IdentityNumber, Mark, Person
-from mulin.core.people.residence_models import FormerValue
+from mulin.core.people.models.residence import FormerValue
 from mulin.core.places.permission import require_permission_at
 from mulin.core.refusals import Refusal
 

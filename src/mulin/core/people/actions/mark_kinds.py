@@ -10,10 +10,10 @@ from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
 from mulin.core.people import facts
-from mulin.core.people.mark_kinds import PURPOSES, find_offered_column_name
-from mulin.core.people.mark_rules import require_mark_not_duplicating_field, require_no_forbidden_topic
 from mulin.core.people.models import APPROVE, SENSITIVE, Mark, MarkKind
-from mulin.core.people.personal_details import clean_unencrypted_text
+from mulin.core.people.queries.mark_kinds import PURPOSES, find_offered_column_name
+from mulin.core.people.queries.personal_details import clean_unencrypted_text
+from mulin.core.people.rules.marks import require_mark_not_duplicating_field, require_no_forbidden_topic
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.permission import require_permission_at

@@ -11,12 +11,13 @@ from django.utils.translation import gettext as _
 
 from mulin.core.dates import add_months, to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.people import former_values, mark_kinds, reviews
-from mulin.core.people.mark_kinds import get_resident_mark_kinds_by_code, list_mark_kinds_for_places
-from mulin.core.people.mark_rules import require_no_forbidden_topic
+from mulin.core.people.changes import former_values, reviews
 from mulin.core.people.models import SENSITIVE, Mark, MarkKind, Person
-from mulin.core.people.personal_details import clean_unencrypted_text
-from mulin.core.people.phone import clean_phone_number, split_off_phone
+from mulin.core.people.queries import mark_kinds
+from mulin.core.people.queries.mark_kinds import get_resident_mark_kinds_by_code, list_mark_kinds_for_places
+from mulin.core.people.queries.personal_details import clean_unencrypted_text
+from mulin.core.people.rules.marks import require_no_forbidden_topic
+from mulin.core.people.rules.phone import clean_phone_number, split_off_phone
 from mulin.core.places.permission import require_permission_at
 from mulin.core.refusals import Refusal, require
 

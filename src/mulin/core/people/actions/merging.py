@@ -15,7 +15,8 @@ from django.utils.translation import gettext as _
 
 from mulin.core.events import PeopleMoved, PersonLeft, PersonStayed, publish_event
 from mulin.core.gate import Viewer
-from mulin.core.people import departures, facts, merging, search
+from mulin.core.people import facts, merging, search
+from mulin.core.people.changes import departures
 from mulin.core.people.entry_text import LIST_KIND, LIST_TITLE
 from mulin.core.people.merging import MergeContext
 from mulin.core.people.models import Departure, Different, Merge, Person

@@ -13,12 +13,12 @@ from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.events import PeopleMoved, PersonLeft, PersonStayed, publish_event
 from mulin.core.gate import Viewer
-from mulin.core.people import departures, reviews
 from mulin.core.people.actions.registration import lock_unchanged_person
-from mulin.core.people.households import get_or_create_household
+from mulin.core.people.changes import departures, reviews
+from mulin.core.people.changes.households import get_or_create_household
+from mulin.core.people.changes.relocation import relocate_people, require_residential_place
 from mulin.core.people.models import Departure, Person, Vacancy
-from mulin.core.people.relocation import relocate_people, require_residential_place
-from mulin.core.people.residence_models import RecordReview
+from mulin.core.people.models.residence import RecordReview
 from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import COMMUNITIES, get_community_path

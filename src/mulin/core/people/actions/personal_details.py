@@ -10,16 +10,17 @@ from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
 from mulin.core.parsing.identity_numbers import extract_birth_date, parse_identity_number
-from mulin.core.people import encryption, facts, former_values, reviews
-from mulin.core.people.choices import HukouArea, Sex
-from mulin.core.people.identity_numbers import find_people_by_identity_numbers
+from mulin.core.people import encryption, facts
+from mulin.core.people.changes import former_values, reviews
 from mulin.core.people.models import SENSITIVE, IdentityNumber, Person
-from mulin.core.people.personal_details import (
+from mulin.core.people.queries.identity_numbers import find_people_by_identity_numbers
+from mulin.core.people.queries.personal_details import (
     clean_birth_date,
     clean_detail,
     clean_ethnicity,
     parse_sex_from_identity_number,
 )
+from mulin.core.people.rules.choices import HukouArea, Sex
 from mulin.core.places.optimistic_locking import compute_row_fingerprint
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import format_full_address

@@ -12,15 +12,16 @@ from django.utils.translation import gettext as _
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.people import former_values, reviews, search
-from mulin.core.people import phone as phones
-from mulin.core.people.households import get_or_create_household
-from mulin.core.people.match_rows import PersonInRow
+from mulin.core.people import search
+from mulin.core.people.changes import former_values, reviews
+from mulin.core.people.changes.households import get_or_create_household
+from mulin.core.people.changes.relocation import relocate_people, require_residential_place
+from mulin.core.people.matching.registered_people import build_candidate, match_typed_people
+from mulin.core.people.matching.rows import PersonInRow
 from mulin.core.people.models import Household, Person
-from mulin.core.people.personal_details import OLDEST
 from mulin.core.people.queries import Namesake
-from mulin.core.people.registered_people import build_candidate, match_typed_people
-from mulin.core.people.relocation import relocate_people, require_residential_place
+from mulin.core.people.queries.personal_details import OLDEST
+from mulin.core.people.rules import phone as phones
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key, collapse_whitespace

@@ -10,9 +10,10 @@ from django.db import transaction
 from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
-from mulin.core.people import departures, reviews, search
+from mulin.core.people import search
 from mulin.core.people.actions.moves import undo_departure
-from mulin.core.people.households import delete_unused_households, get_or_create_household
+from mulin.core.people.changes import departures, reviews
+from mulin.core.people.changes.households import delete_unused_households, get_or_create_household
 from mulin.core.people.models import Household, Person
 from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at

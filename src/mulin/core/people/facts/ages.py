@@ -11,7 +11,6 @@ from django.utils.translation import gettext_lazy
 
 from mulin.core import parsing
 from mulin.core.dates import shift_month
-from mulin.core.people.ages import build_min_age_filter, build_under_age_filter, compute_age, has_reached_age
 from mulin.core.people.facts import masks
 from mulin.core.people.facts.catalogue import (
     EVERYBODY,
@@ -27,6 +26,7 @@ from mulin.core.people.facts.catalogue import (
 from mulin.core.people.facts.criteria import build_range_criterion, parse_number_range
 from mulin.core.people.facts.details import build_detail_fact
 from mulin.core.people.models import Person
+from mulin.core.people.rules.ages import build_min_age_filter, build_under_age_filter, compute_age, has_reached_age
 from mulin.core.spreadsheet import vocabulary
 
 OLDEST = 200

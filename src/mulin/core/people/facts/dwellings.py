@@ -5,11 +5,11 @@ from __future__ import annotations
 from django.db.models import Q
 from django.utils.translation import gettext_lazy
 
-from mulin.core.people.choices import DoorUse
 from mulin.core.people.facts import masks
 from mulin.core.people.facts.catalogue import ConditionMatch, Criterion, Fact, FactChoice, FactContext, FactType, Value
 from mulin.core.people.models import Person
-from mulin.core.people.residence_models import Dwelling
+from mulin.core.people.models.residence import Dwelling
+from mulin.core.people.rules.choices import DoorUse
 
 _USE_SPELLINGS = {
     DoorUse.OWNER_OCCUPIED: "自住 自有 自用 自购 自有住房 自有房 自住房 业主自住",

@@ -13,11 +13,11 @@ from django.utils.translation import gettext_lazy
 
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.people.choices import Relation
 from mulin.core.people.facts import masks
 from mulin.core.people.facts.catalogue import MOST_KEYS, Fact, FactContext, FactType, Value
 from mulin.core.people.models import Person
 from mulin.core.people.queries import list_current_residents
+from mulin.core.people.rules.choices import Relation
 from mulin.core.places.models import Kind
 from mulin.core.places.normalization import build_natural_sort_key
 from mulin.core.spreadsheet import vocabulary

@@ -18,11 +18,11 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core import gate
-from mulin.core.people import mark_kinds
 from mulin.core.people.facts.catalogue import ConditionMatch, Criterion, Fact, FactContext, FactType, Value
 from mulin.core.people.facts.criteria import build_flag_criterion
 from mulin.core.people.models import SENSITIVE, Mark, MarkKind
-from mulin.core.people.phone import parse_imported_phone
+from mulin.core.people.queries import mark_kinds
+from mulin.core.people.rules.phone import parse_imported_phone
 
 PREFIX = "mark"
 LOGGED_AS = "marks"

@@ -7,7 +7,7 @@ from collections.abc import Callable
 from datetime import date
 from typing import Any
 
-from mulin.core.people import phone
+from mulin.core.people.rules import phone
 
 Mask = Callable[[Any], Any]
 STARS = "***"

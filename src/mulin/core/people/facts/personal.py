@@ -27,14 +27,15 @@ from django.utils.translation import gettext_lazy
 
 from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.parsing.identity_numbers import parse_identity_number
-from mulin.core.people import encryption, phone, profile
-from mulin.core.people.choices import ETHNICITIES, OTHER_ETHNICITIES, HukouArea, HukouKind, Relation, Sex
+from mulin.core.people import encryption, profile
 from mulin.core.people.facts import masks
 from mulin.core.people.facts.catalogue import ConditionMatch, Criterion, Fact, FactChoice, FactContext, FactType, Value
 from mulin.core.people.facts.criteria import build_flag_criterion
 from mulin.core.people.facts.details import build_column_loader, build_detail_fact
 from mulin.core.people.models import SENSITIVE, Consent, Departure, IdentityNumber, Person, Purpose
-from mulin.core.people.sensitive_reads import split_into_batches
+from mulin.core.people.queries.sensitive_reads import split_into_batches
+from mulin.core.people.rules import phone
+from mulin.core.people.rules.choices import ETHNICITIES, OTHER_ETHNICITIES, HukouArea, HukouKind, Relation, Sex
 from mulin.core.places.models import Kind
 from mulin.core.places.normalization import clean_typed_name
 from mulin.core.spreadsheet import vocabulary

@@ -53,7 +53,7 @@ class Facility(models.Model):
     somebody places it.
     """
 
-    PUBLIC_PHONE_FIELDS = ("phone",)  # see `core.people.mentions`
+    PUBLIC_PHONE_FIELDS = ("phone",)  # see `core.people.queries.details_in_text`
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     need = models.CharField(max_length=20)

@@ -14,7 +14,7 @@ class Grid(models.Model):
     `name_key` makes 第一网格 and 第1网格 one name.
     """
 
-    PUBLIC_PHONE_FIELDS = ("phone",)  # see `core.people.mentions`
+    PUBLIC_PHONE_FIELDS = ("phone",)  # see `core.people.queries.details_in_text`
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     community = models.ForeignKey("places.Place", on_delete=models.PROTECT, related_name="grids")

@@ -48,7 +48,7 @@ class Place(models.Model):
     Coordinates are WGS-84 in units of 1e-7 degree; `shape` is GeoJSON text.
     """
 
-    PUBLIC_PHONE_FIELDS = ("phone",)  # see `core.people.mentions`
+    PUBLIC_PHONE_FIELDS = ("phone",)  # see `core.people.queries.details_in_text`
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     kind = models.CharField(max_length=12, choices=CurrentChoices(Kind))

@@ -15,7 +15,7 @@ from mulin.apps.sheets.queries import row_subjects
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.plan import FillPlan
 from mulin.apps.sheets.rules.setup import BY_ROW, FACT
-from mulin.core.people.identity_numbers import list_undecryptable_numbers
+from mulin.core.people.queries.identity_numbers import list_undecryptable_numbers
 from mulin.engines.workbook import Filled, Problem
 
 PROBLEMS = {

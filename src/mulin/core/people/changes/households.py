@@ -1,0 +1,106 @@
+"""The households at a door: which one a newcomer joins, and creating another. The caller holds a transaction."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Sequence
+from itertools import chain, count
+from typing import Any, cast
+
+from django.db import transaction
+from django.db.models import Exists, OuterRef
+from django.utils.translation import gettext as _
+
+from mulin.core.people.facts.households import get_member_sort_key
+from mulin.core.people.models import Household, Person
+from mulin.core.people.queries import list_current_residents
+from mulin.core.people.queries.sensitive_reads import split_into_batches
+from mulin.core.places.models import Kind, Place
+from mulin.core.records.references import find_referenced_rows
+
+
+def list_households_at_door(door: Place) -> dict[Household, list[Person]]:
+    """Return the occupied households of a door with their members, the head first; no permission is checked."""
+    people = list_current_residents().filter(place=door, household__isnull=False).select_related("household")
+    members = defaultdict(list)
+    for person in sorted(people, key=get_member_sort_key):
+        members[cast("Household", person.household)].append(person)
+    return {household: members[household] for household in sorted(members, key=lambda household: household.pk)}
+
+
+def build_household(door: Place, taken_labels: Collection[str], number: str = "") -> Household:
+    """Build an unsaved household with a label that no other household at the door has."""
+    labels = chain([""], (f"第{position}户" for position in count(2)))  # the first household has no label
+    free_label = next(label for label in labels if label not in taken_labels)
+    return Household(door=door, number=number, label=free_label)
+
+
+@transaction.atomic
+def create_household(door: Place, number: str = "") -> Household:
+    """Create a household at a door, beside any that it has."""
+    Place.objects.select_for_update(no_key=True).get(pk=door.pk)  # so that two workers cannot take the same label
+    household = build_household(door, set(door.households.values_list("label", flat=True)), number)
+    household.save()
+    return household
+
+
+def get_or_create_default_households(places: Iterable[Place]) -> dict[int, Household | None]:
+    """Return, by door, the household that a newcomer joins by default; None where there is a choice."""
+    doors = {place.pk: place for place in places if place.kind == Kind.DOOR}
+    states = {
+        "is_occupied": Exists(list_current_residents().filter(household=OuterRef("pk"))),
+        "was_occupied": Exists(Person.records.filter(household=OuterRef("pk"))),
+    }
+    households_by_door: dict[int, list[Any]] = defaultdict(list)
+    for door_ids in split_into_batches(list(doors)):
+        for household in Household.objects.filter(door__in=door_ids).annotate(**states).order_by("pk"):
+            households_by_door[household.door_id].append(household)
+
+    defaults: dict[int, Household | None] = {}
+    new_households = []
+    for door_id, door in doors.items():
+        households = households_by_door[door_id]
+        candidates = _list_default_household_candidates(households)
+        if not candidates:
+            new_households.append(build_household(door, {household.label for household in households}))
+        elif len(candidates) == 1:
+            defaults[door_id] = candidates[0]
+        else:
+            defaults[door_id] = None
+
+    created = Household.objects.bulk_create(new_households)
+    return defaults | {household.door_id: household for household in created}
+
+
+def _list_default_household_candidates(households: list[Any]) -> list[Household]:
+    """Return a door's occupied households, or else those never lived in, or else the first vacated one."""
+    occupied = [household for household in households if household.is_occupied]
+    if occupied:
+        return occupied
+
+    # A 户号 belongs to the family that has left, not to the next one.
+    unnumbered = [household for household in households if not household.number]
+    never_occupied = [household for household in unnumbered if not household.was_occupied]
+    return never_occupied or unnumbered[:1]
+
+
+def get_or_create_household(place: Place) -> Household | None:
+    """Return the household that a newcomer at a place joins; None if there are several or the place is no door."""
+    if place.kind != Kind.DOOR:
+        return None
+    with transaction.atomic(savepoint=False):
+        Place.objects.select_for_update(no_key=True).get(pk=place.pk)  # so that two workers cannot both create it
+        return get_or_create_default_households([place])[place.pk]
+
+
+def delete_unused_households(household_ids: Iterable[int | None]) -> None:
+    """Delete those of some households to which nothing refers, so that a sample does not draw their door twice."""
+    households = list(Household.objects.filter(pk__in=[pk for pk in household_ids if pk]))
+    in_use = find_referenced_rows(households)
+    Household.objects.filter(pk__in=[household.pk for household in households if household.pk not in in_use]).delete()
+
+
+def describe_household(household: Household, members: Sequence[Person]) -> str:
+    """Return how a household is told from others at its door: its first member, its size and its 户号."""
+    text = _("%(name)s一户（%(n)s 人）") % {"name": members[0].name, "n": len(members)}
+    return f"{text} · {household.number}" if household.number else text

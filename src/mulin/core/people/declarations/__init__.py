@@ -1,0 +1,1 @@
+"""What `core.people` declares about its own models, through the points that it offers to every app."""

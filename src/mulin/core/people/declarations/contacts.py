@@ -1,0 +1,138 @@
+"""The contact record in permissions, a resident's history, the work summary, data copies, merges and retention."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import datetime
+
+from django.db.models import Q, QuerySet
+from django.urls import reverse
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from mulin.core import gate
+from mulin.core.dates import to_local_date
+from mulin.core.gate import Viewer
+from mulin.core.people import history, merging, personal_data, profile
+from mulin.core.people.changes import contacts
+from mulin.core.people.changes.contacts import CALL_SOURCE, CONTACT_PERMISSION, Channel, Finding
+from mulin.core.people.entry_text import get_actor_names
+from mulin.core.people.history import HistoryItem
+from mulin.core.people.models import ContactRecord, Person
+from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
+from mulin.core.places.models import Kind
+from mulin.core.publications import work_summary
+from mulin.core.publications.work_summary import SummaryPart, SummaryScope, SummaryTopic, join_counted_clauses
+from mulin.core.records import retention
+from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
+
+TEN_YEARS = 3653
+
+
+class ContactRecordPolicy:
+    """Access to contact records: the care workers of the resident's place, and a private one only for its author."""
+
+    def visible(self, rows: QuerySet[ContactRecord], viewer: Viewer, purpose: str) -> QuerySet[ContactRecord]:
+        in_scope = viewer.build_scope_filter(CONTACT_PERMISSION, "person__place_path")
+        return rows.filter(in_scope, Q(private=False) | Q(actor=viewer.ref))
+
+    def may(self, viewer: Viewer, verb: str, row: ContactRecord) -> bool:
+        """Allow reading whatever `visible` returns; the actions check everything else."""
+        return verb == "read" and self.visible(ContactRecord.objects.filter(pk=row.pk), viewer, verb).exists()
+
+
+def _select_workers_contacts(person: Person) -> QuerySet[ContactRecord]:
+    """Return a person's contacts without helpers' visits and private notes, which are listed elsewhere."""
+    return ContactRecord.objects.filter(person=person, private=False).exclude(channel=Channel.HELPER)
+
+
+def _list_contact_history(person: Person, viewer: Viewer, limit: int) -> Iterator[HistoryItem]:
+    records = list(gate.filter_visible(_select_workers_contacts(person), viewer, "list").order_by("-at", "-pk")[:limit])
+    names = get_actor_names({record.actor for record in records})
+    for record in records:
+        url = reverse("people:undo_call", args=[record.uuid]) if record.source == CALL_SOURCE else ""
+        yield HistoryItem(
+            at=record.at,
+            what=record.get_channel_display(),
+            text=record.finding_text,
+            stands=names.get(record.actor, ""),  # the item's status line shows who made the contact
+            url=url,
+            icon="phone" if record.channel == Channel.CALL else "door-open",
+        )
+
+
+def _list_summary_parts(scope: SummaryScope) -> Iterator[SummaryPart]:
+    in_scope = scope.build_filter(at="at", path="person__place_path", actor=Q(actor=scope.viewer.ref))
+    attempts = ContactRecord.objects.filter(in_scope, channel__in=(Channel.VISIT, Channel.HOUSEHOLD, Channel.CALL))
+    columns = ("channel", "actor", "at", "person", "person__place_path", "person__place__kind")
+
+    # What one worker records at one door on one day is one visit; a resident without a door counts as a door.
+    visits = set()
+    calls = set()
+    for channel, actor, at, person_id, path, kind in attempts.exclude(finding=Finding.MISSED).values_list(*columns):
+        if channel == Channel.CALL:
+            calls.add((actor, person_id, to_local_date(at)))
+        else:
+            door_or_person = path if kind == Kind.DOOR else person_id
+            visits.add((actor, door_or_person, to_local_date(at)))
+
+    opening = "" if scope.own_work else "社区工作人员"
+    sentences = join_counted_clauses((len(visits), "入户走访{}户次"), (len(calls), "电话联系{}人次"), opening=opening)
+    yield SummaryPart(SummaryTopic.VISITS, sentences)
+
+
+def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
+    for record in _select_workers_contacts(person).order_by("at", "pk"):
+        yield PersonalDataRow(record.at, record.get_channel_display(), record.finding_text, _("走访记录"))
+
+
+def _erase_contacts(person: Person, by: Viewer, now: datetime) -> ErasureResult:
+    """Delete all contacts with a person, and remove the person from those that they made as a volunteer helper.
+
+    The result counts only the contacts that the person's data copy and the erasure's preview list under this heading.
+    """
+    listed_count = _select_workers_contacts(person).count()
+    ContactRecord.objects.filter(person=person).delete()
+    ContactRecord.objects.filter(actor=str(person.uuid)).update(actor="")  # a helper is recorded by their uuid
+    return ErasureResult(listed_count)
+
+
+def _select_expired_contacts(now: datetime, days: int) -> QuerySet[ContactRecord]:
+    return ContactRecord.objects.filter(at__lt=compute_retention_cutoff(now, days)).order_by("pk")
+
+
+def register_contact_record() -> None:
+    """Register the contact record with everything in core that reads or removes it."""
+    gate.register(ContactRecord, ContactRecordPolicy())
+    profile.register_visit_source(
+        "contacts",
+        contacts.find_last_visits,
+        verb=CONTACT_PERMISSION,
+        since=contacts.build_visited_filter,  # builds the `Q` for "visited since a given time"
+    )
+    history.register("contacts", _list_contact_history, history.Topic.VISITS)
+    work_summary.register("contacts", _list_summary_parts)
+    # When two records of a person are merged, the foreign keys in `moves` are pointed to the kept record, and so are
+    # the fields in `names`, which hold a person's uuid as text.
+    merging.register(
+        "contacts", merging.MergeRules(moves=("people.ContactRecord.person",), names=("people.ContactRecord.actor",))
+    )
+    personal_data.register(
+        "contacts",
+        gettext_lazy("走访记录"),
+        lines=_list_personal_data_rows,
+        fates=lambda person: [ErasureOutcome(_select_workers_contacts(person))],  # what an erasure would delete
+        erase=_erase_contacts,
+        covers=["people.ContactRecord"],
+        rank=57,  # data of a lower rank is erased earlier, and the person's own record last
+    )
+    retention.register(
+        RetentionCategory(
+            name="people.contacts",
+            title=gettext_lazy("走访记录"),
+            days=TEN_YEARS,
+            source=gettext_lazy("本地设定为两届居委会任期（个人信息保护法第十九条要求尽量缩短）"),
+            due=_select_expired_contacts,
+            remove=retention.delete_rows,
+        )
+    )

@@ -1,0 +1,1 @@
+"""Staff pages for residents, guests, households, doors and marks, and the parts that other apps show too."""

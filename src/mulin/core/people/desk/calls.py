@@ -1,0 +1,64 @@
+"""The staff pages that note the result of a telephone call, and take it back."""
+
+from __future__ import annotations
+
+from uuid import UUID
+
+from django import forms
+from django.contrib import messages
+from django.http import HttpResponse
+from django.shortcuts import redirect
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.http import url_has_allowed_host_and_scheme
+from django.utils.translation import gettext as _
+
+from mulin.core import gate
+from mulin.core.forms.fields import TokenForm
+from mulin.core.people.actions.calls import delete_call, record_call
+from mulin.core.people.changes.contacts import CALL_SOURCE, CONTACT_PERMISSION, Finding
+from mulin.core.people.desk.resident_record import build_person_action_page_header, get_person_or_404
+from mulin.core.people.models import ContactRecord
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.workbench import Action, serve_action
+
+
+class CallResultForm(TokenForm):
+    """The form of the two buttons beside a revealed telephone number."""
+
+    finding = forms.ChoiceField(
+        choices=[(finding.value, finding.label) for finding in (Finding.REACHED, Finding.MISSED)]
+    )
+    back = forms.CharField(required=False, max_length=4000)
+
+
+@declare_page_access(verb=CONTACT_PERMISSION, get=False, post=True)
+def submit_call_result(request: Request, uuid: UUID) -> HttpResponse:
+    """Note whether a resident answered the telephone, and return to the page from which the call was made."""
+    person = get_person_or_404(request.viewer, uuid, CONTACT_PERMISSION)
+    form = CallResultForm(request.POST)
+    if not form.is_valid():
+        return redirect("people:person", uuid)
+
+    finding = Finding(form.cleaned_data["finding"])
+    reached = finding == Finding.REACHED
+    record_call(person=person, reached=reached, by=request.viewer, now=timezone.now(), key=form.cleaned_data["key"])
+    messages.success(request, _("%(act)s：%(subject)s") % {"act": person.name, "subject": finding.label})
+
+    back = form.cleaned_data["back"]
+    is_local = back.startswith("/") and back.isprintable() and url_has_allowed_host_and_scheme(back, None)
+    return redirect(back if is_local else reverse("people:person", args=[uuid]))
+
+
+@declare_page_access(verb=CONTACT_PERMISSION, post=True)
+def undo_call_result(request: Request, uuid: UUID) -> HttpResponse:
+    """Ask before a noted call is taken back."""
+    calls = ContactRecord.objects.filter(source=CALL_SOURCE).select_related("person__place")
+    call = gate.get_visible_or_404(calls, request.viewer, "read", uuid=uuid)
+    action = Action(
+        _("撤销电话记录"),
+        lambda _form: delete_call(call=call, by=request.viewer, now=timezone.now()),
+        note=_("撤销后，本次电话不再计入联系记录。"),
+        success=_("已撤销。"),
+    )
+    return serve_action(request, build_person_action_page_header(call.person), action)

@@ -1,0 +1,91 @@
+"""How the cells of the lists of residents and of doors are edited in place."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+from typing import Any
+
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from mulin.core.gate import Viewer
+from mulin.core.people.actions.dwellings import update_dwelling
+from mulin.core.people.actions.marks import LONGEST_VALUE, set_resident_column
+from mulin.core.people.changes.fact_editing import write_fact
+from mulin.core.people.changes.side_values import SideValues, read_side_values, restore_side_values
+from mulin.core.people.facts import YES, Fact
+from mulin.core.people.facts.marks import PREFIX
+from mulin.core.people.models import SENSITIVE, MarkKind, Person
+from mulin.core.people.models.residence import Dwelling
+from mulin.core.people.queries.marks import read_column_values
+from mulin.core.people.rules.choices import DoorUse
+from mulin.core.places.models import Kind, Place
+from mulin.core.workbench import CellEditor
+
+
+def _get_editable_resident(person: Person, viewer: Viewer, verb: str) -> Person | None:
+    may_edit = viewer.can("people.edit", person.place_path) and viewer.can(verb, person.place_path)
+    if may_edit and person.left_on is None:
+        return person
+    return None
+
+
+def _add_side_values(editor: CellEditor, fact_key: str, viewer: Viewer) -> CellEditor:
+    """Return an editor of a resident's fact whose undo also restores what is stored beside the cell's value."""
+
+    def restore(person: Person, value: str, before: SideValues, after: SideValues) -> None:
+        with restore_side_values(person, fact_key, before, after, viewer=viewer, now=timezone.now()):
+            editor.write(person, value)
+
+    return replace(editor, snapshot=lambda person: read_side_values(person, fact_key), restore=restore)
+
+
+def build_detail_editor(fact: Fact, viewer: Viewer) -> CellEditor:
+    """Build the editor of a personal detail that has choices."""
+    editor = CellEditor(
+        subject=lambda person: _get_editable_resident(person, viewer, "people.edit"),
+        read=lambda person: str(getattr(person, fact.column)),
+        write=lambda person, value: write_fact(person, fact, value, viewer, timezone.now()),
+        choices=[(choice.code, choice.label) for choice in fact.choices],
+    )
+    return _add_side_values(editor, fact.key, viewer)
+
+
+def build_mark_editor(kind: MarkKind, viewer: Viewer) -> CellEditor:
+    """Build the editor of a tag or a text column."""
+
+    def get_subject(person: Person) -> Person | None:
+        is_in_use = person.place_path.startswith(kind.place_path)
+        return _get_editable_resident(person, viewer, SENSITIVE) if is_in_use else None
+
+    def read_mark(person: Person) -> str:
+        values_by_person = read_column_values([person], [kind], viewer=viewer, now=timezone.now())
+        value = values_by_person[person.pk].get(kind.code)
+        if value is None:
+            return ""
+        return YES if kind.is_flag else value
+
+    def write_mark(person: Person, value: str) -> None:
+        set_resident_column(person=person, kind=kind.code, value=value, by=viewer, now=timezone.now())
+
+    choices = [(YES, _("是"))] if kind.is_flag else ()
+    editor = CellEditor(get_subject, read=read_mark, write=write_mark, choices=choices, max_length=LONGEST_VALUE)
+    return _add_side_values(editor, f"{PREFIX}.{kind.code}", viewer)
+
+
+def build_door_use_editor(get_door: Callable[[Any], Place | None], viewer: Viewer) -> CellEditor:
+    """Build the editor of a door's use, for rows from which `get_door` gets a place."""
+
+    def get_subject(row: Any) -> Place | None:
+        door = get_door(row)
+        if not door or door.kind != Kind.DOOR:
+            return None
+        return door if viewer.can("people.edit", door.path) else None
+
+    return CellEditor(
+        subject=get_subject,
+        read=lambda door: Dwelling.objects.filter(door=door).values_list("use", flat=True).first() or "",
+        write=lambda door, use: update_dwelling(door=door, use=use, by=viewer, now=timezone.now()),
+        choices=DoorUse.choices,
+    )

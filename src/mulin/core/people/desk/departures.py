@@ -1,0 +1,138 @@
+"""Staff pages that record a resident's move away, death or return."""
+
+from __future__ import annotations
+
+from functools import partial
+from uuid import UUID
+
+from django.contrib import messages
+from django.http import HttpResponse
+from django.shortcuts import redirect
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from mulin.core import gate
+from mulin.core.dates import to_local_date
+from mulin.core.people import actions
+from mulin.core.people.changes.departures import list_departure_consequences
+from mulin.core.people.desk.editing import build_initial_address, build_initial_from_query
+from mulin.core.people.desk.resident_record import build_person_action_page_header, get_person_or_404
+from mulin.core.people.forms.move_questions import report_open_reviews, resolve_typed_address
+from mulin.core.people.forms.residents import DepartureForm, ResidentReturnForm
+from mulin.core.people.models import Person
+from mulin.core.places.queries import (
+    get_community_path,
+    get_community_title,
+)
+from mulin.core.refusals import require
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.workbench import Action, serve_action
+from mulin.core.workbench.action_pages import get_requested_action
+
+
+def _redirect_after_transfer(request: Request, person: Person) -> HttpResponse:
+    """Confirm a transfer to another community and redirect; to the list if the record is now out of reach."""
+    message = _("%(name)s的档案已转至%(home)s，邻里卡、爱心储蓄卡和诉求记录一并转入。")
+    messages.success(request, message % {"name": person.name, "home": get_community_title(person.place_path)})
+    may_read = gate.has_permission(request.viewer, "read", person)
+    return redirect("people:person", person.uuid) if may_read else redirect("people:list")
+
+
+@declare_page_access(verb="people.edit", post=True)
+def register_resident_departure(request: Request, uuid: UUID) -> HttpResponse:
+    """Record that a resident moved away or died, or transfer the record to another community."""
+    viewer = request.viewer
+    now = timezone.now()
+    person = get_person_or_404(viewer, uuid, "people.edit")
+
+    def record_departure_from_form(form: DepartureForm) -> HttpResponse | None:
+        destination = form.cleaned_data["to"]
+        day = form.cleaned_data["on"]
+        based_on = form.cleaned_data["based_on"]
+        died = form.cleaned_data["died"]
+        require(not (died and destination), _("登记去世时无需选择迁往社区，请核对。"))
+
+        if destination is not None and destination.path != get_community_path(person.place_path):
+            moved = actions.move_person(person=person, to=destination, based_on=based_on, by=viewer, now=now)
+            response = _redirect_after_transfer(request, moved)
+            report_open_reviews(request, [person.household_id])
+            return response
+
+        require(destination is None, _("档案已在该社区。如需更改门牌，请使用“编辑档案”。"))
+        actions.record_departure(person=person, on=day, died=died, based_on=based_on, by=viewer, now=now)
+        messages.success(request, _("已登记，往来记录仍会保留。如需安排人员接替职务或注销爱心储蓄卡，系统会生成待办。"))
+        report_open_reviews(request, [person.household_id])
+        return None
+
+    initial = {
+        "died": person.died,
+        "to": request.GET.get("to"),
+        "on": person.known_left_on if person.left_on else to_local_date(now),
+        "based_on": actions.compute_person_version(person),
+    }
+    note = _(
+        "居民迁出本街道或去世后，其职务、邻里卡、报名、预约和结对都会终止，系统将通知相关人员。"
+        "往来记录仍会保留。如登记有误，可在“更多操作”中撤销。"
+    )
+
+    form = partial(DepartureForm, has_died=person.died, initial=initial)
+    action = Action(
+        _("迁出或去世登记"),
+        record_departure_from_form,
+        form,
+        note=note,
+        success="",
+        intro="people/leaving.html",
+        edits=person.left_on is not None,
+    )
+    header = build_person_action_page_header(person, consequences=list_departure_consequences(person, now))
+    return serve_action(request, header, action)
+
+
+@declare_page_access(verb="people.edit", post=True)
+def register_resident_return(request: Request, uuid: UUID) -> HttpResponse:
+    """Record that a resident lives here again, or with `do=mistake` undo a mistaken departure."""
+    viewer = request.viewer
+    now = timezone.now()
+    person = get_person_or_404(viewer, uuid, "people.edit")
+    header = build_person_action_page_header(person)
+    if request.method != "POST" and not person.left_on:
+        messages.warning(request, _("该居民当前登记为在住。"))
+        return redirect(header.url)
+    if request.method != "POST" and person.died and not get_requested_action(request):
+        return redirect(f"{request.path}?do=mistake")
+
+    if get_requested_action(request) == "mistake":
+        undo = Action(
+            _("撤销迁出或去世登记"),
+            lambda _form: actions.undo_departure(
+                person=person, by=viewer, now=now, report=partial(messages.warning, request)
+            ),
+            note=_(
+                "请仅在登记有误时撤销。该居民的职务、邻里卡、名额、预约和结对将恢复。如果名额已给了他人，"
+                "该居民将排在候补第一位。已有人接任的职务不再恢复。"
+            ),
+            success=_("已撤销，该居民恢复为在住。如有结对或服务需重新安排，将列入待办。"),
+        )
+        return serve_action(request, header, undo, "mistake")
+
+    def record_return_from_form(form: ResidentReturnForm) -> HttpResponse | None:
+        community = form.cleaned_data["community"]
+        based_on = form.cleaned_data["based_on"]
+        if not viewer.can("people.edit", community.path):  # that community's own staff fill in the door
+            moved = actions.move_person(person=person, to=community, based_on=based_on, by=viewer, now=now)
+            return _redirect_after_transfer(request, moved)
+
+        place = resolve_typed_address(form, viewer)
+        returned = actions.move_person(person=person, to=place, based_on=based_on, by=viewer, now=now)
+        messages.success(request, _("已登记迁回。如需帮扶，请重新评估。"))
+        report_open_reviews(request, [returned.household_id])
+        return None
+
+    address = build_initial_from_query(request) or build_initial_address(person.place)
+    initial = {**address, "based_on": actions.compute_person_version(person)}
+    note = _("原邻里卡、爱心储蓄卡和往来记录继续有效。")
+    action = Action(
+        _("迁回登记"), record_return_from_form, partial(ResidentReturnForm, initial=initial), note=note, success=""
+    )
+    return serve_action(request, header, action)

@@ -1,0 +1,238 @@
+"""Forms for residents' records, consents, delegations and data subject requests."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from typing import Any
+
+from django import forms
+from django.utils.translation import gettext_lazy as _
+
+from mulin.core import parsing
+from mulin.core.forms.concurrent_edits import UnshownValuesMixin
+from mulin.core.forms.fields import DayField, PhoneField, TokenField, YearField, refusal_as_validation_error
+from mulin.core.people.actions.data_requests import FIELDS, LONGEST, Correction
+from mulin.core.people.actions.delegations import DELEGABLE_PURPOSES
+from mulin.core.people.forms import disambiguation
+from mulin.core.people.models import DataRequest, Purpose
+from mulin.core.people.rules.choices import Relation, Sex
+from mulin.core.people.rules.phone import mask_phone
+from mulin.core.places.fields import DoorField
+from mulin.core.places.form_mixins import limit_place_choices
+from mulin.core.places.models import Place
+from mulin.core.places.queries import is_community_alone, list_communities
+from mulin.core.refusals import Refusal
+
+
+class PersonForm(forms.Form):
+    """The base form for a person's name, address and birth year."""
+
+    name = forms.CharField(label=_("姓名"), max_length=120, widget=forms.TextInput(attrs={"autocomplete": "off"}))
+    community = forms.ModelChoiceField(label=_("社区或村"), queryset=Place.objects.none(), empty_label=_("请选择"))
+    door = DoorField(label=_("门牌"), required=False, help_text=_("例如 3-201（3 幢 201 室）；村民填 6组1号"))
+    birth_year = YearField(
+        label=_("出生年份"), required=False, help_text=_("用于区分同名居民"), min_value=0, max_value=9999
+    )
+
+    def __init__(self, *args: Any, communities: Any, **kwargs: Any) -> None:
+        """Offer `communities`: those in which the worker registers people."""
+        super().__init__(*args, **kwargs)
+        limit_place_choices(self.fields["community"], communities)
+
+
+class NewPersonForm(PersonForm):
+    """The form for a new resident; `person` picks an existing namesake, and `another` rejects them all.
+
+    `birth_year` also takes a whole date. `household` is asked only if the door leaves a choice.
+    """
+
+    birth_year = forms.CharField(  # type: ignore[assignment]
+        label=_("出生日期或年份"), required=False, max_length=40, help_text=_("例如 1944-03-08 或 1944")
+    )
+    sex = forms.ChoiceField(label=_("性别"), choices=[("", _("不详")), *Sex.choices], required=False)
+    relation = forms.ChoiceField(label=_("与户主关系"), choices=[("", _("不详")), *Relation.choices], required=False)
+    phone = PhoneField()
+    household = forms.CharField(required=False, max_length=36, widget=forms.HiddenInput)
+    person = forms.CharField(required=False, max_length=disambiguation.LONGEST_ANSWER, widget=forms.HiddenInput)
+    another = forms.BooleanField(required=False, widget=forms.HiddenInput)
+    key = TokenField(required=False)
+
+    def clean_birth_year(self) -> int | None:
+        """Return the year of birth, and keep a whole date as `birth_date`."""
+        text = self.cleaned_data["birth_year"]
+        self.cleaned_data["birth_date"] = None
+        if not text:
+            return None
+
+        with refusal_as_validation_error():
+            year = parsing.parse_birth_year(text)
+        with suppress(Refusal):
+            birth_date = parsing.parse_typed_date(text)
+            self.cleaned_data["birth_date"] = birth_date if birth_date.year == year else None
+        return year
+
+
+class EditPersonForm(UnshownValuesMixin, PersonForm):
+    """The form that edits a resident; the stored telephone number can be replaced but is not shown."""
+
+    phone = PhoneField(help_text=_("原号码不显示，需更换时再填写"))
+    no_phone = forms.BooleanField(label=_("删除电话号码"), required=False)
+    based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
+
+    def __init__(self, *args: Any, stored_phone: str, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        # An edit form reports a conflict if a colleague changed a field while it was open. These two fields do not show
+        # the stored number, so `unshown_values` gives the value to compare and the masked text to quote in a conflict.
+        # `no_phone` is among them because ticking it would delete a number that the colleague has just entered.
+        stored_and_masked = (stored_phone, mask_phone(stored_phone))
+        self.unshown_values = {"phone": stored_and_masked, "no_phone": stored_and_masked}
+
+
+class DepartureForm(forms.Form):
+    """The form that records when a resident moved away or died."""
+
+    on = DayField(label=_("迁出或去世日期"))
+    died = forms.BooleanField(
+        label=_("本人已去世"),
+        required=False,
+        help_text=_("该居民的工作账号、党支部成员身份，以及对他人的委托将一并终止。"),
+    )
+    to = forms.ModelChoiceField(
+        label=_("迁往社区"),
+        queryset=Place.objects.none(),
+        required=False,
+        empty_label=_("迁出本街道或去向不明"),
+        help_text=_("选择社区后，档案、邻里卡、服务时长和结对将一并转入该社区。"),
+    )
+    based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
+
+    def __init__(self, *args: Any, has_died: bool = False, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.fields["to"].queryset = list_communities()  # type: ignore[attr-defined]
+        if has_died:  # only the day of death is corrected here
+            self.fields["on"].label = _("去世日期")
+            self.fields["died"].widget = forms.HiddenInput()
+        if has_died or is_community_alone():
+            self.fields["to"].widget = forms.HiddenInput()
+
+
+class ResidentReturnForm(forms.Form):
+    """The form for the new address of a resident who has moved back."""
+
+    community = forms.ModelChoiceField(label=_("社区或村"), queryset=Place.objects.none(), empty_label=_("请选择"))
+    door = DoorField(label=_("门牌"), required=False, help_text=_("如迁入其他社区，门牌由该社区填写。"))
+    based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        limit_place_choices(self.fields["community"], list_communities())
+
+
+class ConsentForm(forms.Form):
+    """The form that records a consent and its exact wording."""
+
+    purpose = forms.ChoiceField(label=_("授权内容"), choices=Purpose.choices)
+    wording = forms.CharField(label=_("向本人宣读的内容"), max_length=300, widget=forms.Textarea(attrs={"rows": 2}))
+    subject = forms.CharField(label=_("仅限此编号"), required=False, max_length=40)
+    given_by = forms.ChoiceField(label=_("同意人"), required=False)
+
+    def __init__(self, *args: Any, delegates: list[tuple[str, str]], **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.fields["given_by"].choices = [("", _("本人")), *delegates]  # type: ignore[attr-defined]
+
+
+class ConsentWithdrawalForm(forms.Form):
+    """The form that selects the consent to withdraw."""
+
+    purpose = forms.ChoiceField(label=_("授权内容"), choices=Purpose.choices)
+    subject = forms.CharField(
+        label=_("仅限此编号"), required=False, max_length=40, help_text=_("不填则撤回该类别的全部授权")
+    )
+
+
+class DelegationForm(forms.Form):
+    """The form that names a resident's delegate, the purposes and the dates."""
+
+    delegate = forms.CharField(label=_("受托人姓名"), max_length=120)
+    delegate_door = forms.CharField(
+        label=_("受托人门牌"), required=False, max_length=40, help_text=_("有同名居民时填写")
+    )
+    purposes = forms.MultipleChoiceField(
+        label=_("委托事项"), choices=DELEGABLE_PURPOSES, widget=forms.CheckboxSelectMultiple
+    )
+    starts_on = DayField(label=_("开始日期"))
+    ends_on = DayField(label=_("结束日期"), required=False)
+
+
+class DataRequestForm(forms.Form):
+    """The form for a data subject request at the counter: who came, and how identity was proved."""
+
+    kind = forms.CharField(widget=forms.HiddenInput, max_length=12)
+    key = TokenField()
+    proof = forms.ChoiceField(label=_("身份核验方式"), choices=DataRequest.Proof.choices)
+    delegate = forms.ChoiceField(label=_("申请人"), required=False)
+    channel = forms.ChoiceField(
+        label=_("来源"),
+        choices=[(value, label) for value, label in DataRequest.Channel.choices if value != DataRequest.Channel.CARD],
+    )
+    note = forms.CharField(label=_("备注"), required=False, max_length=LONGEST)
+
+    def __init__(self, *args: Any, kind: str, delegates: list[tuple[str, str]], **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.fields["kind"].initial = kind
+        self.fields["delegate"].choices = [("", _("本人")), *delegates]  # type: ignore[attr-defined]
+
+    def build_correction(self) -> Correction | None:
+        """Return None: only the correction forms describe a correction."""
+        return None
+
+
+class CorrectionFieldsForm(forms.Form):
+    """The fields of a correction request: the item, its current value and its right value."""
+
+    field = forms.ChoiceField(label=_("更正项目"), choices=FIELDS)
+    wrong_text = forms.CharField(label=_("现有内容"), required=False, max_length=300)
+    right_text = forms.CharField(
+        label=_("正确内容"), max_length=300, help_text=_("出生年份填四位数字；住址格式如 3-201")
+    )
+
+    def build_correction(self) -> Correction | None:
+        """Return the requested correction from the cleaned data."""
+        data = self.cleaned_data
+        return Correction(data["field"], data["wrong_text"], data["right_text"])
+
+
+class CorrectionRequestForm(CorrectionFieldsForm, DataRequestForm):
+    """The form for a request at the counter to correct personal data."""
+
+    field_order = ("kind", "key", "field", "wrong_text", "right_text", "proof", "delegate", "channel")
+
+
+class OwnCorrectionForm(CorrectionFieldsForm):
+    """The form with which a signed-in resident asks for a correction of their own data."""
+
+    key = TokenField()
+
+
+class OwnErasureForm(forms.Form):
+    """The form with which a signed-in resident asks for the erasure of their own data."""
+
+    key = TokenField()
+    note = forms.CharField(label=_("补充说明"), required=False, max_length=LONGEST)
+
+
+class RequestRefusalForm(forms.Form):
+    """The form for the reason why a data subject request is refused."""
+
+    reason = forms.CharField(
+        label=_("驳回理由"),
+        max_length=LONGEST,
+        help_text=_("理由将告知本人，请表述清楚"),
+        widget=forms.Textarea(attrs={"rows": 3}),
+    )
+
+
+class ErasureConfirmationForm(forms.Form):
+    """The confirmation that the resident was told what will be erased and what will be kept."""
+
+    heard = forms.BooleanField(label=_("已向本人宣读以上内容，本人确认删除"))

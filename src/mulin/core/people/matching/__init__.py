@@ -1,0 +1,1 @@
+"""Finding out whom a typed line or an imported row means."""

@@ -1,0 +1,547 @@
+"""Matching a row of an imported list to a registered person.
+
+The name finds the candidates; birth year, door and telephone decide among them. A number from the list
+helps where the name agrees, but decides nothing alone. An unknown value counts neither for nor against
+anybody. Where two answers are possible, the result is a question for the user. The row is then matched again with
+the user's answer in `row.is_same_person`, which is None until the user has answered.
+
+The terms used here:
+
+- A namesake is a registered person who has the row's name.
+- A `path` is an address, such as "BG/GH/3/201/" for door 201 of building 3 in the community "BG/GH/".
+- `year` is the year of birth, and `born` is the full date where it is known.
+- `number` is a person's number in the list. A row counter (1, 2, 3 ...) may change with each copy of the list,
+  while a number such as A017 identifies somebody.
+- A negative `pk` stands for a person whom an earlier row of the same import is going to register.
+- `person.left` means that the person has moved away or died.
+- A former entry is an extra candidate that holds a person's earlier name, door or birth year, so that an outdated
+  list still finds the person. It has the same `pk` as the person's present entry.
+- `list_index` knows the list's other rows. If one of them describes a candidate (`has_other_row_for`), this row is
+  probably about somebody else.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable
+from dataclasses import dataclass
+from enum import Enum, StrEnum, auto
+from typing import Final, NamedTuple
+
+from mulin.core.people.matching.rows import (
+    EMPTY_LIST_INDEX,
+    ImportedListIndex,
+    PersonInRow,
+    RegisteredPerson,
+    compare_values_if_known,
+    get_door_or_building_path,
+    is_mere_row_counter,
+)
+from mulin.core.places.queries import get_community_path
+
+# How one field of a row compares with a record's; the values are those of `compare_values_if_known`.
+_AGREES: Final = 1
+_UNKNOWN: Final = 0
+_CONFLICTS: Final = -1
+
+_INSTITUTION_PEOPLE = 8  # so many people on one telephone are no household
+_UNRELATED_PEOPLE = 5  # nor are so many, if they have `_UNRELATED_SURNAMES` between them
+_UNRELATED_SURNAMES = 4
+
+
+class MatchDoubt(StrEnum):
+    """The reason why a match must be confirmed by the user."""
+
+    SEVERAL = "several"  # more than one may be meant
+    MOVED = "moved"  # the same name behind another door
+    PHONE = "phone"  # the same name with another telephone
+    YEAR = "year"  # another year of birth
+    RENAMED = "renamed"  # another name, and the rest agrees
+    NUMBER = "number"  # the row's number belongs to another name
+    LEFT = "left"  # registered as gone
+    ELSEWHERE = "elsewhere"  # registered in another community
+    UNASKED = "unasked"  # answered with "not the same", but the row fits somebody who was not asked about
+
+
+class _Fit(Enum):
+    """How well a candidate who raises no doubt fits a row."""
+
+    SURE = auto()
+    LIKELY = auto()  # a match unless somebody else fits
+
+
+_Verdict = _Fit | MatchDoubt | None  # on one candidate; None means that it is somebody else
+
+
+@dataclass(frozen=True)
+class MatchResult:
+    """The result of matching a row: a registered person, candidates to ask about, or empty for a new person."""
+
+    person: RegisteredPerson | None = None
+    ask: tuple[RegisteredPerson, ...] = ()
+    why: MatchDoubt | None = None
+
+
+class _FieldAgreement(NamedTuple):
+    """For each field, whether row and record agree, conflict or cannot be compared."""
+
+    year: int
+    door: int
+    phone: int
+    number: int
+
+    @property
+    def weight(self) -> int:
+        """The match score; the birth year weighs most, and the list number only breaks ties."""
+        return 3 * self.year + 2 * (self.door + self.phone) + self.number
+
+
+def match_row_to_person(
+    row: PersonInRow, known: Iterable[RegisteredPerson], listed: ImportedListIndex = EMPTY_LIST_INDEX
+) -> MatchResult:
+    """Return the registered person an imported row describes, or the candidates to ask about.
+
+    Parameters
+    ----------
+    row
+        The row.
+    known
+        Registered people who may be meant: those whom `match_candidates.CandidateIndex` finds for the row.
+    listed
+        The whole list.
+
+    Examples
+    --------
+    >>> wang = RegisteredPerson(1, "王桂芳", "BG/GH/3/201/", 1944)
+    >>> match_row_to_person(PersonInRow("王桂芳", "BG/GH/3/201/", phone="13800001234"), [wang]).person.pk
+    1
+    >>> str(match_row_to_person(PersonInRow("王桂芳", "BG/GH/4/101/", 1944), [wang]).why)
+    'moved'
+    >>> match_row_to_person(PersonInRow("李建国", "BG/GH/3/201/", 1951), [wang])
+    MatchResult(person=None, ask=(), why=None)
+
+    """
+    if row.is_same_person is False:  # the user answered that the candidate asked about is not the same person
+        return _rematch_row_after_user_rejection(
+            row, [person for person in known if not person.is_former_entry], listed
+        )
+    return _match_against_candidates(row, known, listed)
+
+
+def _rematch_row_after_user_rejection(
+    row: PersonInRow, candidates: list[RegisteredPerson], list_index: ImportedListIndex
+) -> MatchResult:
+    """Match a row that the user has marked "not the same person" (不是).
+
+    The answer is a cell in the imported list and does not say whom it was about. It normally makes the row a new
+    person. There are two exceptions, which keep somebody from being registered twice:
+
+    1. The row fits a person so closely that the answer is ignored. For example, the list is imported a second time
+       with the answer still in it, and the row must find the person whom the first import registered from it.
+    2. The row has a strong match with a person whom the user was never asked about. That is a new question.
+    """
+    close_fits = [
+        person for person in candidates if _matches_every_given_field(row, person) or _is_certain_match(row, person)
+    ]
+    close_match = _match_against_candidates(row, close_fits, list_index)
+    if close_match.person or close_match.ask:
+        return close_match
+
+    unasked = _find_match_among_unasked_people(row, candidates, list_index)
+    if unasked is not None and _deserves_own_question(row, unasked):
+        return MatchResult(ask=(unasked,), why=MatchDoubt.UNASKED)
+    return MatchResult()
+
+
+def _matches_every_given_field(row: PersonInRow, person: RegisteredPerson) -> bool:
+    """Return whether a record has every value the row gives, as if it had been registered from this row."""
+    if person.name != row.name:
+        return False
+
+    # A field that the row gives must agree; one that it leaves out must be incomparable.
+    expected_year = _AGREES if row.year else _UNKNOWN
+    expected_door = _AGREES if get_door_or_building_path(row.path) else _UNKNOWN
+    expected_phone = _AGREES if row.phone else _UNKNOWN
+    agreement = _compare_row_with_person(row, person)
+    return (agreement.year, agreement.door, agreement.phone) == (expected_year, expected_door, expected_phone)
+
+
+def _is_certain_match(row: PersonInRow, person: RegisteredPerson) -> bool:
+    """Return whether a current resident of the row's community has the row's name, birth year and telephone.
+
+    Unlike `_matches_every_given_field`, this accepts another door, so it finds somebody who has moved house.
+    """
+    is_registered = person.pk > 0
+    lives_here = is_registered and not person.left and get_community_path(person.path) == get_community_path(row.path)
+    return (
+        lives_here
+        and person.name == row.name
+        and compare_values_if_known(row.year, person.year) == _AGREES
+        and compare_values_if_known(row.phone, person.phone) == _AGREES
+    )
+
+
+def _deserves_own_question(row: PersonInRow, person: RegisteredPerson) -> bool:
+    """Return whether a person is already registered and has the row's telephone, or its door and birth year."""
+    is_added_by_this_import = person.pk < 0
+    if is_added_by_this_import:
+        return False
+    agreement = _compare_row_with_person(row, person)
+    return agreement.phone == _AGREES or (agreement.door == _AGREES and agreement.year == _AGREES)
+
+
+def _find_match_among_unasked_people(
+    row: PersonInRow, candidates: list[RegisteredPerson], list_index: ImportedListIndex
+) -> RegisteredPerson | None:
+    """Return whom a row matches once the people whom the user has rejected are left out, or None."""
+    # Matching the row without its answer repeats the question, which shows who was asked about.
+    unanswered_row = row._replace(is_same_person=None)
+    question = _match_against_candidates(unanswered_row, candidates, list_index)
+    rejected_ids = {person.pk for person in question.ask}
+
+    remaining = [person for person in candidates if person.pk not in rejected_ids]
+    return _match_against_candidates(unanswered_row, remaining, list_index).person
+
+
+def _match_against_candidates(
+    row: PersonInRow, candidates: Iterable[RegisteredPerson], list_index: ImportedListIndex
+) -> MatchResult:
+    sure: list[_ScoredCandidate] = []
+    likely: list[_ScoredCandidate] = []
+    doubtful: list[_ScoredCandidate] = []
+    for person in candidates:
+        if person.name != row.name and compare_values_if_known(row.year, person.year) == _CONFLICTS:
+            continue  # somebody else of the household
+
+        agreement = _compare_row_with_person(row, person)
+        verdict = _judge_candidate_against_row(row, person, agreement, list_index)
+        if verdict is _Fit.SURE:
+            sure.append(_ScoredCandidate(agreement.weight, person))
+        elif verdict is _Fit.LIKELY:
+            likely.append(_ScoredCandidate(agreement.weight, person))
+        elif verdict is not None:
+            doubtful.append(_ScoredCandidate(agreement.weight, person, verdict))
+
+    if len(sure) == 1:
+        return MatchResult(sure[0].person)
+    if sure:
+        return _accept_best_or_ask_about_tie(sure)
+    if not likely and not doubtful:
+        return MatchResult()
+
+    is_only_row = list_index.is_only_row_of_name(row)
+    best_likely = _narrow_likely_candidates(row, likely, is_only_row=is_only_row)
+    return _choose_among_weak_matches(row, best_likely, doubtful, is_only_row=is_only_row)
+
+
+class _ScoredCandidate(NamedTuple):
+    """A candidate for a row, with the match score and the reason to ask the user."""
+
+    weight: int
+    person: RegisteredPerson
+    why: MatchDoubt = MatchDoubt.SEVERAL
+
+
+def _keep_best_scored_candidates(candidates: list[_ScoredCandidate]) -> list[_ScoredCandidate]:
+    best_weight = max((candidate.weight for candidate in candidates), default=0)
+    return [candidate for candidate in candidates if candidate.weight == best_weight]
+
+
+def _narrow_likely_candidates(
+    row: PersonInRow, likely: list[_ScoredCandidate], *, is_only_row: bool
+) -> list[_ScoredCandidate]:
+    """Keep the best of the candidates whose weight is positive, else those with the row's number, else all."""
+    agreeing = [candidate for candidate in likely if candidate.weight > 0]
+    if agreeing:
+        return _keep_best_scored_candidates(agreeing)
+
+    # A namesake with the row's number is likely even at another door, although that weighs 1 - 2 = -1. Such a candidate
+    # is still preferred, unless the list has the name in other rows.
+    if is_only_row and row.number:
+        numbered = [candidate for candidate in likely if candidate.person.number == row.number]
+        if numbered:
+            return numbered
+    return likely
+
+
+def _build_question(candidates: list[_ScoredCandidate]) -> MatchResult:
+    """Return a question that names each person among the candidates once; there must be at least one."""
+    # A person may have several entries; the best comes last and replaces the others.
+    worst_first = sorted(candidates, key=lambda candidate: candidate.weight)
+    best_by_person = {candidate.person.pk: candidate for candidate in worst_first}
+    if len(best_by_person) > 1:
+        people = tuple(candidate.person for candidate in reversed(best_by_person.values()))
+        return MatchResult(ask=people, why=MatchDoubt.SEVERAL)
+
+    (only_candidate,) = best_by_person.values()
+    return MatchResult(ask=(only_candidate.person,), why=only_candidate.why)
+
+
+def _accept_best_or_ask_about_tie(candidates: list[_ScoredCandidate]) -> MatchResult:
+    question = _build_question(_keep_best_scored_candidates(candidates))
+    is_tie = len(question.ask) > 1
+    return question if is_tie else MatchResult(question.ask[0])
+
+
+def _is_one_person_without_rival(likely: list[_ScoredCandidate], rivals: list[_ScoredCandidate]) -> bool:
+    """Return whether the likely candidates are all one person, and the rivals include nobody else."""
+    # People are compared by `pk`, because one person may be a candidate several times.
+    likely_ids = {candidate.person.pk for candidate in likely}
+    rival_ids = {candidate.person.pk for candidate in rivals}
+    return len(likely_ids) == 1 and rival_ids <= likely_ids
+
+
+def _choose_among_weak_matches(
+    row: PersonInRow, likely: list[_ScoredCandidate], doubtful: list[_ScoredCandidate], *, is_only_row: bool
+) -> MatchResult:
+    """Match a row for which no candidate is sure, or ask the user.
+
+    `is_only_row` says that the list has no other row of this name.
+    """
+    is_confirmed_by_user = row.is_same_person
+    doubtful_namesakes = [candidate for candidate in doubtful if candidate.person.name == row.name]
+
+    # One Wang Guifang is likely, no other is in doubt, and the list has her only once or the user said yes: a match.
+    if _is_one_person_without_rival(likely, rivals=doubtful_namesakes) and (is_only_row or is_confirmed_by_user):
+        return _accept_best_or_ask_about_tie(likely)
+
+    # Anything else needs the user. People of another name are included only if there is no doubtful namesake.
+    candidates = likely + (doubtful_namesakes or doubtful)
+    if is_confirmed_by_user:  # the answer "same person" does not say who was meant
+        return _accept_best_or_ask_about_tie(candidates)
+    return _build_question(candidates)
+
+
+def _judge_candidate_against_row(
+    row: PersonInRow, person: RegisteredPerson, agreement: _FieldAgreement, list_index: ImportedListIndex
+) -> _Verdict:
+    """Judge whether a registered person is the one in a row: first by their own values, then by the other rows."""
+    if person.name == row.name:
+        verdict = _judge_same_name_candidate(row, person, agreement)
+    else:
+        verdict = _judge_differently_named_candidate(row, person, agreement)
+
+    # An outdated name, door or birth year is weak evidence. It is enough for a sure match, or to ask whether the
+    # person has come back or the year is wrong, but not for a likely match or any other question.
+    if person.is_former_entry and verdict not in {_Fit.SURE, MatchDoubt.LEFT, MatchDoubt.YEAR}:
+        return None
+    if verdict is _Fit.SURE:
+        return _check_sure_match_against_other_rows(row, person, agreement, list_index)
+    # A worker typed the row in, so there is no list. This may ask even about a namesake whose verdict is None.
+    if list_index.is_one_typed_person and person.name == row.name:
+        return _doubt_typed_namesake(row, person, agreement, verdict)
+    if verdict is None:
+        return None
+    return _check_weak_match_against_other_rows(row, person, agreement, verdict, list_index)
+
+
+def _check_weak_match_against_other_rows(
+    row: PersonInRow,
+    person: RegisteredPerson,
+    agreement: _FieldAgreement,
+    verdict: _Fit | MatchDoubt,
+    list_index: ImportedListIndex,
+) -> _Verdict:
+    """Return the verdict on a likely or doubtful candidate once the rest of the list is considered."""
+    # A person whom another row describes is not meant by this one. The exception is somebody who left and whose
+    # telephone this row has: the other row may be a namesake who now lives at the old door.
+    came_back = verdict is MatchDoubt.LEFT and agreement.phone == _AGREES
+    if list_index.has_other_row_for(person, row) and not came_back:
+        return None
+
+    # A list without doors and birth years has nothing that could confirm a namesake with another telephone.
+    # Such a list is taken to mean the people who are already registered, so the telephone counts as a new one.
+    if verdict is MatchDoubt.PHONE and list_index.has_only_names:
+        return _Fit.LIKELY
+    return verdict
+
+
+def _check_sure_match_against_other_rows(
+    row: PersonInRow, person: RegisteredPerson, agreement: _FieldAgreement, list_index: ImportedListIndex
+) -> _Fit | MatchDoubt:
+    """Return the doubt that the list's other rows raise about an otherwise sure match, or `_Fit.SURE`."""
+    # A match can be sure although its conflicts weigh as much as its agreements, as with the same door but another
+    # telephone. If another row describes the person too, either row may be the person's.
+    is_evidence_inconclusive = agreement.weight <= 0
+    if is_evidence_inconclusive and list_index.has_other_row_for(person, row):
+        return MatchDoubt.PHONE if agreement.phone == _CONFLICTS else MatchDoubt.MOVED
+
+    if agreement.year == _UNKNOWN and _could_be_other_row_of_same_name(row, agreement, list_index):
+        return MatchDoubt.SEVERAL
+    return _Fit.SURE
+
+
+def _could_be_other_row_of_same_name(
+    row: PersonInRow, agreement: _FieldAgreement, list_index: ImportedListIndex
+) -> bool:
+    """Return whether a person whose birth year cannot be compared may be another row that has this row's name."""
+    # Two rows share the name and a door or telephone, and differ in birth year. Only the year could tell them apart.
+    if list_index.has_namesake_of_other_year(row):
+        return True
+
+    # Two rows share the name and the door, and differ in telephone. The person's own telephone can tell them apart.
+    is_identified_by_phone = agreement.phone == _AGREES
+    return not is_identified_by_phone and list_index.has_namesake_at_door(row)
+
+
+def _doubt_typed_namesake(
+    row: PersonInRow, person: RegisteredPerson, agreement: _FieldAgreement, verdict: _Verdict
+) -> MatchDoubt | None:
+    """Return why to ask about a namesake of a person whom a worker has typed in, or None if it is somebody else.
+
+    The namesake is no sure match. A worker who enters one person can answer at once, so this also asks about
+    namesakes whom an import would accept as likely, or pass over, without a question.
+    """
+    if agreement.year == _CONFLICTS:
+        return None
+    if isinstance(verdict, MatchDoubt):
+        return verdict
+
+    is_here = get_community_path(person.path) == get_community_path(row.path)
+    if person.left:
+        return MatchDoubt.LEFT if is_here or agreement.year == _AGREES else None
+    if is_here:
+        return MatchDoubt.MOVED
+
+    is_born_alike = agreement.year == _AGREES and compare_values_if_known(row.born, person.born) != _CONFLICTS
+    return MatchDoubt.ELSEWHERE if is_born_alike else None
+
+
+def _judge_same_name_candidate(row: PersonInRow, person: RegisteredPerson, agreement: _FieldAgreement) -> _Verdict:
+    """Judge a person who has the row's name.
+
+    A return, a move from another community and a different birth year are never accepted without a question.
+    The question is asked only if the other values make it plausible; otherwise the row is somebody else.
+    """
+    birthday_agreement = compare_values_if_known(row.born, person.born)
+    agrees_besides_door = _AGREES in (agreement.phone, agreement.number, birthday_agreement)
+    agrees = agrees_besides_door or agreement.door == _AGREES
+
+    if person.left:
+        may_be_back = agreement.year != _CONFLICTS and (agrees or _has_few_conflicts(agreement))
+        return MatchDoubt.LEFT if may_be_back else None
+    # In another community the door cannot agree, so something else has to.
+    if get_community_path(person.path) != get_community_path(row.path):
+        may_have_moved_here = agreement.year != _CONFLICTS and agrees_besides_door
+        return MatchDoubt.ELSEWHERE if may_have_moved_here else None
+    if agreement.year == _CONFLICTS:
+        return MatchDoubt.YEAR if agrees else None
+
+    # Unknown values never agree. A row with neither door nor telephone must still find the record made from it.
+    is_identical = (row.path, row.year, row.phone) == (person.path, person.year, person.phone)
+    if is_identical or _AGREES in (agreement.door, agreement.phone):
+        return _Fit.SURE
+    return _judge_unconfirmed_namesake(row, agreement)
+
+
+def _has_few_conflicts(agreement: _FieldAgreement) -> bool:
+    """Return whether neither door nor telephone conflicts; one of them may if the birth year agrees."""
+    conflict_count = (agreement.door, agreement.phone).count(_CONFLICTS)
+    return conflict_count == 0 or (conflict_count == 1 and agreement.year == _AGREES)
+
+
+def _judge_unconfirmed_namesake(row: PersonInRow, agreement: _FieldAgreement) -> _Verdict:
+    """Judge a namesake in the row's community whose door and telephone are unknown or differ."""
+    only_name_agrees = agreement.door == _CONFLICTS and agreement.phone == _CONFLICTS and agreement.year == _UNKNOWN
+    if only_name_agrees:
+        return None
+    if agreement.number == _AGREES:
+        return _Fit.LIKELY if is_mere_row_counter(row.number) else _Fit.SURE
+
+    # Another door may mean a move or a second person of that name. Another number in the same list may mean a
+    # second person too; it has no doubt of its own, so it raises the same question.
+    if _CONFLICTS in (agreement.door, agreement.number):
+        return MatchDoubt.MOVED
+    # Another telephone is taken as a new one if the birth year agrees. Without a year, it may be a second person's.
+    if agreement.phone == _CONFLICTS and agreement.year == _UNKNOWN:
+        return MatchDoubt.PHONE
+    return _Fit.LIKELY
+
+
+def _judge_differently_named_candidate(
+    row: PersonInRow, person: RegisteredPerson, agreement: _FieldAgreement
+) -> MatchDoubt | None:
+    """Return why an imported row may mean a person of another name (typo, new name, same number), or None.
+
+    `match_candidates._list_person_similarity_keys` must let through everybody who is asked about here.
+    """
+    if agreement.year == _CONFLICTS or person.left or get_community_path(person.path) != get_community_path(row.path):
+        return None
+    if agreement.number == _AGREES and not is_mere_row_counter(row.number):
+        return MatchDoubt.NUMBER
+
+    year_agrees = agreement.year == _AGREES
+    door_agrees = agreement.door == _AGREES
+    phone_agrees = agreement.phone == _AGREES and not row.shared_phone  # a care home's telephone identifies nobody
+    if year_agrees and door_agrees and phone_agrees:
+        return MatchDoubt.RENAMED
+
+    two_fields_agree = year_agrees + door_agrees + phone_agrees == 2
+    is_typo = two_fields_agree and _CONFLICTS not in agreement and are_names_similar(row.name, person.name)
+    return MatchDoubt.RENAMED if is_typo else None
+
+
+def is_institution_phone(names: Collection[str]) -> bool:
+    """Return whether the people sharing a telephone are too many, or too unrelated, to be a household.
+
+    >>> is_institution_phone(["王建国", "李桂芳", "王小明", "王小红", "赵秀兰"])
+    False
+    >>> is_institution_phone(list("王李赵孙周"))
+    True
+    """
+    if len(names) >= _INSTITUTION_PEOPLE:
+        return True
+    if len(names) < _UNRELATED_PEOPLE:
+        return False
+    surnames = {name[:1] for name in names}
+    return len(surnames) >= _UNRELATED_SURNAMES
+
+
+def are_names_similar(name: str, other_name: str) -> bool:
+    """Return whether two names differ by one replaced or one added character.
+
+    >>> are_names_similar("王桂芳", "王桂英")
+    True
+    >>> are_names_similar("王桂芳", "王芳")
+    True
+    >>> are_names_similar("王桂芳", "李建国")
+    False
+    >>> are_names_similar("王芳", "李芳芳")
+    False
+    """
+    short, long = sorted((name, other_name), key=len)
+    if len(long) == len(short):
+        return sum(a != b for a, b in zip(short, long, strict=True)) == 1
+    if len(long) == len(short) + 1:
+        return any(long[:position] + long[position + 1 :] == short for position in range(len(long)))
+    return False
+
+
+def _compare_row_with_person(row: PersonInRow, person: RegisteredPerson) -> _FieldAgreement:
+    year = compare_values_if_known(row.year, person.year or None)
+    if not person.year and row.year and row.year > person.since:
+        year = _CONFLICTS  # `since` is the year of registration, and nobody is born after being registered
+
+    number = compare_values_if_known(row.number, person.number)
+    if number == _CONFLICTS:
+        # A number is stored behind the name of its list, as "<list>#A017". Numbers of different lists cannot conflict,
+        # and nor can row counters.
+        row_list, _mark, _number = row.number.partition("#")
+        person_list, _mark, _number = person.number.partition("#")
+        if row_list != person_list or is_mere_row_counter(row.number):
+            number = _UNKNOWN
+
+    return _FieldAgreement(
+        year=year,
+        door=_compare_address_paths(row.path, person.path),
+        phone=compare_values_if_known(row.phone, person.phone),
+        number=number,
+    )
+
+
+def _compare_address_paths(path: str, other_path: str) -> int:
+    """Compare two address paths; a building neither agrees nor conflicts with a door in it."""
+    if path == other_path:
+        return _AGREES if get_door_or_building_path(path) else _UNKNOWN
+    if path.startswith(other_path) or other_path.startswith(path):
+        return _UNKNOWN
+    return _CONFLICTS

@@ -1,0 +1,59 @@
+"""The models of people, households and what is recorded about them."""
+
+from mulin.core.people.models.contacts import ContactRecord
+from mulin.core.people.models.residence import Dwelling, FormerValue, RecordReview
+from mulin.core.people.models.residents import (
+    REQUEST_STATUS,
+    Consent,
+    DataRequest,
+    Delegation,
+    Departure,
+    Different,
+    Household,
+    Merge,
+    Person,
+    Proof,
+    Purpose,
+    ResidentAndGuestManager,
+    ResidentManager,
+    Vacancy,
+    register_service_labels,
+)
+from mulin.core.people.models.sensitive import (
+    APPROVE,
+    SENSITIVE,
+    Handover,
+    HandoverSubject,
+    IdentityNumber,
+    Mark,
+    MarkKind,
+)
+
+__all__ = [
+    "APPROVE",
+    "REQUEST_STATUS",
+    "SENSITIVE",
+    "Consent",
+    "ContactRecord",
+    "DataRequest",
+    "Delegation",
+    "Departure",
+    "Different",
+    "Dwelling",
+    "FormerValue",
+    "Handover",
+    "HandoverSubject",
+    "Household",
+    "IdentityNumber",
+    "Mark",
+    "MarkKind",
+    "Merge",
+    "Person",
+    "Proof",
+    "Purpose",
+    "RecordReview",
+    "ResidentAndGuestManager",
+    "ResidentManager",
+    "Vacancy",
+    "register_service_labels",
+]

@@ -1,0 +1,408 @@
+"""Queries about people; those that take a viewer apply its permissions. None opens a transaction."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from datetime import date, datetime
+
+from django.db.models import Case, IntegerField, Q, QuerySet, Value, When
+from django.http import Http404
+from django.utils.translation import gettext as _
+
+from mulin.core import gate
+from mulin.core.dates import to_local_date
+from mulin.core.gate import Viewer
+from mulin.core.parsing import normalize_input
+from mulin.core.people import search as people_search
+from mulin.core.people.models import DataRequest, Merge, Person, Purpose
+from mulin.core.people.rules import consent, phone
+from mulin.core.people.rules.consent import ConsentFacts, DelegationTerms, GivenConsent
+from mulin.core.people.rules.phone import mask_phone
+from mulin.core.places import address
+from mulin.core.places.models import Kind, Place
+from mulin.core.places.normalization import build_name_key
+from mulin.core.places.queries import (
+    build_door_code_filter,
+    find_places_matching_address,
+    has_door_with_prefix,
+    list_ancestor_name_keys,
+)
+from mulin.core.records import search as search_index
+from mulin.core.refusals import Refusal
+from mulin.engines.text.initials import matches_pinyin_initials
+
+LONGEST = 200  # characters of a name and a door
+MANY = 200  # people whose names begin with the same letters
+_MAX_NAMESAKES_LISTED = 20
+_MAX_NAMESAKES_QUOTED = 6  # in an error message
+_MAX_QUOTED_LENGTH = 60  # of typed text in an error message
+_DICTATED_PUNCTUATION = " \u3000。，、；？！“”"  # what a dictation leaves around a name
+_NAME_SEPARATORS = re.compile(r"[()【】,，、;]")
+
+
+@dataclass(frozen=True)
+class Namesake:
+    """One of several people with the same name, with the details that tell them apart."""
+
+    person: Person
+    door: str  # empty when only the community is known
+    birth_year: int | None
+    phone: str  # masked
+    is_elsewhere: bool = False  # registered in a community that the viewer may not read
+
+
+def list_current_residents(on: date | None = None) -> QuerySet[Person]:
+    """Return the residents who have not moved away or died (by the given day)."""
+    is_resident = Q(left_on__isnull=True)
+    if on:
+        is_resident |= Q(left_on__gt=on)
+    return Person.objects.filter(is_resident)
+
+
+def get_signed_in_resident(viewer: Viewer) -> Person:
+    """Return the signed-in resident; raise 404 for any other viewer."""
+    person = Person.objects.filter(uuid=viewer.person).first() if viewer.person else None
+    if person is None:
+        raise Http404
+    return person
+
+
+def search_people(
+    text: str, *, viewer: Viewer, within: str = "", newest: bool = False, include_departed: bool = False
+) -> QuerySet[Person]:
+    """Search people by part of a name, initials, door, card number or telephone; empty text finds all.
+
+    Results are ordered by name. With `newest`, a search for part of a name gives the most recently registered first.
+    With `include_departed`, people who moved away or died are found too.
+    """
+    people = Person.objects.all() if include_departed else list_current_residents()
+    people = gate.filter_visible(people, viewer, "search").filter(place_path__startswith=within).select_related("place")
+    key = build_name_key(text.strip(_DICTATED_PUNCTUATION))
+    by_name = ("name_key", "place_path", "pk")
+    if not key:
+        return people.none() if text.strip() else people.order_by(*by_name)
+
+    special_filter = _build_special_search_filter(people, text, key, viewer=viewer, within=within)
+    if special_filter is not None:
+        return people.filter(special_filter).order_by(*by_name)
+
+    # Any other text is part of a name, and is looked up in the search index.
+    newest_first = search_index.filter_by_search(
+        people,
+        people_search.PERSON,
+        key,
+        few=True,  # chooses the query that suits rare words, as names mostly are
+        exact=True,  # takes the key literally
+    )
+    return newest_first if newest else newest_first.order_by(*by_name)
+
+
+def _build_special_search_filter(
+    people: QuerySet[Person], text: str, key: str, *, viewer: Viewer, within: str
+) -> Q | None:
+    """Return a `Q` for the first of these that the text is: a number, initials, a name with a door, or an address.
+
+    Return None if it is none of them. `key` is the text normalised as a name.
+    """
+    by_number = _build_card_or_phone_filter(people, text)
+    if by_number is not None:
+        return by_number
+
+    by_initials = _build_initials_filter(people, key, _get_single_community_path(viewer, within))
+    if by_initials is not None:
+        return by_initials
+
+    has_several_words = len(_NAME_SEPARATORS.sub(" ", text).split()) > 1
+    if has_several_words:
+        _name, named = find_people_by_typed_name(text, viewer)
+        if named:
+            return Q(pk__in=[person.pk for person in named])
+
+    typed_address = _parse_searched_address(text)
+    if typed_address is not None or has_door_with_prefix(key):
+        return _build_name_or_home_filter(key, typed_address, within)
+    return None
+
+
+def _parse_searched_address(text: str) -> address.Address | None:
+    """Return the address in a search text, or None if it is not to be searched as one.
+
+    The parser takes any words before a building number for the name of a housing compound, even a person's name. So
+    a text with such words counts as an address only if it also has a door: 桂花苑12号楼201 does, 桂花苑12号楼 does not.
+    """
+    typed_address = address.parse_address(text)
+    if typed_address is not None and typed_address.compound and not typed_address.door:
+        return None
+    return typed_address
+
+
+def _build_name_or_home_filter(key: str, typed_address: address.Address | None, within: str) -> Q:
+    """Return a `Q` for people whose name contains the key, whose door starts with it, or who live at the address."""
+    home_filter = Q(place__kind=Kind.DOOR, place__name_key__startswith=key)
+    if typed_address is not None:
+        home_filter |= _build_address_filter(typed_address, within)
+    return Q(name_key__contains=key) | home_filter
+
+
+def _build_card_or_phone_filter(people: QuerySet[Person], text: str) -> Q | None:
+    """Return a `Q` for the holder of this card number or the people at this telephone number, or None."""
+    if holder_id := people_search.find_card_holder(text):
+        return Q(pk=holder_id)
+
+    number = phone.parse_phone_search(text)
+    if not number:
+        return None
+    phone_filter = _build_phone_filter(people, number)
+    return phone_filter if people.filter(phone_filter).exists() else None
+
+
+def _build_initials_filter(people: QuerySet[Person], key: str, within: str) -> Q | None:
+    """Return a `Q` for names that have these pinyin initials (wgf) or contain these letters, or None."""
+    if not (within and key.isascii() and key.isalpha()):
+        return None
+    names = people.filter(place_path__startswith=within).values_list("pk", "name")
+    matching_ids = [pk for pk, name in names.iterator(chunk_size=4000) if matches_pinyin_initials(name, key)]
+    return Q(pk__in=matching_ids[:MANY]) | Q(name_key__contains=key)
+
+
+def _build_phone_filter(people: QuerySet[Person], number: str) -> Q:
+    """Return a `Q` for people with this telephone number on their record or given with a report."""
+    on_record = (
+        people.exclude(phone="").alias(bare=phone.build_phone_digits_expression("phone")).filter(bare__contains=number)
+    )
+    phone_filter = Q(pk__in=on_record.values("pk"))
+    for person_ids in people_search.list_phone_match_subqueries(number):
+        phone_filter |= Q(pk__in=person_ids)
+    return phone_filter
+
+
+def _get_single_community_path(viewer: Viewer, within: str) -> str:
+    """Return the one community the search covers, small enough to scan; "" for the whole sub-district."""
+    paths = {within} if within else {grant.path for grant in viewer.grants if grant.verb == "people.read"}
+    # A path gains a code and a slash at each level: "BG/" is a sub-district, and "BG/GH/" is a community in it.
+    widest_path = min(paths, key=len, default="")
+    is_below_subdistrict = widest_path.count("/") > 1
+    if is_below_subdistrict and all(path.startswith(widest_path) for path in paths):
+        return widest_path
+    return ""
+
+
+def _build_address_filter(typed_address: address.Address, within: str) -> Q:
+    places = find_places_matching_address(within, typed_address) if typed_address.compound else []
+    if places:
+        return Q(place__in=places)
+
+    in_building = Q(place__kind=Kind.DOOR, place__parent__code=typed_address.building)
+    if not typed_address.door:
+        return in_building
+    return in_building & Q(place__in=Place.objects.filter(build_door_code_filter(typed_address)))
+
+
+def build_second_home_filter(at: Q) -> Q:
+    """Return a `Q` for people whose second home, known from a merged record, meets a condition.
+
+    `at` is a condition on `Merge`. Its `other` is the record that was merged away, whose address is the second home.
+    """
+    return Q(pk__in=Merge.objects.filter(at, two_homes=True).values("other__merged_into"))
+
+
+def list_second_homes(person: Person) -> QuerySet[Place]:
+    """Return the places where a person lives besides the registered address."""
+    return Place.objects.filter(
+        pk__in=Merge.objects.filter(other__merged_into=person, two_homes=True).values("other__place")
+    )
+
+
+def list_residents_by_name(name: str, within: str) -> QuerySet[Person]:
+    """Return a place's residents with this name, without a permission check: for rules, not for pages."""
+    lives_here = Q(place_path__startswith=within) | build_second_home_filter(Q(other__place_path__startswith=within))
+    residents = list_current_residents().filter(lives_here, name_key=build_name_key(name))
+    return residents.select_related("place").order_by("place_path", "pk")
+
+
+def list_visible_namesakes(name: str, within: str, *, viewer: Viewer) -> list[Namesake]:
+    """Return up to 20 visible residents of a place with this name, each with door and birth year."""
+    people = gate.filter_visible(list_residents_by_name(name, within), viewer, "search")
+    return [build_namesake_details(person) for person in people[:_MAX_NAMESAKES_LISTED]]
+
+
+def build_namesake_details(person: Person) -> Namesake:
+    """Return a person with the door, birth year and masked phone that tell namesakes apart."""
+    door = person.place.title if person.place.kind == Kind.DOOR else ""
+    return Namesake(person, door, person.birth_year, mask_phone(person.phone))
+
+
+def get_person_by_typed_name(text: str, viewer: Viewer) -> Person:
+    """Return the one resident a typed name means (`王桂芳`, or `王桂芳 3-201`); refuse none or several."""
+    name, people = find_people_by_typed_name(text, viewer)
+    if len(people) == 1:
+        return people[0]
+    if not people:
+        if departed := list_former_residents_by_name(name, viewer):
+            raise Refusal(_("%(name)s已迁出或去世。") % {"name": departed[0].name})
+        quoted_text = text.strip()[:_MAX_QUOTED_LENGTH]
+        raise Refusal(_("未找到“%(text)s”。请核对姓名和门牌，或先新增居民。") % {"text": quoted_text})
+
+    namesakes = [build_namesake_details(person) for person in people[:_MAX_NAMESAKES_QUOTED]]
+    doors = "、".join(namesake.door or str(namesake.birth_year or "") for namesake in namesakes)
+    raise Refusal(
+        _("有多位居民名叫%(name)s：%(doors)s。请在姓名后加上门牌，如 %(name)s 3-201。") % {"name": name, "doors": doors}
+    )
+
+
+def _list_name_and_door_readings(text: str, words: list[str]) -> list[tuple[str, str]]:
+    """Return each way to read a typed text as (name, door), in the order in which they are to be tried.
+
+    For example, "王桂芳 3-201" gives ("王桂芳 3-201", ""), then ("王桂芳", "3-201"), then ("3-201", "王桂芳").
+    """
+    name_first = [(" ".join(words[:count]), " ".join(words[count:])) for count in range(len(words), 0, -1)]
+    door_first = [(back, front) for front, back in name_first if back]
+    readings = name_first + door_first
+
+    # In 王桂芳3幢201 the address parser takes the name for a compound.
+    typed_address = address.parse_address(text)
+    if typed_address and typed_address.door and typed_address.compound and len(words) == 1:
+        name = typed_address.compound
+        readings.append((name, build_name_key(text).removeprefix(name)))
+    return readings
+
+
+def find_people_by_typed_name(text: str, viewer: Viewer) -> tuple[str, list[Person]]:
+    """Return the name in a typed text, and the residents of exactly that name at the address it gives.
+
+    The name may contain blanks; the door may follow or precede it.
+    """
+    words = _NAME_SEPARATORS.sub(" ", normalize_input(text)[:LONGEST]).split()
+    readings = _list_name_and_door_readings(text, words)
+
+    name_keys = {build_name_key(name) for name, _door in readings} - {""}
+    residents = list_current_residents().filter(name_key__in=name_keys)
+    residents = residents.select_related("place__parent__parent__parent__parent")  # for `narrow_namesakes`
+    people = list(gate.filter_visible(residents, viewer, "search").order_by("place_path", "pk"))
+
+    for name, door in readings:
+        named = [person for person in people if person.name_key == build_name_key(name)]
+        if named:
+            fitting = narrow_namesakes(named, door) if door else named
+            return name, fitting
+
+    first_word = words[0] if words else ""
+    return first_word, []
+
+
+def list_former_residents_by_name(name: str, viewer: Viewer) -> list[Person]:
+    """Return up to two people with this name or card number who have moved away or died."""
+    name_or_card = Q(name_key=build_name_key(name)) | Q(pk=people_search.find_card_holder(name))
+    departed = Person.objects.filter(name_or_card, left_on__isnull=False).exclude(name_key="")
+    return list(gate.filter_visible(departed, viewer, "search").order_by("pk")[:2])
+
+
+def narrow_namesakes(people: list[Person], text: str) -> list[Person]:
+    """Narrow a list of namesakes to those who fit a typed door, building, community or birth year."""
+    key = build_name_key(text).replace("-", "")
+    typed_address = address.parse_address(text)
+    place_ids = {place.pk for place in find_places_matching_address("", typed_address)} if typed_address else set()
+
+    def fits(person: Person) -> bool:
+        place = person.place
+        # The path "BG/GH/3/201/" gives the codes bg, gh, 3 and 201, normalised in the same way as `key`.
+        codes = build_name_key(person.place_path).replace("-", "").strip("/").split("/")
+        own_code = codes[-1]
+        building_and_door = "".join(codes[-2:])  # 3201 is 3-201
+        if key in {own_code, building_and_door, str(person.birth_year)}:
+            return True
+        if typed_address is not None:
+            return place.pk in place_ids or place.parent_id in place_ids
+        return address.matches_ancestor_names(key, [place.name_key, *list_ancestor_name_keys(place)])
+
+    return [person for person in people if fits(person)]
+
+
+def list_household_members(person: Person, *, viewer: Viewer) -> list[Person]:
+    """Return the members of a person's household, including that person."""
+    if person.household_id is None:
+        return [person]
+    members = gate.filter_visible(list_current_residents().filter(household=person.household_id), viewer, "read")
+    return list(members.select_related("place").order_by("birth_year", "pk"))
+
+
+def load_person_consent_data(person: Person) -> ConsentFacts:
+    """Load a person's consents, delegations and birth data for the consent rules."""
+    consents = tuple(
+        GivenConsent(
+            purpose=given.purpose,
+            given_at=given.given_at,
+            subject=given.subject,
+            withdrawn_at=given.withdrawn_at,
+            given_by=str(given.given_by.uuid) if given.given_by else "",
+            was_given=given.was_given,
+        )
+        for given in person.consents.select_related("given_by")
+    )
+    delegations = tuple(
+        DelegationTerms(
+            str(delegation.delegate.uuid),
+            frozenset(delegation.purposes.split(",")),
+            delegation.starts_on,
+            delegation.ends_on,
+        )
+        for delegation in person.delegations_given.select_related("delegate")
+    )
+    return ConsentFacts(person.birth_year, consents, delegations, person.birth_date)
+
+
+def list_data_requests(viewer: Viewer) -> QuerySet[DataRequest]:
+    """Return the data subject requests a viewer may see: open ones first, earliest deadline on top."""
+    data_requests = gate.filter_visible(DataRequest.objects.all(), viewer, "list")
+    open_first = Case(When(state=DataRequest.State.OPEN, then=Value(0)), default=Value(1), output_field=IntegerField())
+    return data_requests.select_related("thread", "person", "delegate").order_by(open_first, "due_on", "-pk")
+
+
+def has_consented(person: Person, purpose: str, *, now: datetime, subject: str = "") -> bool:
+    """Return whether a person's consent to a purpose and subject is valid now."""
+    return consent.has_valid_consent(load_person_consent_data(person), purpose, subject, now)
+
+
+def count_standing_consents(person: Person, purpose: str) -> int:
+    """Return how many of a person's consents to a purpose are not withdrawn."""
+    return person.consents.filter(purpose=purpose, withdrawn_at=None).count()
+
+
+def has_withdrawn_consent(person: Person, purpose: str, *, now: datetime, subject: str = "") -> bool:
+    """Return whether a person withdrew consent to a purpose and has no valid consent to it left."""
+    return consent.is_consent_withdrawn(load_person_consent_data(person), purpose, subject, now)
+
+
+def has_refused_calls(person: Person, *, now: datetime, subject: str = "") -> bool:
+    """Return whether a person has withdrawn consent to calls, in general or about this subject.
+
+    Prefetch `consents` for a list of people. Then only those who have ever withdrawn it cost further queries.
+    """
+    has_ever_withdrawn = any(given.purpose == Purpose.CONTACT and given.withdrawn_at for given in person.consents.all())
+    return has_ever_withdrawn and has_withdrawn_consent(person, Purpose.CONTACT, now=now, subject=subject)
+
+
+def get_phone_for_calls(person: Person, *, now: datetime) -> str:
+    """Return a person's telephone number, or "" if the person has withdrawn consent to calls.
+
+    Prefetch `consents` for a list of people.
+    """
+    return "" if has_refused_calls(person, now=now) else person.phone
+
+
+def needs_guardian_consent(person: Person, *, now: datetime) -> bool:
+    """Return whether a person may be under 14, so that a guardian must consent."""
+    return consent.may_be_under_14(person.birth_year, to_local_date(now), person.birth_date)
+
+
+def list_delegates(person: Person, purpose: str, *, on: date) -> list[Person]:
+    """Return the delegates who may act for a person for a purpose on a day."""
+    delegations = person.delegations_given.filter(starts_on__lte=on).filter(Q(ends_on=None) | Q(ends_on__gte=on))
+    delegations = delegations.exclude(delegate__left_on__lte=on)
+    delegates = {
+        delegation.delegate.pk: delegation.delegate
+        for delegation in delegations.select_related("delegate")
+        if purpose in delegation.purposes.split(",")
+    }
+    return list(delegates.values())

@@ -1,0 +1,1 @@
+"""Pure rules and choices about people; none reads the database."""
