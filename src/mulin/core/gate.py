@@ -44,6 +44,7 @@ class Viewer:
     grants: tuple[Grant, ...] = ()
     slips: frozenset[str] = field(default_factory=frozenset)
     home: str = field(default="", compare=False)  # the path of a resident's community; saves pages a query
+    guest: str = ""  # the uuid of the guest record of a worker who is no resident; it grants nothing
 
     @cached_property
     def verbs(self) -> frozenset[str]:

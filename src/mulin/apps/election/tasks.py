@@ -30,7 +30,8 @@ def _list_elected_without_login(viewer: Viewer, now: datetime) -> QuerySet[Candi
     today = to_local_date(now)
     staff = Login.objects.filter(kind=Login.Kind.STAFF, is_active=True)
     # A login that is linked to no resident is recognised by its name.
-    own_logins = staff.filter(Q(resident=OuterRef("person")) | Q(resident=None, display_name=OuterRef("name")))
+    is_unlinked = Q(resident=None) | Q(resident__guest=True)
+    own_logins = staff.filter(Q(resident=OuterRef("person")) | Q(is_unlinked, display_name=OuterRef("name")))
     is_newly_elected = Q(office__starts_on__gte=today - LOGINS_LISTED, office__ends_on__gte=today)
     return Candidate.objects.filter(
         viewer.build_scope_filter(MANAGE, "election__place__path"), is_newly_elected, ~Exists(own_logins)

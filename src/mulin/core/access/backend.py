@@ -11,7 +11,7 @@ _CONFIRMED_DEVICE = SecondFactor.objects.filter(user=OuterRef("pk"), confirmed=T
 _COLUMNS = (  # all of the login's columns; of related rows, only those that a `Viewer` needs
     *(field.name for field in Login._meta.fields),
     *(f"{row}__{column}" for row in ("person", "resident", "group") for column in ("uuid", "place_path")),
-    *("person__merged_into", "resident__merged_into"),
+    *("person__merged_into", "resident__merged_into", "person__guest", "resident__guest"),
 )
 _ROWS = Login.objects.select_related("person", "resident", "group").only(*_COLUMNS)
 _LOGINS = _ROWS.annotate(factor=Subquery(_CONFIRMED_DEVICE))  # type: ignore[no-redef]  # preloads `Login.factor`

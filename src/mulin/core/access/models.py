@@ -31,7 +31,7 @@ class Login(AbstractBaseUser):
     `place` is where a worker belongs; a unit belongs where its group is, a resident at home. `first_until` is
     set while the password is an initial one printed by the administrator, which must be changed before then.
     Raising `epoch` ends every session. The card of `person` opens the login; `resident` only links a worker
-    to their own resident record.
+    to their own record, which is a guest's if they live elsewhere.
     """
 
     class Kind(models.TextChoices):
@@ -80,9 +80,14 @@ class Login(AbstractBaseUser):
     def owner(self) -> Person | None:
         """The resident behind the login, following a merge to the kept record."""
         person = self.person or self.resident
-        if person is None:
+        if person is None or person.guest:
             return None
         return person.merged_into or person
+
+    @property
+    def guest_record(self) -> Person | None:
+        """The record under which a worker who is no resident takes part (`access.colleagues`)."""
+        return self.resident if self.resident and self.resident.guest else None
 
     @cached_property
     def factor(self) -> int | None:

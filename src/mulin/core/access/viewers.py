@@ -71,6 +71,7 @@ def _build_viewer(
         grants=tuple(grants),
         slips=slips,
         home=get_community_path(login.owner.place_path) if login.owner else "",
+        guest=str(login.guest_record.uuid) if login.guest_record else "",
     )
 
 

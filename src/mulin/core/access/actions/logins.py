@@ -105,7 +105,8 @@ def link_login_to_resident(login: Login, *, person: Person | None, by: Viewer, n
     Raises
     ------
     BadLogin
-        It is no worker's login, the actor would undo their own link, or the resident is another worker.
+        It is no worker's login, the actor would undo their own link, the worker has a guest record, or the resident
+        is another worker.
 
     """
     require_permission_to_manage_login(by, login)
@@ -117,6 +118,8 @@ def link_login_to_resident(login: Login, *, person: Person | None, by: Viewer, n
     linked_resident = login.owner  # whichever of the two foreign keys is set
     if linked_resident == person:
         return
+    if login.guest_record:  # replacing the link would let her approve what she did under that record
+        raise BadLogin(_("该同事已有来宾档案。请在“来宾”中将其合并到居民档案，账号会随之关联。"))
     is_changing_own_link = linked_resident is not None and by.ref == f"login:{login.uuid}"
     if is_changing_own_link:
         raise BadLogin(_("此事与您本人有关，请交由同事办理。"))
