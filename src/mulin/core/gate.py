@@ -45,6 +45,7 @@ class Viewer:
     slips: frozenset[str] = field(default_factory=frozenset)
     home: str = field(default="", compare=False)  # the path of a resident's community; saves pages a query
     guest: str = ""  # the uuid of the guest record of a worker who is no resident; it grants nothing
+    confirmations: frozenset[str] = field(default=frozenset(), compare=False)  # see `refusals.Unconfirmed`
 
     @cached_property
     def verbs(self) -> frozenset[str]:
@@ -54,6 +55,10 @@ class Viewer:
     def with_slips(self, slips: frozenset[str]) -> Viewer:
         """Return a copy that holds exactly these receipts; unlike `replace`, this works on a lazy `request.viewer`."""
         return replace(self, slips=slips)
+
+    def with_confirmations(self, *confirmations: str) -> Viewer:
+        """Return a copy that has also given these answers to `refusals.Unconfirmed`."""
+        return replace(self, confirmations=self.confirmations.union(confirmations))
 
     def with_grant(self, verb: str, path: str) -> Viewer:
         """Return a copy that also holds this permission, for one step that the caller has allowed."""

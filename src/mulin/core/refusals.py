@@ -9,6 +9,8 @@ from dataclasses import dataclass
 from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 
+CONFIRMATION_PREFIX = "confirmed:"
+
 
 class Refusal(Exception):  # noqa: N818 - named by what it is
     """Raised when an action is not allowed by the rules; the message is for the user."""
@@ -28,6 +30,17 @@ class FieldRefusal(Refusal):
 
 class Question(Refusal):
     """Raised when a form is right so far, but has been given further fields that the user must see first."""
+
+
+class Unconfirmed(Refusal):
+    """Raised when the records speak against an act that may still be true.
+
+    The action goes through once `Viewer.confirmations` holds `confirmations`, which begin with `CONFIRMATION_PREFIX`.
+    """
+
+    def __init__(self, why: str, confirmations: tuple[str, ...]) -> None:
+        super().__init__(why)
+        self.confirmations = confirmations
 
 
 def require(condition: object, why: str | Promise) -> None:

@@ -19,6 +19,7 @@ from django.db import DataError
 from django.http import Http404, HttpRequest, HttpResponse, HttpResponseNotAllowed
 from django.urls import resolve
 
+from mulin.core.forms.confirmations import list_posted_confirmations
 from mulin.core.gate import ANONYMOUS, Viewer
 
 View = Callable[..., HttpResponse]
@@ -121,6 +122,9 @@ def declare_page_access(
             viewer = request.viewer
             if not admission.admits(viewer):
                 return _turn_visitor_away(request)
+
+            if not program and (confirmations := list_posted_confirmations(request.POST)):
+                request.viewer = viewer.with_confirmations(*confirmations)
 
             # `slips` are the receipts that the visitor has opened. Read first: the view may sign in or out.
             is_identified = bool(viewer.ref or viewer.slips)

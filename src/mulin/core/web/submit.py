@@ -11,8 +11,9 @@ from django.forms import BaseForm
 from django.http import HttpRequest
 
 from mulin.core.forms import readback
+from mulin.core.forms.confirmations import ask_for_confirmation
 from mulin.core.records.attachments import BadFile
-from mulin.core.refusals import CaughtRefusal, FieldRefusal, Question, catch_refusal
+from mulin.core.refusals import CaughtRefusal, FieldRefusal, Question, Unconfirmed, catch_refusal
 
 INVALID_FORM_STATUS = 422  # the status of a page that shows a form with its errors
 
@@ -26,7 +27,9 @@ def refusal_as_form_error(form: BaseForm, field: str | None = None, *, files: st
     with catch_refusal() as caught:
         yield caught
 
-    if isinstance(caught.refusal, Question):
+    if isinstance(caught.refusal, Unconfirmed):
+        ask_for_confirmation(form, caught.refusal)
+    elif isinstance(caught.refusal, Question):
         # This code marks it as a request for confirmation, not as a mistake in the input.
         form.add_error(field, ValidationError(caught.why, code=readback.CODE))
     elif isinstance(caught.refusal, FieldRefusal):

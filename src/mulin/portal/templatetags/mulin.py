@@ -20,6 +20,7 @@ from django.utils.translation import ngettext
 
 from mulin.core.dates import drop_unknown_time, to_local_time
 from mulin.core.forms.concurrent_edits import list_text_differences
+from mulin.core.forms.confirmations import list_posted_confirmations
 from mulin.core.forms.fields import PlannedDateMixin
 from mulin.core.forms.readback import only_awaits_confirmation
 from mulin.core.groups.queries import NAMES
@@ -291,6 +292,7 @@ def mistakes(form: BaseForm) -> int:
 
 
 register.filter(only_awaits_confirmation)
+register.filter(list_posted_confirmations)
 register.filter(list_text_differences)
 
 
