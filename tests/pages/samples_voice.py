@@ -296,6 +296,7 @@ page("diary:about", name_wang, sign_in=as_worker, desk=True)
 for volume in ("volume", "part", "volume_of", "part_of"):
     not_a_page(f"diary:{volume}", "a PDF")
 page("voice:job", name_link)
+page("voice:job_code")
 not_a_page("voice:job_photo", "a photo")
 not_a_page("voice:her_photo", "a photo")
 not_a_page("voice:recording", "a sound")

@@ -98,6 +98,7 @@ EXEMPT_PAGES = {
     "first-steward": "signing in of those who work",
     "access:link": "signing in of units",
     "voice:job": "of units; a worker can write their answer down",
+    "voice:job_code": "of units; it only leads to a link",
     "access:second": "signing in of those who work",
     "access:verification": "signing in of those who work",
     "access:code_sheet": "signing in of those who work",

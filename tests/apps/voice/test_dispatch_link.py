@@ -508,3 +508,17 @@ def test_a_unit_answers_a_handover_and_takes_that_back(
 
     assert list_buttons(answered.press("撤回")) == ["我们接手", "不归我们"]
     assert_register_agrees()
+
+
+def test_a_typed_code_opens_the_link_and_wrong_ones_are_limited(world: World, number: str) -> None:
+    token = get_dispatch_token(Dispatch.objects.get())
+    form = open_link("/j/")
+    assert DISPATCH_TEXT in form.submit(code=f" {token[:4]} {token[4:]}。").text
+
+    refused = form.send(code="AAAAAAAA")
+    assert "没有找到这个派单码" in refused.text
+    assert refused.main.xpath('.//input[@name="code"]/@value') == ["AAAAAAAA"]
+
+    for _attempt in range(29):
+        form.send(code="AAAAAAAA")
+    assert DISPATCH_TEXT not in form.send(code=token).text

@@ -288,6 +288,19 @@ def test_without_a_public_address_the_template_with_the_link_is_not_used(world: 
     assert json.loads(sms["TemplateParam"])["news"] == "新派单，请于3月9日前办理。地点：桂花新村社区 3幢二单元"
 
 
+def test_a_long_title_and_place_are_cut_where_the_link_shows_them(
+    world: World, provider: Aliyun, settings: Any
+) -> None:
+    settings.MULIN_ORIGIN = "https://baiguo.example"
+    assign(world, world.property, title="【急】" + "灯" * 57, where="北" * 40)
+    run_jobs()
+
+    (sms,) = provider.sent
+    values = json.loads(sms["TemplateParam"])
+    assert values["title"] == "（急）" + "灯" * 26 + "…"
+    assert values["place"] == "桂花新村社区 " + "北" * 22 + "…"
+
+
 def test_a_message_that_no_template_carries_is_a_failure(world: World, provider: Aliyun) -> None:
     assign(world, world.property, title="灯" * 60)
     run_jobs()

@@ -132,6 +132,7 @@ urlpatterns = [
     path("unit/say/", units.submit_unit_voice, name="unit_say"),
     path("unit/matter/<str:number>/", matter_record.show_unit_matter, name="unit_matter"),
     path("unit/matter/<str:number>/<slug:what>/", matter_record.show_unit_matter, name="unit_do"),
+    path("j/", job_sheet.ask_for_job_code, name="job_code"),
     path("j/<str:token>", job_sheet.show_job_sheet, name="job"),  # short, for an SMS
     path("j/<str:token>/<uuid:uuid>/", job_sheet.serve_job_photo, name="job_photo"),
     path("wechat/", wechat_endpoint.receive_wechat_callback, name="wechat_messages"),

@@ -15,6 +15,7 @@ from mulin.apps.voice.rules.appointments import DayPart, Slot, list_next_slots, 
 from mulin.apps.voice.rules.text_cleaning import clean_limited_text
 from mulin.core.dates import to_local_date
 from mulin.core.forms.fields import DayField, ManyFilesInput, TokenForm
+from mulin.core.parsing import normalize_input
 
 MAX_TEXT_LENGTH = 300
 OTHER = "other"
@@ -128,3 +129,18 @@ class DeclineForm(TokenForm):
         """Return the chosen reason and the typed words as one text."""
         words, _label = _DECLINE_REASONS[self.cleaned_data["why"]]
         return "。".join(part for part in (words, self.cleaned_data["text"]) if part)
+
+
+class JobCodeForm(forms.Form):
+    """The token of a link, typed or pasted from an SMS whose template allows only a fixed address."""
+
+    code = forms.CharField(
+        label=_("派单码"),
+        help_text=_("短信里的 8 位字母和数字，请注意大小写。"),
+        max_length=40,
+        widget=forms.TextInput(attrs={"autocapitalize": "none", "autocomplete": "off", "spellcheck": "false"}),
+    )
+
+    def clean_code(self) -> str:
+        """Return the code without the blanks and full-width forms of a phone's keyboard."""
+        return "".join(normalize_input(self.cleaned_data["code"]).split())

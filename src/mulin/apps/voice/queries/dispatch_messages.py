@@ -7,6 +7,7 @@ from dataclasses import replace
 from datetime import datetime
 
 from django.utils import translation
+from django.utils.text import Truncator
 
 from mulin.apps.voice.dispatch_links import build_dispatch_url, get_dispatch_token
 from mulin.apps.voice.models import Dispatch
@@ -18,6 +19,8 @@ from mulin.core.notifications import backends
 from mulin.core.notifications.message import Message, build_text_message
 from mulin.core.notifications.template_fields import ShortMessage, TemplateKind
 from mulin.core.places.queries import HOTLINE, find_community_of_path, get_duty_phone
+
+_CUT_LENGTH = 30  # characters; what Alibaba Cloud takes for an address
 
 
 def _name_dispatch(dispatch: Dispatch) -> str:
@@ -88,8 +91,18 @@ def build_dispatch_message(dispatch: Dispatch, way: str, address: str, now: date
     # No provider takes an address in a variable. The template for dispatches has it in its fixed text, up to the
     # token, so that one is of no use without a link.
     gateway = backends.find_channel_backend(way)
-    if token:
-        with_link = backends.fit_message_to_backend(gateway, replace(message, form=TemplateKind.DISPATCH))
-        if with_link.form == TemplateKind.DISPATCH:
-            return with_link
-    return backends.fit_message_to_backend(gateway, message)
+    with_link = _fit_to_template_with_link(gateway, message) if token else None
+    return with_link or backends.fit_message_to_backend(gateway, message)
+
+
+def _fit_to_template_with_link(gateway: backends.GatewayBackend | None, message: Message) -> Message | None:
+    """Fit a message to the template for dispatches, if there is one; its link shows whatever has to be cut."""
+    cut_values = {
+        name: Truncator(message.variables.get(name, "")).chars(_CUT_LENGTH, truncate="…") for name in ("title", "place")
+    }
+    for variables in (message.variables, {**message.variables, **cut_values}):
+        candidate = replace(message, form=TemplateKind.DISPATCH, variables=variables)
+        fitted_message = backends.fit_message_to_backend(gateway, candidate)
+        if fitted_message.form == TemplateKind.DISPATCH:
+            return fitted_message
+    return None

@@ -25,7 +25,7 @@ from django.views.decorators.debug import sensitive_variables
 from mulin.apps.voice import dispatch_links
 from mulin.apps.voice.actions.dispatch_proofs import record_dispatch_opened
 from mulin.apps.voice.desk.deadlines import build_deadline_cell
-from mulin.apps.voice.forms.job_sheet import DAY_PART_LABELS
+from mulin.apps.voice.forms.job_sheet import DAY_PART_LABELS, JobCodeForm
 from mulin.apps.voice.models import Dispatch
 from mulin.apps.voice.queries.calling import find_voice_that_unit_may_call
 from mulin.apps.voice.queries.dispatch_content import get_dispatch_content, list_photos_for_unit
@@ -261,3 +261,20 @@ def serve_job_photo(request: Request, token: str, uuid: UUID) -> HttpResponse:
     if data is None:
         raise Http404
     return HttpResponse(data, content_type=PHOTO_TYPE)
+
+
+@declare_page_access(everybody=True, post=True)
+@never_cache
+@sensitive_variables("token")
+def ask_for_job_code(request: Request) -> HttpResponse:
+    """Lead from a typed token to its link; most SMS providers allow no variable in an address."""
+    form = JobCodeForm(request.POST if request.method == "POST" else None)
+    if form.is_valid():
+        with refusal_as_form_error(form):
+            token = form.cleaned_data["code"]
+            dispatch = _find_dispatch(request, token, timezone.now())
+            require(dispatch is not None, _("没有找到这个派单码，请对照短信再输一次。"))
+            return redirect("voice:job", token[: dispatch_links.TOKEN_LENGTH])
+
+    status = INVALID_FORM_STATUS if form.is_bound else HTTPStatus.OK
+    return _render_page(request, "voice/job_code.html", None, {"form": form}, status)

@@ -31,6 +31,8 @@ ALGORITHM = "ACS3-HMAC-SHA256"
 EMPTY_BODY = hashlib.sha256(b"").hexdigest()
 MAX_VARIABLE_LENGTH = 35  # characters in a variable of a notification template
 VARIABLE_LENGTH_LIMITS = {"place": 30, "when": 30, "was": 30, "time": 30}  # variables of the types address and time
+# 【】 mark the sender's name, and the other brackets are among the symbols that a template may not hold.
+_PLAIN_BRACKETS = str.maketrans("【】〖〗「」『』", "（）（）“”“”")
 # Any other code may pass.
 FAILURES: dict[object, Failure] = {
     "isv.AMOUNT_NOT_ENOUGH": Failure.NO_MONEY,
@@ -53,6 +55,7 @@ FAILURES: dict[object, Failure] = {
     "isv.MOBILE_NUMBER_ILLEGAL": Failure.BAD_ADDRESS,
     "isv.BLACK_KEY_CONTROL_LIMIT": Failure.CONTENT,
     "isv.PARAM_NOT_SUPPORT_URL": Failure.CONTENT,
+    "isv.INVALID_PARAMETERS": Failure.CONTENT,
     "isv.PARAM_LENGTH_LIMIT": Failure.CONTENT,
     "isv.TEMPLATE_PARAMS_ILLEGAL": Failure.CONTENT,
     "isv.BUSINESS_LIMIT_CONTROL": Failure.TOO_OFTEN,  # counted for each number
@@ -111,7 +114,7 @@ class AliyunSms(FittingGateway):
             PhoneNumbers=mobile_number,
             SignName=self.sign,
             TemplateCode=template_code,
-            TemplateParam=json.dumps(values, ensure_ascii=False),
+            TemplateParam=json.dumps(values, ensure_ascii=False).translate(_PLAIN_BRACKETS),
             OutId=message.key,
         )
 
