@@ -253,6 +253,18 @@ def test_nothing_is_sent_to_a_unit_that_has_lost_the_matter(world: World, outbox
     assert list_running_units() == ["自来水营业所"]
 
 
+def test_a_unit_that_knew_of_a_matter_hears_of_its_reassignment(world: World, worker: Client) -> None:
+    number = assign(world, world.property)
+    open_page(worker, number).press("我已告知")
+    calls = Notification.objects.filter(app="direct", done_at=None)
+
+    matters.assign_matter_to_unit(number=number, unit=world.water, by=world.worker, now=NOON)
+    assert [call.text for call in calls.all()] == ["“楼道灯不亮”：已改派给其他单位，贵单位无需再办。"]
+
+    matters.assign_matter_to_unit(number=number, unit=world.property, by=world.worker, now=NOON)
+    assert not calls.exists()  # the first unit has it again, and the second never knew
+
+
 def test_a_template_gets_only_the_end_of_the_link_and_the_receipt_is_proof(
     world: World, provider: Aliyun, settings: Any
 ) -> None:

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from django.db.models import QuerySet
 from django.http import Http404
 from django.utils.translation import gettext as _
 
@@ -21,8 +20,7 @@ from mulin.apps.voice.rules.state import LIVE
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
-from mulin.core.notifications import delivery_records, direct_recipients, retracting
-from mulin.core.notifications.models import Notification
+from mulin.core.notifications import delivery_records, retracting
 from mulin.core.refusals import require
 
 MAX_PART_LENGTH = 300
@@ -37,12 +35,6 @@ def _apply_assistance_entry(locked: MatterTransaction, verb: str, unit: Group, t
         Assistance.objects.filter(matter=locked.matter, unit=unit).delete()
     else:
         Assistance.objects.update_or_create(matter=locked.matter, unit=unit, defaults={"done": part.done})
-
-
-def _select_notifications_to_unit(locked: MatterTransaction, matter_number: str, unit: Group) -> QuerySet[Notification]:
-    """Return the notifications about a matter that are addressed to a unit."""
-    recipient_number = direct_recipients.build_unit_addressee(unit, locked.matter.place_path).number
-    return Notification.objects.filter(about=matter_number, number=recipient_number)
 
 
 def carry_over_assistance(away: MatterTransaction, home: MatterTransaction) -> None:
@@ -109,7 +101,9 @@ def report_assistance(
         note_unit_words(locked, text)
         _apply_assistance_entry(locked, ASSISTANCE_REPORTED, unit, text.strip(), done=done, photos=hashes)
         if str(unit.uuid) in by.groups:  # it has seen the request, so nobody needs to ring it
-            delivery_records.expire_pending_notifications(_select_notifications_to_unit(locked, number, unit), now)
+            delivery_records.expire_pending_notifications(
+                correcting.select_notifications_to_unit(locked.matter, unit), now
+            )
         return locked.save_and_notify()
 
 
@@ -125,7 +119,7 @@ def remove_assisting_unit(*, number: str, unit: Group, text: str, by: Viewer, no
         news = "已取消贵单位的协办任务。"
         dispatch = locked.matter.dispatches.filter(unit=unit, ended_at=None).first()
         if dispatch is None:  # it was asked before dispatches were kept, through the list of calls
-            notifications = _select_notifications_to_unit(locked, number, unit)
+            notifications = correcting.select_notifications_to_unit(locked.matter, unit)
             retracting.retract_notifications(notifications, text=f"“{locked.matter.title}”：{news}", now=now)
         elif dispatch.delivered_at or dispatch.sent_at:
             correcting.notify_units(locked.matter, [str(unit.uuid)], news, by=by, now=now)

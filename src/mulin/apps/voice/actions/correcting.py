@@ -67,6 +67,12 @@ def list_notifications_of_step(
     return messages.exclude(app=direct_recipients.APP, number__startswith=direct_recipients.UNIT)
 
 
+def select_notifications_to_unit(matter: Matter, unit: Group) -> QuerySet[Notification]:
+    """Return the notifications about a matter that are addressed to a unit."""
+    recipient_number = direct_recipients.build_unit_addressee(unit, matter.place_path).number
+    return Notification.objects.filter(about=matter.thread.number, number=recipient_number)
+
+
 def notify_units(matter: Matter, units: Iterable[str], text: str, *, by: Viewer, now: datetime) -> None:
     """Tell the units with these uuids of a change that they did not make themselves."""
     other_units = Group.objects.filter(uuid__in=set(units) - by.groups).order_by("pk")

@@ -7,6 +7,7 @@ from datetime import datetime
 
 from django.db.models import QuerySet
 
+from mulin.apps.voice.actions.correcting import notify_units, select_notifications_to_unit
 from mulin.apps.voice.actions.dispatch_proofs import record_delivery
 from mulin.apps.voice.actions.dispatch_sending import queue_dispatch
 from mulin.apps.voice.dispatch_links import compute_link_mac
@@ -19,7 +20,10 @@ from mulin.apps.voice.rules.handovers import ACCEPTANCE_UNDONE
 from mulin.apps.voice.rules.state import MatterState
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind
+from mulin.core.notifications.delivery_records import expire_pending_notifications
 from mulin.core.records.writing import EntryData, RegisterWriter
+
+_REASSIGNED = "已改派给其他单位，贵单位无需再办。"
 
 
 def save_matter_dispatches(
@@ -36,7 +40,10 @@ def save_matter_dispatches(
 
     _record_answers(running, entries, writer.by, writer.now)  # first, because a unit that returns a matter has had it
     if left_units := units_before - units_after:
-        running.filter(unit__uuid__in=left_units).update(ended_at=writer.now)
+        ending = running.filter(unit__uuid__in=left_units)
+        if any(entry.verb == "asked" for entry in entries):
+            _notify_replaced_units(writer, matter, ending)
+        ending.update(ended_at=writer.now)
     for unit in units_after - units_before - handed_units:
         _resume_dispatch(matter, unit, after)
 
@@ -56,6 +63,14 @@ def _record_answers(running: QuerySet[Dispatch], entries: Sequence[EntryData], a
         record_delivery(running.filter(unit__uuid__in=actor.groups), Dispatch.Proof.ANSWERED, now)
     if relayed_units := rules.list_relayed_units(entries):
         record_delivery(running.filter(unit__uuid__in=relayed_units), Dispatch.Proof.RELAYED, now)
+
+
+def _notify_replaced_units(writer: RegisterWriter, matter: Matter, ending: QuerySet[Dispatch]) -> None:
+    """Tell the units that may know of a reassigned matter, or they would set out for nothing."""
+    informed = ending.exclude(delivered_at=None, sent_at=None)
+    units = [str(uuid) for uuid in informed.values_list("unit__uuid", flat=True)]
+    if units:
+        notify_units(matter, units, _REASSIGNED, by=writer.by, now=writer.now)
 
 
 def _resume_dispatch(matter: Matter, unit: str, state: MatterState) -> None:
@@ -93,6 +108,8 @@ def _begin_dispatches(
     superseded.update(ended_at=now)
 
     for unit in Group.objects.filter(uuid__in=units).exclude(pk__in=running.values("unit")).order_by("pk"):
+        outdated_news = select_notifications_to_unit(matter, unit).filter(text__endswith=_REASSIGNED)
+        expire_pending_notifications(outdated_news, now)
         if _is_own_work(unit, matter, writer.by):
             continue
 
