@@ -198,7 +198,7 @@ def print_resident_yearly_summary(request: Request, uuid: UUID) -> HttpResponse:
     """Return a resident's yearly summary for printing at the counter; the resident can see who printed it."""
     viewer = request.viewer
     now = timezone.now()
-    person = gate.get_visible_or_404(Person.objects.all(), viewer, "read", uuid=uuid)
+    person = gate.get_visible_or_404(Person.with_guests.all(), viewer, "read", uuid=uuid)
     if not viewer.can("hours.keep", person.place_path):
         raise Http404
     return _render_yearly_summary_pdf(request, person, now)

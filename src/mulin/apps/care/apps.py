@@ -40,11 +40,11 @@ class CareConfig(AppConfig):
             wrong_person,
         )
         from mulin.apps.care.imports import import_types
-        from mulin.apps.care.queries import weekly_visits
+        from mulin.apps.care.queries import pairs, weekly_visits
         from mulin.core import events
         from mulin.core.exports import pdf_response
         from mulin.core.notifications import appointments, contacts
-        from mulin.core.people import availability
+        from mulin.core.people import availability, guests
 
         policies.register_policies()
         import_types.register_imports()
@@ -68,5 +68,6 @@ class CareConfig(AppConfig):
         contacts.register(care_thread.KIND, emergency.find_emergency_reviewers)
         pdf_response.register_large_print_check(self.label, paper.has_poor_eyesight)
         availability.register("care", weekly_visits.list_helper_busy_periods)
+        guests.register_activity_source("care", pairs.list_helper_ids_to_keep)
         appointments.register(notices.TO_HOME, notices.TO_HELPER)
         summary.register_summary()

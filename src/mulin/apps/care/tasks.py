@@ -35,6 +35,7 @@ from mulin.apps.care.rules.participants import get_actor_uuid
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
+from mulin.core.people.rules.own_record import build_own_record_filter
 from mulin.core.records import tasks
 from mulin.core.records.tasks import TaskType
 
@@ -72,9 +73,7 @@ def _select_follow_ups(condition: Q, viewer: Viewer, _now: datetime) -> QuerySet
     actor_uuids = {get_actor_uuid(viewer), login_uuid} - {""}
     # The viewer is involved by having begun or recorded a visit that is denied, or by being one of the people.
     involved = Q(kind=FollowUp.Kind.DENIED) & (Q(visit__began_by__in=actor_uuids) | Q(visit__recorder__in=actor_uuids))
-    if viewer.person:
-        involved |= Q(pair__person__uuid=viewer.person) | Q(pair__helper__person__uuid=viewer.person)
-        involved |= Q(contact__person__uuid=viewer.person)
+    involved |= build_own_record_filter(viewer, "pair__person", "pair__helper__person", "contact__person")
 
     # A follow-up has either a `contact` (a worker's own visit or call) or a `pair`. One with a `contact` is dropped
     # once its resident has left. One with a `pair` is kept, as the helper still has to be told.
@@ -86,7 +85,7 @@ def _select_follow_ups(condition: Q, viewer: Viewer, _now: datetime) -> QuerySet
 
 def _select_visits_to_confirm(viewer: Viewer, _now: datetime) -> QuerySet[Visit]:
     visits = pairs.select_visits_to_confirm(viewer)
-    return visits.exclude(pair__helper__person__uuid=viewer.person) if viewer.person else visits
+    return visits.exclude(build_own_record_filter(viewer, "pair__helper__person"))
 
 
 def _build_follow_up_task_type(name: str, title: str | Promise, kind_filter: Q, *, urgent: bool = False) -> TaskType:

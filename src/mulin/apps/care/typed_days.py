@@ -54,7 +54,7 @@ def _apply_visit_time_correction(visit: Visit, _was: Mapping[str, Any], writer: 
     by = writer.by
     now = writer.now
     require(
-        not is_actor_among_people(by, visit.pair.person.uuid, visit.pair.helper.person.uuid),
+        not is_actor_among_people(by, visit.pair.person, visit.pair.helper.person),
         _("此事与您本人有关，请交由同事办理。"),
     )
     if visit.state in {Visit.State.ENDED, Visit.State.CONFIRMED}:

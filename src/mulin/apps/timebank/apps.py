@@ -44,7 +44,7 @@ class TimebankConfig(AppConfig):
         from mulin.core import events
         from mulin.core.imports.undo import handlers
         from mulin.core.notifications import appointments
-        from mulin.core.people import availability, search
+        from mulin.core.people import availability, guests, search
 
         ledger_store.register_ledger_append_only_triggers()
         policies.register_policies()
@@ -74,5 +74,6 @@ class TimebankConfig(AppConfig):
         handlers.register_in_use_reason("timebank.Holder", _("已有爱心储蓄卡"))
         availability.register("timebank", helps.list_helper_busy_periods)
         availability.register_booking_remark("timebank", helping.describe_missing_time_bank_rules)
+        guests.register_activity_source("timebank", helps.list_volunteer_ids_to_keep)
         appointments.register(notices.TO_RECIPIENT, notices.TO_HELPER)
         summary.register_summary()

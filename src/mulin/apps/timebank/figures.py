@@ -15,7 +15,7 @@ from mulin.core.records.figures import QuotableFigure
 
 
 def _sum_volunteer_hours(place: str, since: date, until: date) -> int | None:
-    """Return the whole hours that a place's residents earned in a period, or None if too few people earned them."""
+    """Return the whole hours that a place's volunteers earned in a period, or None if too few people earned them."""
     accounts = Holder.objects.filter(place_path__below=place).values("account")
     postings = select_credited_postings(since, until).filter(dst__in=accounts)  # `dst` is the account that earned
     totals = postings.aggregate(total_minutes=Sum("minutes"), helper_count=Count("dst", distinct=True))

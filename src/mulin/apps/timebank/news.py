@@ -105,7 +105,7 @@ def _write_thanks_to_helpers(span: NewsPeriod) -> Iterator[str]:
     helps = helps.filter(decided_at__gt=span.since, decided_at__lte=span.until)
 
     # The query only narrows the candidates; `has_consented` decides.
-    candidates = Person.objects.filter(
+    candidates = Person.with_guests.filter(
         consents__purpose=Purpose.NEWS, consents__withdrawn_at=None, pk__in=helps.values("helper")
     )
     named_helpers = [

@@ -21,6 +21,7 @@ from mulin.apps.timebank.rules.participants import get_actor_ledger_id, strip_re
 from mulin.core import gate
 from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
+from mulin.core.people.rules.own_record import build_own_record_filter
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
 from mulin.core.records import calendar, tasks
@@ -52,10 +53,8 @@ def _list_viewer_actor_ids(viewer: Viewer) -> set[str]:
 
 
 def _match_own_help(viewer: Viewer) -> Q:
-    """Return the condition for help that the viewer gave or received as a resident."""
-    if not viewer.person:
-        return Q(pk__in=[])
-    return Q(helper__uuid=viewer.person) | Q(served__uuid=viewer.person)
+    """Return the condition for help that the viewer gave or received."""
+    return build_own_record_filter(viewer, "helper", "served")
 
 
 def _select_objections_to_answer(viewer: Viewer, _now: datetime) -> QuerySet[Help]:
@@ -69,7 +68,9 @@ def _select_objections_to_answer(viewer: Viewer, _now: datetime) -> QuerySet[Hel
 def _select_help_awaiting_staff_entry(viewer: Viewer, now: datetime) -> QuerySet[Help]:
     visible_sessions = gate.filter_visible(Help.objects.filter(objected_at=None), viewer, "desk")
     awaits_entry = Q(state=State.PLANNED, planned_until__lt=now) | Q(state=State.GIVEN)
-    return visible_sessions.filter(awaits_entry).exclude(recorder__in=_list_viewer_actor_ids(viewer))
+    is_own_to_confirm = Q(state=State.GIVEN) & build_own_record_filter(viewer, "helper")
+    was_recorded_by_viewer = Q(recorder__in=_list_viewer_actor_ids(viewer))
+    return visible_sessions.filter(awaits_entry).exclude(was_recorded_by_viewer | is_own_to_confirm)
 
 
 def _select_help_to_approve(viewer: Viewer, _now: datetime) -> QuerySet[Help]:
@@ -90,8 +91,7 @@ def _select_applications_to_decide(viewer: Viewer, _now: datetime) -> QuerySet[A
     applications = Application.objects.filter(state=Application.State.ASKED).exclude(
         entered_by__in=_list_viewer_actor_ids(viewer)
     )
-    if viewer.person:
-        applications = applications.exclude(Q(person__uuid=viewer.person) | Q(to__uuid=viewer.person))
+    applications = applications.exclude(build_own_record_filter(viewer, "person", "to"))
     return gate.filter_visible(applications, viewer, "desk")
 
 

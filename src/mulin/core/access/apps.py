@@ -17,6 +17,7 @@ class AccessConfig(AppConfig):
         from mulin.core.access import (
             actor_names,
             checks,
+            colleagues,
             entry_text,
             grid_workers,
             merging,
@@ -29,7 +30,7 @@ class AccessConfig(AppConfig):
             sessions,
         )
         from mulin.core.access.actions.access_log import write_access_log_rows
-        from mulin.core.people import access_log, search
+        from mulin.core.people import access_log, guests, search
         from mulin.core.people import entry_text as people_entry_text
         from mulin.core.records import appendonly
         from mulin.core.records import entry_text as records_entry_text
@@ -50,4 +51,5 @@ class AccessConfig(AppConfig):
         access_log.register(write_access_log_rows)
         search.register_card_number_lookup(self.label, queries.find_card_holder_id)
         people_entry_text.register_name_lookup(self.label, actor_names.get_public_actor_names)
+        guests.register_activity_source(self.label, colleagues.list_colleague_record_ids)
         user_logged_in.connect(sessions.on_user_logged_in)

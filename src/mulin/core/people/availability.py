@@ -73,7 +73,7 @@ def require_helpers_available(wanted: Sequence[BusyPeriod], *, instead_of: str =
         return
 
     helper_ids = sorted({period.person for period in wanted})
-    helpers = Person.objects.select_for_update(no_key=True).filter(pk__in=helper_ids).order_by("pk")
+    helpers = Person.with_guests.select_for_update(no_key=True).filter(pk__in=helper_ids).order_by("pk")
     # This query takes the locks, so that two workers who book the same helper wait for each other.
     names = dict(helpers.values_list("pk", "name"))
 

@@ -56,6 +56,7 @@ VisitSource = Callable[[Sequence[Person], Viewer, datetime], Iterable[tuple[int,
 VisitCondition = Callable[[Viewer, datetime | None], Q]
 CaseSource = Callable[[Sequence[Person], Viewer], Iterable[OpenCase]]
 CareRecipientCondition = Callable[[str, str], Q]
+_OPEN_TO_GUESTS = ("care", "timebank")
 _profiles: Registry[str, ProfileSource] = Registry()
 _visits: Registry[str, tuple[str, VisitSource]] = Registry()
 _visited: Registry[str, VisitCondition] = Registry()
@@ -117,6 +118,16 @@ def build_resident_profile(person: Person, viewer: Viewer, now: datetime) -> Pro
         combined.folds += section.folds
         combined.context |= section.context
     return combined
+
+
+def list_guest_links(guest: Person, viewer: Viewer, now: datetime) -> list[Link]:
+    """Return the links to what a guest does as a helper; the other apps' pages are for residents."""
+    switches = get_feature_switches()
+    links = []
+    for name, source in _profiles.items():
+        if name in _OPEN_TO_GUESTS and switches.is_enabled_for(f"{name}:", viewer, guest.place_path):
+            links += source(guest, viewer, now).links
+    return links
 
 
 def may_see_visits(viewer: Viewer, path: str) -> bool:

@@ -101,8 +101,8 @@ def _save_notes(writeup: Writeup, typed_notes: Sequence[NoteInput], facts: Event
 def _announce_service_hours(thread: Thread, order: int, facts: EventFacts, writer: RegisterWriter) -> None:
     """Tell the time bank who volunteered and for how long; for any other event, that nobody did."""
     is_service = facts.category == Category.SERVICE and facts.minutes > 0
-    residents = [attendee.person for attendee in facts.attendees if attendee.person and not attendee.person.guest]
-    helpers = tuple(str(person.uuid) for person in residents) if is_service else ()
+    volunteers = [attendee.person for attendee in facts.attendees if attendee.person]
+    helpers = tuple(str(person.uuid) for person in volunteers) if is_service else ()
 
     publish_event(
         events.ServiceRecorded(

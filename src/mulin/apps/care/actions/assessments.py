@@ -56,6 +56,7 @@ class HelperOffer:
 def validate_assessment(person: Person, assessment_input: AssessmentInput, today: date) -> None:
     """Refuse an incomplete or over-long needs assessment, or one of a person who has left."""
     require(person.left_on is None, _("该居民已不在此居住。"))
+    require(not person.guest, _("帮扶对象须为本辖区居民，请先登记居民档案。"))
     require(join_codes(assessment_input.needs, NEEDS), _("请至少选择一项帮扶需求。"))
     require(
         assessment_input.risk in RISKS and assessment_input.every in VISIT_INTERVALS, _("请选择关注等级和走访频次。")
@@ -83,7 +84,7 @@ def record_assessments(
         people = lock_people_for_care([person for person, _input in listed], by=by)
         for person, assessment_input in listed:
             validate_assessment(person, assessment_input, today)
-            require(not is_actor_among_people(by, person.uuid), _("不能评估自己的帮扶需求，请交由同事评估。"))
+            require(not is_actor_among_people(by, person), _("不能评估自己的帮扶需求，请交由同事评估。"))
 
         care_consents = Consent.objects.filter(purpose=Purpose.CARE, subject="", withdrawn_at=None, person__in=people)
         consenting_ids = set(care_consents.values_list("person", flat=True))
@@ -201,6 +202,6 @@ def lock_people_for_care(people: Sequence[Person], *, by: Viewer) -> Sequence[Pe
     for path in {person.place_path for person in people}:
         require_permission_at(by, CARE_PERMISSION, path)
 
-    people_to_lock = Person.objects.select_for_update(no_key=True).filter(pk__in=[person.pk for person in people])
+    people_to_lock = Person.with_guests.select_for_update(no_key=True).filter(pk__in=[person.pk for person in people])
     list(people_to_lock.order_by("pk").values_list("pk"))  # `list` runs the query, which takes the locks
     return people

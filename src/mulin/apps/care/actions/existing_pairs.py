@@ -56,9 +56,9 @@ def _forbid_agreeing_for_partner(pair: ExistingPair, by: Viewer) -> None:
         return
 
     if proposal.home_yes_at is None:
-        forbid_answering_for_partner(by, partner_uuid=pair.helper.uuid)
+        forbid_answering_for_partner(by, partner=pair.helper)
     if proposal.helper_yes_at is None:
-        forbid_answering_for_partner(by, partner_uuid=pair.person.uuid)
+        forbid_answering_for_partner(by, partner=pair.person)
 
 
 def validate_existing_pair(pair: ExistingPair, by: Viewer, today: date, *, added_load: int = 0) -> None:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from datetime import datetime
-from uuid import UUID
 
 from django.db import transaction
 from django.db.models import QuerySet
@@ -23,7 +22,7 @@ from mulin.core.access.models import Login, RoleGrant
 from mulin.core.access.viewers import build_login_viewer
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.people.models import ContactRecord
+from mulin.core.people.models import ContactRecord, Person
 from mulin.core.places.grids import GridMap
 from mulin.core.places.queries import list_path_prefixes
 from mulin.core.records.locking import lock_row_or_404
@@ -37,9 +36,9 @@ KIND_BY_OUTCOME = dict.fromkeys(FOLLOW_UP_OUTCOMES, Kind.FOUND) | {DANGER: Kind.
 def is_involved_in_follow_up(follow_up: FollowUp, by: Viewer) -> bool:
     """Return whether a follow-up concerns the actor's own pair, or a denied visit that the actor vouched for."""
     visit = follow_up.visit
-    involved: list[UUID | str] = [follow_up.person.uuid]
+    involved: list[Person | str] = [follow_up.person]
     if follow_up.pair:
-        involved.append(follow_up.pair.helper.person.uuid)
+        involved.append(follow_up.pair.helper.person)
     if visit and follow_up.kind == Kind.DENIED:
         involved += [visit.began_by, visit.recorder]
     return is_actor_among_people(by, *involved)

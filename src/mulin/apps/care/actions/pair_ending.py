@@ -60,7 +60,7 @@ def withdraw_proposed_pair(*, pair: Pair, by: Viewer, now: datetime) -> None:
 def allow_pairing_again(*, pair: Pair, by: Viewer, now: datetime) -> None:
     """Let two people who parted be paired again, after a change of mind or a mistake. A ban stays in force."""
     gate.require_permission(by, CARE_PERMISSION, pair)
-    is_own_pair = is_actor_among_people(by, pair.person.uuid, pair.helper.person.uuid)
+    is_own_pair = is_actor_among_people(by, pair.person, pair.helper.person)
     require(not is_own_pair, _("您是结对的一方，请由同事征求另一方的意见。"))
     Pair.objects.filter(helper=pair.helper_id, person=pair.person_id).update(parted=False)
 
@@ -168,7 +168,7 @@ def _on_consent_withdrawn(event: ConsentWithdrawn) -> bool:
     if event.purpose != Purpose.CARE:
         return False
 
-    person = Person.objects.get(uuid=event.person)
+    person = Person.with_guests.get(uuid=event.person)
     if event.subject and has_consented(person, Purpose.CARE, now=event.at):
         return False  # her care rests on her general consent, which a withdrawal for one number leaves standing
 

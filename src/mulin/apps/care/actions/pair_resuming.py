@@ -40,7 +40,7 @@ def undo_pair_end(*, pair: Pair, by: Viewer, now: datetime) -> int:
         ended_at = undo_window.require_undo_window(find_voluntary_pair_end_time(locked_pair), now)
         # The actor speaks for the side that ended the pair. A care worker who is the pair's other side may not do so.
         other_person = locked_pair.person if side == HELPER else locked_pair.helper.person
-        require(not is_actor_among_people(by, other_person.uuid), _("您是结对的一方，请由同事征求另一方的意见。"))
+        require(not is_actor_among_people(by, other_person), _("您是结对的一方，请由同事征求另一方的意见。"))
 
         helper = Helper.objects.select_for_update(no_key=True).get(pk=locked_pair.helper_id)
         _require_pair_restorable(locked_pair, helper, ended_at)

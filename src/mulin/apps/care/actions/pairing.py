@@ -33,6 +33,7 @@ from mulin.apps.care.rules.proposal import PairingProposal, parse_pairing_propos
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.people.models import Person
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.refusals import Refusal, require
@@ -216,18 +217,16 @@ def record_pair_agreements(*, willing: Mapping[str, Collection[str]], by: Viewer
         proposed_ids = [
             pair_id for pair_id, state in locked_pairs.values_list("pk", "state") if state == Pair.State.PROPOSED
         ]
-        rows = Pair.objects.filter(pk__in=proposed_ids).values_list(
-            "pk", "uuid", "person__place_path", "person__uuid", "helper__person__uuid"
-        )
+        proposed_pairs = Pair.objects.filter(pk__in=proposed_ids).select_related("person", "helper__person")
 
         pair_ids_by_column: dict[str, list[int]] = defaultdict(list)
-        for pair_id, pair_uuid, path, resident_uuid, helper_uuid in rows:
-            require_permission_at(by, CARE_PERMISSION, path)
-            for side in willing[str(pair_uuid)]:
-                partner_uuid = resident_uuid if side == HELPER else helper_uuid
-                forbid_answering_for_partner(by, partner_uuid)
+        for pair in proposed_pairs:
+            require_permission_at(by, CARE_PERMISSION, pair.person.place_path)
+            for side in willing[str(pair.uuid)]:
+                partner = pair.person if side == HELPER else pair.helper.person
+                forbid_answering_for_partner(by, partner)
                 column = "helper_yes_at" if side == HELPER else "home_yes_at"
-                pair_ids_by_column[column].append(pair_id)
+                pair_ids_by_column[column].append(pair.pk)
 
         for column, pair_ids in pair_ids_by_column.items():
             unanswered_pairs = Pair.objects.filter(pk__in=pair_ids, **{column: None})  # an earlier yes keeps its time
@@ -236,15 +235,15 @@ def record_pair_agreements(*, willing: Mapping[str, Collection[str]], by: Viewer
         return begin_agreed_pairs(now=now)
 
 
-def forbid_answering_for_partner(by: Viewer, partner_uuid: UUID) -> None:
-    """Refuse an answer for one side of a pair if the actor is its other side, `partner_uuid`."""
-    if is_actor_among_people(by, partner_uuid):
+def forbid_answering_for_partner(by: Viewer, partner: Person) -> None:
+    """Refuse an answer for one side of a pair if the actor is its other side, `partner`."""
+    if is_actor_among_people(by, partner):
         raise Refusal(_("您是结对的一方，请由同事征求另一方的意见。"))
 
 
 def _apply_pair_answer(pair: Pair, side: str, by: Viewer, *, yes: bool, now: datetime) -> None:
     partner = pair.person if side == HELPER else pair.helper.person
-    forbid_answering_for_partner(by, partner.uuid)
+    forbid_answering_for_partner(by, partner)
 
     if not yes:
         # A helper who only declines to stand in may still be proposed to this household later.

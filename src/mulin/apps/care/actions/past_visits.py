@@ -49,7 +49,7 @@ def _validate_past_visit(visit: PastVisit, by: Viewer, now: datetime) -> None:
     require_permission_at(by, CARE_PERMISSION, visit.person.place_path)
     require(visit.outcome in OUTCOMES, _("请选择走访结果。"))
     require(visit.helper != visit.person, _("帮扶人和帮扶对象不能是同一个人。"))
-    require(not (visit.helper and is_actor_among_people(by, visit.helper.uuid)), _("您本人的走访须由他人登记。"))
+    require(not (visit.helper and is_actor_among_people(by, visit.helper)), _("您本人的走访须由他人登记。"))
 
     length = timedelta(minutes=visit.minutes)
     require(length <= MAX_VISIT_LENGTH, _("走访时长须在十分钟至八小时之间。"))

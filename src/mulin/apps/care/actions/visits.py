@@ -89,7 +89,7 @@ def begin_visit(*, visit: Visit, how: str, by: Viewer, now: datetime) -> Visit:
         require(locked_visit.pair.state == Pair.State.ACTIVE, _("两人目前未结对。"))
         require(to_local_date(now) == to_local_date(locked_visit.starts_at), _("这次走访不在今天。"))
         require(
-            how == Visit.How.CODE or not is_actor_among_people(by, locked_visit.pair.helper.person.uuid),
+            how == Visit.How.CODE or not is_actor_among_people(by, locked_visit.pair.helper.person),
             _("您本人的走访须由他人登记。"),
         )
 
@@ -126,7 +126,7 @@ def end_visit_retroactively(*, visit: Visit, left_at: datetime, outcome: str, by
     """Record afterwards when a helper who never checked out had left; a third person must still confirm."""
     with transaction.atomic():
         locked_visit = _lock_visit(visit, by)
-        require(not is_actor_among_people(by, locked_visit.pair.helper.person.uuid), _("您本人的走访须由他人登记。"))
+        require(not is_actor_among_people(by, locked_visit.pair.helper.person), _("您本人的走访须由他人登记。"))
         if locked_visit.began_at is None or locked_visit.ended_at is not None:
             raise Refusal(_("这次走访已结束。"))
 
@@ -254,7 +254,7 @@ def confirm_or_deny_visit(*, visit: Visit, happened: bool, by: Viewer, now: date
 
         # Whoever recorded the visit may not confirm it, but may write down a denial.
         recorders = (locked_visit.recorder, locked_visit.began_by) if happened else ()
-        is_involved = is_actor_among_people(by, locked_visit.pair.helper.person.uuid, *recorders)
+        is_involved = is_actor_among_people(by, locked_visit.pair.helper.person, *recorders)
         require(not is_involved, _("走访人和记录人不能自行核实，请交由他人核实。"))
 
         locked_visit.state = State.CONFIRMED if happened else State.DENIED

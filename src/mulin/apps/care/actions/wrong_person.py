@@ -42,9 +42,7 @@ def reassign_visit(*, visit: Visit, helper: Person, person: Person, by: Viewer, 
         old_pair = locked_visit.pair
         require((old_pair.helper.person, old_pair.person) != (helper, person), _("与原记录的人员相同，无需更正。"))
         require(helper != person, _("服务人和服务对象不能是同一个人。"))
-        is_involved = is_actor_among_people(
-            by, helper.uuid, person.uuid, old_pair.person.uuid, old_pair.helper.person.uuid
-        )
+        is_involved = is_actor_among_people(by, helper, person, old_pair.person, old_pair.helper.person)
         require(not is_involved, _("此事与您本人有关，请交由同事办理。"))
         require(
             locked_visit.state == State.PLANNED or locked_visit.ended_at,
@@ -90,7 +88,7 @@ def on_timebank_hours_corrected(event: HelpMoved) -> None:
         update_visit_times(visit, event.times, event.by, event.at)
     elif visit.began_at:
         require(event.served, _("该记录为上门走访，请填写走访对象。"))
-        helper = Person.objects.get(uuid=event.helper)
+        helper = Person.with_guests.get(uuid=event.helper)
         resident = Person.objects.get(uuid=event.served)
         right_pair = _get_or_create_pair(visit, helper, resident, event.at)
         require_no_overlapping_visit(visit, right_pair.helper_id, visit.began_at, visit.ended_at)

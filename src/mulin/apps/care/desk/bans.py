@@ -54,7 +54,7 @@ def ban_existing_pair(request: Request, uuid: UUID) -> HttpResponse:
 def ban_pair_in_advance(request: Request, uuid: UUID) -> HttpResponse:
     """Let staff ban two people who were never proposed to each other from being paired."""
     viewer = request.viewer
-    person = gate.get_visible_or_404(Person.objects.all(), viewer, "read", uuid=uuid)
+    person = gate.get_visible_or_404(Person.with_guests.all(), viewer, "read", uuid=uuid)
 
     def save_ban(form: AdvanceBanForm) -> None:
         cleaned_data = form.cleaned_data

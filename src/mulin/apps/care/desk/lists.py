@@ -78,7 +78,8 @@ def list_helpers(request: Request) -> HttpResponse:
 
     def build_name_cell(helper: Helper) -> Cell:
         tags = ((_("请假"), "gold"),) if helper.away_until else ()
-        return Cell(helper.person.name, href=reverse("care:person", args=[helper.person.uuid]), tags=tags)
+        note = _("无居民档案") if helper.person.guest else ""
+        return Cell(helper.person.name, href=reverse("care:person", args=[helper.person.uuid]), tags=tags, note=note)
 
     def build_training_cell(helper: Helper) -> Cell:
         style = "late" if helper.trained_until < today else ""

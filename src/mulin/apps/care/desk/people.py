@@ -38,10 +38,10 @@ from mulin.core.workbench import Action, Link, Record, TimelineItem, serve_actio
 CARE_PERMISSION = assessments.CARE_PERMISSION
 
 
-def _get_viewer_and_resident(request: Request, uuid: UUID) -> tuple[Viewer, Person]:
+def _get_viewer_and_person(request: Request, uuid: UUID) -> tuple[Viewer, Person]:
     viewer = request.viewer
     # More people may read a person's record than the needs, so the permission must hold at the person's place.
-    people = Person.objects.filter(viewer.build_scope_filter(CARE_PERMISSION)).select_related("place", "helper")
+    people = Person.with_guests.filter(viewer.build_scope_filter(CARE_PERMISSION)).select_related("place", "helper")
     return viewer, gate.get_visible_or_404(people, viewer, "read", uuid=uuid)
 
 
@@ -93,7 +93,7 @@ def build_care_recipient_actions(request: Request, person: Person, assessment: A
             _("重新评估") if assessment else _("登记帮扶需求"),
             save_assessment,
             build_form,
-            offered=person.left_on is None,
+            offered=person.left_on is None and not person.guest,
             note=_("仅负责帮扶的工作人员、本人及其帮扶人可见。"),
             success=_("已保存。如尚无帮扶人，请生成结对方案。"),
             button=_("保存评估"),
@@ -200,7 +200,7 @@ def _build_care_record_context(
         "pairs": pairs.filter(Q(state__in=OPEN) | Q(parted=True)).order_by("pk"),
         # Every item has a date; the fallback is for the type, in which `at` is optional.
         "history": sorted(history, key=lambda item: item.at or today, reverse=True),
-        "contacts": list_nearest_contacts(person.place_path),
+        "contacts": [] if person.guest else list_nearest_contacts(person.place_path),
         "bans": bans.select_related("person", "helper__person", "reason"),
     }
 
@@ -231,7 +231,7 @@ def _serve_care_action(request: Request, record: Record, action: Action) -> Http
 @declare_page_access(verb=CARE_PERMISSION, post=True)
 def show_care_record(request: Request, uuid: UUID, action: str = "") -> HttpResponse:
     """Show a resident's care record, as recipient and as helper; `action` serves one action at its own URL."""
-    viewer, person = _get_viewer_and_resident(request, uuid)
+    viewer, person = _get_viewer_and_person(request, uuid)
     today = to_local_date(timezone.now())
     assessment = Assessment.objects.filter(person=person, ended_at=None).first()
     helper = _find_current_helper(person)
@@ -254,22 +254,24 @@ def show_care_record(request: Request, uuid: UUID, action: str = "") -> HttpResp
 
     if assessment and assessment.paused_until:
         next_step = "resume"
-    elif helper and not assessment:
+    elif person.guest or (helper and not assessment):
         next_step = "enlist"
     else:
         next_step = "assess"
 
-    links = [
-        Link(_("设置回避"), reverse("care:apart_from", args=[uuid])),
-        Link(_("打印门卡"), reverse("care:door", args=[uuid]), "printer", _("打印")),
-    ]
+    links = [Link(_("设置回避"), reverse("care:apart_from", args=[uuid]))]
+    if not person.guest:
+        links.append(Link(_("打印门卡"), reverse("care:door", args=[uuid]), "printer", _("打印")))
     return serve_record(request, record, actions, next_step=next_step, links=links)
 
 
 @declare_page_access(verb=CARE_PERMISSION)
 def download_door_card(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of a resident's door card, which names the contacts and helpers."""
-    _viewer, person = _get_viewer_and_resident(request, uuid)
+    _viewer, person = _get_viewer_and_person(request, uuid)
+    if person.guest:
+        raise Http404
+
     now = timezone.now()
     return paper.render_door_card(
         request,

@@ -50,7 +50,7 @@ class Assessment(models.Model):
 
 
 class Helper(models.Model):
-    """A resident who helps others (帮扶人), with capacity, skills, available times and training expiry.
+    """A resident or guest who helps others (帮扶人), with capacity, skills, available times and training expiry.
 
     The photo is shown to the households that the helper visits, for as long as the helper consents.
     """

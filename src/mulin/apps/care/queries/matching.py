@@ -92,11 +92,15 @@ def _list_absent_helper_pairings(
     return pairings
 
 
-def _load_assessments_to_pair(path: str) -> list[Assessment]:
-    """Load the current assessments under a place path, except of residents whose pair is pinned."""
+def _load_assessments_to_pair(path: str, leaves: Helper | None) -> list[Assessment]:
+    """Load the current assessments under a place path, except of residents pinned to a helper who stays."""
+    pinned_pairs = Pair.objects.filter(state=Pair.State.ACTIVE, pinned=True)
+    if leaves:
+        pinned_pairs = pinned_pairs.exclude(helper=leaves)
+
     return list(
         Assessment.objects.filter(ended_at=None, person__place_path__startswith=path, person__left_on=None)
-        .exclude(person__in=Pair.objects.filter(state=Pair.State.ACTIVE, pinned=True).values("person"))
+        .exclude(person__in=pinned_pairs.values("person"))
         .select_related("person__place")
         .only(*ADDRESS_FIELDS, "uuid", "risk", "needs", "dialect", "only_sex", "slots", "expires_on")
         .order_by("pk")
@@ -159,10 +163,10 @@ def _map_possible_pairs_to_walks(
     return walk_by_edge
 
 
-def build_pairing_input(path: str, now: datetime) -> PairingInput:
+def build_pairing_input(path: str, now: datetime, leaves: Helper | None = None) -> PairingInput:
     """Build the pairing problem from everybody who needs help under a place path and every helper there."""
     today = to_local_date(now)
-    assessments = _load_assessments_to_pair(path)
+    assessments = _load_assessments_to_pair(path, leaves)
     consenting_ids = _load_consenting_ids(assessments)
     kept_pair_counts = _count_kept_pairs(assessments, consenting_ids, today)
     helpers = _load_helpers(path)
@@ -235,7 +239,7 @@ def compute_pairing_proposal(
     `leaves` is a helper who is about to leave. If it is given, that helper's households get other helpers, and the
     remaining pairs change as little as possible. `alive` is called once for each household, to report progress.
     """
-    pairing_input = build_pairing_input(path, now)
+    pairing_input = build_pairing_input(path, now, leaves)
     problem = pairing_input.candidates.problem
     leaving_uuid = str(leaves.uuid) if leaves else ""
     if leaves is None:

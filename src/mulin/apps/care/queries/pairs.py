@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from dataclasses import dataclass
-from datetime import date, timedelta
+from datetime import date, datetime, timedelta
+from typing import Any
 
 from django.db.models import Count, Exists, OuterRef, Q, QuerySet
 
-from mulin.apps.care.models import OPEN, Assessment, Pair, Visit
+from mulin.apps.care.models import OPEN, Assessment, Helper, Pair, Visit
 from mulin.apps.care.queries.due import (
     filter_overdue_pairs,
     filter_pairs_responsible_for_visit,
@@ -128,3 +129,9 @@ def load_current_assessments(people: Iterable[int]) -> dict[int, Assessment]:
         assessment.person_id: assessment
         for assessment in Assessment.objects.filter(person__in=list(people), ended_at=None)
     }
+
+
+def list_helper_ids_to_keep(since: datetime) -> QuerySet[Any, Any]:
+    """Return the person ids of the helpers who had not retired at a moment, or whose pairs are still on file."""
+    is_needed = Q(left_at=None) | Q(left_at__gte=since) | Q(pairs__isnull=False)
+    return Helper.objects.filter(is_needed).values("person")

@@ -41,15 +41,25 @@ def estimate_walk_seconds_between_places(path: str, other: str) -> int:
     300
     >>> estimate_walk_seconds_between_places("BG/GH/3/", "BG/YX/3/")
     -1
+
+    Somebody without a door, such as a guest, has the community's path and is nobody's neighbour.
+
+    >>> estimate_walk_seconds_between_places("BG/GH/", "BG/GH/")
+    900
+    >>> estimate_walk_seconds_between_places("BG/GH/", "BG/YX/")
+    -1
     """
+    community_path = get_community_path(path)
+    if community_path != get_community_path(other):
+        return _OUT_OF_REACH
+    if community_path in (path, other):
+        return SAME_COMMUNITY_S
     if path == other:
         return SAME_BUILDING_S
     has_same_parent = path.rsplit("/", 2)[0] == other.rsplit("/", 2)[0]  # BG/GH/3/ gives BG/GH
     if has_same_parent:
         return SAME_PART_S
-    if get_community_path(path) == get_community_path(other):
-        return SAME_COMMUNITY_S
-    return _OUT_OF_REACH
+    return SAME_COMMUNITY_S
 
 
 def list_unmapped_buildings(buildings: Iterable[str], now: datetime) -> frozenset[str]:

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from mulin.core.gate import Viewer
+from mulin.core.people.models import Person
+from mulin.core.people.rules.own_record import is_own_record
 
 
 def _get_login_uuid(by: Viewer) -> str:
@@ -18,7 +20,10 @@ def get_actor_uuid(by: Viewer) -> str:
     return _get_login_uuid(by) or by.ref
 
 
-def is_actor_among_people(by: Viewer, *uuids: object) -> bool:
-    """Return whether the actor is one of these people or logins."""
+def is_actor_among_people(by: Viewer, *people: Person | str) -> bool:
+    """Return whether the actor is one of these people, each a record or the stored uuid of a person or login."""
+    if any(is_own_record(person, by) for person in people if isinstance(person, Person)):
+        return True
+
     actor_uuids = {get_actor_uuid(by), _get_login_uuid(by)} - {""}
-    return not actor_uuids.isdisjoint(str(uuid) for uuid in uuids)
+    return not actor_uuids.isdisjoint(people)

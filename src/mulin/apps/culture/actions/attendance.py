@@ -23,6 +23,7 @@ from mulin.core.gate import Viewer
 from mulin.core.people import certificates
 from mulin.core.people.guests import GuestDetails
 from mulin.core.people.models import Person, Proof
+from mulin.core.people.rules.own_record import is_own_record
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Changed, require
@@ -42,13 +43,13 @@ def _get_timebank_actor_id(by: Viewer) -> str:
 def _send_shifts_to_timebank(
     locked: ActivityTransaction, occasion: Occasion, presences: Sequence[Presence], confirmer: str
 ) -> None:
-    """Send residents' confirmed shifts to the time bank, where a third person approves them.
+    """Send confirmed shifts to the time bank, where a third person approves them.
 
-    A guest's shift is held back in case the guest turns out to be a resident.
+    The shift of somebody who signed up without a card is held back until a worker has said who she is.
     """
-    resident_presences = [presence for presence in presences if presence.person and not presence.person.guest]
+    checked_presences = [presence for presence in presences if presence.sign_up and not presence.sign_up.unchecked]
     shifts = []
-    for presence in resident_presences:
+    for presence in checked_presences:
         if not (presence.person and presence.sign_up):
             continue
 
@@ -72,7 +73,7 @@ def _send_shifts_to_timebank(
         )
 
     if shifts:
-        Presence.objects.filter(pk__in=[presence.pk for presence in resident_presences]).update(confirmer=confirmer)
+        Presence.objects.filter(pk__in=[presence.pk for presence in checked_presences]).update(confirmer=confirmer)
         publish_event(HelpConfirmed(tuple(shifts), locked.writer.now))
 
 
@@ -128,7 +129,7 @@ def _update_excused_absences(expected: Sequence[SignUp], order: int, excused: Co
 
 def _is_actor(person: Person, by: Viewer) -> bool:
     """Return whether a person is the one acting; names count too, as staff logins are seldom tied to a resident."""
-    return str(person.uuid) == _get_timebank_actor_id(by) or build_name_key(person.name) == build_name_key(by.name)
+    return is_own_record(person, by) or build_name_key(person.name) == build_name_key(by.name)
 
 
 def _replace_presences(
@@ -270,7 +271,7 @@ def confirm_helper_shifts(*, number: str, order: int, by: Viewer, now: datetime,
         others_shifts = [
             shift
             for shift in unconfirmed_shifts
-            if shift.person and str(shift.person.uuid) != by.person and shift.who != by.name
+            if shift.person and not is_own_record(shift.person, by) and shift.who != by.name
         ]
         require(
             others_shifts and _get_timebank_actor_id(by) != occasion.recorder, _("须由志愿者和记录人以外的人确认。")

@@ -127,7 +127,7 @@ def compute_attendance_checksum(lines: list[AttendanceRow]) -> str:
 
 def list_unconfirmed_shifts() -> QuerySet[Presence]:
     """Return the completed shifts that earn time-bank hours and still await confirmation."""
-    shifts = Presence.objects.filter(helped=True, confirmer="", person__guest=False, sign_up__isnull=False)
+    shifts = Presence.objects.filter(helped=True, confirmer="", person__isnull=False, sign_up__unchecked=False)
     return shifts.filter(occasion__activity__kind__in=kinds.list_kinds_with_trait("earns"))
 
 

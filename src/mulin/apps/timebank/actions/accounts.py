@@ -47,7 +47,7 @@ def require_still_resident(person: Person, other: Person | None = None) -> None:
 def require_uninvolved_worker(by: Viewer, *people: Person | None) -> None:
     """Refuse a worker who would decide about their own time-bank card or their own session of help."""
     require(
-        not is_viewer_among_participants(by, {str(person.uuid) for person in people if person}),
+        not is_viewer_among_participants(by, people),
         _("此事与您本人有关，请交由同事办理。"),
     )
 
@@ -82,7 +82,7 @@ def get_or_open_account(person: Person, *, by: Viewer, now: datetime) -> Holder:
 def get_or_open_accounts(people: Iterable[Person], *, by: Viewer, now: datetime) -> dict[int, Holder]:
     """Return people's time-bank accounts by person id, opening missing ones, in the caller's transaction."""
     people_by_id = {person.pk: person for person in people}
-    people_to_lock = Person.objects.select_for_update(no_key=True).filter(pk__in=people_by_id)
+    people_to_lock = Person.with_guests.select_for_update(no_key=True).filter(pk__in=people_by_id)
     # Lock the people first, so that two simultaneous requests cannot each open an account.
     list(people_to_lock.order_by("pk").values_list("pk"))
 

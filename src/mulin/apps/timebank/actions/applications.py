@@ -96,8 +96,7 @@ def _require_resident_unless_card_settlement(kind: str, person: Person, receiver
 
 def is_involved_in_application(application: Application, by: Viewer) -> bool:
     """Return whether the viewer entered an application, made it or would receive its hours."""
-    receiver_uuid = str(application.to.uuid) if application.to else ""
-    return is_viewer_among_participants(by, {application.entered_by, str(application.person.uuid), receiver_uuid})
+    return is_viewer_among_participants(by, {application.entered_by, application.person, application.to})
 
 
 def _lock_application_for_decision(application: Application, by: Viewer) -> Application:

@@ -37,7 +37,7 @@ def issue_hours_certificate(*, person: Person, year: int, by: Viewer, now: datet
 
     with transaction.atomic():
         # Lock the person, so that two simultaneous requests share one certificate.
-        Person.objects.select_for_update(no_key=True).get(pk=person.pk)
+        Person.with_guests.select_for_update(no_key=True).get(pk=person.pk)
         # A certificate with a thread is for attendance there, not for hours.
         existing_proof = Proof.objects.filter(person=person, thread=None, **figures).first()
         if existing_proof is not None:

@@ -121,7 +121,7 @@ def on_help_confirmed(event: HelpConfirmed) -> None:
     In each `visit` of the event, `helper` and `served` are the uuids of people, and `help` is the uuid of its `Help`.
     """
     party_uuids = {visit.helper for visit in event.given} | {visit.served for visit in event.given}
-    people = Person.objects.filter(uuid__in=[party_uuid for party_uuid in party_uuids if party_uuid])
+    people = Person.with_guests.filter(uuid__in=[party_uuid for party_uuid in party_uuids if party_uuid])
     person_ids = {str(person_uuid): pk for person_uuid, pk in people.values_list("uuid", "pk")}
 
     stored_sessions = Help.objects.filter(uuid__in=[visit.help for visit in event.given])
@@ -179,10 +179,11 @@ def compute_earned_minutes(help_session: Help, policies: tuple[Policy, ...] | No
     return minutes
 
 
-def list_help_participants(help_session: Help) -> set[str]:
-    """Return the uuids of everybody who took part in a session of help and therefore must not approve it."""
-    people = {str(person.uuid) for person in (help_session.helper, help_session.served) if person is not None}
-    return people | {
+def list_help_participants(help_session: Help) -> set[Person | str | None]:
+    """Return everybody who took part in a session of help and therefore must not approve it."""
+    return {
+        help_session.helper,
+        help_session.served,
         help_session.arranger,
         help_session.recorder,
         help_session.confirmer,

@@ -108,13 +108,13 @@ def may_correct_help(help_session: Help, by: Viewer) -> bool:
     if help_session.objected_at is not None:
         return may_answer_objection(help_session, by)
 
-    parties = {str(person.uuid) for person in (help_session.helper, help_session.served) if person}
+    parties = {help_session.helper, help_session.served}
     return not is_viewer_among_participants(by, parties | {help_session.approver})
 
 
 def may_answer_objection(help_session: Help, by: Viewer) -> bool:
     """Return whether the actor may settle an objection: neither a party nor one who vouched for the record."""
-    parties = {str(person.uuid) for person in (help_session.helper, help_session.served) if person}
+    parties = {help_session.helper, help_session.served}
     vouchers = {help_session.recorder, help_session.confirmer, help_session.approver}
     return not is_viewer_among_participants(by, parties | vouchers)
 

@@ -110,7 +110,7 @@ def on_people_moved(event: PeopleMoved) -> None:
         record_ids = list(
             movable_records.filter(**{f"{person_field}__uuid__in": event.people}).values_list("pk", flat=True)
         )
-        home_path = Person.objects.filter(pk=OuterRef(person_field)).values("place_path")
+        home_path = Person.with_guests.filter(pk=OuterRef(person_field)).values("place_path")
         model.objects.filter(pk__in=record_ids).update(place_path=Subquery(home_path))
 
 

@@ -258,8 +258,7 @@ def record_help_given(
 
         require(row.state == State.PLANNED, _("这次服务尚未安排或已取消。"))
         validate_help_times(row, began, ended, now)
-        party_uuids = {str(person.uuid) for person in (row.helper, row.served) if person}
-        actor_is_party = is_viewer_among_participants(by, party_uuids)
+        actor_is_party = is_viewer_among_participants(by, {row.helper, row.served})
         if to_local_date(now) > compute_deadline_to_record_help(to_local_date(ended)):
             late_message = _("服务结束已超过 %(n)s 个工作日，须由社工填写原因后补记。") % {"n": RECORD_DAYS}
             require(collapse_whitespace(late_reason) and not actor_is_party, late_message)
@@ -290,9 +289,8 @@ def confirm_help(*, row: Help, by: Viewer, now: datetime) -> Help:
             return row
 
         require(row.state == State.GIVEN, _("这次服务尚未登记完成。"))
-        helper_uuid = str(row.helper.uuid) if row.helper else ""
         require_no_objection(row)
-        if is_viewer_among_participants(by, {helper_uuid, row.recorder}):
+        if is_viewer_among_participants(by, {row.helper, row.recorder}):
             raise Refusal(_("须由志愿者和记录人以外的人确认。"))
 
         row.state = State.CONFIRMED

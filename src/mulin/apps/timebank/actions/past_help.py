@@ -100,7 +100,7 @@ def on_service_recorded(event: events.ServiceRecorded) -> None:
     hours are already approved, the change is refused: they must first be corrected in the time bank.
     """
     # This starts as everybody in the write-up. The loop takes out those who need no new record.
-    helpers_to_record = set(Person.objects.filter(uuid__in=event.helpers))
+    helpers_to_record = set(Person.with_guests.filter(uuid__in=event.helpers))
     helps = Help.objects.filter(occasion=event.occasion, helper__isnull=False).exclude(state=State.DROPPED)
 
     for help_session in helps.select_for_update(of=("self",)).select_related("helper").order_by("pk"):

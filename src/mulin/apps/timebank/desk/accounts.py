@@ -149,8 +149,8 @@ def list_time_bank_cards(request: Request) -> HttpResponse:
     return response
 
 
-def _get_resident_or_404(viewer: Viewer, uuid: UUID) -> Person:
-    person = gate.get_visible_or_404(Person.objects.select_related("place"), viewer, "read", uuid=uuid)
+def _get_person_or_404(viewer: Viewer, uuid: UUID) -> Person:
+    person = gate.get_visible_or_404(Person.with_guests.select_related("place"), viewer, "read", uuid=uuid)
     if not viewer.can(MANAGE_HOURS_PERMISSION, person.place_path):
         raise Http404
     return person
@@ -304,7 +304,7 @@ def _list_card_links(person: Person, account: Account) -> list[Link]:
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
 def show_card_account(request: Request, uuid: UUID) -> HttpResponse:
     """Show a resident's time-bank card with its balance, lines and actions; the access is logged."""
-    person = _get_resident_or_404(request.viewer, uuid)
+    person = _get_person_or_404(request.viewer, uuid)
     holder = Holder.objects.filter(person=person).select_related("person").first()
     is_resident = person.left_on is None
 
@@ -386,7 +386,7 @@ def _submit_card_transaction(use: str, person: Person, by: Viewer, form: CardUse
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
 def enter_card_transaction_for_resident(request: Request, uuid: UUID, what: str) -> HttpResponse:
     """Serve the staff form for one kind of transaction on a resident's time-bank card, with only its fields."""
-    person = _get_resident_or_404(request.viewer, uuid)
+    person = _get_person_or_404(request.viewer, uuid)
     if what not in CARD_USES:
         raise Http404
 
@@ -410,7 +410,7 @@ def enter_card_transaction_for_resident(request: Request, uuid: UUID, what: str)
 
 
 def _get_card_holder_or_404(viewer: Viewer, uuid: UUID) -> Holder:
-    person = _get_resident_or_404(viewer, uuid)
+    person = _get_person_or_404(viewer, uuid)
     return gate.get_visible_or_404(Holder.objects.select_related("person"), viewer, "desk", person=person)
 
 

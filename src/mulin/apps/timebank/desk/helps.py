@@ -151,7 +151,7 @@ def _is_barred_from_next_step(help_session: Help, viewer: Viewer) -> bool:
         return not corrections.may_answer_objection(help_session, viewer)
 
     if help_session.state == State.GIVEN:
-        parties = {str(person.uuid) for person in (help_session.helper, help_session.served) if person}
+        parties = {help_session.helper, help_session.served}
         return is_viewer_among_participants(viewer, parties | {help_session.recorder})
 
     if help_session.state in {State.CONFIRMED, State.HELD}:

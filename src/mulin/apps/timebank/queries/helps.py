@@ -4,13 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Collection
 from datetime import date, datetime
+from typing import Any
 
 from django.db.models import Case, Count, F, IntegerField, Q, QuerySet, Value, When
 
-from mulin.apps.timebank.models import Help
+from mulin.apps.timebank.models import Account, Help, Holder
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.availability import BusyPeriod
+from mulin.core.people.models import Person
 
 State = Help.State
 DISPUTED = "disputed"  # a queue, not a state: a help keeps its state while an objection is looked into
@@ -91,3 +93,11 @@ def parse_year(text: str, today: date) -> int:
     is_year = text.isascii() and text.isdecimal() and len(text) == 4
     year = int(text) if is_year else today.year
     return min(max(year, 2000), today.year)
+
+
+def list_volunteer_ids_to_keep(since: datetime) -> QuerySet[Any, Any]:
+    """Return the ids of the people with hours on their card, or with help that was undecided at a moment."""
+    accounts_with_hours = Account.objects.filter(Q(posted__gt=0) | Q(held_in__gt=0)).values("pk")
+    holder_ids = Holder.objects.filter(account__in=accounts_with_hours).values("person")
+    helper_ids = Help.objects.filter(Q(state__in=WORK_QUEUES) | Q(decided_at__gte=since)).values("helper")
+    return Person.with_guests.filter(Q(pk__in=holder_ids) | Q(pk__in=helper_ids)).values("pk")

@@ -2,7 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
+
 from mulin.core.gate import Viewer
+from mulin.core.people.models import Person
+from mulin.core.people.rules.own_record import is_own_record
 
 
 def strip_ref_prefix(ref: str) -> str:
@@ -20,7 +24,10 @@ def get_actor_ledger_id(viewer: Viewer) -> str:
     return viewer.person or strip_ref_prefix(viewer.ref)
 
 
-def is_viewer_among_participants(viewer: Viewer, participant_refs: set[str]) -> bool:
-    """Return whether the viewer is among these references, as a person or as a login."""
+def is_viewer_among_participants(viewer: Viewer, participants: Collection[Person | str | None]) -> bool:
+    """Return whether the viewer is among these people, each a record or a reference to a person or login."""
+    if any(is_own_record(person, viewer) for person in participants if isinstance(person, Person)):
+        return True
+
     viewer_refs = {viewer.person, strip_ref_prefix(viewer.ref)} - {""}
-    return bool(viewer_refs & {strip_ref_prefix(ref) for ref in participant_refs if ref})
+    return bool(viewer_refs & {strip_ref_prefix(ref) for ref in participants if isinstance(ref, str)})

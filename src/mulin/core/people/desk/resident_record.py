@@ -225,7 +225,8 @@ def _render_guest_record(request: Request, guest: Person, call: dict[str, str]) 
         Link(_("申请删除资料"), f"{rights_url}?kind=erasure", "shield-check"),
     ]
     record = _build_record(guest, context, template="people/guest.html")
-    return render_record(request, record, links=links if may_edit else ())
+    helper_links = profile.list_guest_links(guest, viewer, timezone.now())
+    return render_record(request, record, links=[*links, *helper_links] if may_edit else helper_links)
 
 
 def _describe_household_member(person: Person, today: date) -> str:
