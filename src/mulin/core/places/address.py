@@ -68,6 +68,8 @@ _VILLAGE_GROUP_WORDS = ("组", "队", "社")
 _REGISTERED_NAME = re.compile(
     r"(?P<building>\d{1,5}[A-Za-z]?)(?P<what>幢|栋|号楼|组|队)(?:(?P<unit>\w{1,5})单元)?(?:(?P<door>[0-9A-Za-z-]+)[号室]?)?"
 )
+_ROAD_ENDINGS = ("路", "街", "巷", "弄", "大道", "胡同")
+_HOUSE_BESIDE = re.compile(rf"号?[之附]|号-(?={_NUMBER}号?$)")  # 18号之1, 18号附1号 and 18号-1 are all 18-1号
 _ENGLISH = {"组": "Group", "队": "Team"}
 
 
@@ -261,13 +263,46 @@ def _interpret_middle_address_number(parsed_address: Address, unit_word: str, bu
 
 def has_numbered_entrances(building: str) -> bool:
     """Return whether 2-1 in a building of this name means entrance 2, door 1; in a village it is a house."""
-    return not building.endswith(("组", "队", "路", "街", "巷", "弄", "大道", "胡同", "村", "庄"))
+    return not building.endswith(("组", "队", "村", "庄", *_ROAD_ENDINGS))
+
+
+def is_road_name(name: str) -> bool:
+    """Return whether a name ends like that of a road or lane (街路巷)."""
+    return name.endswith(_ROAD_ENDINGS)
+
+
+def parse_building_number(name: str) -> str:
+    """Return the number in a building's name, or "" if it has none.
+
+    >>> [parse_building_number(name) for name in ("桂花园3号楼", "六组", "A座", "敬老楼")]
+    ['3', '6', 'A', '']
+    """
+    parsed_address = parse_address(name)
+    return parsed_address.building if parsed_address and not parsed_address.door else ""
+
+
+def parse_door_in_building(text: str, building: str) -> Address | None:
+    """Parse what follows the name of a building or road, or return None if it is not one door.
+
+    >>> parse_door_in_building("2单元201室", "敬老楼").code, parse_door_in_building("18号之一", "人民路").code
+    ('2-201', '18-1')
+    """
+    # The grammar needs a numbered building, so one of the same type stands in for the name.
+    if has_numbered_entrances(building):
+        parsed_address = parse_address(f"1幢{text}")
+    else:
+        parsed_address = parse_address(f"1组{_HOUSE_BESIDE.sub('-', text)}")
+
+    if parsed_address is None or parsed_address.compound:
+        return None
+    return replace(parsed_address, building=building)
 
 
 def matches_building_type(text: str, building: str) -> bool:
     """Return whether a written address may mean the named building: 3组 is not 3幢, and 3-12 is either."""
-    says_group = re.search(rf"[\d{_SPOKEN}](?:村民)?小?[组队]", text) is not None
+    says_group = re.search(rf"[\d{_SPOKEN}](?:村民)?小?[组队]|(?i:group|team) ?\d", text) is not None
     says_block = re.search(rf"[\d{_SPOKEN}](?:[幢栋棟]|号楼|单元)|\d-\d+-\d{{3}}", text) is not None  # also 3-2-201
+    says_block = says_block or "building" in text.lower()
     if says_group == says_block:  # it says neither, or both
         return True
     other_endings = ("幢", "栋", "号楼") if says_group else ("组", "队")

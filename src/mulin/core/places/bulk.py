@@ -23,6 +23,7 @@ from mulin.core.places.address import Address
 from mulin.core.places.door_names import derive_door_name
 from mulin.core.places.models import LEVEL, Kind, Place
 from mulin.core.places.normalization import build_name_key
+from mulin.core.places.paths import get_parent_path
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import COMMUNITIES, clear_community_cache
 from mulin.core.refusals import Refusal
@@ -59,22 +60,16 @@ def bulk_create_doors(*, wanted: Sequence[tuple[Place, Address]], by: Viewer, no
         return get_places_by_path(list(doors_by_path))
 
 
-def _get_parent_path(path: str) -> str:
-    """Return the path of a place's parent; the top of the tree gives "/", which no place has."""
-    parent_path, _slash, _code = path.rstrip("/").rpartition("/")
-    return f"{parent_path}/"
-
-
 def bulk_create_places(*, rows: Sequence[Place], by: Viewer, now: datetime) -> None:
     """Validate and save unsaved places that have a path and kind; each parent is stored or among the rows."""
-    parent_paths = {_get_parent_path(place.path) for place in rows} - {"/"}
+    parent_paths = {get_parent_path(place.path) for place in rows} - {"/"}
     with transaction.atomic():
         stored_places = get_places_by_path(sorted(parent_paths))
         # Level by level from the top, so that each parent is stored before its children.
         for _level, level_group in groupby(sorted(rows, key=_get_place_level), key=_get_place_level):
             new_places = list(level_group)
             for place in new_places:
-                place.parent = stored_places.get(_get_parent_path(place.path))
+                place.parent = stored_places.get(get_parent_path(place.path))
                 _clean_new_place(place, by)
 
             duplicates = get_places_by_path([place.path for place in new_places])

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import sys
 from dataclasses import replace
-from functools import lru_cache
 from itertools import pairwise
 from typing import NamedTuple
 
@@ -21,6 +20,8 @@ from mulin.core.parsing import normalize_input
 from mulin.core.places import address
 from mulin.core.places.models import Facility, Kind, Place
 from mulin.core.places.normalization import build_name_key
+from mulin.core.places.paths import get_community_path as get_community_path  # noqa: PLC0414
+from mulin.core.places.paths import list_path_prefixes as list_path_prefixes  # noqa: PLC0414
 from mulin.core.refusals import Refusal
 
 HOTLINE = "12345"  # the fallback while the sub-district has entered no number
@@ -65,27 +66,6 @@ def list_permitted_places(viewer: Viewer, verb: str) -> QuerySet[Place]:
 def list_permitted_communities(viewer: Viewer, verb: str) -> QuerySet[Place]:
     """Return the communities and villages where the viewer holds the permission."""
     return list_communities().filter(viewer.build_scope_filter(verb, "path"))
-
-
-def list_path_prefixes(path: str) -> list[str]:
-    """Return the paths of a place's ancestors and its own, from the sub-district down.
-
-    >>> list_path_prefixes("BG/GH/3/")
-    ['BG/', 'BG/GH/', 'BG/GH/3/']
-    """
-    codes = path.strip("/").split("/")
-    return ["/".join(codes[: index + 1]) + "/" for index in range(len(codes))]
-
-
-@lru_cache(maxsize=256)  # matching one row of a list asks for the same few paths a dozen times
-def get_community_path(path: str) -> str:
-    """Return the path of the community in which a place lies; the sub-district's own path is unchanged.
-
-    >>> get_community_path("BG/GH/3/201/"), get_community_path("BG/")
-    ('BG/GH/', 'BG/')
-    """
-    subdistrict_and_community = path.strip("/").split("/")[:2]
-    return "/".join(subdistrict_and_community) + "/"
 
 
 def clean_public_place_path(text: str) -> str:
