@@ -67,6 +67,7 @@ class Action:
     dependents: Callable[[], Sequence[object]] | None = None  # set by `add_dependency_check` of `core.notifications`
     paper: Text = ""  # where it fixes a result: the paper that must be typed in first, which the page asks about
     edits: bool = False  # the form opens with stored values; only the fields that the user changes are applied
+    alternatives: str = ""  # a template beside the title, with links to what can be done instead
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -269,6 +269,7 @@ class VoiceActions:
                 self._wrap_triage_action_with_redirect(self._open_matter),
                 self._build_new_matter_form,
                 button=_("受理，下一条") if self.next_voice_number else "",
+                alternatives="voice/accept_alternatives.html",
                 intro="voice/accept_intro.html",
                 icon="inbox",
                 fields="voice/accept_fields.html",
