@@ -6,6 +6,7 @@ import logging
 import re
 from datetime import date, datetime
 from typing import Any
+from uuid import UUID
 
 import pytest
 from django.test import Client
@@ -16,7 +17,7 @@ from time_machine import TimeMachineFixture
 from mulin.apps.voice.actions import assistance, evaluations, intake, link_revocation, matters, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.actions.photos import Photo
-from mulin.apps.voice.dispatch_links import build_dispatch_url, build_link_viewer, get_dispatch_token
+from mulin.apps.voice.dispatch_links import build_dispatch_url, build_link_viewer, compute_link_mac, get_dispatch_token
 from mulin.apps.voice.models import Assistance, Commitment, Dispatch, Matter, Voice
 from mulin.apps.voice.queries.timeline import build_thread_history
 from mulin.apps.voice.rules.appointments import list_next_slots
@@ -522,3 +523,14 @@ def test_a_typed_code_opens_the_link_and_wrong_ones_are_limited(world: World, nu
     for _attempt in range(29):
         form.send(code="AAAAAAAA")
     assert DISPATCH_TEXT not in form.send(code=token).text
+
+
+def test_new_codes_have_no_look_alikes_and_earlier_ones_can_still_be_copied(settings: Settings) -> None:
+    settings.SECRET_KEY = "made-up"
+    dispatch = Dispatch(uuid=UUID(int=1), link_mac="1da04094ad61ea0be9a178742c0b5dd3f31884098577f21ea1bc8cc7aa1c7e8e")
+    assert get_dispatch_token(dispatch) == "yus9kTY5"
+
+    for serial in range(2, 30):
+        dispatch.link_serial = serial
+        dispatch.link_mac = compute_link_mac(dispatch)
+        assert re.fullmatch("[a-km-zA-HJ-NP-Z2-9]{8}", get_dispatch_token(dispatch))

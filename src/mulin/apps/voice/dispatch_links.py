@@ -7,6 +7,7 @@ sign-in link, only a MAC of it is stored.
 from __future__ import annotations
 
 import string
+from itertools import product
 
 from django.conf import settings
 from django.urls import reverse
@@ -19,18 +20,19 @@ from mulin.core.web.public_links import to_public_url
 
 # 47 bits. The token must fit a variable of an SMS template, so guessing is held back by a rate limit too.
 TOKEN_LENGTH = 8
-_ALPHABET = string.ascii_letters + string.digits
+_FORMER_ALPHABET = string.ascii_letters + string.digits  # of links that may still be in use
+_ALPHABET = "".join(character for character in _FORMER_ALPHABET if character not in "Il1O0")  # it may be typed
 _MAC_PURPOSE = "dispatch-link"
 
 
-def _derive_token(dispatch: Dispatch, secret: str | bytes | None = None) -> str:
+def _derive_token(dispatch: Dispatch, secret: str | bytes | None = None, alphabet: str = _ALPHABET) -> str:
     derived = tokens.derive_secret_bytes("dispatch-token", f"{dispatch.uuid}/{dispatch.link_serial}", secret)
     remainder = int.from_bytes(derived, "big")
 
     token = ""
     for _position in range(TOKEN_LENGTH):
-        remainder, index = divmod(remainder, len(_ALPHABET))
-        token += _ALPHABET[index]
+        remainder, index = divmod(remainder, len(alphabet))
+        token += alphabet[index]
     return token
 
 
@@ -49,8 +51,9 @@ def get_dispatch_token(dispatch: Dispatch) -> str:
     if not is_link_alive(dispatch):
         return ""
 
-    for secret in (settings.SECRET_KEY, *settings.SECRET_KEY_FALLBACKS):
-        token = _derive_token(dispatch, secret)
+    secrets = (settings.SECRET_KEY, *settings.SECRET_KEY_FALLBACKS)
+    for secret, alphabet in product(secrets, (_ALPHABET, _FORMER_ALPHABET)):
+        token = _derive_token(dispatch, secret, alphabet)
         if dispatch.link_mac in tokens.compute_macs_for_all_keys(_MAC_PURPOSE, token):
             return token
     return ""
