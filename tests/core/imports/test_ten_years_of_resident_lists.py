@@ -23,7 +23,7 @@ from mulin.core.imports.roll.columns import PEOPLE
 from mulin.core.imports.roll.people import PeopleImport
 from mulin.core.imports.roll.resident_index import ResidentIndex
 from mulin.core.people.actions import merge_people, record_departure
-from mulin.core.people.matching.imported_rows import MatchDoubt, MatchResult
+from mulin.core.people.matching.evidence import MatchDoubt, MatchResult
 from mulin.core.people.matching.rows import PersonInRow
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
@@ -289,8 +289,8 @@ def _check_rows_and_collect_matches(importer: PeopleImport, sheet: Sheet) -> tup
     matches = list[MatchResult]()
     match_row = ResidentIndex.match_row
 
-    def match_and_record(residents: ResidentIndex, person_in_row: PersonInRow, *, has_left: bool) -> MatchResult:
-        matches.append(match_row(residents, person_in_row, has_left=has_left))
+    def match_and_record(residents: ResidentIndex, person_in_row: PersonInRow, **options) -> MatchResult:
+        matches.append(match_row(residents, person_in_row, **options))
         return matches[-1]
 
     with patch.object(ResidentIndex, "match_row", match_and_record):

@@ -9,7 +9,8 @@ from itertools import product
 import pytest
 
 from mulin.core.people.matching.candidates import CandidateIndex
-from mulin.core.people.matching.imported_rows import MatchDoubt, match_row_to_person
+from mulin.core.people.matching.decision import match_row_to_person
+from mulin.core.people.matching.evidence import MatchDoubt
 from mulin.core.people.matching.rows import (
     ImportedListIndex,
     PersonInRow,
@@ -87,7 +88,18 @@ def test_the_answers_are_those_of_comparing_with_everybody() -> None:
             assert match == expected_match
             doubt_counts[match.why] += 1
 
-    assert set(doubt_counts) == {None, *MatchDoubt}
+    assert set(doubt_counts) == {
+        None,
+        "several",
+        "moved",
+        "phone",
+        "year",
+        "renamed",
+        "number",
+        "left",
+        "elsewhere",
+        "unasked",
+    }
 
 
 @pytest.mark.parametrize("family", ["王", "李"], ids=["the same people", "other people"])

@@ -21,7 +21,8 @@ from collections.abc import Sequence
 
 import pytest
 
-from mulin.core.people.matching.imported_rows import MatchDoubt, MatchResult, match_row_to_person
+from mulin.core.people.matching.decision import match_row_to_person
+from mulin.core.people.matching.evidence import MatchDoubt, MatchResult
 from mulin.core.people.matching.rows import EMPTY_LIST_INDEX, ImportedListIndex, PersonInRow, RegisteredPerson
 
 COMMUNITY = "BG/GH/"

@@ -32,7 +32,7 @@ from mulin.core.imports.roll.person_columns import PersonRowParser
 from mulin.core.imports.roll.resident_index import ResidentIndex
 from mulin.core.imports.steps.states import ENDED
 from mulin.core.parsing import convert_chinese_numerals, normalize_input
-from mulin.core.people.matching.imported_rows import MatchDoubt
+from mulin.core.people.matching.evidence import MatchDoubt
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key

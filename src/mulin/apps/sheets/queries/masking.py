@@ -11,6 +11,7 @@ from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.rules import value_formats
 from mulin.apps.sheets.rules.setup import Slot
 from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
+from mulin.core.parsing.masks import is_masked
 from mulin.core.people.changes.fact_editing import is_phone_fact
 from mulin.core.people.facts import masks
 
@@ -40,7 +41,7 @@ def mask_for_preview(opened: OpenForm, slot: Slot, value: object) -> object:
     # `setup.get(slot)` would return an empty assignment for a read-only slot, whose value must be masked too.
     key = opened.setup.slots[slot.key].fact if slot.key in opened.setup.slots else ""
     mask = _find_preview_mask(opened, key)
-    if mask and isinstance(value, str | date) and not value_formats.is_masked(str(value)):
+    if mask and isinstance(value, str | date) and not is_masked(str(value)):
         return mask(value)
     if not isinstance(value, str):
         return value

@@ -14,6 +14,7 @@ from decimal import Decimal
 
 from mulin.apps.sheets.rules.setup import Slot, SlotAssignment
 from mulin.core.parsing import normalize_input
+from mulin.core.parsing.masks import is_masked, matches_masked_text
 from mulin.core.people.rules import phone
 
 _CODE_FIRST = re.compile(r"[(\[]?[0-9a-z]{1,12}(?:[-._:=、)\]|]+|(?=[^\x00-\x7f]))(.+)")  # 2-女; the group is 女
@@ -219,19 +220,6 @@ def parse_typed_cell_value(text: str) -> str | Decimal | None:
     return text or None
 
 
-def matches_masked_text(masked: str, full_text: str) -> bool:
-    """Return whether a text masked with asterisks could stand for a full text.
-
-    >>> matches_masked_text("990101********0248", "990101194607010248"), matches_masked_text("顾*珍", "顾秀英")
-    (True, False)
-    """
-    # A text without a mask is treated as a prefix.
-    pattern = _normalize_text(masked) if is_masked(masked) else _normalize_text(masked) + "*"
-    first, *middle, last = re.split(r"[*×]+|x{2,}", pattern)
-    text = _normalize_text(full_text)
-    return text.startswith(first) and text.endswith(last) and all(part in text for part in middle)
-
-
 def mask_account_numbers(text: str) -> str:
     """Hide the middle of every number in a text that is long enough for a bank account.
 
@@ -244,11 +232,6 @@ def mask_account_numbers(text: str) -> str:
         return f"{first_four}********{last_four.replace(' ', '')}"
 
     return _ACCOUNT_NUMBER.sub(mask_middle, text)
-
-
-def is_masked(text: str) -> bool:
-    """Return whether part of a text is masked with asterisks or crosses."""
-    return re.search(r"[*×]|x{2,}", _normalize_text(text)) is not None
 
 
 def _matches_date(text: str, day: date) -> bool:

@@ -26,7 +26,7 @@ from mulin.core.imports.roll.resident_details import StoredDetails
 from mulin.core.imports.roll.resident_index import ResidentIndex
 from mulin.core.imports.roll.resident_updates import ResidentUpdatePlanner
 from mulin.core.imports.steps.states import ENDED
-from mulin.core.people.matching.imported_rows import MatchDoubt, MatchResult
+from mulin.core.people.matching.evidence import MatchDoubt, MatchResult
 from mulin.core.people.matching.rows import EMPTY_LIST_INDEX, ImportedListIndex, PersonInRow, RegisteredPerson
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.normalization import build_name_key
@@ -97,7 +97,7 @@ class _RowPlanner:
         # Details are loaded only for the residents whom the list may mean, by identity number or by name.
         self._stored_details = StoredDetails(sheet, by=by, now=now)
         id_number_holders = {pk for person_ids in self._stored_details.holders.values() for pk in person_ids}
-        self._index = ResidentIndex(list_index, id_number_holders)
+        self._index = ResidentIndex(list_index)
         names = {build_name_key(line.cells[mapped["name"]].text) for line in sheet.lines}
         candidate_ids = id_number_holders.union(self._index.find_ids_by_name(names))
         self._stored_details.load_people(candidate_ids)

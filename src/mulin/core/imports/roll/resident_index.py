@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping
-from dataclasses import replace
 
 from django.utils.translation import gettext as _
 
 from mulin.core.imports.roll.person_columns import PersonRowParser
 from mulin.core.imports.row_numbers import compare_names_by_number, find_row_numbers
 from mulin.core.people.matching.candidates import CandidateIndex
-from mulin.core.people.matching.imported_rows import MatchDoubt, MatchResult, is_institution_phone, match_row_to_person
+from mulin.core.people.matching.decision import is_institution_phone, match_row_to_person
+from mulin.core.people.matching.evidence import NO_DOCUMENTS, Documents, MatchDoubt, MatchResult
 from mulin.core.people.matching.registered_people import (
     COLUMNS,
     build_registered_person,
@@ -31,9 +31,7 @@ _MAX_CANDIDATES_SHOWN = 5
 class ResidentIndex:
     """An index of all registered residents, searched by the details in an import row."""
 
-    def __init__(self, listed: ImportedListIndex, numbered: Collection[int] = ()) -> None:
-        """Load all residents; `numbered` are the primary keys of those whose identity number is in the list."""
-        self.numbered: dict[int, RegisteredPerson] = {}
+    def __init__(self, listed: ImportedListIndex) -> None:
         self._listed = listed
         self._candidates = CandidateIndex(listed)
         self._names: dict[int, str] = {}  # where a name is written otherwise than it is compared
@@ -44,8 +42,6 @@ class ResidentIndex:
             person = build_registered_person(values)
             self.add_resident(person)
             self._records[person.pk] = person
-            if person.pk in numbered:
-                self.numbered[person.pk] = person
             if person.phone:
                 names_by_phone[person.phone].append(person.name)
             written_name = values[_NAME_POSITION]
@@ -73,33 +69,19 @@ class ResidentIndex:
         batches = split_into_batches(sorted(names))
         return [pk for batch in batches for pk in select_people_ever_named(batch).values_list("pk", flat=True)]
 
-    def match_row(self, row: PersonInRow, *, has_left: bool = False) -> MatchResult:
+    def match_row(
+        self, row: PersonInRow, *, has_left: bool = False, documents: Documents = NO_DOCUMENTS
+    ) -> MatchResult:
         """Match a row to a resident; if the row says that the person has left, departed residents match too."""
         if row.phone in self._shared_phones:
             row = row._replace(shared_phone=True)
-        candidates = self._candidates.list_candidates(row)
         if has_left:
-            return self._match_departed_row(row, candidates)
-        return self._match_present_row(row, candidates)
+            row = row._replace(has_left=True)
+        return match_row_to_person(row, self._candidates.list_candidates(row), self._listed, documents)
 
-    def _match_departed_row(self, row: PersonInRow, candidates: Iterable[RegisteredPerson]) -> MatchResult:
-        """Match a row that says that its person has left, and return the match as it is stored.
-
-        `match_row_to_person` does not match a row to somebody who has left, but asks the user. Here such a person is
-        the expected match, so every candidate is passed as a copy with `left=False`.
-        """
-        originals_by_copy = {person._replace(left=False): person for person in candidates}
-        match = match_row_to_person(row, originals_by_copy.keys(), self._listed)
-        return replace(match, person=originals_by_copy[match.person]) if match.person else match
-
-    def _match_present_row(self, row: PersonInRow, candidates: Collection[RegisteredPerson]) -> MatchResult:
-        match = match_row_to_person(row, candidates, self._listed)
-        candidates_in_doubt = match.ask
-        # A telephone that fits several people of other names identifies nobody.
-        if len(candidates_in_doubt) > 1 and all(person.name != row.name for person in candidates_in_doubt):
-            return match_row_to_person(row._replace(shared_phone=True), candidates, self._listed)
-
-        return match
+    def list_records(self, person_ids: Iterable[int]) -> list[RegisteredPerson]:
+        """Return the present records of those of some people who are residents."""
+        return [self._records[person_id] for person_id in person_ids if person_id in self._records]
 
     def find_foreign_numbers(self, listed: Mapping[str, Mapping[str, str]]) -> set[str]:
         """Return the row numbers not to be matched to stored residents, as they seem to be from another list.

@@ -16,7 +16,7 @@ class Mention:
     `address` is as written, and `place_paths` are the places that it may mean: doors, buildings, estates or
     communities. An address without any such place fits nobody's door.
 
-    `card` is the number or the scanned text of a card. `remark` holds the line's other words. `doubt` is a sentence
+    `card` is the number of a card. `remark` holds the line's other words. `doubt` is a sentence
     that says why the line needs a question whomever it fits, as when it was written for somebody else.
     """
 

@@ -21,7 +21,7 @@ from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.changes import former_values
-from mulin.core.people.matching.imported_rows import match_row_to_person
+from mulin.core.people.matching.decision import match_row_to_person
 from mulin.core.people.matching.rows import ImportedListIndex, PersonInRow, RegisteredPerson
 from mulin.core.people.models import Person
 from mulin.core.people.models.residence import FormerValue

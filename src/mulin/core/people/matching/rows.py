@@ -1,4 +1,4 @@
-"""The rows of an imported list and the registered people, in the form in which `matching` compares them."""
+"""The rows of an imported list and the registered people, in the form in which `decision` compares them."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ from collections.abc import Iterable
 from datetime import date
 from typing import NamedTuple
 
+from mulin.core.people.matching.mention import Mention
 from mulin.core.places.queries import get_community_path
 
 _CONFLICT = -1  # a result of `compare_values_if_known`
@@ -20,6 +21,8 @@ class PersonInRow(NamedTuple):
     the building or community if no door is given. `number` begins with the list it belongs to: `BG/GH/#A001`.
     `is_same_person` is the user's answer to an earlier question: whether this is the person who was asked about.
     `shared_phone` means that so many people have the telephone, as in a care home, that it identifies nobody.
+    `has_left` means that the row itself says that the person has moved away or died. `reference` is the mention
+    behind a row that only points to somebody; `path` is then the place that is searched.
     """
 
     name: str
@@ -30,6 +33,8 @@ class PersonInRow(NamedTuple):
     is_same_person: bool | None = None
     shared_phone: bool = False
     born: date | None = None
+    has_left: bool = False
+    reference: Mention | None = None
 
 
 class RegisteredPerson(NamedTuple):
@@ -37,7 +42,7 @@ class RegisteredPerson(NamedTuple):
 
     `left` marks somebody who has moved away or died. A person whose two records were merged appears twice, with
     one `pk`. So does one who once had another name, door or birth year: the entry with the old values is marked
-    `is_former_entry`.
+    `is_former_entry`. The fields after that are filled only for the candidates of a mention.
     """
 
     pk: int
@@ -50,6 +55,11 @@ class RegisteredPerson(NamedTuple):
     since: int = 9999
     born: date | None = None
     is_former_entry: bool = False
+    sex: str = ""
+    is_guest: bool = False
+    is_renamed: bool = False  # this entry's name is not the present one
+    is_in_scope: bool = True
+    is_preferred: bool = False
 
 
 class ImportedListIndex:

@@ -1,9 +1,12 @@
-"""Matching a row of an imported list to a registered person.
+"""The one decision of whom a typed line or an imported row means: somebody for certain, a question, or nobody.
 
-The name finds the candidates; birth year, door and telephone decide among them. A number from the list
-helps where the name agrees, but decides nothing alone. An unknown value counts neither for nor against
-anybody. Where two answers are possible, the result is a question for the user. The row is then matched again with
-the user's answer in `row.is_same_person`, which is None until the user has answered.
+A card or an identity number decides first. Otherwise the name finds the candidates, and birth year, door and
+telephone decide among them. A number from the list helps where the name agrees, but decides nothing alone. An
+unknown value counts neither for nor against anybody. Where two answers are possible, the result is a question.
+An import matches the row again with the user's answer in `row.is_same_person`, which is None until then.
+
+A row of the roll brings news, so another door may be a move or a newcomer. A row with a `reference` only points to
+somebody, so whatever differs from the record is asked about; `references` gives the verdicts on its candidates.
 
 The terms used here:
 
@@ -22,11 +25,24 @@ The terms used here:
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
-from dataclasses import dataclass
-from enum import Enum, StrEnum, auto
-from typing import Final, NamedTuple
+from collections.abc import Collection, Iterable, Iterator, Sequence
 
+from mulin.core.people.matching.evidence import (
+    AGREES,
+    CONFLICTS,
+    NO_DOCUMENTS,
+    UNKNOWN,
+    Documents,
+    FieldAgreement,
+    Fit,
+    JudgedCandidate,
+    MatchDoubt,
+    MatchResult,
+    Verdict,
+    compare_row_with_person,
+)
+from mulin.core.people.matching.partial_names import matches_masked_name
+from mulin.core.people.matching.references import judge_referenced_people
 from mulin.core.people.matching.rows import (
     EMPTY_LIST_INDEX,
     ImportedListIndex,
@@ -38,76 +54,30 @@ from mulin.core.people.matching.rows import (
 )
 from mulin.core.places.queries import get_community_path
 
-# How one field of a row compares with a record's; the values are those of `compare_values_if_known`.
-_AGREES: Final = 1
-_UNKNOWN: Final = 0
-_CONFLICTS: Final = -1
-
 _INSTITUTION_PEOPLE = 8  # so many people on one telephone are no household
 _UNRELATED_PEOPLE = 5  # nor are so many, if they have `_UNRELATED_SURNAMES` between them
 _UNRELATED_SURNAMES = 4
-
-
-class MatchDoubt(StrEnum):
-    """The reason why a match must be confirmed by the user."""
-
-    SEVERAL = "several"  # more than one may be meant
-    MOVED = "moved"  # the same name behind another door
-    PHONE = "phone"  # the same name with another telephone
-    YEAR = "year"  # another year of birth
-    RENAMED = "renamed"  # another name, and the rest agrees
-    NUMBER = "number"  # the row's number belongs to another name
-    LEFT = "left"  # registered as gone
-    ELSEWHERE = "elsewhere"  # registered in another community
-    UNASKED = "unasked"  # answered with "not the same", but the row fits somebody who was not asked about
-
-
-class _Fit(Enum):
-    """How well a candidate who raises no doubt fits a row."""
-
-    SURE = auto()
-    LIKELY = auto()  # a match unless somebody else fits
-
-
-_Verdict = _Fit | MatchDoubt | None  # on one candidate; None means that it is somebody else
-
-
-@dataclass(frozen=True)
-class MatchResult:
-    """The result of matching a row: a registered person, candidates to ask about, or empty for a new person."""
-
-    person: RegisteredPerson | None = None
-    ask: tuple[RegisteredPerson, ...] = ()
-    why: MatchDoubt | None = None
-
-
-class _FieldAgreement(NamedTuple):
-    """For each field, whether row and record agree, conflict or cannot be compared."""
-
-    year: int
-    door: int
-    phone: int
-    number: int
-
-    @property
-    def weight(self) -> int:
-        """The match score; the birth year weighs most, and the list number only breaks ties."""
-        return 3 * self.year + 2 * (self.door + self.phone) + self.number
+_DOUBTS_ABOUT_THE_LINE = {MatchDoubt.PARTIAL, MatchDoubt.MASKED, MatchDoubt.INVALID}  # however many it may mean
 
 
 def match_row_to_person(
-    row: PersonInRow, known: Iterable[RegisteredPerson], listed: ImportedListIndex = EMPTY_LIST_INDEX
+    row: PersonInRow,
+    known: Iterable[RegisteredPerson],
+    listed: ImportedListIndex = EMPTY_LIST_INDEX,
+    documents: Documents = NO_DOCUMENTS,
 ) -> MatchResult:
-    """Return the registered person an imported row describes, or the candidates to ask about.
+    """Return the registered person whom a row describes, or the candidates to ask about.
 
     Parameters
     ----------
     row
         The row.
     known
-        Registered people who may be meant: those whom `match_candidates.CandidateIndex` finds for the row.
+        Registered people who may be meant.
     listed
         The whole list.
+    documents
+        What the roll knows of the row's card or identity number.
 
     Examples
     --------
@@ -120,11 +90,71 @@ def match_row_to_person(
     MatchResult(person=None, ask=(), why=None)
 
     """
+    if documents.holders:
+        return _match_document_holder(row, documents.holders)
+    if row.reference is not None:
+        return _choose_among_verdicts(row, judge_referenced_people(row, row.reference, list(known), documents), listed)
+
+    # Somebody who has left is the expected match of a row that says so, and raises no question.
+    if row.has_left:
+        originals_by_copy = {person._replace(left=False): person for person in known}
+        match = match_row_to_person(row._replace(has_left=False), originals_by_copy, listed, documents)
+        return MatchResult(originals_by_copy[match.person]) if match.person else match
+
+    candidates = list(known)
+    match = _match_roll_row(row, candidates, listed)
+    # A telephone that fits several people of other names identifies nobody.
+    if len(match.ask) > 1 and all(person.name != row.name for person in match.ask):
+        match = _match_roll_row(row._replace(shared_phone=True), candidates, listed)
+    return _rule_out_other_numbers(row, match, documents)
+
+
+def _match_document_holder(row: PersonInRow, holders: Sequence[RegisteredPerson]) -> MatchResult:
+    """Accept the holder of a row's card or identity number, unless her name or her absence needs confirming."""
+    if row.reference is not None and len(holders) > 1:
+        return MatchResult(ask=tuple(holders), why=MatchDoubt.SEVERAL)
+
+    holder = max(holders, key=lambda person: (person.name == row.name, person.path == row.path, _is_local(row, person)))
+    is_name_fitting = holder.name == row.name
+    if row.reference is not None:
+        is_name_fitting = is_name_fitting or not row.name or matches_masked_name(row.name, holder.name)
+
+    if row.is_same_person:
+        return MatchResult(holder)
+    if row.is_same_person is False or not is_name_fitting:
+        return MatchResult(ask=(holder,), why=MatchDoubt.OTHER_NAME)
+    if holder.left and not row.has_left:
+        return MatchResult(ask=(holder,), why=MatchDoubt.LEFT)
+    if not _is_local(row, holder) and not row.has_left:
+        return MatchResult(ask=(holder,), why=MatchDoubt.ELSEWHERE if row.reference else MatchDoubt.MOVED)
+    return MatchResult(holder)
+
+
+def _is_local(row: PersonInRow, person: RegisteredPerson) -> bool:
+    if row.reference is not None:
+        return person.is_in_scope
+    return get_community_path(person.path) == get_community_path(row.path)
+
+
+def _rule_out_other_numbers(row: PersonInRow, match: MatchResult, documents: Documents) -> MatchResult:
+    """Return a match without those who have another identity number, however well the rest fits."""
+    if match.person is None:
+        candidates = tuple(person for person in match.ask if not documents.has_another_number(person.pk))
+        return MatchResult(ask=candidates, why=match.why if candidates else None)
+    if not documents.has_another_number(match.person.pk):
+        return match
+
+    is_from_earlier_row = match.person.pk < 0
+    if row.is_same_person is False or is_from_earlier_row:
+        return MatchResult()
+    return MatchResult(ask=(match.person,), why=MatchDoubt.OTHER_NUMBER)
+
+
+def _match_roll_row(row: PersonInRow, candidates: list[RegisteredPerson], list_index: ImportedListIndex) -> MatchResult:
     if row.is_same_person is False:  # the user answered that the candidate asked about is not the same person
-        return _rematch_row_after_user_rejection(
-            row, [person for person in known if not person.is_former_entry], listed
-        )
-    return _match_against_candidates(row, known, listed)
+        present_entries = [person for person in candidates if not person.is_former_entry]
+        return _rematch_row_after_user_rejection(row, present_entries, list_index)
+    return _match_against_candidates(row, candidates, list_index)
 
 
 def _rematch_row_after_user_rejection(
@@ -158,10 +188,10 @@ def _matches_every_given_field(row: PersonInRow, person: RegisteredPerson) -> bo
         return False
 
     # A field that the row gives must agree; one that it leaves out must be incomparable.
-    expected_year = _AGREES if row.year else _UNKNOWN
-    expected_door = _AGREES if get_door_or_building_path(row.path) else _UNKNOWN
-    expected_phone = _AGREES if row.phone else _UNKNOWN
-    agreement = _compare_row_with_person(row, person)
+    expected_year = AGREES if row.year else UNKNOWN
+    expected_door = AGREES if get_door_or_building_path(row.path) else UNKNOWN
+    expected_phone = AGREES if row.phone else UNKNOWN
+    agreement = compare_row_with_person(row, person)
     return (agreement.year, agreement.door, agreement.phone) == (expected_year, expected_door, expected_phone)
 
 
@@ -175,8 +205,8 @@ def _is_certain_match(row: PersonInRow, person: RegisteredPerson) -> bool:
     return (
         lives_here
         and person.name == row.name
-        and compare_values_if_known(row.year, person.year) == _AGREES
-        and compare_values_if_known(row.phone, person.phone) == _AGREES
+        and compare_values_if_known(row.year, person.year) == AGREES
+        and compare_values_if_known(row.phone, person.phone) == AGREES
     )
 
 
@@ -185,8 +215,8 @@ def _deserves_own_question(row: PersonInRow, person: RegisteredPerson) -> bool:
     is_added_by_this_import = person.pk < 0
     if is_added_by_this_import:
         return False
-    agreement = _compare_row_with_person(row, person)
-    return agreement.phone == _AGREES or (agreement.door == _AGREES and agreement.year == _AGREES)
+    agreement = compare_row_with_person(row, person)
+    return agreement.phone == AGREES or (agreement.door == AGREES and agreement.year == AGREES)
 
 
 def _find_match_among_unasked_people(
@@ -205,21 +235,34 @@ def _find_match_among_unasked_people(
 def _match_against_candidates(
     row: PersonInRow, candidates: Iterable[RegisteredPerson], list_index: ImportedListIndex
 ) -> MatchResult:
-    sure: list[_ScoredCandidate] = []
-    likely: list[_ScoredCandidate] = []
-    doubtful: list[_ScoredCandidate] = []
+    return _choose_among_verdicts(row, _judge_candidates(row, candidates, list_index), list_index)
+
+
+def _judge_candidates(
+    row: PersonInRow, candidates: Iterable[RegisteredPerson], list_index: ImportedListIndex
+) -> Iterator[JudgedCandidate]:
     for person in candidates:
-        if person.name != row.name and compare_values_if_known(row.year, person.year) == _CONFLICTS:
+        if person.name != row.name and compare_values_if_known(row.year, person.year) == CONFLICTS:
             continue  # somebody else of the household
 
-        agreement = _compare_row_with_person(row, person)
-        verdict = _judge_candidate_against_row(row, person, agreement, list_index)
-        if verdict is _Fit.SURE:
-            sure.append(_ScoredCandidate(agreement.weight, person))
-        elif verdict is _Fit.LIKELY:
-            likely.append(_ScoredCandidate(agreement.weight, person))
-        elif verdict is not None:
-            doubtful.append(_ScoredCandidate(agreement.weight, person, verdict))
+        agreement = compare_row_with_person(row, person)
+        if verdict := _judge_candidate_against_row(row, person, agreement, list_index):
+            yield JudgedCandidate(agreement.weight, person, verdict)
+
+
+def _choose_among_verdicts(
+    row: PersonInRow, candidates: Iterable[JudgedCandidate], list_index: ImportedListIndex
+) -> MatchResult:
+    sure = []
+    likely = []
+    doubtful = []
+    for candidate in candidates:
+        if candidate.verdict is Fit.SURE:
+            sure.append(candidate)
+        elif candidate.verdict is Fit.LIKELY:
+            likely.append(candidate)
+        else:
+            doubtful.append(candidate)
 
     if len(sure) == 1:
         return MatchResult(sure[0].person)
@@ -233,22 +276,14 @@ def _match_against_candidates(
     return _choose_among_weak_matches(row, best_likely, doubtful, is_only_row=is_only_row)
 
 
-class _ScoredCandidate(NamedTuple):
-    """A candidate for a row, with the match score and the reason to ask the user."""
-
-    weight: int
-    person: RegisteredPerson
-    why: MatchDoubt = MatchDoubt.SEVERAL
-
-
-def _keep_best_scored_candidates(candidates: list[_ScoredCandidate]) -> list[_ScoredCandidate]:
+def _keep_best_scored_candidates(candidates: list[JudgedCandidate]) -> list[JudgedCandidate]:
     best_weight = max((candidate.weight for candidate in candidates), default=0)
     return [candidate for candidate in candidates if candidate.weight == best_weight]
 
 
 def _narrow_likely_candidates(
-    row: PersonInRow, likely: list[_ScoredCandidate], *, is_only_row: bool
-) -> list[_ScoredCandidate]:
+    row: PersonInRow, likely: list[JudgedCandidate], *, is_only_row: bool
+) -> list[JudgedCandidate]:
     """Keep the best of the candidates whose weight is positive, else those with the row's number, else all."""
     agreeing = [candidate for candidate in likely if candidate.weight > 0]
     if agreeing:
@@ -263,26 +298,30 @@ def _narrow_likely_candidates(
     return likely
 
 
-def _build_question(candidates: list[_ScoredCandidate]) -> MatchResult:
+def _build_question(candidates: list[JudgedCandidate]) -> MatchResult:
     """Return a question that names each person among the candidates once; there must be at least one."""
-    # A person may have several entries; the best comes last and replaces the others.
-    worst_first = sorted(candidates, key=lambda candidate: candidate.weight)
-    best_by_person = {candidate.person.pk: candidate for candidate in worst_first}
-    if len(best_by_person) > 1:
-        people = tuple(candidate.person for candidate in reversed(best_by_person.values()))
-        return MatchResult(ask=people, why=MatchDoubt.SEVERAL)
+    best_first = sorted(
+        candidates, key=lambda candidate: (-candidate.weight, candidate.person.path, candidate.person.pk)
+    )
+    best_by_person: dict[int, JudgedCandidate] = {}
+    for candidate in best_first:  # a person may have several entries
+        best_by_person.setdefault(candidate.person.pk, candidate)
 
-    (only_candidate,) = best_by_person.values()
-    return MatchResult(ask=(only_candidate.person,), why=only_candidate.why)
+    people = tuple(candidate.person for candidate in best_by_person.values())
+    why = best_first[0].why
+    if len(people) > 1:
+        reasons = (candidate.why for candidate in best_first if candidate.why in _DOUBTS_ABOUT_THE_LINE)
+        why = next(reasons, MatchDoubt.SEVERAL)
+    return MatchResult(ask=people, why=why)
 
 
-def _accept_best_or_ask_about_tie(candidates: list[_ScoredCandidate]) -> MatchResult:
+def _accept_best_or_ask_about_tie(candidates: list[JudgedCandidate]) -> MatchResult:
     question = _build_question(_keep_best_scored_candidates(candidates))
     is_tie = len(question.ask) > 1
     return question if is_tie else MatchResult(question.ask[0])
 
 
-def _is_one_person_without_rival(likely: list[_ScoredCandidate], rivals: list[_ScoredCandidate]) -> bool:
+def _is_one_person_without_rival(likely: list[JudgedCandidate], rivals: list[JudgedCandidate]) -> bool:
     """Return whether the likely candidates are all one person, and the rivals include nobody else."""
     # People are compared by `pk`, because one person may be a candidate several times.
     likely_ids = {candidate.person.pk for candidate in likely}
@@ -291,7 +330,7 @@ def _is_one_person_without_rival(likely: list[_ScoredCandidate], rivals: list[_S
 
 
 def _choose_among_weak_matches(
-    row: PersonInRow, likely: list[_ScoredCandidate], doubtful: list[_ScoredCandidate], *, is_only_row: bool
+    row: PersonInRow, likely: list[JudgedCandidate], doubtful: list[JudgedCandidate], *, is_only_row: bool
 ) -> MatchResult:
     """Match a row for which no candidate is sure, or ask the user.
 
@@ -312,8 +351,8 @@ def _choose_among_weak_matches(
 
 
 def _judge_candidate_against_row(
-    row: PersonInRow, person: RegisteredPerson, agreement: _FieldAgreement, list_index: ImportedListIndex
-) -> _Verdict:
+    row: PersonInRow, person: RegisteredPerson, agreement: FieldAgreement, list_index: ImportedListIndex
+) -> Verdict:
     """Judge whether a registered person is the one in a row: first by their own values, then by the other rows."""
     if person.name == row.name:
         verdict = _judge_same_name_candidate(row, person, agreement)
@@ -322,9 +361,9 @@ def _judge_candidate_against_row(
 
     # An outdated name, door or birth year is weak evidence. It is enough for a sure match, or to ask whether the
     # person has come back or the year is wrong, but not for a likely match or any other question.
-    if person.is_former_entry and verdict not in {_Fit.SURE, MatchDoubt.LEFT, MatchDoubt.YEAR}:
+    if person.is_former_entry and verdict not in {Fit.SURE, MatchDoubt.LEFT, MatchDoubt.YEAR}:
         return None
-    if verdict is _Fit.SURE:
+    if verdict is Fit.SURE:
         return _check_sure_match_against_other_rows(row, person, agreement, list_index)
     # A worker typed the row in, so there is no list. This may ask even about a namesake whose verdict is None.
     if list_index.is_one_typed_person and person.name == row.name:
@@ -337,41 +376,41 @@ def _judge_candidate_against_row(
 def _check_weak_match_against_other_rows(
     row: PersonInRow,
     person: RegisteredPerson,
-    agreement: _FieldAgreement,
-    verdict: _Fit | MatchDoubt,
+    agreement: FieldAgreement,
+    verdict: Fit | MatchDoubt,
     list_index: ImportedListIndex,
-) -> _Verdict:
+) -> Verdict:
     """Return the verdict on a likely or doubtful candidate once the rest of the list is considered."""
     # A person whom another row describes is not meant by this one. The exception is somebody who left and whose
     # telephone this row has: the other row may be a namesake who now lives at the old door.
-    came_back = verdict is MatchDoubt.LEFT and agreement.phone == _AGREES
+    came_back = verdict is MatchDoubt.LEFT and agreement.phone == AGREES
     if list_index.has_other_row_for(person, row) and not came_back:
         return None
 
     # A list without doors and birth years has nothing that could confirm a namesake with another telephone.
     # Such a list is taken to mean the people who are already registered, so the telephone counts as a new one.
     if verdict is MatchDoubt.PHONE and list_index.has_only_names:
-        return _Fit.LIKELY
+        return Fit.LIKELY
     return verdict
 
 
 def _check_sure_match_against_other_rows(
-    row: PersonInRow, person: RegisteredPerson, agreement: _FieldAgreement, list_index: ImportedListIndex
-) -> _Fit | MatchDoubt:
-    """Return the doubt that the list's other rows raise about an otherwise sure match, or `_Fit.SURE`."""
+    row: PersonInRow, person: RegisteredPerson, agreement: FieldAgreement, list_index: ImportedListIndex
+) -> Fit | MatchDoubt:
+    """Return the doubt that the list's other rows raise about an otherwise sure match, or `Fit.SURE`."""
     # A match can be sure although its conflicts weigh as much as its agreements, as with the same door but another
     # telephone. If another row describes the person too, either row may be the person's.
     is_evidence_inconclusive = agreement.weight <= 0
     if is_evidence_inconclusive and list_index.has_other_row_for(person, row):
-        return MatchDoubt.PHONE if agreement.phone == _CONFLICTS else MatchDoubt.MOVED
+        return MatchDoubt.PHONE if agreement.phone == CONFLICTS else MatchDoubt.MOVED
 
-    if agreement.year == _UNKNOWN and _could_be_other_row_of_same_name(row, agreement, list_index):
+    if agreement.year == UNKNOWN and _could_be_other_row_of_same_name(row, agreement, list_index):
         return MatchDoubt.SEVERAL
-    return _Fit.SURE
+    return Fit.SURE
 
 
 def _could_be_other_row_of_same_name(
-    row: PersonInRow, agreement: _FieldAgreement, list_index: ImportedListIndex
+    row: PersonInRow, agreement: FieldAgreement, list_index: ImportedListIndex
 ) -> bool:
     """Return whether a person whose birth year cannot be compared may be another row that has this row's name."""
     # Two rows share the name and a door or telephone, and differ in birth year. Only the year could tell them apart.
@@ -379,104 +418,104 @@ def _could_be_other_row_of_same_name(
         return True
 
     # Two rows share the name and the door, and differ in telephone. The person's own telephone can tell them apart.
-    is_identified_by_phone = agreement.phone == _AGREES
+    is_identified_by_phone = agreement.phone == AGREES
     return not is_identified_by_phone and list_index.has_namesake_at_door(row)
 
 
 def _doubt_typed_namesake(
-    row: PersonInRow, person: RegisteredPerson, agreement: _FieldAgreement, verdict: _Verdict
+    row: PersonInRow, person: RegisteredPerson, agreement: FieldAgreement, verdict: Verdict
 ) -> MatchDoubt | None:
     """Return why to ask about a namesake of a person whom a worker has typed in, or None if it is somebody else.
 
     The namesake is no sure match. A worker who enters one person can answer at once, so this also asks about
     namesakes whom an import would accept as likely, or pass over, without a question.
     """
-    if agreement.year == _CONFLICTS:
+    if agreement.year == CONFLICTS:
         return None
     if isinstance(verdict, MatchDoubt):
         return verdict
 
     is_here = get_community_path(person.path) == get_community_path(row.path)
     if person.left:
-        return MatchDoubt.LEFT if is_here or agreement.year == _AGREES else None
+        return MatchDoubt.LEFT if is_here or agreement.year == AGREES else None
     if is_here:
         return MatchDoubt.MOVED
 
-    is_born_alike = agreement.year == _AGREES and compare_values_if_known(row.born, person.born) != _CONFLICTS
+    is_born_alike = agreement.year == AGREES and compare_values_if_known(row.born, person.born) != CONFLICTS
     return MatchDoubt.ELSEWHERE if is_born_alike else None
 
 
-def _judge_same_name_candidate(row: PersonInRow, person: RegisteredPerson, agreement: _FieldAgreement) -> _Verdict:
+def _judge_same_name_candidate(row: PersonInRow, person: RegisteredPerson, agreement: FieldAgreement) -> Verdict:
     """Judge a person who has the row's name.
 
     A return, a move from another community and a different birth year are never accepted without a question.
     The question is asked only if the other values make it plausible; otherwise the row is somebody else.
     """
     birthday_agreement = compare_values_if_known(row.born, person.born)
-    agrees_besides_door = _AGREES in (agreement.phone, agreement.number, birthday_agreement)
-    agrees = agrees_besides_door or agreement.door == _AGREES
+    agrees_besides_door = AGREES in (agreement.phone, agreement.number, birthday_agreement)
+    agrees = agrees_besides_door or agreement.door == AGREES
 
     if person.left:
-        may_be_back = agreement.year != _CONFLICTS and (agrees or _has_few_conflicts(agreement))
+        may_be_back = agreement.year != CONFLICTS and (agrees or _has_few_conflicts(agreement))
         return MatchDoubt.LEFT if may_be_back else None
     # In another community the door cannot agree, so something else has to.
     if get_community_path(person.path) != get_community_path(row.path):
-        may_have_moved_here = agreement.year != _CONFLICTS and agrees_besides_door
+        may_have_moved_here = agreement.year != CONFLICTS and agrees_besides_door
         return MatchDoubt.ELSEWHERE if may_have_moved_here else None
-    if agreement.year == _CONFLICTS:
+    if agreement.year == CONFLICTS:
         return MatchDoubt.YEAR if agrees else None
 
     # Unknown values never agree. A row with neither door nor telephone must still find the record made from it.
     is_identical = (row.path, row.year, row.phone) == (person.path, person.year, person.phone)
-    if is_identical or _AGREES in (agreement.door, agreement.phone):
-        return _Fit.SURE
+    if is_identical or AGREES in (agreement.door, agreement.phone):
+        return Fit.SURE
     return _judge_unconfirmed_namesake(row, agreement)
 
 
-def _has_few_conflicts(agreement: _FieldAgreement) -> bool:
+def _has_few_conflicts(agreement: FieldAgreement) -> bool:
     """Return whether neither door nor telephone conflicts; one of them may if the birth year agrees."""
-    conflict_count = (agreement.door, agreement.phone).count(_CONFLICTS)
-    return conflict_count == 0 or (conflict_count == 1 and agreement.year == _AGREES)
+    conflict_count = (agreement.door, agreement.phone).count(CONFLICTS)
+    return conflict_count == 0 or (conflict_count == 1 and agreement.year == AGREES)
 
 
-def _judge_unconfirmed_namesake(row: PersonInRow, agreement: _FieldAgreement) -> _Verdict:
+def _judge_unconfirmed_namesake(row: PersonInRow, agreement: FieldAgreement) -> Verdict:
     """Judge a namesake in the row's community whose door and telephone are unknown or differ."""
-    only_name_agrees = agreement.door == _CONFLICTS and agreement.phone == _CONFLICTS and agreement.year == _UNKNOWN
+    only_name_agrees = agreement.door == CONFLICTS and agreement.phone == CONFLICTS and agreement.year == UNKNOWN
     if only_name_agrees:
         return None
-    if agreement.number == _AGREES:
-        return _Fit.LIKELY if is_mere_row_counter(row.number) else _Fit.SURE
+    if agreement.number == AGREES:
+        return Fit.LIKELY if is_mere_row_counter(row.number) else Fit.SURE
 
     # Another door may mean a move or a second person of that name. Another number in the same list may mean a
     # second person too; it has no doubt of its own, so it raises the same question.
-    if _CONFLICTS in (agreement.door, agreement.number):
+    if CONFLICTS in (agreement.door, agreement.number):
         return MatchDoubt.MOVED
     # Another telephone is taken as a new one if the birth year agrees. Without a year, it may be a second person's.
-    if agreement.phone == _CONFLICTS and agreement.year == _UNKNOWN:
+    if agreement.phone == CONFLICTS and agreement.year == UNKNOWN:
         return MatchDoubt.PHONE
-    return _Fit.LIKELY
+    return Fit.LIKELY
 
 
 def _judge_differently_named_candidate(
-    row: PersonInRow, person: RegisteredPerson, agreement: _FieldAgreement
+    row: PersonInRow, person: RegisteredPerson, agreement: FieldAgreement
 ) -> MatchDoubt | None:
     """Return why an imported row may mean a person of another name (typo, new name, same number), or None.
 
-    `match_candidates._list_person_similarity_keys` must let through everybody who is asked about here.
+    `candidates._list_person_similarity_keys` must let through everybody who is asked about here.
     """
-    if agreement.year == _CONFLICTS or person.left or get_community_path(person.path) != get_community_path(row.path):
+    if agreement.year == CONFLICTS or person.left or get_community_path(person.path) != get_community_path(row.path):
         return None
-    if agreement.number == _AGREES and not is_mere_row_counter(row.number):
+    if agreement.number == AGREES and not is_mere_row_counter(row.number):
         return MatchDoubt.NUMBER
 
-    year_agrees = agreement.year == _AGREES
-    door_agrees = agreement.door == _AGREES
-    phone_agrees = agreement.phone == _AGREES and not row.shared_phone  # a care home's telephone identifies nobody
+    year_agrees = agreement.year == AGREES
+    door_agrees = agreement.door == AGREES
+    phone_agrees = agreement.phone == AGREES and not row.shared_phone  # a care home's telephone identifies nobody
     if year_agrees and door_agrees and phone_agrees:
         return MatchDoubt.RENAMED
 
     two_fields_agree = year_agrees + door_agrees + phone_agrees == 2
-    is_typo = two_fields_agree and _CONFLICTS not in agreement and are_names_similar(row.name, person.name)
+    is_typo = two_fields_agree and CONFLICTS not in agreement and are_names_similar(row.name, person.name)
     return MatchDoubt.RENAMED if is_typo else None
 
 
@@ -514,34 +553,3 @@ def are_names_similar(name: str, other_name: str) -> bool:
     if len(long) == len(short) + 1:
         return any(long[:position] + long[position + 1 :] == short for position in range(len(long)))
     return False
-
-
-def _compare_row_with_person(row: PersonInRow, person: RegisteredPerson) -> _FieldAgreement:
-    year = compare_values_if_known(row.year, person.year or None)
-    if not person.year and row.year and row.year > person.since:
-        year = _CONFLICTS  # `since` is the year of registration, and nobody is born after being registered
-
-    number = compare_values_if_known(row.number, person.number)
-    if number == _CONFLICTS:
-        # A number is stored behind the name of its list, as "<list>#A017". Numbers of different lists cannot conflict,
-        # and nor can row counters.
-        row_list, _mark, _number = row.number.partition("#")
-        person_list, _mark, _number = person.number.partition("#")
-        if row_list != person_list or is_mere_row_counter(row.number):
-            number = _UNKNOWN
-
-    return _FieldAgreement(
-        year=year,
-        door=_compare_address_paths(row.path, person.path),
-        phone=compare_values_if_known(row.phone, person.phone),
-        number=number,
-    )
-
-
-def _compare_address_paths(path: str, other_path: str) -> int:
-    """Compare two address paths; a building neither agrees nor conflicts with a door in it."""
-    if path == other_path:
-        return _AGREES if get_door_or_building_path(path) else _UNKNOWN
-    if path.startswith(other_path) or other_path.startswith(path):
-        return _UNKNOWN
-    return _CONFLICTS
