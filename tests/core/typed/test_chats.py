@@ -93,6 +93,21 @@ LAMP = ("王阿姨", "2026-12-18 09:12", "灯坏了")  # an expected message: sp
             [("", "", "灯坏了"), ("", "", "垃圾早上7:30还在")],
             id="without_names_each_line_is_a_message",
         ),
+        pytest.param(
+            "王阿姨：灯坏了\n李四：12幢漏水\n早上7:30就漏了\n赵六3-201：15号楼也是\n小李：20分钟后到",
+            [
+                ("王阿姨", "", "灯坏了"),
+                ("李四", "", "12幢漏水\n早上7:30就漏了"),
+                ("赵六3-201", "", "15号楼也是"),
+                ("小李", "", "20分钟后到"),
+            ],
+            id="words_may_begin_with_a_number",
+        ),
+        pytest.param(
+            "王阿姨 2026-12-18 09:12：灯坏了\n李四 2026-12-18 09:15：12幢漏水",
+            [("王阿姨", "2026-12-18 09:12", "灯坏了"), ("李四", "2026-12-18 09:15", "12幢漏水")],
+            id="a_building_after_the_time_is_not_its_seconds",
+        ),
     ],
 )
 def test_each_layout_gives_speaker_time_and_words(text, expected):

@@ -34,12 +34,16 @@ _WECOM_NAME_SUFFIX = re.compile(r"@微信(?:@微信联系人)?$")
 _MESSAGE_HEADERS = (
     re.compile(rf"{_NAME}(?::? |(?<=@微信)|(?<=@微信联系人)){_STAMP}:?"),  # 王阿姨 09:12
     re.compile(rf"{_STAMP} {_NAME}(?:\(\d{{5,}}\))?(?::(?P<words>.*))?"),  # 09:12 王阿姨(12345), perhaps with :words
-    re.compile(rf"{_NAME} {_STAMP} ?:(?!\d\d?(?!\d))(?P<words>.+)"),  # 王阿姨 09:12:灯坏了
+    re.compile(rf"{_NAME} {_STAMP} ?:(?!\d\d?(?![\d幢栋号楼组单#-]))(?P<words>.+)"),  # 王阿姨 09:12:灯坏了
 )
 _ANY_NAME_HEADER = re.compile(rf"(?P<name>.{{1,40}}?) {_STAMP}")  # a nickname may be 。 or 加油!
 _NAME_ALONE = re.compile(rf"{_NAME} ?:")
+# The colon of 9:30. That of 李四3-201：12幢… follows no hour.
+_COLON_OF_TIME = r"(?<=\d)(?<!\d{3})[:：][0-5]\d(?![\d幢栋]|号楼)"
 # Such as 王阿姨：灯坏了, but not the colon of a URL or of a time.
-_NAME_AND_WORDS = re.compile(r"\s*(?P<name>[^:：，。！？「」]{1,24}?)\s*[:：](?!//|\d\d(?!\d))\s*(?P<words>\S.*)")
+_NAME_AND_WORDS = re.compile(
+    rf"\s*(?P<name>[^:：，。！？「」]{{1,24}}?)\s*(?!{_COLON_OF_TIME})[:：](?!//)\s*(?P<words>\S.*)"
+)
 # What may stand before a colon without being a speaker's name, such as 电话 or 各位邻居.
 _LABEL_OR_ADDRESS = re.compile(
     r"(?:联系)?(?:电话|手机|地址|地点|位置|时间|门牌|原因|问题|备注|注意|注|人)|.*(?:如下|问题|反映|说|时间|通知|提醒)"
