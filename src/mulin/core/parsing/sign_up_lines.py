@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from django.utils.translation import gettext as _
 
@@ -16,15 +16,15 @@ LONGEST_LINE = 200
 SPOKEN = "[零〇一二两三四五六七八九十]"  # one Chinese numeral; [一-鿿] below is any Chinese character
 
 # Such as "+86 138 0000 1234", "0571-8888-1234", "88881234"
-_PHONE = re.compile(
+PHONE = re.compile(
     r"(?<![\d-])(?:\+?86[ -]?)?(?:1[3-9]\d[ -]?\d{4}[ -]?\d{4}|0\d{2,3}-?\d{3,4}-?\d{4}|[2-9]\d{6,7})(?!\d)"
 )
 # The gap before the mobile number in "30213800001234"
 _GLUED_PHONE = re.compile(r"(?<=\d)(?=1[3-9]\d{9}(?!\d))")
 # Such as "138****1234", "1380000123", "138..."
-_BROKEN_PHONE = re.compile(r"\d{7,}[\dxX*….]*|1[3-9]\d[\d ]*[*xX…]+[\d*xX….]*|1[3-9]\d\.{3,}")
+BROKEN_PHONE = re.compile(r"\d{7,}[\dxX*….]*|1[3-9]\d[\d ]*[*xX…]+[\d*xX….]*|1[3-9]\d\.{3,}")
 _DOOR_PART = rf"(?:[A-Za-z]?\d{{1,4}}|{SPOKEN}{{1,4}})"
-_DOOR = re.compile(
+DOOR = re.compile(
     # A building with its word, as in "5幢" or "A座", and perhaps an entrance, as in "2单元",
     rf"(?:[A-Za-z]|{_DOOR_PART}) ?(?:号楼|[幢栋棟座组队#])(?: ?-?{_DOOR_PART} ?(?:单元|门))?"
     # and perhaps a flat: in digits that are no count or age ("302室"), or in Chinese numerals ("三零二").
@@ -42,10 +42,10 @@ _NOT_AFTER_FIRST_CHARACTER_OF_WORD = "(?<![^一-鿿][一-鿿])"
 _NOT_IN_A_NAME = _NOT_AFTER_FIRST_CHARACTER_OF_TEXT + _NOT_AFTER_FIRST_CHARACTER_OF_WORD
 # A number of people: one or two digits, or one Chinese numeral that is not followed by a space.
 _COUNT = rf"(\d{{1,2}}|{SPOKEN}(?! ))"
-_AGE = re.compile(rf"(?:\d{{1,3}}|{SPOKEN}{{1,3}})(?:周岁|岁)半?")  # "5岁半", "七十周岁"
+AGE = re.compile(rf"(?:\d{{1,3}}|{SPOKEN}{{1,3}})(?:周岁|岁)半?")  # "5岁半", "七十周岁"
 _MISTYPED_DASH = re.compile(r"(?<=\d)(?: ?[一﹣] ?|-{2,}| - ?|- )(?=\d)")  # in "3一201", "3--201", "3 - 201"
 # A number with its unit is a time, a date or a measure, and so neither a door nor a count of people.
-_MEASURE = re.compile(
+MEASURE = re.compile(
     r"(?<![\d幢栋楼元#-])(?:"  # not in the middle of a door
     r"\d{1,2}:\d\d(?!\d)(?:[-~]\d{1,2}:\d\d)?"  # "9:30-11:00"
     r"|(?:19|20)\d\d年(?:\d{1,2}月)?|\d{1,2}月\d{1,2}[日号]?"  # "2026年3月", "10月1日"
@@ -103,7 +103,7 @@ _FILLER = re.compile(
     r"(?<!\S)我[也要]?(?:报名|参加|[去来]?(?!\S))|报名|(?:准时)?参加|已报名?|已[缴交付]费?|收到|谢谢|本人|联系电话|电话|手机号?|姓名"
     r"|门牌号?|房号|[住地]址|人数|\[[^\]]{1,4}\]|[\u115f\u1160]"  # the last two make a nickname look empty
 )
-_RUN_OF_LETTERS = re.compile(r"[^\W\d_]+(?:[·•][^\W\d_]+)*")
+RUN_OF_LETTERS = re.compile(r"[^\W\d_]+(?:[·•][^\W\d_]+)*")
 _SPACED_NAME = re.compile(
     r"(?<!\S)([一-鿿]) ([一-鿿])(?: ([一-鿿]))?(?![一-鿿])"
 )  # "王 桂 芳"; each character is a group
@@ -188,11 +188,11 @@ def _list_numbers_in_text(text: str) -> list[str]:
 
 def _extract_door_number(text: str) -> tuple[str, str]:
     """Return the door in a text and the remaining text, also removing a repetition of it from a nickname."""
-    door_match, text = _split_off_first_regex_match(_DOOR, text)
+    door_match, text = _split_off_first_regex_match(DOOR, text)
     if door_match is None:
         return "", text
 
-    second_match, text_without_second = _split_off_first_regex_match(_DOOR, text)
+    second_match, text_without_second = _split_off_first_regex_match(DOOR, text)
     if second_match and _list_numbers_in_text(door_match[0]) == _list_numbers_in_text(second_match[0]):
         text = text_without_second
 
@@ -207,12 +207,12 @@ def _split_name_words(text: str) -> tuple[tuple[str, ...], bool]:
     """
     text = _SPACED_NAME.sub(r"\1\2\3", _FILLER.sub(" ", text))
     parts = [part.strip() for part in _NAME_SEPARATOR.split(text) if part.strip()]
-    words_if_split = tuple(dict.fromkeys(_RUN_OF_LETTERS.findall(" ".join(parts))))
+    words_if_split = tuple(dict.fromkeys(RUN_OF_LETTERS.findall(" ".join(parts))))
     full_names = [word for word in words_if_split if _FULL_NAME.fullmatch(word)]
     if len(parts) > 1 and len(full_names) > 1:
         return words_if_split, True
 
-    words_as_written = tuple(dict.fromkeys(_RUN_OF_LETTERS.findall(text)))
+    words_as_written = tuple(dict.fromkeys(RUN_OF_LETTERS.findall(text)))
     return words_as_written, False
 
 
@@ -254,16 +254,13 @@ def choose_written_name(party: SignUpParty, known_names: Sequence[str] = ()) -> 
 
 def _extract_phone(text: str) -> tuple[str, str]:
     """Return the digits of a text's first phone number, and the text without any phone number, whole or broken."""
-    if re.search(r"(?<!\d)\d{14,15}(?!\d)", text):  # a door and a mobile number without a space between them
-        text = _GLUED_PHONE.sub(" ", text)
-
-    phone_match, text = _split_off_first_regex_match(_PHONE, text)
+    phone_match, text = _split_off_first_regex_match(PHONE, text)
     phone = ""
     if phone_match and phones.looks_like_phone_number(phone_match[0]):
         phone = phones.extract_phone_digits(phone_match[0])
 
-    text = _PHONE.sub(" ", text)
-    return phone, _BROKEN_PHONE.sub(" ", text)
+    text = PHONE.sub(" ", text)
+    return phone, BROKEN_PHONE.sub(" ", text)
 
 
 def _describe_doubt(remaining_text: str, withdrawal_match: re.Match[str] | None) -> str:
@@ -291,6 +288,12 @@ def _list_possible_names(words: Sequence[str]) -> tuple[str, ...]:
     return tuple(word for word in words if _FULL_NAME.fullmatch(word) or may_be_personal_name(word))
 
 
+def normalize_sign_up_line(line: str) -> str:
+    """Normalise a line's characters and dashes, and part a door from a mobile number that is written on to it."""
+    text = _MISTYPED_DASH.sub("-", normalize_input(line.replace("➕", "+")))
+    return re.sub(r"(?<!\d)\d{14,15}(?!\d)", lambda digits: _GLUED_PHONE.sub(" ", digits[0]), text)
+
+
 def parse_sign_up_line(line: str) -> SignUpParty:
     """Parse one line of a chat sign-up list, or a group nickname.
 
@@ -298,16 +301,21 @@ def parse_sign_up_line(line: str) -> SignUpParty:
     >>> party.words, party.door, party.phone, party.size
     (('王阿姨',), '5幢302', '13800001234', 2)
     """
-    normalized_line = normalize_input(line.replace("➕", "+"))[:LONGEST_LINE]
-    line = _MISTYPED_DASH.sub("-", normalized_line)
+    line = normalize_sign_up_line(line)[:LONGEST_LINE]
 
     # Each step takes what it recognises out of `text`. The steps with the most distinctive forms go first, so that
     # the digits of a telephone number, an age or a price are not taken for a door, nor a door for a party size.
     phone, text = _extract_phone(line)
-    text = _AGE.sub(" ", text)
-    withdrawal_match, text = _split_off_first_regex_match(_WITHDRAWN, text)
-    text = _MEASURE.sub(" ", text)
+    text = AGE.sub(" ", text)
+    text = MEASURE.sub(" ", text)
     door, text = _extract_door_number(text)
+    joined_words = _find_joined_words(_FILLER.sub(" ", _extract_party_size(text)[1]), line, door)
+    return replace(parse_party_wording(text, door), phone=phone, joined_words=joined_words)
+
+
+def parse_party_wording(text: str, door: str = "") -> SignUpParty:
+    """Parse what is left of a line once its telephone, age and `door` are taken out."""
+    withdrawal_match, text = _split_off_first_regex_match(_WITHDRAWN, text)
     text = _remove_stray_numbers(text, door)
     size, text = _extract_party_size(text)
 
@@ -323,11 +331,9 @@ def parse_sign_up_line(line: str) -> SignUpParty:
     return SignUpParty(
         words=words,
         door=door,
-        phone=phone,
         size=size,
         for_another=bool(_FOR_ANOTHER.search(" ".join(words))),
         doubt=_describe_doubt(text, withdrawal_match),
         names=several_names,
         withdrawn=bool(withdrawal_match),
-        joined_words=_find_joined_words(_FILLER.sub(" ", text), line, door),
     )

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from itertools import pairwise
+from itertools import islice, pairwise
 from typing import NamedTuple
 
 from django.utils.translation import gettext as _
@@ -170,6 +171,17 @@ def _split_off_line_numbers(raw_lines: list[str]) -> list[_PastedLine]:
             last_number = number
 
     return lines
+
+
+def strip_list_numbers(lines: Sequence[str]) -> list[str]:
+    """Return each line without its running numbers; 、 parts the entries that shared a line.
+
+    >>> strip_list_numbers(["①张三", "2.李四 3.王五", "3 幢 201 赵六"])
+    ['张三', '李四、王五', '3 幢 201 赵六']
+    """
+    entries_by_line = [_split_sign_ups_on_one_line(line.translate(_CIRCLED_TO_PLAIN).strip()) for line in lines]
+    bare_entries = iter(_split_off_line_numbers([entry for entries in entries_by_line for entry in entries]))
+    return ["、".join(entry.text for entry in islice(bare_entries, len(entries))) for entries in entries_by_line]
 
 
 def _find_names_before_colon(unnumbered_lines: dict[int, _PastedLine]) -> dict[int, str]:

@@ -47,6 +47,7 @@ _PERSON_NOUN = re.compile(
 )
 # Before a name, words that say that its bearer comes with somebody or is stood in for: 我和, 代, 我们俩.
 _LEADS_TO_A_NAME = re.compile(r"(?:[和跟与及同带携陪替代帮给]|还有)$|^[带陪送]|^我们|[俩仨]")
+_OUTSIDER_WORDS = re.compile("小区|[苑村]$|花园|外地|隔壁|邻居|朋友|同事|亲戚")
 
 
 def may_be_personal_name(word: str) -> bool:
@@ -58,6 +59,11 @@ def may_be_personal_name(word: str) -> bool:
     if _NAME_WITH_PLAIN_SURNAME.fullmatch(word) or _NAME_WITH_TYPICAL_ENDING.fullmatch(word):
         return True
     return "·" in word or "•" in word  # as in 阿依古丽·买买提
+
+
+def mentions_outsider(word: str) -> bool:
+    """Return whether a word beside a name suggests a namesake from outside, as 隔壁小区 (the next estate) does."""
+    return _OUTSIDER_WORDS.search(word) is not None
 
 
 def mentions_company(word: str, *, follows_name: bool) -> bool:

@@ -7,6 +7,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable
 
 from mulin.core.parsing.masks import is_masked, matches_masked_text
+from mulin.core.parsing.sign_up_remarks import EVERYDAY_SURNAMES, PLAIN_SURNAMES
 from mulin.core.people.rules.choices import Sex
 from mulin.engines.text.initials import matches_pinyin_initials
 
@@ -29,6 +30,22 @@ def find_addressed_character(written: str) -> str:
     if match is None:
         return ""
     return match["after_prefix"] or match["before_title"]
+
+
+def find_addressed_surname(written: str) -> str:
+    """Return the common surname in a form of address, or "", also for an ordinary word such as 小区."""
+    character = find_addressed_character(written)
+    return character if character in PLAIN_SURNAMES + EVERYDAY_SURNAMES else ""
+
+
+def find_addressed_sex(written: str) -> str:
+    """Return the sex that the title after a surname gives, as in 何叔叔, or ""."""
+    match = _FORM_OF_ADDRESS.fullmatch(written)
+    if match is None or not find_addressed_surname(written):
+        return ""
+    if match["male"]:
+        return Sex.MALE.value
+    return Sex.FEMALE.value if match["female"] else ""
 
 
 def is_own_form_of_address(written: str, name: str, sex: str) -> bool:

@@ -1,0 +1,37 @@
+"""Whom typed lines mean: the reader and the resolver in one step, for every page that takes names."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date
+
+from mulin.core.people.matching.reader import TypedLine, TypedName, read_lines
+from mulin.core.people.matching.resolver import Resolution, Scope, resolve_mentions
+
+
+@dataclass(frozen=True)
+class ResolvedLine:
+    """A line as it was read, and the answer for each of its names."""
+
+    typed: TypedLine
+    resolutions: tuple[Resolution, ...]
+
+    def list_answers(self) -> list[tuple[TypedName, Resolution]]:
+        """Return each name with its answer."""
+        return list(zip(self.typed.names, self.resolutions, strict=True))
+
+
+def _may_be_on_roll(name: TypedName) -> bool:
+    return not name.is_unit and not name.is_unregistered
+
+
+def resolve_lines(lines: Sequence[str], scope: Scope, *, on: date) -> list[ResolvedLine]:
+    """Return whom each line means on a day; a unit, or somebody marked 不在册, is nobody of the roll."""
+    typed_lines = read_lines(lines, scope.within)
+    names = [name for line in typed_lines for name in line.names if _may_be_on_roll(name)]
+    resolutions = dict(zip(names, resolve_mentions([name.mention for name in names], scope, on=on), strict=True))
+    return [
+        ResolvedLine(line, tuple(resolutions.get(name, Resolution(name.mention)) for name in line.names))
+        for line in typed_lines
+    ]

@@ -1,0 +1,334 @@
+"""The reader: from typed or pasted lines to mentions of people.
+
+A line is cut into pieces. Those that stand for somebody are its "heads", and each other piece goes to the head beside
+it. Whatever may be a person and is not taken for one becomes a mention's `doubt`.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from itertools import pairwise
+
+from django.utils.translation import gettext as _
+
+from mulin.core.parsing import sign_up_lines
+from mulin.core.parsing.sign_up_lines import parse_party_wording, starts_with_surname
+from mulin.core.parsing.sign_up_lists import strip_list_numbers
+from mulin.core.parsing.sign_up_remarks import mentions_company, mentions_outsider
+from mulin.core.people.matching.mention import Mention
+from mulin.core.people.matching.partial_names import find_addressed_sex, find_addressed_surname
+from mulin.core.people.matching.pieces import SEXES, CutLine, Piece, PieceKind, join_spaced_names
+from mulin.core.people.matching.vocabulary import Vocabulary, list_word_ends
+from mulin.core.refusals import require_max_length
+
+LONGEST_LINE = 4000
+_LONGEST_PLAIN_NAME = 4  # Chinese characters
+_BRACKETS = re.compile(r"[(\[【][^()\[\]【】]*[)\]】]")
+_SEPARATOR = re.compile(r"[、,;/+&。]")
+_LABEL = re.compile(r"\w{1,8}: ?$")  # directly before a name
+_YEAR = re.compile(r"(?:19|20)\d\d")
+_IDENTIFYING_KINDS = (PieceKind.ADDRESS, PieceKind.PHONE, PieceKind.IDENTITY_NUMBER, PieceKind.CARD)
+
+
+@dataclass(frozen=True, slots=True)
+class TypedName:
+    """A mention, with what a list says beside it. A unit, or somebody marked 不在册, is not looked up on the roll."""
+
+    mention: Mention
+    subgroup: str = ""
+    is_unit: bool = False
+    is_unregistered: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class TypedLine:
+    """Everybody whom a line names, which is nobody for a heading.
+
+    `wording` is the line without its names, addresses and numbers. `is_enumeration` says that a sign or "and" stands
+    between all its names, and not only a blank.
+    """
+
+    names: tuple[TypedName, ...]
+    wording: str = ""
+    is_enumeration: bool = False
+
+    @property
+    def mentions(self) -> list[Mention]:
+        """The mention of each name."""
+        return [name.mention for name in self.names]
+
+
+class _HeadFinder:
+    """The choice of those pieces of a line that stand for somebody."""
+
+    def __init__(self, line: CutLine) -> None:
+        self.line = line
+        bracketed = {position for match in _BRACKETS.finditer(line.text) for position in range(*match.span())}
+        open_pieces = [piece for piece in line.pieces if piece.start not in bracketed]
+
+        # Brackets hold a remark, unless they hold the only name, as in 开心果(王桂芳).
+        open_names = [piece for piece in open_pieces if piece.kind == PieceKind.NAME]
+        self.names = open_names or line.list_pieces(PieceKind.NAME)
+        self.others = [piece for piece in open_pieces or line.pieces if not line.text.startswith(":", piece.end)]
+        self.has_several_names = len({name.text for name in self.names}) > 1
+
+    def list_heads(self) -> list[Piece]:
+        """Return the heads from the left."""
+        words = [piece for piece in self.others if piece.kind == PieceKind.WORD]
+        people = [*self.names, *filter(self._is_word_a_person, words)]
+        if not people:
+            # The name is then the word that is most like one.
+            people = [word for word in words if sign_up_lines.looks_like_full_name(word.text)][:1] or words[:1]
+
+        units_and_cards = [piece for piece in self.others if piece.kind in (PieceKind.UNIT, PieceKind.CARD)]
+        heads = people + [piece for piece in units_and_cards if self._stands_for_itself(piece, people)]
+        heads += self._list_nameless_heads(people)
+        return sorted(heads, key=lambda piece: piece.start)
+
+    def _list_nameless_heads(self, people: Sequence[Piece]) -> list[Piece]:
+        """Return the telephones of a line without names, and the offices that are listed as places, like 百果街道."""
+        if not people:
+            has_unit_or_card = any(piece.kind in (PieceKind.UNIT, PieceKind.CARD) for piece in self.others)
+            return [] if has_unit_or_card else self.line.list_pieces(PieceKind.PHONE)
+
+        return [
+            replace(area, kind=PieceKind.UNIT)
+            for area in self.line.list_pieces(PieceKind.ADDRESS)
+            if self._is_enumerated(area) and self.line.vocabulary.is_short_unit_name(area.text)
+        ]
+
+    def _is_enumerated(self, piece: Piece) -> bool:
+        """Return whether a piece stands alone between signs that list people.
+
+        Some writers put such a sign between all their fields, as in 3-201+张三+上午, where it lists nobody.
+        """
+        signs = self._get_neighbouring_signs(piece)
+        listing_signs = set("、+&;" if self.names else "、+&;,")
+        if not self.has_several_names:
+            for address in self.line.list_pieces(PieceKind.ADDRESS):
+                listing_signs -= self._get_neighbouring_signs(address)
+        return bool(signs) and signs <= listing_signs
+
+    def _get_neighbouring_signs(self, piece: Piece) -> set[str]:
+        text = self.line.text
+        return {*text[: piece.start].rstrip()[-1:], *text[piece.end :].lstrip()[:1]}
+
+    def _is_word_a_person(self, word: Piece) -> bool:
+        if self._is_enumerated(word):
+            return True
+        if surname := find_addressed_surname(word.text):  # 老陶 beside 陶根发 is the same man
+            return self.has_several_names or not any(surname in name.text for name in self.names)
+
+        wording = parse_party_wording(word.text)
+        return self.has_several_names and len(word.text) > 1 and not (wording.doubt or wording.for_another)
+
+    def _stands_for_itself(self, piece: Piece, people: Sequence[Piece]) -> bool:
+        """Return whether a unit or card is listed by itself, and is not that of the person beside it."""
+        if not people or self._is_enumerated(piece):
+            return True
+
+        is_parted_by_blanks = not _SEPARATOR.search(self.line.text)
+        touches_person = any(person.start == piece.end for person in people)
+        stands_between_signs = all(map(_SEPARATOR.match, self._get_neighbouring_signs(piece)))
+        return len(people) > 1 and not touches_person and (is_parted_by_blanks or stands_between_signs)
+
+
+def _find_boundary(line: CutLine, head: Piece, next_head: Piece, *, doors_come_first: bool) -> int:
+    """Return where the part of a line about one person ends, and that about the next begins."""
+    addresses = [piece for piece in line.list_pieces(PieceKind.ADDRESS) if head.end <= piece.start < next_head.start]
+    if doors_come_first and addresses:
+        return addresses[-1].start
+
+    gap = _BRACKETS.sub(lambda match: " " * len(match[0]), line.text[head.end : next_head.start])
+    if label := _LABEL.search(gap):
+        return head.end + label.start()
+
+    separators = list(_SEPARATOR.finditer(gap))
+    return head.end + separators[-1].start() if separators else next_head.start
+
+
+def _intersect_places(paths: Sequence[str], other_paths: Sequence[str]) -> tuple[str, ...]:
+    """Return the places that fit two parts of an address, such as an estate and a door."""
+    inner_paths = [path for path in paths if path.startswith(tuple(other_paths))]
+    inner_paths += [path for path in other_paths if path.startswith(tuple(paths))]
+    return tuple(dict.fromkeys(inner_paths))
+
+
+class _Passage:
+    """The part of a line that is about one person; without a name, its head is empty."""
+
+    def __init__(self, line: CutLine, head: Piece, start: int, end: int) -> None:
+        self.line = line
+        self.head = head
+        self.name = "" if head.kind in _IDENTIFYING_KINDS else head.text
+        self.pieces = [piece for piece in line.pieces if start <= piece.start < end and piece.text != self.name]
+        self.wording = line.get_wording(start, end)
+        self._join_unknown_areas()
+        self.pieces = [self._interpret_bare_number(piece) for piece in self.pieces]
+
+    def _list_pieces(self, *kinds: PieceKind) -> list[Piece]:
+        return [piece for piece in self.pieces if piece.kind in kinds]
+
+    def _get_text(self, kind: PieceKind) -> str:
+        return next((piece.text for piece in self._list_pieces(kind)), "")
+
+    def _join_unknown_areas(self) -> None:
+        """Make one unknown address of the 阳光花园3幢201 after a name, which is not the 3幢201 of the tree."""
+        for word, door in pairwise(self.pieces[:]):
+            is_joined = word.kind == PieceKind.WORD and door.kind == PieceKind.ADDRESS and word.end == door.start
+            if is_joined and word.start > self.head.end and len(word.text) > 2 and door.text[0].isdigit():
+                self.pieces[self.pieces.index(door)] = replace(door, text=word.text + door.text, paths=())
+                self.pieces.remove(word)
+
+    def _interpret_bare_number(self, piece: Piece) -> Piece:
+        """Read a number without a building as the flat of somebody so named, or else as a year of birth."""
+        number = piece.text.removesuffix("室")
+        if piece.kind != PieceKind.ADDRESS or not number.isdigit():
+            return piece
+
+        homes = []
+        for bearer in self.line.vocabulary.list_bearers(self.name):
+            codes = re.split("[/-]", bearer.path.strip("/"))
+            if number in {"".join(codes[-count:]) for count in (1, 2, 3)}:  # 201, or 3201 with its building
+                homes.append(bearer.path)
+
+        if not homes and _YEAR.fullmatch(piece.text):
+            return replace(piece, kind=PieceKind.BIRTH_YEAR)
+        return replace(piece, paths=tuple(homes))
+
+    def _read_address(self) -> tuple[str, tuple[str, ...]]:
+        addresses = self._list_pieces(PieceKind.ADDRESS)
+        if not addresses:
+            # 三组 is an address where the tree has such a group of houses.
+            subgroup = self._get_text(PieceKind.SUBGROUP)
+            places = self.line.vocabulary.gazetteer.find_places(subgroup) if subgroup[:1] not in {"", "第"} else []
+            return subgroup if places else "", tuple(place.path for place in places)
+
+        texts = [addresses[0].text]
+        paths = addresses[0].paths
+        for address in addresses[1:]:
+            is_repeated = address.text in texts or (paths and address.paths == paths)
+            if not is_repeated:
+                texts.append(address.text)
+                paths = _intersect_places(paths, address.paths)
+        return " ".join(texts), paths
+
+    def _may_mean_somebody_else(self, word: Piece) -> bool:
+        """Return whether a word beside the name may be more than a remark or a nickname."""
+        if word.text in self.name or word.kind == PieceKind.UNIT:
+            return False
+        if surname := find_addressed_surname(word.text):
+            return surname not in self.name
+
+        follows_name = word.start > self.head.start
+        holds_name = any(self.line.vocabulary.list_bearers(part) for part in list_word_ends(word.text) if len(part) > 2)
+        brings_in_another = mentions_company(word.text, follows_name=follows_name) or mentions_outsider(word.text)
+        stands_in = word.text.endswith(("代", "代签"))
+        if word.kind == PieceKind.NAME or holds_name or brings_in_another or stands_in:
+            return True
+
+        is_label = self.line.text.startswith(":", word.end)
+        is_bracketed = any(match.start() < word.start < match.end() for match in _BRACKETS.finditer(self.line.text))
+        # WeChat puts a nickname, such as 岁月静好, before what the writer types.
+        is_nickname = not follows_name and len(word.text) > 3 and not starts_with_surname(word.text)
+        return not (is_label or is_bracketed or is_nickname or self._list_pieces(*_IDENTIFYING_KINDS))
+
+    def _describe_doubt(self, remarks: Sequence[Piece], address: str) -> str:
+        party = parse_party_wording(self.wording, door=address)
+        if party.doubt:
+            return party.doubt
+        if party.for_another and not find_addressed_surname(self.wording):  # 王大妈 is nobody's mother
+            return _("可能是代他人报名。")
+        if word := next(filter(self._may_mean_somebody_else, remarks), None):
+            return _("“%(word)s”可能指另一人。") % {"word": word.text}
+        return _("请确认是否为姓名。") if self._is_unlike_name() else ""
+
+    def _is_unlike_name(self) -> bool:
+        """Return whether the head is an unknown word that is long, or that stands among names."""
+        if self.head.kind != PieceKind.WORD or self.name.isascii() or find_addressed_surname(self.name):
+            return False
+        return len(self.name) > _LONGEST_PLAIN_NAME or bool(self.line.list_pieces(PieceKind.NAME))
+
+    def build_name(self) -> TypedName:
+        """Return what the passage says."""
+        remarks = self._list_pieces(PieceKind.WORD, PieceKind.NAME, PieceKind.UNIT)
+        address, paths = self._read_address()
+        birth_year = self._get_text(PieceKind.BIRTH_YEAR)[:4]
+        titled_sexes = (find_addressed_sex(word.text) for word in remarks)
+        sex = SEXES.get(self._get_text(PieceKind.SEX)) or next(filter(None, titled_sexes), "")
+        is_unregistered = bool(self._list_pieces(PieceKind.UNREGISTERED))
+
+        mention = Mention(
+            name=self.name,
+            address=address,
+            place_paths=paths,
+            phone=self._get_text(PieceKind.PHONE),
+            identity_number=self._get_text(PieceKind.IDENTITY_NUMBER),
+            birth_year=int(birth_year) if birth_year else None,
+            sex=sex,
+            card=self._get_text(PieceKind.CARD),
+            remark=" ".join(word.text for word in remarks),
+            doubt=self._describe_doubt(remarks, address),
+        )
+        return TypedName(
+            mention,
+            subgroup=self._get_text(PieceKind.SUBGROUP),
+            is_unit=self.head.kind == PieceKind.UNIT,
+            is_unregistered=is_unregistered and bool(self.name),
+        )
+
+
+def _drop_repeated_head(line: CutLine, heads: list[Piece]) -> list[Piece]:
+    """Count once a name that stands in the writer's nickname too, unless it comes with two doors or telephones."""
+    doors = {piece.paths or piece.text for piece in line.list_pieces(PieceKind.ADDRESS)}
+    numbers = {piece.text for piece in line.list_pieces(PieceKind.PHONE)}
+    is_one_name = len({head.text for head in heads}) == 1 and not line.list_pieces(PieceKind.UNREGISTERED)
+    return heads[:1] if is_one_name and len(doors) <= 1 and len(numbers) <= 1 else heads
+
+
+def _is_heading(line: CutLine) -> bool:
+    """Return whether a line without a name points to nobody either, as a building or an estate alone does not."""
+    wide_places = line.vocabulary.gazetteer.places_by_path
+    details = [piece for piece in line.pieces if piece.kind in _IDENTIFYING_KINDS]
+    return all(piece.paths and piece.paths[0] in wide_places for piece in details)
+
+
+def _read_line(line: CutLine) -> TypedLine:
+    heads = _drop_repeated_head(line, _HeadFinder(line).list_heads())
+    if not heads:
+        if _is_heading(line):
+            return TypedLine((), line.get_wording())
+        heads = [Piece(PieceKind.NAME, 0, 0, "")]
+
+    address_starts = [piece.start for piece in line.list_pieces(PieceKind.ADDRESS)]
+    doors_come_first = (
+        bool(address_starts) and address_starts[0] < heads[0].start and address_starts[-1] < heads[-1].start
+    )
+    boundaries = [_find_boundary(line, *pair, doors_come_first=doors_come_first) for pair in pairwise(heads)]
+    spans = pairwise([0, *boundaries, len(line.text)])
+    names = [_Passage(line, head, *span).build_name() for head, span in zip(heads, spans, strict=True)]
+
+    # A label, as in 请假:张三、李四, is about all who follow it.
+    for position, head in enumerate(heads[1:], start=1):
+        labels = re.findall(r"(\w{1,8}):", line.text[: head.start])
+        if labels and (doubt := parse_party_wording(labels[-1]).doubt):
+            names[position] = replace(names[position], mention=replace(names[position].mention, doubt=doubt))
+
+    gaps = [line.text[head.end : next_head.start] for head, next_head in pairwise(heads)]
+    is_enumeration = bool(gaps) and all(_SEPARATOR.search(gap) or gap.strip() in set("和与跟及") for gap in gaps)
+    return TypedLine(tuple(names), line.get_wording(), is_enumeration)
+
+
+def read_lines(lines: Sequence[str], within: str = "") -> list[TypedLine]:
+    """Read each line with the names and places of the installation; addresses are looked for below `within`."""
+    for line in lines:
+        require_max_length(line, LONGEST_LINE)
+
+    texts = [join_spaced_names(sign_up_lines.normalize_sign_up_line(text)) for text in strip_list_numbers(lines)]
+    if not any(texts):
+        return [TypedLine(()) for _text in texts]
+
+    vocabulary = Vocabulary(texts, within)
+    return [_read_line(CutLine(text, vocabulary)) for text in texts]

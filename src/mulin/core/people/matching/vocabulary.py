@@ -1,0 +1,92 @@
+"""The installation's own names of people, units and places, as far as some typed lines may use them."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from mulin.core.parsing.sign_up_lines import RUN_OF_LETTERS
+from mulin.core.people.models import Person
+from mulin.core.people.rules.phone import extract_phone_digits
+from mulin.core.places.gazetteer import load_gazetteer
+from mulin.core.places.models import Kind, Place
+from mulin.core.places.name_finder import NameFinder
+from mulin.core.places.normalization import build_name_key
+
+_MOST_NAME_PARTS = 4
+_GAP_WITHIN_NAME = re.compile(r"[ .·•‧・'-]+")
+_MOST_KEYS = 30_000  # SQLite takes 32,766 values in a query
+
+
+class NameBearer(NamedTuple):
+    """The home and the telephone's digits of somebody who has a name."""
+
+    path: str
+    phone: str
+
+
+def list_possible_name_spans(text: str) -> Iterator[tuple[int, int]]:
+    """Yield each word and each few neighbouring words, such as 欧阳 明, from the left and then the longest first."""
+    words = list(RUN_OF_LETTERS.finditer(text))
+    for position, word in enumerate(words):
+        ends = [word.end()]
+        for next_word in words[position + 1 : position + _MOST_NAME_PARTS]:
+            if not _GAP_WITHIN_NAME.fullmatch(text, ends[-1], next_word.start()):
+                break
+            ends.append(next_word.end())
+        yield from ((word.start(), end) for end in reversed(ends))
+
+
+def list_word_ends(word: str) -> list[str]:
+    """Return the beginnings and endings of a Chinese word that could be a name, the longest first."""
+    parts = (part for length in (4, 3, 2) if length < len(word) for part in (word[:length], word[-length:]))
+    return [part for part in parts if not part.isascii()]
+
+
+def _list_possible_name_keys(lines: Sequence[str]) -> list[str]:
+    words = [word for line in lines for word in RUN_OF_LETTERS.findall(line)]
+    phrases = [line[start:end] for line in lines for start, end in list_possible_name_spans(line)]
+    word_ends = [part for word in words for part in list_word_ends(word)]
+    return list(dict.fromkeys(map(build_name_key, [*words, *lines, *phrases, *word_ends])))[:_MOST_KEYS]
+
+
+class Vocabulary:
+    """The names that tell a line's words apart, loaded in five queries at most.
+
+    It does not pass the gate: it only says where a line is cut, and nothing in it is shown.
+    """
+
+    def __init__(self, lines: Sequence[str], within: str) -> None:
+        self.gazetteer = load_gazetteer(within)
+        self.gazetteer.prefetch_doors(lines)
+
+        self._bearers: dict[str, list[NameBearer]] = defaultdict(list)
+        people = Person.records.filter(name_key__in=_list_possible_name_keys(lines)).exclude(name_key="")
+        for name_key, path, phone, is_guest in people.values_list("name_key", "place_path", "phone", "guest"):
+            # A guest may be stored under a whole line, with its remarks and door.
+            if not is_guest:
+                self._bearers[name_key].append(NameBearer(path, extract_phone_digits(phone)))
+
+        self.unit_names = NameFinder[str]()
+        self._unit_keys = set[str]()
+        for name, english_name in Place.objects.filter(groups__isnull=False).values_list(
+            "groups__name", "groups__name_en"
+        ):
+            self.unit_names.add_names([name, english_name], name)
+            self._unit_keys.add(build_name_key(name))
+
+        self.outside_areas = NameFinder[str]()
+        areas = Place.objects.exclude(kind__in=(Kind.DOOR, Kind.BUILDING)).exclude(path__startswith=within)
+        for name, path in areas.values_list("name", "path"):
+            if not within.startswith(path):
+                self.outside_areas.add_names([name], path)
+
+    def list_bearers(self, name: str) -> list[NameBearer]:
+        """Return the present and former residents who have a name."""
+        return self._bearers.get(build_name_key(name), [])
+
+    def is_short_unit_name(self, word: str) -> bool:
+        """Return whether a word is part of a unit's name, as 物业 is of 绿城物业公司."""
+        return len(word) > 1 and not word.isascii() and any(word in key for key in self._unit_keys)
