@@ -179,14 +179,16 @@ def test_twice_on_a_list_and_a_party_too_large_are_refused(world, people):
     # always a guest. Wang is 王桂芳, Li is 李志强, and no resident is called 小宝.
     course.sign_up([world.wang, "小宝"])
 
-    # "已在名单中" refuses the same person again; "名单中已有" refuses a guest with a name that is already listed.
+    # "已在名单中" refuses the same person again; "名单中已有" refuses a written name, a resident's or not.
     for party, message in (
         ([world.wang], "王桂芳已在名单中"),
         ([world.li, world.wang], "王桂芳已在名单中"),
         ([world.li, world.li], "李志强已在名单中"),
         ([world.li, "小 宝"], "名单中已有小宝"),
-        ([world.li, "王桂芳"], "王桂芳已在名单中"),
+        ([world.li, "王桂芳"], "名单中已有王桂芳"),
         ([world.li, GuestDetails("王桂芳")], "名单中已有王桂芳"),
+        ([people[0], "李志强", "李志强"], "名单中已有李志强"),
+        ([people[0], "查无此人", "查无此人"], "名单中已有查无此人"),
         (people[:4], "共 4 人，但只有 3 个名额"),
     ):
         with pytest.raises(Refusal, match=message):

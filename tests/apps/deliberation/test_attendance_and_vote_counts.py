@@ -306,7 +306,9 @@ def test_sheet_holds_back_a_dead_member_until_the_sign_in_is_confirmed(evening: 
     record_death_last_week(evening.people[0])
 
     reply = evening.post_act("sheet", sheet="陆春梅\n王桂芳")
-    assert reply["error"] == "已签到 1 人。\n陆春梅：档案显示“陆春梅”已去世。如确已到会，请单独为其签到。"
+    assert re.fullmatch(
+        r"已签到 1 人。\n陆春梅：档案显示“陆春梅”已去世（.+日）。如确已到会，请单独为其签到。", reply["error"]
+    )
     assert reply["rest"] == {"sheet": "陆春梅"}
 
     (choice,) = evening.post_act("come", who="陆春梅")["choices"]
@@ -314,12 +316,27 @@ def test_sheet_holds_back_a_dead_member_until_the_sign_in_is_confirmed(evening: 
     assert evening.post_act("sheet", sheet="陆春梅")["said"] == "已签到 0 人。"
 
 
+def test_a_paper_vote_asks_about_the_dead_who_are_present_by_default() -> None:
+    evening = meeting_setup.create_evening(items=1, purpose="decide")
+    for person in evening.people[:2]:
+        record_death_last_week(person)
+    form = Page(evening.keeper, f"/desk/meetings/{evening.number}/?do=vote")
+    motion = {"text": "先修路灯", "mover": evening.people[2].name, "seconder": evening.people[3].name, "owner": ""}
+
+    question = form.send(ticks="absent", yes=6, no=0, **motion)
+    assert question.text.count("档案显示") == 2
+    assert not Attendance.objects.exists()
+
+    question.submit(yes=5, **question.choose("陆春梅（已去世）", "已核对，仍然登记"))
+    assert {seat.person for seat in Attendance.objects.all()} == set(evening.people[1:])
+
+
 def test_click_on_a_dead_members_name_asks_first(evening: Evening) -> None:
     record_death_last_week(evening.people[0])
 
     reply = evening.post_act("come", pick=f"listed:{Listed.objects.get(name='陆春梅').uuid}")
 
-    assert reply["error"] == "档案显示“陆春梅”已去世。"
+    assert re.fullmatch(r"档案显示“陆春梅”已去世（.+日）。", reply["error"])
     assert [(choice["name"], choice["note"]) for choice in reply["choices"]] == [("陆春梅", "仍然签到")]
     assert not Attendance.objects.exists()
 

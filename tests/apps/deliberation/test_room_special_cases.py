@@ -19,6 +19,7 @@ from mulin.apps.deliberation.models import Motion
 from mulin.core.access.actions import issue_neighbour_card
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings.models import Attendance, Listed, Meeting
+from mulin.core.people.actions import record_departure
 from mulin.core.records import checks
 from tests.apps.deliberation.meeting_setup import NAMES, Evening, create_evening
 from tests.world import build_jpeg
@@ -98,6 +99,18 @@ def test_member_signed_in_by_card_photo_counts_as_a_member():
 
     refusal_page = evening.submit_form("card", photo=BytesIO(build_jpeg()))
     assert "无法识别照片中的二维码" in refusal_page
+
+
+def test_a_photo_of_a_dead_members_card_signs_nobody_in():
+    evening = create_evening()
+    now = timezone.now()
+    card = issue_neighbour_card(evening.people[0], by=SYSTEM, now=now)
+    record_departure(person=evening.people[0], on=timezone.localdate(evening.began), died=True, by=SYSTEM, now=now)
+
+    page = evening.submit_form("card", photo=photograph_qr_code(f"https://mulin.example/in/card/?t={card.token}"))
+
+    assert "档案显示“陆春梅”已去世" in page
+    assert not Attendance.objects.exists()
 
 
 def test_listed_members_are_signed_in_by_their_buttons():

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import pytest
+from django.core.cache import cache
+from django.test import Client
 from django.urls import reverse
 
 from mulin.apps.election.actions import candidates
 from mulin.apps.election.models import Voter
 from mulin.core.notifications.models import Notification
-from mulin.core.people.actions import record_departure
+from mulin.core.people.actions import record_departure, undo_departure
 from mulin.core.people.models import Vacancy
 from mulin.core.refusals import Refusal
 from tests.apps.election.election_setup import Poll
@@ -51,6 +53,18 @@ def test_no_ballot_is_printed_with_a_dead_candidate(hall: Poll, world: World) ->
     candidates.withdraw_candidate(order=8, reason="去世", **hall.how)
     hall.print_ballots()
     assert len(hall.state.running_vote.ballot.lines) == 7
+
+
+def test_the_public_list_marks_a_dead_candidate_until_that_is_undone(hall: Poll, world: World, client: Client) -> None:
+    hall.nominate_seven().nominate(world.li)
+    url = reverse("election:election", args=[hall.number])
+
+    record_departure(person=world.li, died=True, by=world.worker, now=hall.now)
+    assert client.get(url).text.count("已迁出或去世") == 1
+
+    undo_departure(person=world.li, by=world.worker, now=hall.now)
+    cache.clear()  # the page is kept for a minute
+    assert "已迁出或去世" not in client.get(url).text
 
 
 def test_staff_are_warned_of_a_candidate_who_died_after_printing(hall: Poll, world: World) -> None:

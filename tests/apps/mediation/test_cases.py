@@ -15,6 +15,7 @@ from mulin.core.meetings import actions as meetings
 from mulin.core.notifications.models import Notification
 from mulin.core.people import personal_data
 from mulin.core.people.actions import record_departure, undo_departure
+from mulin.core.people.rules.presence import build_presence_confirmation
 from mulin.core.records import checks
 from mulin.core.records import tasks as records_tasks
 from mulin.core.records.models import Entry
@@ -198,7 +199,8 @@ def test_when_a_party_is_gone_the_mediator_has_a_task_and_the_other_is_warned_of
     assert list_task_texts() == [case_args["number"]]
 
     # The task is open only until anything is recorded in the case after the departure.
-    actions.record_mediation_session(on=TODAY, text="电话里说还来", **case_args | {"now": later(hours=1)})
+    worker = case_args["by"].with_confirmations(build_presence_confirmation(li))
+    actions.record_mediation_session(on=TODAY, text="电话里说还来", **case_args | {"by": worker, "now": later(hours=1)})
     assert list_task_texts() == []
 
 

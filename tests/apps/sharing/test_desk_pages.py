@@ -68,7 +68,7 @@ def test_a_loan_to_somebody_who_has_died_is_not_renewed_with_the_others(town: To
 
     page = sign_in_with_card(town.keeper).post(address, {"do": "renew", "id": [loan.uuid]}, follow=True).text
 
-    assert "《老街》：档案显示王桂芳已去世。" in page
+    assert "《老街》：档案显示“王桂芳”已去世" in page
     assert Loan.objects.get().renewals == 0
 
 

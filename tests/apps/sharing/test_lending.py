@@ -336,7 +336,8 @@ def test_nothing_withdrawn_is_lent_and_nothing_to_somebody_who_left(town: Town) 
     departed_person.left_on = day("2027-02-01")
 
     lend_result = town.lend(book, departed_person)
-    assert lend_result.objections == ["档案显示李志强已不在本地居住。"]
+    (objection,) = lend_result.objections
+    assert objection.startswith("档案显示“李志强”已迁出或去世")
 
     Copy.objects.update(state="withdrawn")
     assert refusal_of(town.lend, book, town.world.wang).startswith("《老街》已剔除")

@@ -91,7 +91,7 @@ def test_help_counts_on_the_day_somebody_left_and_not_after() -> None:
         return refusal_of(helping.validate_help_times, help_session, began=moment(began), ended=now, now=now)
 
     assert refusal_if_begun_at("2026-03-03 23:59") == ""
-    assert "已不在此居住" in refusal_if_begun_at("2026-03-04 00:00")
+    assert "此后的服务不能登记" in refusal_if_begun_at("2026-03-04 00:00")
 
 
 def test_a_quarter_of_an_hour_before_and_after_the_plan_counts(world: World) -> None:

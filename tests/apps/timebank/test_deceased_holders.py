@@ -134,7 +134,7 @@ def test_a_slip_of_a_day_after_his_death_does_not_count(town: Town) -> None:
     times = {"day": f"{planned_from:%Y-%m-%d}", "starts": "12:00", "ends": "13:00", "do": "given", "signed": "yes"}
     url = reverse("timebank:help", args=[town.help_before_desk_hears.uuid])
     page = _post_refused_form(town.desk, url, times)
-    assert "已不在此居住，此后的服务不能登记" in page
+    assert "此后的服务不能登记" in page
 
     states = dict(Help.objects.values_list("pk", "state"))
     assert states[town.unapproved_help.pk] == "confirmed"

@@ -183,7 +183,7 @@ def test_what_her_proxy_agreed_to_still_counts_when_the_proxy_is_gone(world, by_
 
 def test_nobody_who_is_gone_gets_a_card(world, by_and_now):
     departed_person = actions.record_departure(person=world.li, **by_and_now)
-    with pytest.raises(Refusal, match="无法发放邻里卡"):
+    with pytest.raises(Refusal, match=r"已迁出.+无法办理"):
         issue_neighbour_card(departed_person, **by_and_now)
 
 

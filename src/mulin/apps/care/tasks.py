@@ -22,13 +22,14 @@ from functools import partial
 from typing import Any
 from uuid import UUID
 
-from django.db.models import Exists, OuterRef, Q, QuerySet, Subquery, TextField, Value
+from django.db.models import Case, Exists, OuterRef, Q, QuerySet, Subquery, TextField, Value, When
 from django.db.models.functions import Cast, Coalesce, Greatest
 from django.urls import reverse
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.care.models import URGENT, Assessment, FollowUp, Helper, Pair, Visit
+from mulin.apps.care.models.follow_ups import ENDED_WITH_DEPARTURE_TITLE
 from mulin.apps.care.policies import CARE_PERMISSION, CONFIRM, TRUST
 from mulin.apps.care.queries import contacts, due, pairs, stand_ins, weekly_visits
 from mulin.apps.care.rules.participants import get_actor_uuid
@@ -36,6 +37,9 @@ from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.rules.own_record import build_own_record_filter
+from mulin.core.people.rules.presence import (
+    build_presence_filter,
+)
 from mulin.core.records import tasks
 from mulin.core.records.tasks import TaskType
 
@@ -46,6 +50,8 @@ PAIR_RESIDENT_COLUMNS: dict[str, Any] = RESIDENT_COLUMNS | {
     "place": "pair__person__place_path",
     "person": "pair__person__uuid",
 }
+_BOTH_PRESENT = build_presence_filter(column="pair__person") & build_presence_filter(column="pair__helper__person")
+_ENDED_WITH_DEPARTURE = Q(kind=FollowUp.Kind.ENDED) & ~_BOTH_PRESENT
 
 
 def _make_deadline_function(days: int) -> Callable[[date], date]:
@@ -59,6 +65,12 @@ def _make_detail_url_builder(name: str, action: str = "") -> Callable[[str], str
 
 def _label_task_with_helper(task: tasks.Task, _today: date) -> tasks.Task:
     return replace(task, text=_("帮扶人%(name)s") % {"name": task.text})
+
+
+def _label_follow_up_task(task: tasks.Task, _today: date) -> tasks.Task:
+    """Replace a follow-up's kind by its label; the kind is empty where only one side is left to be told."""
+    label = FollowUp.Kind(task.text).label if task.text else ENDED_WITH_DEPARTURE_TITLE
+    return replace(task, text=str(label))
 
 
 def _make_list_url_builder(name: str) -> Callable[[str], str]:
@@ -97,10 +109,10 @@ def _build_follow_up_task_type(name: str, title: str | Promise, kind_filter: Q, 
         CARE_PERMISSION,
         partial(_select_follow_ups, kind_filter),
         day="raised_at",
-        text="kind",
+        text=Case(When(_ENDED_WITH_DEPARTURE, then=Value("")), default="kind"),
         key="uuid",
         url=_make_detail_url_builder("follow_up"),
-        refine=lambda task, _today: replace(task, text=str(FollowUp.Kind(task.text).label)),
+        refine=_label_follow_up_task,
         by="owner__uuid",
         whose="named",
         urgent=urgent,

@@ -17,6 +17,9 @@ from mulin.apps.care.rules.participants import get_actor_uuid, is_actor_among_pe
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.events import VisitMoved, publish_event
+from mulin.core.people.rules.presence import (
+    require_not_departed,
+)
 from mulin.core.records.day_corrections import (
     CorrectableDateSource,
     list_column_dates,
@@ -35,9 +38,7 @@ def _validate_and_save_times(visit: Visit, now: datetime) -> None:
     pair = visit.pair
     require(began <= ended, _("离开时间不能早于到达时间。"))
     require(ended - began <= CHECK_OUT_LIMIT, _("%(name)s：走访时间过长，请核对回条。") % {"name": pair.person.name})
-    for person in (pair.person, pair.helper.person):
-        had_left = person.left_on is not None and person.left_on < to_local_date(began)
-        require(not had_left, _("%(name)s当时已不在此居住。") % {"name": person.name})
+    require_not_departed(pair.person, pair.helper.person, before=to_local_date(began))
 
     require_no_overlapping_visit(visit, pair.helper_id, began, ended)
     visit.save()

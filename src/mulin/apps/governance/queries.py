@@ -24,6 +24,9 @@ from mulin.core.meetings.queries.procedures import (
 )
 from mulin.core.meetings.rules import Procedure
 from mulin.core.people.models import Person
+from mulin.core.people.rules.presence import (
+    build_presence_filter,
+)
 from mulin.core.places.models import Kind, Place
 from mulin.core.practices.state import get_feature_switches
 
@@ -46,7 +49,7 @@ def list_demand_signers(demand: Demand) -> QuerySet[Person]:
 def count_valid_demand_signatures(demand: Demand, day: date) -> Iterator[rules.DemandSupport]:
     """Count a demand's signatures by every method that the procedure allows, ignoring people who have left."""
     procedure = get_procedure_in_force(demand.procedure, day, demand.place.path)
-    signers = list(list_demand_signers(demand).exclude(left_on__lte=day))
+    signers = list(list_demand_signers(demand).filter(build_presence_filter(day)))
 
     resident_share = procedure.demand_share
     if resident_share:

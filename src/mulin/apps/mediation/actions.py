@@ -28,6 +28,9 @@ from mulin.core.notifications import delivery_records, direct_recipients
 from mulin.core.notifications.models import Notification
 from mulin.core.people.guests import GuestDetails, get_or_create_guest
 from mulin.core.people.models import Person
+from mulin.core.people.rules.presence import (
+    require_present,
+)
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key
@@ -104,6 +107,15 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
         self.case.notes.create(kind=kind, text=sealed_text, on=day)
         self.apply_entry(verb, {"text": sealed_payload, "on": day.isoformat(), **extra_payload})
 
+    def require_parties_present(self, orders: Sequence[int] | None = None, on: date | None = None) -> None:
+        """Ask about the parties, or those numbered `orders`, who had died or moved away by a day; by default today."""
+        if self.is_replay:
+            return
+
+        parties = self.case.parties.select_related("person")
+        people = [party.person for party in parties if orders is None or party.order in orders]
+        require_present(*people, on=on or to_local_date(self.writer.now), by=self.writer.by)
+
     def create_party(self, party_identity: Who) -> None:
         if isinstance(party_identity, GuestDetails):
             path = self.case.place.path
@@ -118,6 +130,7 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
             person = None
             name = clean_place_name(party_identity, 120)
 
+        require_present(person, on=to_local_date(self.writer.now), by=self.writer.by)
         parties = self.case.parties
         require(not parties.filter(person=person, name=name).exists(), _("%(name)s已是当事人。") % {"name": name})
         parties.create(order=parties.count() + 1, person=person, name=name)
@@ -258,6 +271,7 @@ def open_mediation_case(
 def record_party_consent(*, number: str, party: int, answer: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Record a party's consent to the mediator, for a private or public session; a refusal ends the case."""
     with _case_transaction(number, by=by, now=now, key=key, party=party) as locked:
+        locked.require_parties_present([party])
         locked.apply_entry("party_answered", {"party": party, "answer": answer})
         _notify_unregistered_parties_of_end(locked)
 
@@ -298,6 +312,7 @@ def open_public_mediation_meeting(*, number: str, by: Viewer, now: datetime, key
 def record_mediation_session(*, number: str, on: date, text: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Record the minutes of one mediation session."""
     with _case_transaction(number, by=by, now=now, key=key) as locked:
+        locked.require_parties_present(on=on)
         locked.record_note("session_noted", Note.Kind.SESSION, text, on)
 
 
@@ -323,6 +338,7 @@ def record_agreement_signing(
 ) -> None:
     """Record the signing of an agreement's draft, which requires every signature and the seal."""
     with _case_transaction(number, by=by, now=now, key=key) as locked:
+        locked.require_parties_present(parties, on)
         locked.apply_entry(
             "agreement_signed",
             {"draft": draft, "parties": sorted(parties), "mediator": mediator, "stamped": stamped, "on": str(on)},
@@ -332,6 +348,7 @@ def record_agreement_signing(
 def record_agreement_delivery(*, number: str, parties: Sequence[int], by: Viewer, now: datetime, key: str = "") -> None:
     """Record the parties who have received their copy of the agreement."""
     with _case_transaction(number, by=by, now=now, key=key) as locked:
+        locked.require_parties_present(parties)
         locked.apply_entry("copies_given", {"parties": sorted(parties)})
 
 
@@ -340,12 +357,14 @@ def record_court_application(
 ) -> None:
     """Record that the parties asked a court to confirm the agreement."""
     with _case_transaction(number, by=by, now=now, key=key) as locked:
+        locked.require_parties_present(parties, on)
         locked.apply_entry("court_asked", {"parties": sorted(parties), "on": str(on)})
 
 
 def record_agreement_follow_up(*, number: str, kept: bool, text: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Record whether the agreement was performed, and close the case."""
     with _case_transaction(number, by=by, now=now, key=key) as locked:
+        locked.require_parties_present()
         locked.record_note("agreement_followed", Note.Kind.OUTCOME, text, kept=kept)
 
 

@@ -10,7 +10,6 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.mediation.models import Case, Party
 from mulin.apps.mediation.policies import WORKER_PERMISSION
-from mulin.apps.mediation.rules import UNSIGNED
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Departure
@@ -19,11 +18,11 @@ from mulin.core.records.models import Entry
 
 
 def _list_cases_with_departed_party(viewer: Viewer, _now: datetime) -> QuerySet[Case]:
-    """Return the unsigned cases with no entry since a party died or moved away."""
+    """Return the open cases with no entry since a party died or moved away."""
     parties = Party.objects.filter(case=OuterRef(OuterRef("pk"))).values("person")  # the case is two queries up
     latest_departure = Departure.objects.filter(person__in=parties).order_by("-noted_at").values("noted_at")[:1]
-    unsigned_cases = gate.filter_visible(Case.objects.filter(phase__in=UNSIGNED), viewer, "work")
-    cases = unsigned_cases.annotate(gone_at=Subquery(latest_departure))
+    open_cases = gate.filter_visible(Case.objects.exclude(due_on=None), viewer, "work")
+    cases = open_cases.annotate(gone_at=Subquery(latest_departure))
     later_entries = Entry.objects.filter(thread=OuterRef("thread"), at__gt=OuterRef("gone_at"))
     return cases.filter(~Exists(later_entries), gone_at__isnull=False)
 

@@ -11,6 +11,7 @@ from dataclasses import replace
 from datetime import date
 
 from django.db.models.functions import JSONObject
+from django.utils.translation import gettext as _
 
 from mulin.apps.voice.rules.tickets import hide_confidential_caller
 from mulin.core.records.tasks import Column, Task
@@ -18,7 +19,9 @@ from mulin.core.records.tasks import Column, Task
 
 def select_quote(words: Column) -> JSONObject:
     """Select some words of a voice together with the caller's details that may have to be masked in them."""
-    return JSONObject(words=words, confidential="confidential", name="speaker_name", phone="speaker_phone")
+    return JSONObject(
+        words=words, confidential="confidential", name="speaker_name", phone="speaker_phone", left_on="speaker__left_on"
+    )
 
 
 def mask_task_quote(task: Task, _today: date) -> Task:
@@ -27,4 +30,7 @@ def mask_task_quote(task: Task, _today: date) -> Task:
     words = hide_confidential_caller(
         quote["words"], confidential=quote["confidential"], name=quote["name"], phone=quote["phone"]
     )
+    # The task stays, as the problem may. A departure could identify a confidential caller.
+    if quote["left_on"] and not quote["confidential"]:
+        words = _("（反映人已迁出或去世）%(words)s") % {"words": words}
     return replace(task, text=words)

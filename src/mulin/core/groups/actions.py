@@ -20,6 +20,9 @@ from mulin.core.groups.office_holders import ServingMember, require_supervisor_i
 from mulin.core.groups.queries import NAMES
 from mulin.core.people.life_events import fill_vacancy
 from mulin.core.people.models import Person
+from mulin.core.people.rules.presence import (
+    require_present,
+)
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key, collapse_whitespace
@@ -181,6 +184,7 @@ def add_group_member(*, group: Group, person: Person, by: Viewer, now: datetime,
         if existing_membership is not None:
             return existing_membership
 
+        require_present(person, on=day, by=by)
         if locked_group.kind == GroupKind.DELEGATES:
             fill_vacancy(build_office_vacancy_key(locked_group, title=""))
         return Membership.objects.create(group=locked_group, person=person, starts_on=day)

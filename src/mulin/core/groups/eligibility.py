@@ -10,6 +10,10 @@ from django.utils.translation import gettext as _
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.people.models import Person
 from mulin.core.people.rules.ages import has_reached_age
+from mulin.core.people.rules.presence import (
+    describe_departure,
+    has_departed,
+)
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.refusals import require
 
@@ -19,8 +23,8 @@ ELECTED = frozenset({GroupKind.COMMITTEE, GroupKind.BRANCH, GroupKind.SUPERVISOR
 
 def describe_ineligibility_for_office(person: Person | None, day: date) -> str:
     """Return why a person cannot hold an elected office from a day (departed or under 18), or ""."""
-    if person and person.left_on and person.left_on <= day:
-        return _("档案显示，%(name)s 已迁出或去世。") % {"name": person.name}
+    if person and has_departed(person, day):
+        return describe_departure(person)
     if person and has_reached_age(person, ADULT, day) is False:  # None means that the age is not known well enough
         return _("%(name)s 未满 18 周岁，不能任职。") % {"name": person.name}
     return ""

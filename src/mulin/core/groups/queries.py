@@ -11,6 +11,9 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind, Membership, Office
 from mulin.core.i18n.language import NameTranslator
+from mulin.core.people.rules.presence import (
+    build_presence_filter,
+)
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key
@@ -97,7 +100,7 @@ def list_office_holders(group: Group, today: date) -> QuerySet[Office]:
 
 def filter_offices_held_on(rows: QuerySet[Office], today: date) -> QuerySet[Office]:
     """Narrow a queryset to the offices held on a day by a person who has not left."""
-    rows = rows.filter(Q(person__left_on=None) | Q(person__left_on__gt=today), person__merged_into=None)
+    rows = rows.filter(build_presence_filter(today, "person"), person__merged_into=None)
     return rows.filter(starts_on__lte=today).filter(Q(ends_on__isnull=True) | Q(ends_on__gte=today))
 
 

@@ -10,14 +10,15 @@ from datetime import datetime
 
 from django.db.models import Q, QuerySet
 from django.http import Http404
-from django.utils.translation import gettext as _
 
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.notifications.models import RECIPIENT_NOT_DEPARTED, Follow
 from mulin.core.people.models import Person
+from mulin.core.people.rules.presence import (
+    require_not_departed,
+)
 from mulin.core.records.models import Thread
-from mulin.core.refusals import require
 
 _FOLLOWERS = Follow.objects.values_list("person_id", flat=True)
 
@@ -35,7 +36,7 @@ def follow_thread(*, thread: Thread, person: Person, by: Viewer, now: datetime, 
     _require_self_or_worker(by, person)
     if not thread.public:
         raise Http404
-    require(person.left_on is None, _("%(name)s已不在本地居住，无法安排。") % {"name": person.name})
+    require_not_departed(person)
 
     columns = {"comes": comes, "at": now, "recorded_by": by.ref}
     Follow.objects.update_or_create(thread=thread, person=person, defaults=columns)

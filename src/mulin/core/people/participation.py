@@ -10,6 +10,9 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.core.people.models import Person
 from mulin.core.people.rules.ages import compute_latest_birth_date
+from mulin.core.people.rules.presence import (
+    build_presence_filter,
+)
 from mulin.core.records import indicator_definitions
 from mulin.core.records.indicator_definitions import IndicatorDefinition, IndicatorLink, MonthRange, Observation
 from mulin.core.registry import Registry
@@ -24,7 +27,7 @@ def register(name: str, source: ParticipantSource) -> None:
 
 
 def _map_residents_to_compounds(span: MonthRange, older_than: int) -> dict[int, str]:
-    residents = Person.objects.filter(Q(left_on=None) | Q(left_on__gt=span.last), added_at__lt=span.end)
+    residents = Person.objects.filter(build_presence_filter(span.last), added_at__lt=span.end)
     if older_than:
         by_year = Q(birth_date=None, birth_year__lt=span.last.year - older_than)
         residents = residents.filter(by_year | Q(birth_date__lte=compute_latest_birth_date(older_than, span.last)))

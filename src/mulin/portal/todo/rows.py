@@ -18,7 +18,11 @@ from mulin.core.access.actions.access_log import write_access_log_rows
 from mulin.core.dates import to_local_date, to_local_time
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
+from mulin.core.people.changes.departures import annotate_deaths
 from mulin.core.people.models import Person
+from mulin.core.people.rules.presence import (
+    format_name_with_departure,
+)
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.naming import name_places
 from mulin.core.places.queries import get_community_path, list_path_prefixes
@@ -107,7 +111,7 @@ class TaskItem:
     def whom(self) -> str:
         """Return the name of the resident or other party whom the task concerns."""
         if self.person:
-            return self.person.name
+            return format_name_with_departure(self.person.name, self.person)
         return retold(self.task.whom) if self.task.whom else ""
 
     @property
@@ -217,6 +221,7 @@ def add_place_and_resident_to_tasks(
 
 def _add_task_residents_and_log_access(items: Sequence[TaskItem], viewer: Viewer, now: datetime) -> None:
     residents = Person.with_guests.filter(uuid__in={item.task.person for item in items}).select_related("place")
+    residents = annotate_deaths(residents)
     people = {person.uuid: person for person in gate.filter_visible(residents, viewer, "read")} if items else {}
     doors = name_places(person.place for person in people.values())
     subjects_by_field = defaultdict[str, set[UUID]](set)

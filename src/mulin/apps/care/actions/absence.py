@@ -18,6 +18,9 @@ from mulin.apps.care.queries.stand_ins import list_stand_in_candidates
 from mulin.core import gate
 from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.people.rules.presence import (
+    require_not_departed,
+)
 from mulin.core.places.permission import require_permission_at
 from mulin.core.refusals import require
 
@@ -25,9 +28,10 @@ MAX_ABSENCE = timedelta(days=183)
 
 
 def _lock_helper(helper: Helper, by: Viewer) -> Helper:
-    """Lock a helper's row; the actor must be that helper or a care worker of the place."""
+    """Lock the row of a helper who is still here; the actor must be that helper or a care worker of the place."""
     if by.person != str(helper.person.uuid):
         require_permission_at(by, CARE_PERMISSION, helper.person.place_path)
+    require_not_departed(helper.person)
     return Helper.objects.select_for_update(no_key=True).get(pk=helper.pk)
 
 

@@ -18,6 +18,9 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.actions import record_consents_in_bulk
 from mulin.core.people.models import Consent, Person, Purpose
+from mulin.core.people.rules.presence import (
+    require_not_departed,
+)
 from mulin.core.places.permission import require_permission_at
 from mulin.core.refusals import require
 
@@ -55,7 +58,7 @@ class HelperOffer:
 
 def validate_assessment(person: Person, assessment_input: AssessmentInput, today: date) -> None:
     """Refuse an incomplete or over-long needs assessment, or one of a person who has left."""
-    require(person.left_on is None, _("该居民已不在此居住。"))
+    require_not_departed(person)
     require(not person.guest, _("帮扶对象须为本辖区居民，请先登记居民档案。"))
     require(join_codes(assessment_input.needs, NEEDS), _("请至少选择一项帮扶需求。"))
     require(
@@ -133,7 +136,7 @@ def _bring_due_dates_forward(listed: Sequence[tuple[Person, AssessmentInput]], t
 
 def validate_helper_offer(person: Person, offer: HelperOffer, today: date) -> None:
     """Refuse a helper who has left or is untrained, or whose kind or capacity is invalid."""
-    require(person.left_on is None, _("该居民已不在此居住。"))
+    require_not_departed(person)
     require(offer.kind in Helper.Kind.values, _("请选择帮扶人身份。"))
     require(1 <= offer.capacity <= MAX_CAPACITY, _("每位帮扶人最多结对三户。"))
     require(offer.trained_until >= today, _("帮扶人须完成培训后才能结对。"))

@@ -18,6 +18,9 @@ from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
+from mulin.core.people.rules.presence import (
+    require_not_departed,
+)
 from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at
 from mulin.core.refusals import require
@@ -103,6 +106,7 @@ def create_contact_request(*, contact: Contact, person: Person, by: Viewer, now:
     if by.person != str(person.uuid):
         require_permission_at(by, CARE_PERMISSION, person.place_path)
 
+    require_not_departed(person)
     is_responsible = contact.ends_on is None and person.place_path.startswith(contact.place_path)
     require(is_responsible, _("这位联系人已不再负责您的住址，请查看现在的联系人。"))
 

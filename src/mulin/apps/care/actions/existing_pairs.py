@@ -20,6 +20,9 @@ from mulin.apps.care.models.pairing import OPEN
 from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
+from mulin.core.people.rules.presence import (
+    require_not_departed,
+)
 from mulin.core.refusals import Refusal, require
 
 FIRST_ASSESSMENT_VALIDITY = timedelta(days=30)  # a worker is then asked to assess the needs properly
@@ -68,7 +71,7 @@ def validate_existing_pair(pair: ExistingPair, by: Viewer, today: date, *, added
     """
     require(pair.helper != pair.person, _("帮扶人和帮扶对象不能是同一个人。"))
     for person in (pair.helper, pair.person):
-        require(person.left_on is None, _("档案显示，%(name)s 已迁出或去世。") % {"name": person.name})
+        require_not_departed(person)
     require(pair.since is None or _EARLIEST_PAIRING <= pair.since <= today, _("请核对结对日期。"))
     require(not Ban.objects.filter(helper__person=pair.helper, person=pair.person).exists(), _("两人已设置回避。"))
     _forbid_agreeing_for_partner(pair, by)

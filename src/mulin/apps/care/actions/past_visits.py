@@ -27,6 +27,9 @@ from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.events import publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
+from mulin.core.people.rules.presence import (
+    require_not_departed,
+)
 from mulin.core.places.permission import require_permission_at
 from mulin.core.refusals import require
 
@@ -56,9 +59,7 @@ def _validate_past_visit(visit: PastVisit, by: Viewer, now: datetime) -> None:
     require(visit.began_at + length <= now, _("补记的时间不能晚于当前时间，请核对日期和时间。"))
     require(visit.began_at >= now - MAX_AGE, _("该日期已超过一年，请核对年份。"))
 
-    for person in filter(None, (visit.person, visit.helper)):
-        was_here = person.left_on is None or to_local_date(visit.began_at) <= person.left_on
-        require(was_here, _("档案显示，%(name)s 已迁出或去世。") % {"name": person.name})
+    require_not_departed(visit.person, visit.helper, before=to_local_date(visit.began_at))
 
 
 def _get_or_create_pair(visit: PastVisit, visitor: Person, by: Viewer, now: datetime) -> Pair:

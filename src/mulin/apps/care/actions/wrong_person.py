@@ -22,6 +22,9 @@ from mulin.core.events import HelpMoved, VisitMoved, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people import availability
 from mulin.core.people.models import Person
+from mulin.core.people.rules.presence import (
+    require_not_departed,
+)
 from mulin.core.places.permission import require_permission_at
 from mulin.core.refusals import Refusal, require
 
@@ -101,8 +104,7 @@ def _get_or_create_pair(visit: Visit, helper: Person, person: Person, now: datet
     A pair created here has already ended, so that it gives the helper no access.
     """
     day = to_local_date(visit.starts_at)
-    for party in (helper, person):
-        require(party.left_on is None or day <= party.left_on, _("%(name)s当时已不在此居住。") % {"name": party.name})
+    require_not_departed(helper, person, before=day)
 
     begun_pairs = Pair.objects.filter(helper__person=helper, person=person, began_at__isnull=False)
     pair = begun_pairs.order_by("state", "-pk").first()  # an active one first

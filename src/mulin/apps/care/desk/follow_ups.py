@@ -244,7 +244,7 @@ def show_follow_up(request: Request, uuid: UUID) -> HttpResponse:
         }
 
     record = Record(
-        title=_("%(act)s：%(subject)s") % {"act": person.name, "subject": follow_up.get_kind_display()},
+        title=_("%(act)s：%(subject)s") % {"act": person.name, "subject": follow_up.title},
         url=request.path,
         parent=_build_parent_link(follow_up),
         template="care/follow_up.html",

@@ -70,7 +70,7 @@ def list_follow_up_history(follow_ups: Iterable[FollowUp], handler_names: Mappin
         handler_text = _("经办：%(name)s") % {"name": handler_name} if handler_name else ""
         yield TimelineItem(
             follow_up.raised_at,
-            follow_up.get_kind_display(),
+            follow_up.title,
             who=handler_text,
             href=href,
             icon="triangle-alert",

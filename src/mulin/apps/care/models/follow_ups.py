@@ -12,6 +12,9 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.care.rules.codes import NOT_MET
 from mulin.core.db.choices import CurrentChoices
 from mulin.core.people.models import ContactRecord, Person
+from mulin.core.people.rules.presence import has_departed
+
+ENDED_WITH_DEPARTURE_TITLE = _("结对一方已迁出或去世，需告知另一方")
 
 
 class FollowUp(models.Model):
@@ -61,6 +64,15 @@ class FollowUp(models.Model):
     def person(self) -> Person:
         """The resident whom the follow-up is about."""
         return self.pair.person if self.pair else cast("ContactRecord", self.contact).person
+
+    @property
+    def title(self) -> str:
+        """The label of the kind, unless that asks to tell somebody who has died or moved away."""
+        if self.kind == self.Kind.ENDED and self.pair and self.done_at is None:
+            sides = (self.pair.person, self.pair.helper.person)
+            if any(has_departed(side) for side in sides):
+                return str(ENDED_WITH_DEPARTURE_TITLE)
+        return self.get_kind_display()
 
     @property
     def missed_at(self) -> datetime:

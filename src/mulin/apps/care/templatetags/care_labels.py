@@ -6,7 +6,11 @@ from django import template
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.care.models import FollowUp, Pair
+from mulin.apps.care.models import URGENT, FollowUp, Pair
+from mulin.core.people.rules.presence import (
+    describe_departure,
+    has_departed,
+)
 
 register = template.Library()
 _CALL_AT_ONCE = gettext_lazy("请立即致电双方，联系不上请上门查看。如有危险，先拨打 120、119 或 110。")
@@ -26,10 +30,14 @@ _ADVICE = {
 @register.filter
 def follow_up_advice(follow_up: FollowUp, pair: Pair | None) -> str:
     """Say what a worker should do about a follow-up."""
+    if follow_up.kind in URGENT and has_departed(follow_up.person):
+        return _("%(departure)s请核实后登记结果。") % {"departure": describe_departure(follow_up.person)}
     if follow_up.kind in _ADVICE:
         return str(_ADVICE[follow_up.kind])
-    if pair and pair.person and pair.person.left_on:
+    if pair and has_departed(pair.person):
         return _("该居民已迁出或去世。请今天亲自告知帮扶人，以免其上门后才得知。")
+    if pair and has_departed(pair.helper.person):
+        return _("帮扶人已迁出或去世。请今天亲自告知该居民，并确认是否有人接替。")
     return _("请今天亲自告知双方，并确认该户是否有人接替。")
 
 

@@ -31,6 +31,9 @@ from mulin.core.groups.queries import list_office_holders, may_manage_group
 from mulin.core.notifications import private_notices
 from mulin.core.people.models import Person
 from mulin.core.people.rules.consent import may_be_under_14
+from mulin.core.people.rules.presence import (
+    require_present,
+)
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key, collapse_whitespace
 from mulin.core.places.optimistic_locking import compute_row_fingerprint
@@ -148,6 +151,7 @@ def found_association(
 
         association = Association.objects.create(thread=thread, group=group, **_clean_profile_fields(about))
         writer.add_entry(thread, "association_begun", {"kind": association.kind, "field": association.field})
+        require_present(leader, *members, on=to_local_date(now), by=by)
         _appoint_leader(association, leader, now, is_new_group=is_new_group)
         _create_memberships(association, [leader, *members], now, is_new_group=is_new_group)
         idempotency.store_form_token_result(key, thread.number)
@@ -231,6 +235,7 @@ def change_association_leader(*, number: str, leader: Person, by: Viewer, now: d
     with transaction.atomic():
         association = lock_association(number, by, RUN)
         _require_not_closed(association)
+        require_present(leader, on=to_local_date(now), by=by)
         _appoint_leader(association, leader, now)
         _create_memberships(association, [leader], now)
 
@@ -253,6 +258,7 @@ def add_association_members(*, number: str, people: Sequence[Person], by: Viewer
     with transaction.atomic():
         association = lock_association(number, by, RUN)
         _require_not_closed(association)
+        require_present(*people, on=to_local_date(now), by=by)
         return _create_memberships(association, people, now)
 
 

@@ -24,6 +24,10 @@ from mulin.core.people import certificates
 from mulin.core.people.guests import GuestDetails
 from mulin.core.people.models import Person, Proof
 from mulin.core.people.rules.own_record import is_own_record
+from mulin.core.people.rules.presence import (
+    build_presence_filter,
+    require_present,
+)
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Changed, require
@@ -190,6 +194,16 @@ def _get_or_create_attendees(came: Sequence[Attendee], place_path: str, now: dat
     ]
 
 
+def _require_new_attendees_present(
+    occasion: Occasion, presences: Iterable[Presence], stored_presences: Iterable[Presence], by: Viewer
+) -> None:
+    day = to_local_date(occasion.starts_at)
+    person_ids = {presence.person_id for presence in presences if presence.person_id}
+    new_person_ids = person_ids - {presence.person_id for presence in stored_presences}
+    departed_people = Person.with_guests.filter(pk__in=new_person_ids).exclude(build_presence_filter(day))
+    require_present(*departed_people.order_by("pk"), on=day, by=by)
+
+
 def record_attendance(
     *,
     number: str,
@@ -228,6 +242,7 @@ def record_attendance(
         attendees = _get_or_create_attendees(came, activity.place_path, now)
         new_presences = _build_attendance_records(occasion, attendees, expected_sign_ups)
         stored_presences = list(occasion.presences.select_related("sign_up")) if occasion.came else []
+        _require_new_attendees_present(occasion, new_presences.values(), stored_presences, by)
         named_count = _replace_presences(stored_presences, new_presences, now)
 
         excused_ids = {sign_up.pk for sign_up in excused if _get_attendee_key(sign_up) not in new_presences}
@@ -250,6 +265,7 @@ def record_attendance(
         has_shifts_to_confirm = helper_count and activity.traits.earns and occasion.ends_at <= now
         # A leader who records the list cannot also confirm it.
         if signed and has_shifts_to_confirm and leader and not _is_actor(leader, by):
+            require_present(leader, on=to_local_date(occasion.starts_at), by=by)
             _confirm_shifts_signed_by_leader(
                 locked, occasion, leader, new_presences.values(), is_correction=bool(stored_presences)
             )

@@ -29,6 +29,9 @@ from mulin.core.people import availability, guests
 from mulin.core.people.actions.merging import merge_people, record_not_duplicates
 from mulin.core.people.models import Person
 from mulin.core.people.rules import phone
+from mulin.core.people.rules.presence import (
+    require_not_departed,
+)
 from mulin.core.refusals import require
 
 State = SignUp.State
@@ -96,7 +99,7 @@ def _confirm_sign_up(locked: ActivityTransaction, sign_up: SignUp, guest: Person
 def _identify_person(guest: Person, resident: Person | None) -> Person:
     """Return the record that a confirmed sign-up will belong to: the chosen resident, or else a guest."""
     person = resident or _find_matching_verified_guest(guest)
-    require(not person.left_on, _("%(name)s已不在本地居住，无法安排。") % {"name": person.name})
+    require_not_departed(person)
 
     # Somebody may have merged the guest into a resident since the sign-up was made. `guest` is then that resident's
     # record, and it must not be merged with a different person.

@@ -32,10 +32,14 @@ from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries import sign_up_lists
 from mulin.apps.culture.queries.activities import ACTIVE
 from mulin.apps.culture.rules.sign_up_period import LARGEST_PARTY
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.notifications import private_notices
 from mulin.core.people import availability
 from mulin.core.people.models import Person
+from mulin.core.people.rules.presence import (
+    require_not_departed,
+)
 from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Refusal, require
 
@@ -71,9 +75,6 @@ def _build_sign_up(
     else:
         person = get_or_create_participant(participant, locked.activity.place_path, locked.writer.now)
         name = "" if isinstance(participant, Person) else person.name
-
-    if person.left_on:
-        raise Refusal(_("%(name)s已不在本地居住，无法安排。") % {"name": person.name})
 
     writer = locked.writer
     return SignUp(
@@ -143,6 +144,13 @@ class _SignUpRoster:
             return True
         return name_key in self._resident_name_keys and not sign_up.is_resident
 
+    def _refuse_listed_name(self, sign_up: SignUp) -> None:
+        """Refuse a written name that is listed already, alike for a resident and a guest: anybody may write one."""
+        name_key = build_name_key(sign_up.name)
+        is_name_listed = name_key in self._resident_name_keys or name_key in self._unlinked_name_keys
+        if is_name_listed or sign_up.person_id in self.people:
+            raise Refusal(_("名单中已有%(name)s。如为同名的另一人，请到窗口说明。") % {"name": sign_up.name})
+
     def add_party(self, party: Sequence[SignUp], *, namesake: bool = False) -> str:
         """Add people who sign up together (a party) to the list and return their code, refusing duplicates.
 
@@ -151,6 +159,10 @@ class _SignUpRoster:
         code = pick_sign_up_code(self.codes)
         self.codes.add(code)
         for index, sign_up in enumerate(party):
+            is_written_companion = index > 0 and bool(sign_up.name)
+            if is_written_companion and not namesake:
+                self._refuse_listed_name(sign_up)
+
             details = {"name": sign_up.who}
             require(sign_up.person_id not in self.people, _("%(name)s已在名单中，不能重复报名。") % details)
             if not namesake and self._may_be_listed_already(sign_up):
@@ -281,6 +293,7 @@ def _add_party_to_roster(
     """Check a new party and return its unsaved sign-ups, which all have the same state and code."""
     state = _choose_party_sign_up_state(locked, len(party), roster.size, gets_reserved_places=kept)
     party_sign_ups = _build_party_sign_ups(locked, party, state=state, kept=kept)
+    require_not_departed(*(sign_up.person for sign_up in party_sign_ups))
     roster.add_party(party_sign_ups, namesake=namesake)
 
     favours_own_household = kept and any(_is_actor_or_household(sign_up, by) for sign_up in party_sign_ups)
@@ -436,6 +449,8 @@ def sign_up_helpers(
         shift_sign_ups = [
             _build_sign_up(locked, participant, state=State.IN, occasion=occasion) for participant in people
         ]
+        past_day = to_local_date(occasion.starts_at) if occasion.ends_at <= now else None
+        require_not_departed(*(sign_up.person for sign_up in shift_sign_ups), before=past_day)
         if signed_on:
             signed_at = paper_sign_ups.compute_paper_sign_up_time(locked, occasion, signed_on)
             for sign_up in shift_sign_ups:

@@ -29,9 +29,13 @@ from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries import attendance
 from mulin.apps.culture.queries.activities import ProgrammeSlot, group_programme_by_day
 from mulin.apps.culture.rules import formatting
+from mulin.core.dates import to_local_date
 from mulin.core.forms.fields import DayField, PhoneField, WholeNumberField
 from mulin.core.people.guests import GuestDetails
 from mulin.core.people.models import Person
+from mulin.core.people.rules.presence import (
+    format_name_with_departure,
+)
 from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import require
 
@@ -238,10 +242,12 @@ class AttendanceForm(ActivityActionForm):
         if is_already_recorded or not self.lines:
             del self.fields["rest"]
 
+        day = to_local_date(self.occasion.starts_at)
         for line in self.lines:
+            label = format_name_with_departure(line.name, line.person, day)
             marks = SIGN_UP_MARKS if line.sign_up else MARKS
             self.fields[f"m-{line.key}"] = forms.ChoiceField(
-                label=line.name, choices=marks, initial=line.mark, required=False, widget=forms.RadioSelect
+                label=label, choices=marks, initial=line.mark, required=False, widget=forms.RadioSelect
             )
 
     @cached_property

@@ -17,6 +17,9 @@ from mulin.core.dates import start_of_day
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Membership
 from mulin.core.parsing import amounts
+from mulin.core.people.rules.presence import (
+    build_presence_filter,
+)
 from mulin.core.records.models import Money
 from mulin.core.records.search import build_column_search_filter
 
@@ -141,7 +144,7 @@ def compute_annual_figures(association: Association, year: int, today: date) -> 
     if group.ended_on and group.ended_on <= last_day:
         memberships = memberships.filter(ends_on=group.ended_on)
     else:
-        memberships = memberships.exclude(ends_on__lte=last_day).exclude(person__left_on__lte=last_day)
+        memberships = memberships.exclude(ends_on__lte=last_day).filter(build_presence_filter(last_day, "person"))
 
     sums = (
         list_association_money(association)

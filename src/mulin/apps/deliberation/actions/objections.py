@@ -22,6 +22,9 @@ from mulin.core.meetings.actions.scheduling import clean_long_text
 from mulin.core.meetings.actions.transition import meeting_transaction
 from mulin.core.people.models import Person
 from mulin.core.people.rules.phone import clean_phone_number
+from mulin.core.people.rules.presence import (
+    require_present,
+)
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records.calendar import load_working_calendar
 from mulin.core.records.sealed_texts import store_sealed_text
@@ -60,6 +63,7 @@ def object_to_resolution(
         if locked.earlier_result is not None:
             return _get_already_submitted_objection(locked.row, locked.earlier_result)
 
+        require_present(person, on=to_local_date(now), by=by)
         stored_text, text_reference = store_sealed_text(clean_text)
         order = len(locked.state.objections) + 1
         due_on = load_working_calendar().add_working_days(to_local_date(now), ANSWER_DAYS)

@@ -17,6 +17,7 @@ from mulin.core.groups.models import Group
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings import drafts, rules
 from mulin.core.meetings.actions.deadlines import compute_resolution_posting_end
+from mulin.core.meetings.actions.eligibility import require_present_at_meeting
 from mulin.core.meetings.rules.powers import is_vote_only_a_proposal
 from mulin.core.records import idempotency
 from mulin.core.refusals import Refusal, require
@@ -126,6 +127,10 @@ def record_paper_vote(*, number: str, vote: PaperVote, by: Viewer, now: datetime
         if item is None or state.procedure is None or not has_motion_text:
             raise Refusal(_("该议题没有待表决的草案，请填写表决内容。"))
         require(state.starts_at and state.starts_at <= now, _("会议尚未开始。"))
+
+        # Signing in would ask too, but about one person at a time.
+        present_lines = locked.meeting.roll.filter(uuid__in=vote.present).select_related("person").order_by("pk")
+        require_present_at_meeting(locked, *(line.person for line in present_lines))
 
         # The vote is dated to the last recorded moment of the sitting, not to when the paper is typed in.
         at = state.latest_known_time or now

@@ -10,10 +10,14 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation import actions
 from mulin.apps.deliberation.forms.paper_votes import PaperVoteForm
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import list_units_for_place
 from mulin.core.meetings import drafts, rules
 from mulin.core.meetings.models import Meeting
+from mulin.core.people.rules.presence import (
+    format_name_with_departure,
+)
 from mulin.core.workbench import Action
 
 
@@ -28,10 +32,12 @@ def _list_open_agenda_items(state: rules.MeetingState, now: datetime) -> dict[in
 
 def _list_roll_choices(meeting: Meeting) -> list[tuple[str, str]]:
     """Return a choice for each line of the meeting's list, labelled with the name and the door."""
+    day = to_local_date(meeting.starts_at) if meeting.starts_at else None
     choices = []
     for line in meeting.roll.select_related("person__place").order_by("person__place_path", "pk"):
         door = line.person.place.title if line.person else ""
-        choices.append((str(line.uuid), f"{line.name} {door}"))
+        name = format_name_with_departure(line.name, line.person, day)
+        choices.append((str(line.uuid), f"{name} {door}"))
     return choices
 
 

@@ -5,6 +5,7 @@ Some meetings have a roll, the list of those entitled to take part. `listed` is 
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import datetime
 from typing import Any
 from uuid import UUID, uuid5
@@ -30,10 +31,15 @@ from mulin.core.meetings.rules.procedure import ELIGIBLE
 from mulin.core.meetings.rules.time_formats import format_clock_time
 from mulin.core.people.forms.disambiguation import MOST
 from mulin.core.people.models import Person
+from mulin.core.people.rules.presence import (
+    build_presence_confirmation,
+    describe_departure,
+    has_departed,
+)
 from mulin.core.places.address import Address, parse_address
 from mulin.core.places.normalization import build_name_key
 from mulin.core.records.qr_reading import read_qr_codes
-from mulin.core.refusals import Refusal
+from mulin.core.refusals import Refusal, Unconfirmed
 
 # When a sign-in is unclear, a handler raises `Choices`, a kind of `Refusal`. The form shows the choices and is sent
 # again with the chosen key as `pick`, which is empty the first time. A key has one of these forms:
@@ -47,7 +53,7 @@ NAME = "name"  # not a registered resident: signed in under the typed name
 # Answers to the question about a resident who may have no vote.
 ADULT = "adult"
 GUEST = "guest"
-CONFIRMED = "!"  # a suffix of an answer: sign in despite a recorded death or an assumed time
+CONFIRMED = "!"  # a suffix of an answer: sign in despite a recorded departure or an assumed time
 ANOTHER = "+"  # a suffix of an answer: this is not the namesake who is already signed in
 CAPACITY_PRIORITY = (
     Capacity.RESIDENT,
@@ -182,15 +188,13 @@ def _build_voting_right_question(refusal: NoVote | AgeUnclear, person: Person, *
 
 
 def _describe_recorded_death(submission: RoomSubmission, person: Person | None) -> str:
-    """Return a warning if a person who is not yet signed in had died by the meeting's day, or ""."""
-    # Somebody who only moved away may well attend. `departure_died` is None if the records do not say which it was.
-    if person is None or person.left_on is None or person.departure_died is False:
-        return ""
-
+    """Return a warning if a person who is not yet signed in had died or left by the meeting's day, or ""."""
     meeting_day = to_local_date(submission.meeting.starts_at or submission.now)
-    if person.left_on > meeting_day or submission.meeting.attendance.filter(person=person).exists():
+    if person is None or not has_departed(person, meeting_day):
         return ""
-    return _("档案显示“%(name)s”%(absence)s。") % {"name": person.name, "absence": person.departure_label}
+    if submission.meeting.attendance.filter(person=person).exists():
+        return ""
+    return describe_departure(person)
 
 
 def _describe_assumed_arrival(submission: RoomSubmission) -> str:
@@ -208,14 +212,21 @@ def _describe_assumed_arrival(submission: RoomSubmission) -> str:
     return message % {"time": format_clock_time(submission.at)}
 
 
-def _require_doubts_confirmed(submission: RoomSubmission, name: str, person: Person | None, *, key: str) -> None:
-    """Raise `Choices` if a sign-in is doubtful and staff have not confirmed it; `key` identifies the attendee."""
+def _require_doubts_confirmed(
+    submission: RoomSubmission, name: str, person: Person | None, *, key: str
+) -> RoomSubmission:
+    """Raise `Choices` if a sign-in is doubtful and staff have not confirmed it; `key` identifies the attendee.
+
+    Return the submission with the confirmation that the action needs.
+    """
     if CONFIRMED in submission.data["pick"]:
-        return
+        confirmations = [build_presence_confirmation(person)] if person else []
+        return replace(submission, by=submission.by.with_confirmations(*confirmations))
 
     doubts = [_describe_recorded_death(submission, person), _describe_assumed_arrival(submission)]
     if any(doubts):
         raise Choices("\n".join(filter(None, doubts)), [(key + CONFIRMED, name, _("仍然签到"))])
+    return submission
 
 
 def handle_sign_in(submission: RoomSubmission) -> RoomActionResult:
@@ -223,7 +234,8 @@ def handle_sign_in(submission: RoomSubmission) -> RoomActionResult:
     typed = submission.data["who"]
     pick = submission.data["pick"]
     match = _parse_picked_attendee(submission, pick, typed) if pick else _identify_attendee(submission, typed)
-    _require_doubts_confirmed(submission, match.name, match.person, key=pick or match.key)
+    person = match.office.person if match.office else match.person
+    submission = _require_doubts_confirmed(submission, match.name, person, key=pick or match.key)
 
     try:
         attendee = actions.sign_in_attendee(**_build_sign_in_arguments(submission, match), **submission.action_kwargs)
@@ -245,7 +257,11 @@ def handle_card_sign_in(submission: RoomSubmission) -> RoomActionResult:
         raise Refusal(_("无法识别照片中的二维码，请靠近重拍或输入卡号。"))
 
     match = _identify_attendee(submission, codes[0])
-    attendee = actions.sign_in_attendee(**_build_sign_in_arguments(submission, match), **submission.action_kwargs)
+    try:
+        attendee = actions.sign_in_attendee(**_build_sign_in_arguments(submission, match), **submission.action_kwargs)
+    except Unconfirmed as question:
+        # The browser does not keep the photo, so this form cannot be sent again with an answer.
+        raise Refusal(_("%(doubt)s如确已到会，请按姓名签到。") % {"doubt": question}) from question
     return _build_signed_in_result(attendee)
 
 
@@ -278,7 +294,7 @@ def handle_proxy_sign_in(submission: RoomSubmission) -> RoomActionResult:
         raise Refusal(_("名单中没有“%(who)s”，或有多人同名。") % {"who": submission.data["absent"]})
 
     absent_line = candidates[0]
-    _require_doubts_confirmed(submission, absent_line.name, absent_line.person, key=NAME)
+    submission = _require_doubts_confirmed(submission, absent_line.name, absent_line.person, key=NAME)
     absentee = actions.sign_in_attendee(listed=absent_line.uuid, proxy=seat.uuid, **submission.action_kwargs)
     return RoomActionResult(
         _("%(name)s 由 %(other)s 代为参加。") % {"name": absentee.name, "other": seat.name}, seat=str(absentee.uuid)

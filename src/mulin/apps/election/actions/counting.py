@@ -30,6 +30,9 @@ from mulin.core.access import tokens
 from mulin.core.gate import Viewer
 from mulin.core.people.life_events import fill_vacancy
 from mulin.core.people.models import Person
+from mulin.core.people.rules.presence import (
+    require_not_departed,
+)
 from mulin.core.places.normalization import build_name_key
 from mulin.core.records.locking import bulk_save_locked_rows
 from mulin.core.refusals import Refusal, require
@@ -79,8 +82,7 @@ def _refuse_second_counting_role(table: Table, role: str, person: Person | None,
 def _create_counting_table_seat(locked: ElectionTransaction, table: Table, role: str, member: PersonOrName) -> None:
     person, name = get_person_record_and_name(member)
     locked.require_no_conflict(member)
-    if person:
-        require(not person.left_on, _("档案显示，%(name)s 已迁出或去世。") % {"name": name})
+    require_not_departed(person)
     _refuse_second_counting_role(table, role, person, name)
 
     seat = Seat(uuid=uuid.uuid4(), table=table, role=role, person=person, name=name)

@@ -28,6 +28,11 @@ from mulin.core.gate import Viewer
 from mulin.core.meetings.actions.scheduling import clean_long_text
 from mulin.core.people.models import Person
 from mulin.core.people.rules.ages import has_reached_age
+from mulin.core.people.rules.presence import (
+    describe_departure,
+    has_departed,
+    require_present,
+)
 from mulin.core.places.models import Kind
 from mulin.core.records.sealed_texts import store_sealed_text
 from mulin.core.refusals import Refusal, require
@@ -51,8 +56,8 @@ def describe_voter_ineligibility(person: Person, day: date, *, of_age: bool) -> 
     Where the birth date is unknown, `of_age` says that somebody asked and confirmed the age.
     """
     message_values = {"name": person.name, "age": ADULT}
-    if person.left_on is not None and person.left_on <= day:
-        return _("档案显示，%(name)s 已迁出或去世。") % message_values
+    if has_departed(person, day):
+        return describe_departure(person)
     if has_reached_age(person, ADULT, day) is False:
         return _("%(name)s 未满 %(age)s 周岁，不能参加投票。") % message_values
     if of_age:
@@ -244,6 +249,7 @@ def record_proxy(*, number: str, voter: UUID, holder: UUID, on: date, by: Viewer
         require(not taker_is_candidate, _("%(name)s 是候选人，不能接受委托。") % message_values + citation)
         require(taker.held.count() < rules.proxies, _("%(name)s 已接受 %(n)s 人委托。") % message_values + citation)
 
+        require_present(giver.person, taker.person, on=locked.state.day, by=by)
         locked.apply_entry("proxy_changed", {"by": 1, "on": on.isoformat()})
         giver.holder = taker
         giver.box = None
@@ -280,6 +286,7 @@ def assign_mobile_ballot_box(
             is_mobile_box = locked.state.boxes.get(box)
             require(is_mobile_box, _("请选择流动票箱。"))
             require(registered_voter.holder_id is None, _("该选民已委托他人投票。"))
+            require_present(registered_voter.person, on=locked.state.day, by=by)
 
         new_box = locked.boxes[box] if box else None
         locked.row.voters.filter(pk=registered_voter.pk).update(box=new_box)

@@ -99,6 +99,8 @@ def build_candidates_notice(frame: ElectionLetterhead) -> list[Poster]:
     for candidate in candidates:
         names_by_post[candidate.posts].append(str(candidate.record))
         check_status = _("%(who)s审查") % {"who": candidate.record.checker} if candidate.checked else _("待审查")
+        if candidate.has_departed:
+            check_status = _("已迁出或去世")
         rows.append(
             [
                 str(candidate.record),

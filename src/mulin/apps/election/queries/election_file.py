@@ -42,7 +42,8 @@ class ElectionFile:
     @cached_property
     def candidates(self) -> dict[str, Candidate]:
         """Return the candidates in the order of nomination, by the key that entries use for them."""
-        return {str(candidate.order): candidate for candidate in self.row.candidates.select_related("office")}
+        candidates = self.row.candidates.select_related("office", "person")
+        return {str(candidate.order): candidate for candidate in candidates}
 
     def get_candidate_name(self, key: str) -> str:
         """Return a candidate's name as the ballot shows it, or the name in a write-in key."""

@@ -14,6 +14,9 @@ from mulin.apps.election.queries.election_file import ElectionFile
 from mulin.apps.election.rules import ballots, result_text, rules_text, voting
 from mulin.apps.election.rules.preparation import NOTICES, WRITTEN_ELSEWHERE
 from mulin.apps.election.rules.state import ElectionState, Vote
+from mulin.core.people.rules.presence import (
+    has_departed,
+)
 from mulin.core.places.normalization import build_name_key
 
 STEPS = {
@@ -244,6 +247,7 @@ class CandidateRow:
     office_won: str
     pledges: list[Pledge]
     needs_recheck: bool = False
+    has_departed: bool = False  # by the day of the election, so that a later death does not change its page
 
     @property
     def proposed(self) -> str:
@@ -288,6 +292,7 @@ def list_candidate_rows(file: ElectionFile) -> list[CandidateRow]:
                     office_won=offices_won.get(key, ""),
                     pledges=file.pledges.get(candidate.pk, []),
                     needs_recheck=candidate_state.needs_recheck,
+                    has_departed=has_departed(candidate.person, state.day),
                 )
             )
 

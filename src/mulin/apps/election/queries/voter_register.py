@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from typing import Any
 
-from django.db.models import Count, Q, QuerySet
+from django.db.models import Count, QuerySet
 
 from mulin.apps.election.models import Box, Voter
 from mulin.apps.election.queries.election_file import ElectionFile
@@ -14,6 +14,9 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.people.rules.ages import build_under_age_filter
+from mulin.core.people.rules.presence import (
+    build_presence_filter,
+)
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.normalization import build_natural_sort_key
 from mulin.core.places.queries import list_path_prefixes
@@ -38,7 +41,7 @@ def list_community_subplaces(file: ElectionFile) -> list[tuple[Place, str]]:
 
 def _filter_unregistered_residents(file: ElectionFile, place: Place, viewer: Viewer) -> QuerySet[Person]:
     day = file.state.day
-    residents = Person.objects.filter(Q(left_on=None) | Q(left_on__gt=day), place_path__startswith=place.path)
+    residents = Person.objects.filter(build_presence_filter(day), place_path__startswith=place.path)
     registered_ids = file.row.voters.exclude(person=None).values("person")
     residents = residents.exclude(build_under_age_filter(ADULT, day)).exclude(pk__in=registered_ids)
     return gate.filter_visible(residents, viewer, "list")

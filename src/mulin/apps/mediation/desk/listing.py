@@ -6,7 +6,7 @@ from datetime import date
 from functools import partial, reduce
 from operator import or_
 
-from django.db.models import Q, QuerySet
+from django.db.models import Prefetch, Q, QuerySet
 from django.http import HttpResponse
 from django.urls import reverse
 from django.utils import timezone
@@ -17,6 +17,11 @@ from mulin.apps.mediation.models import Case, Party
 from mulin.apps.mediation.policies import WORKER_PERMISSION
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
+from mulin.core.people.changes.departures import annotate_deaths
+from mulin.core.people.models import Person
+from mulin.core.people.rules.presence import (
+    format_name_with_departure,
+)
 from mulin.core.places.list_filters import build_exact_place_filters
 from mulin.core.web.pages import Request
 from mulin.core.workbench import (
@@ -64,7 +69,7 @@ def _filter_cases_by_deadline(rows: QuerySet[Case], ticked: list[str], today: da
 
 def _build_parties_cell(case: Case) -> Cell:
     number = case.thread.number
-    names = " · ".join(party.name for party in case.parties.all())
+    names = " · ".join(format_name_with_departure(party.name, party.person) for party in case.parties.all())
     return Cell(names, href=reverse("mediation:case", args=[number]), note=number)
 
 
@@ -79,7 +84,7 @@ def serve_staff_case_list(request: Request) -> HttpResponse:
 
     listing = Listing(
         title=TITLE,
-        rows=cases,
+        rows=cases.prefetch_related(Prefetch("parties__person", annotate_deaths(Person.records.all()))),
         views=[ListTab(_("全部")), *deadline_tabs],
         filters=[
             SearchFilter(_("当事人或编号"), apply=_search_cases),

@@ -27,6 +27,9 @@ from mulin.core.i18n.language import format_short_date
 from mulin.core.meetings.queries.name_matching import parse_unregistered_name
 from mulin.core.meetings.views.page_context import get_managed_meeting_or_404
 from mulin.core.people.guests import GuestDetails, split_name_and_phone
+from mulin.core.people.rules.presence import (
+    format_name_with_departure,
+)
 from mulin.core.places.queries import list_permitted_places
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
@@ -200,7 +203,10 @@ def _build_case_actions(file: CaseFile, by: Viewer) -> dict[str, Action]:
     if state.public and state.phase in rules.UNSIGNED and by.can("meeting.call", file.case.place.path):
         offered_names.add("public")
 
-    parties = [(party.order, file.format_party_label(party)) for party in file.parties]
+    parties = [
+        (party.order, format_name_with_departure(file.format_party_label(party), party.person))
+        for party in file.parties
+    ]
     agreement_initial: dict[str, Any] = {"text": file.get_latest_note(Note.Kind.TERMS), "perform_by": state.perform_by}
     default_initial: dict[str, Any] = {"on": timezone.localdate(), "draft": state.draft_number}
 

@@ -25,6 +25,11 @@ from mulin.core.people.actions.marks import confirm_resident_marks_still_true
 from mulin.core.people.changes.contacts import choose_channel
 from mulin.core.people.changes.fact_editing import get_mark_code
 from mulin.core.people.models import Mark, Person
+from mulin.core.people.rules.presence import (
+    describe_departure,
+    has_departed,
+    require_present,
+)
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
 from mulin.core.refusals import require
@@ -130,6 +135,11 @@ def record_door_visit(*, visit: DoorVisit, by: Viewer, now: datetime, strict: bo
             else:
                 remarks.append(_("相关任务或居民档案已被删除，对应的回答未能保存。"))
 
+        # A phone may send the visit hours later, when nobody is there to be asked.
+        for stop in stops.values():
+            if stop.person and has_departed(stop.person, to_local_date(visit.time.at)):
+                remarks.append(describe_departure(stop.person))
+
         refresh_stops(receipts_before.keys(), now, [visit.uuid])
         remarks += _describe_repeated_receipts(receipts_before)
     return list(dict.fromkeys(remarks))
@@ -189,6 +199,8 @@ def record_stop_outcomes(
         current_stops = Stop.objects.filter(pk__in=[stop.pk for stop in locked_stops.values()])
         unfinished_stops = list(current_stops.exclude(outcome=Stop.Outcome.REACHED).select_related(*RELATED))
         people = load_people_at_stops(unfinished_stops)
+        if outcome == Outcome.REACHED:
+            require_present(*(stop.person for stop in unfinished_stops), on=to_local_date(time.at), by=by)
 
         chosen_channel = channel or Channel.VISIT
         attempts = []

@@ -28,6 +28,10 @@ from mulin.apps.sharing.rules.lending_terms import LendingTerms, get_requested_l
 from mulin.core.dates import end_of_day, start_of_day, to_deadline_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
+from mulin.core.people.rules.presence import (
+    describe_departure,
+    has_departed,
+)
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.open_days import OpenDays
 from mulin.core.records import attachments
@@ -256,11 +260,6 @@ def _handle_simultaneous_scan(
     return LendResult(loan)
 
 
-def _describe_departure_objection(person: Person) -> str:
-    message = _("档案显示%(name)s已去世。") if person.died else _("档案显示%(name)s已不在本地居住。")
-    return message % {"name": person.name}
-
-
 def _list_reasons_against_lending(
     copy: Copy, person: Person, terms: LendingTerms, open_loans: list[Loan], *, has_reservation: bool
 ) -> list[str]:
@@ -280,8 +279,8 @@ def _list_reasons_against_lending(
         reasons.append(_("%(station)s有读者预约了此书，请送回。") % {"station": home_request.station})
     if not has_reservation:
         reasons.append(terms.describe_quantity_objection(borrowed_count))
-    if person.left_on:
-        reasons.append(_describe_departure_objection(person))
+    if has_departed(person):
+        reasons.append(describe_departure(person))
     if held_for_another:
         reasons.append(_("此书已为排队在前的读者预留。"))
     if copy.state == Copy.State.BROKEN:
@@ -455,7 +454,7 @@ def _try_loan_renewal(loan: Loan, now: datetime, *, override: bool) -> list[str]
     other_loans = [other for other in loans.list_open_loans(item) if other.pk != loan.pk]
     objections = []
     if loan.person and loan.person.left_on:
-        objections.append(_describe_departure_objection(loan.person))
+        objections.append(describe_departure(loan.person))
 
     if loan.renewals >= terms.renewals:
         objections.append(_("最多续借 %(most)s 次（%(why)s）。") % {"most": terms.renewals, "why": terms.source_label})

@@ -29,6 +29,9 @@ from mulin.core.events import BringingCalledOff, BringingWanted, publish_event
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.notifications import arrangement_checks
 from mulin.core.people.models import Person
+from mulin.core.people.rules.presence import (
+    require_not_departed,
+)
 from mulin.core.places.open_days import is_permanently_closed
 from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import require
@@ -82,7 +85,7 @@ def require_may_request_loan(person: Person, station: Station, by: Viewer, now: 
         or is_station_keeper(by, station, now)
     )
     require(is_allowed, _("代其他社区的居民借用时，只能选择您管理的借用点。"))
-    require(person.left_on is None, _("%(name)s已不在本地居住，无法安排。") % {"name": person.name})
+    require_not_departed(person)
     require(
         not is_permanently_closed(station.facility, to_local_date(now)),
         _("%(station)s已停用，请到其他借用点借用。") % {"station": station},

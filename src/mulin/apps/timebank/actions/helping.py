@@ -21,6 +21,9 @@ from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
 from mulin.core.people import availability
 from mulin.core.people.models import Person
+from mulin.core.people.rules.presence import (
+    require_not_departed,
+)
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
@@ -64,12 +67,6 @@ def require_no_objection(help_session: Help) -> None:
     require(help_session.objected_at is None, _("服务对象已提出异议，请先核查并答复。"))
 
 
-def _require_current_residents(*people: Person | None) -> None:
-    for person in people:
-        if person is not None and person.left_on is not None:
-            raise Refusal(_("%(name)s已不在此居住，无法安排。") % {"name": person.name})
-
-
 def request_or_offer_help(
     *,
     person: Person,
@@ -86,7 +83,7 @@ def request_or_offer_help(
         require_permission_at(by, MANAGE_HOURS_PERMISSION, person.place_path)
 
     require(service in Service.values, _("请选择服务内容。"))
-    _require_current_residents(person)
+    require_not_departed(person)
     pays_from_card = from_card and not is_offer
     if pays_from_card:
         require_redemption_age(person, now)
@@ -128,7 +125,7 @@ def _validate_help_plan(plan: HelpPlan, now: datetime) -> None:
     require(plan.service in Service.values, _("请选择服务内容。"))
     is_helping_oneself = plan.recipient is not None and plan.recipient.pk == plan.helper.pk
     require(not is_helping_oneself, _("志愿者和服务对象是同一个人，不能计入时长。"))
-    _require_current_residents(plan.helper, plan.recipient)
+    require_not_departed(plan.helper, plan.recipient)
     require(plan.starts < plan.ends, _("结束时间不能早于开始时间。"))
     require(plan.ends - plan.starts <= MAX_HELP_DURATION, _("单次预约最长 12 小时，请分次预约。"))
     require(plan.starts >= now, _("开始时间已过。已完成的服务请使用“补记时长”。"))
@@ -223,12 +220,7 @@ def validate_help_times(help_session: Help, began: datetime, ended: datetime, no
     overlaps_plan = ends_after_planned_start and begins_before_planned_end
     require(overlaps_plan or help_session.unbooked, _("与约定时间不符，请核对日期和时间。"))
 
-    for person in (help_session.helper, help_session.served):
-        if person is None or person.left_on is None:
-            continue
-        if to_local_date(began) > person.left_on:
-            params = {"name": person.name, "day": format_short_date(person.left_on)}
-            raise Refusal(_("%(name)s自%(day)s起已不在此居住，此后的服务不能登记。请核对日期。") % params)
+    require_not_departed(help_session.helper, help_session.served, before=to_local_date(began))
 
 
 def record_help_given(

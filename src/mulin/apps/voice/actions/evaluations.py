@@ -23,6 +23,7 @@ from mulin.apps.voice.actions.photos import Photo, store_resident_photos
 from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter
 from mulin.apps.voice.models import Correction, Evaluation, Matter, Voice, VoiceLink
 from mulin.apps.voice.queries.assessment_deadlines import is_evaluation_window_over, map_voices_to_evaluation_deadlines
+from mulin.apps.voice.queries.calling import find_departed_speaker
 from mulin.apps.voice.queries.conflicts_of_interest import is_speaker_in_responsible_unit, is_viewer_in_responsible_unit
 from mulin.apps.voice.queries.voices import claims_registered_speaker_identity
 from mulin.apps.voice.rules.attachment_roles import ADDITION_RECORDING, EVALUATION_RECORDING
@@ -38,13 +39,17 @@ from mulin.core.groups.models import EscalationLevel
 from mulin.core.groups.queries import get_community_committee, get_unit_of_last_resort
 from mulin.core.i18n import language
 from mulin.core.notifications.actions import cancel_notifications_about
+from mulin.core.people.rules.presence import (
+    has_departed,
+    require_present,
+)
 from mulin.core.records import attachments, idempotency
 from mulin.core.records import search as search_index
 from mulin.core.records.audio import ValidatedRecording
 from mulin.core.records.sealed_texts import erase_sealed_text, store_sealed_text
 from mulin.core.records.transaction import action_transaction
 from mulin.core.records.writing import RegisterWriter, write_to_register
-from mulin.core.refusals import Refusal, require
+from mulin.core.refusals import CONFIRMATION_PREFIX, Refusal, Unconfirmed, require
 
 
 def forbid_evaluation_by_answer_recorder(actor_ref: str, locked: MatterTransaction) -> None:
@@ -175,6 +180,18 @@ def _note_evaluation_words(
         attention.note_later_words(voice, comment, recording=False, now=now)
 
 
+def _require_speaker_present(voice: Voice, day: date, by: Viewer) -> None:
+    speaker = find_departed_speaker(voice)
+    if not voice.confidential:
+        require_present(speaker, on=day, by=by)
+        return
+
+    # The usual question would give away a confidential caller's name and record.
+    confirmation = f"{CONFIRMATION_PREFIX}{voice.thread.number}"
+    if has_departed(speaker, day) and confirmation not in by.confirmations:
+        raise Unconfirmed(_("反映人已迁出或去世，无需回访。"), (confirmation,))
+
+
 def record_evaluation(
     *,
     voice: str,
@@ -217,6 +234,8 @@ def record_evaluation(
         require_active_voice(locked_voice)
         _require_may_evaluate(by, locked_voice, locked, how)
         late_payload = _check_late_evaluation_allowed(locked, voice, how, filled_on)
+        if how not in {*Evaluation.SELF_GIVEN, Evaluation.How.MEETING}:  # a meeting has asked at the sign-in
+            _require_speaker_present(locked_voice, filled_on or to_local_date(now), by)
 
         sealed, comment_ref = store_sealed_text(comment_text) if comment_text else (None, None)
         via_worker = how not in Evaluation.SELF_GIVEN
@@ -503,6 +522,7 @@ def record_call_attempt(
         if link is None:
             raise Refusal(_("该事项不在回访期内，无需再拨打。"))
 
+        _require_speaker_present(voice, to_local_date(now), by)
         if again_at and not declined:
             require(again_at > now, _("再次拨打的时间须晚于当前时间。"))
             window_ends = link.matter.window_ends

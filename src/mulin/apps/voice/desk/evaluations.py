@@ -22,7 +22,7 @@ from mulin.apps.voice.forms.evaluations import CallAttemptForm
 from mulin.apps.voice.models import CallRequest, Evaluation, Matter, Voice
 from mulin.apps.voice.queries import history, voices
 from mulin.apps.voice.queries.call_list import find_voice_from_todays_call_list, list_speakers_callable_now
-from mulin.apps.voice.queries.calling import find_reason_not_to_call
+from mulin.apps.voice.queries.calling import find_departed_speaker, find_reason_not_to_call
 from mulin.apps.voice.queries.conflicts_of_interest import list_voices_for_follow_up
 from mulin.apps.voice.queries.matters import ROWS, list_linked_voices
 from mulin.apps.voice.queries.timeline import HistoryLine, build_thread_history
@@ -152,6 +152,7 @@ def _build_follow_up_context(
     offers_to_remove_evaluation = is_evaluation_removable(speaker_page.evaluation, voice, STAFF_RECORDED_METHODS)
     return {
         "own": speaker_page,  # the voice and its matter, as on the speaker's own page
+        "has_departed": find_departed_speaker(voice) is not None,
         "barred": has_conflict_of_interest,
         "asks": asks_for_evaluation,
         "work": history.sort_newest_first(history.build_entry_timeline(work_lines)),

@@ -20,6 +20,7 @@ from mulin.apps.voice.desk.voice_record import build_voice_detail_page
 from mulin.apps.voice.forms import SpeakerActionForm
 from mulin.apps.voice.models import Sheet, Voice
 from mulin.apps.voice.paper import render_paper_forms_pdf
+from mulin.apps.voice.queries.calling import find_departed_speaker
 from mulin.apps.voice.queries.conflicts_of_interest import list_voices_for_follow_up
 from mulin.apps.voice.queries.voices import build_speaker_page
 from mulin.core import gate
@@ -61,7 +62,7 @@ def act_on_behalf_of_speaker(request: Request, number: str) -> HttpResponse:
     # In a follow-up (回访), a worker records the speaker's evaluation of the matter. The speaker must therefore be
     # entitled to evaluate it now (`may_judge`), and the worker must have no conflict of interest.
     may_follow_up = False
-    if speaker_page.may_judge and speaker_page.matter:
+    if speaker_page.may_judge and speaker_page.matter and not find_departed_speaker(voice):
         may_follow_up = bool(list_voices_for_follow_up(viewer, speaker_page.matter, [voice]))
 
     # `SAY` is the form for a new report, which has no place on the page of an existing one.

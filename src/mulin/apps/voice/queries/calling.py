@@ -10,6 +10,18 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries.conflicts_of_interest import map_voices_to_people
 from mulin.apps.voice.queries.voices import find_person_refusing_calls
+from mulin.core.people.models import Person
+from mulin.core.people.rules.presence import (
+    has_departed,
+)
+
+
+def find_departed_speaker(voice: Voice) -> Person | None:
+    """Return a report's speaker if everybody who may have made it has died or moved away."""
+    speakers = map_voices_to_people([voice])[voice.pk]
+    if speakers and all(has_departed(person) for person in speakers):
+        return speakers[0]
+    return None
 
 
 def find_reason_not_to_call(voice: Voice, now: datetime) -> str:
@@ -20,8 +32,7 @@ def find_reason_not_to_call(voice: Voice, now: datetime) -> str:
         message = _("%(name)s已撤回电话联系授权，号码不再显示。如本人重新同意，请先登记授权。")
         return message % {"name": refusing_person.name}
 
-    speakers = map_voices_to_people([voice])[voice.pk]
-    if speakers and all(person.left_on for person in speakers):
+    if find_departed_speaker(voice):
         return _("该居民已登记为迁出或去世，无需回访。如登记有误，请在居民档案中更正。")
     return ""
 

@@ -16,6 +16,9 @@ from mulin.core.access.models import Card, Login
 from mulin.core.access.refusals import BadPin, CardLocked, ShownOnce, WrongCard
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
+from mulin.core.people.rules.presence import (
+    require_not_departed,
+)
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records.idempotency import claim_form_token
 from mulin.core.refusals import Refusal
@@ -46,7 +49,8 @@ def issue_neighbour_card(person: Person, *, by: Viewer, now: datetime, pin: str 
         Not six digits, or one that everybody tries first.
     """
     require_permission_at(by, "card.issue", person.place_path)
-    if person.left_on or person.guest:
+    require_not_departed(person)
+    if person.guest:
         raise Refusal(_("%(name)s不在本辖区居住，无法发放邻里卡。") % {"name": person.name})
 
     card_pin = tokens.normalize_pin(pin) if pin else tokens.generate_pin()

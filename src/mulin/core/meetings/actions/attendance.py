@@ -161,6 +161,7 @@ def reassign_meeting_sign_in(*, number: str, seat: uuid.UUID, person: Person, by
         if Attendance.objects.filter(meeting=locked.meeting, person=person).exists():
             raise Refusal(_("%(name)s 已签到。") % {"name": person.name})
 
+        eligibility.require_present_at_meeting(locked, person)
         eligibility.require_voting_eligibility(locked, person, attendance.capacity)
         record_wrong_person_correction(
             what="seat", was=attendance.person, right=person, path=locked.meeting.place_path, by=by, now=now

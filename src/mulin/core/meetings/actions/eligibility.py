@@ -17,6 +17,11 @@ from mulin.core.meetings.models import Attendance, Capacity, Listed
 from mulin.core.meetings.rules.procedure import ELIGIBLE, Procedure
 from mulin.core.people.models import Merge, Person
 from mulin.core.people.rules.ages import has_reached_age
+from mulin.core.people.rules.presence import (
+    describe_departure,
+    has_departed,
+    require_present,
+)
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.refusals import Refusal, require
 from mulin.core.registry import Registry
@@ -70,8 +75,9 @@ def require_eligible_voter(person: Person, *, path: str, age: int, day: date, of
     # If two records of one person were merged with `two_homes`, the person also lives at the `other` record's address.
     second_homes = Merge.objects.filter(kept=person, two_homes=True, other__place_path__startswith=path)
     lives_here = has_home_within or is_registered_at_wider_place or second_homes.exists()
-    has_left = person.left_on is not None and person.left_on <= day
-    if not lives_here or has_left:
+    if has_departed(person, day):
+        raise NoVote(_("%(departure)s没有表决权。") % {"departure": describe_departure(person)})
+    if not lives_here:
         raise NoVote(_("%(name)s 登记的住址不在本次会议范围内，没有表决权。") % placeholders)
 
     if person.birth_year is None:
@@ -89,6 +95,11 @@ def _get_meeting_day(locked: MeetingTransaction) -> date:
 
 def _get_procedure(locked: MeetingTransaction) -> Procedure:
     return locked.state.procedure or rules.NO_PROCEDURE
+
+
+def require_present_at_meeting(locked: MeetingTransaction, *people: Person | None) -> None:
+    """Ask about attendees who had died or moved away by the meeting's day."""
+    require_present(*people, on=_get_meeting_day(locked), by=locked.writer.by)
 
 
 def require_voting_eligibility(

@@ -146,6 +146,7 @@ class SignInBatch:
         if earlier_seat is not None:
             return self._readmit_attendee(earlier_seat, display_name, came_at)
 
+        eligibility.require_present_at_meeting(locked, person)
         if not arrival.another:
             self._refuse_same_name_sign_in(person, roll_line, display_name)
         is_known_to_be_of_age = arrival.of_age or roll_line is not None

@@ -9,12 +9,15 @@ from django.db.models import Count, Q, QuerySet
 from mulin.core.meetings.rules.statutory import ADULT
 from mulin.core.people.models import Person
 from mulin.core.people.rules.ages import build_under_age_filter
+from mulin.core.people.rules.presence import (
+    build_presence_filter,
+)
 from mulin.core.places.models import Kind
 
 
 def list_adult_residents(path: str, day: date) -> QuerySet[Person]:
     """Return a place's residents who are not known to be minors; for counting only, as it bypasses the gate."""
-    residents = Person.objects.filter(Q(left_on=None) | Q(left_on__gt=day), place_path__startswith=path)
+    residents = Person.objects.filter(build_presence_filter(day), place_path__startswith=path)
     return residents.exclude(build_under_age_filter(ADULT, day))
 
 

@@ -11,6 +11,9 @@ from django.http import Http404
 from mulin.core.gate import Viewer
 from mulin.core.people.changes.contacts import CALL_SOURCE, CONTACT_PERMISSION, Channel, Finding, replace_contacts
 from mulin.core.people.models import ContactRecord, Person
+from mulin.core.people.rules.presence import (
+    require_not_departed,
+)
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
 
@@ -18,6 +21,9 @@ from mulin.core.records import idempotency
 def record_call(*, person: Person, reached: bool, by: Viewer, now: datetime, key: str = "") -> None:
     """Record that a worker rang a resident just now."""
     require_permission_at(by, CONTACT_PERMISSION, person.place_path)
+    if person.died:  # who has only moved away can still be rung
+        require_not_departed(person)
+
     source_uuid = uuid4()
     call = ContactRecord(
         person=person,

@@ -14,6 +14,9 @@ from mulin.core.gate import Viewer
 from mulin.core.people.declarations.life_events import build_delegate_vacancy_key
 from mulin.core.people.life_events import fill_vacancy
 from mulin.core.people.models import Delegation, Person, Purpose
+from mulin.core.people.rules.presence import (
+    require_present,
+)
 from mulin.core.places.permission import require_permission_at
 from mulin.core.refusals import Refusal
 
@@ -54,6 +57,7 @@ def create_delegation(
     if not chosen or not chosen.issubset(delegable):
         raise Refusal(_("请选择委托事项。"))
     validate_date_range(starts_on, ends_on)
+    require_present(principal, delegate, on=starts_on, by=by)
 
     # If an earlier delegate died or moved away, staff were given a task to find a new one. This closes that task.
     fill_vacancy(build_delegate_vacancy_key(principal))

@@ -16,10 +16,11 @@ from django.utils.translation import gettext as _
 from mulin.core.events import PeopleMoved, PersonLeft, PersonStayed, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people import facts, merging, search
-from mulin.core.people.changes import departures
+from mulin.core.people.changes import departures, reviews
 from mulin.core.people.entry_text import LIST_KIND, LIST_TITLE
 from mulin.core.people.merging import MergeContext
 from mulin.core.people.models import Departure, Different, Merge, Person
+from mulin.core.people.rules.presence import has_departed
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.place_entries import PlaceEntryWriter, write_place_register_entries
 from mulin.core.places.queries import get_community_path
@@ -87,6 +88,8 @@ def _merge_and_settle_residence(context: MergeContext, taken: Collection[str], *
     other = context.other
     either_lived_here = kept_record.left_on is None or other.left_on is None
     record_with_home = other if HOME in taken else kept_record
+    household_ids = {person.household_id for person in (kept_record, other) if not has_departed(person)}
+    were_in_one_household = kept_record.household_id == other.household_id
 
     # The person lives here, so a departure on either record is treated as over.
     if record_with_home.left_on is None:
@@ -98,6 +101,12 @@ def _merge_and_settle_residence(context: MergeContext, taken: Collection[str], *
     # The person has left, so whatever was still running for a record that lived here ends now.
     if kept_record.left_on and either_lived_here:
         _apply_person_departure(kept_record, departures.has_died(kept_record), context.by, context.now)
+
+    # Only the household that has lost a record is reviewed; with two homes, none has.
+    if not were_in_one_household:
+        household_ids.discard(kept_record.household_id)
+    if not two_homes:
+        reviews.review_households(household_ids, context.now)
 
 
 def merge_people(
@@ -213,6 +222,7 @@ def unmerge_people(*, merge: Merge, by: Viewer, now: datetime, report: Callable[
             person.refresh_from_db()
             search.index_person(person)
         _reassign_departures_after_unmerge(context, current_merge.made_at)
+        reviews.review_households_of_newcomers([kept_person.household_id, absorbed.household_id], now)
         for rules in merging.list_merge_rules():
             if rules.parted is not None:
                 rules.parted(context)

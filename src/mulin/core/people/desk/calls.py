@@ -20,6 +20,7 @@ from mulin.core.people.changes.contacts import CALL_SOURCE, CONTACT_PERMISSION, 
 from mulin.core.people.desk.resident_record import build_person_action_page_header, get_person_or_404
 from mulin.core.people.models import ContactRecord
 from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import Action, serve_action
 
 
@@ -42,8 +43,9 @@ def submit_call_result(request: Request, uuid: UUID) -> HttpResponse:
 
     finding = Finding(form.cleaned_data["finding"])
     reached = finding == Finding.REACHED
-    record_call(person=person, reached=reached, by=request.viewer, now=timezone.now(), key=form.cleaned_data["key"])
-    messages.success(request, _("%(act)s：%(subject)s") % {"act": person.name, "subject": finding.label})
+    with refusal_as_message(request):
+        record_call(person=person, reached=reached, by=request.viewer, now=timezone.now(), key=form.cleaned_data["key"])
+        messages.success(request, _("%(act)s：%(subject)s") % {"act": person.name, "subject": finding.label})
 
     back = form.cleaned_data["back"]
     is_local = back.startswith("/") and back.isprintable() and url_has_allowed_host_and_scheme(back, None)

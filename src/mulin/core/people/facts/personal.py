@@ -36,6 +36,10 @@ from mulin.core.people.models import SENSITIVE, Consent, Departure, IdentityNumb
 from mulin.core.people.queries.sensitive_reads import split_into_batches
 from mulin.core.people.rules import phone
 from mulin.core.people.rules.choices import ETHNICITIES, OTHER_ETHNICITIES, HukouArea, HukouKind, Relation, Sex
+from mulin.core.people.rules.presence import (
+    build_presence_filter,
+    has_departed,
+)
 from mulin.core.places.models import Kind
 from mulin.core.places.normalization import clean_typed_name
 from mulin.core.spreadsheet import vocabulary
@@ -154,9 +158,7 @@ def _build_resident_or_departed_filter(value: str, context: FactContext) -> Cond
     `LEFT` is everybody who is not `HERE`, so it includes `MOVED` and `DIED`. `context.named_day` is the day that the
     user asked about, or None; somebody who left after that day was still here.
     """
-    here = Q(left_on=None)
-    if context.named_day:
-        here |= Q(left_on__gt=context.named_day)
+    here = build_presence_filter(context.named_day)
     has_died = Q(pk__in=Departure.objects.filter(died=True).values("person"))
     has_moved = Q(pk__in=Departure.objects.values("person")) & ~has_died
     conditions = {HERE.code: here, LEFT.code: ~here, MOVED.code: ~here & has_moved, DIED.code: ~here & has_died}
@@ -173,7 +175,7 @@ def _load_residence_states(context: FactContext) -> dict[int, Value]:
     states = {person_id: DIED if died else MOVED for person_id, died in departures.values_list("person", "died")}
 
     def get_state(person: Person) -> FactChoice:
-        if person.left_on is None or person.left_on > context.day:
+        if not has_departed(person, context.day):
             return HERE
         return states.get(person.pk, LEFT)
 

@@ -111,7 +111,7 @@ class Person(models.Model):
 
         A list sets this with `departures.annotate_deaths`.
         """
-        if self.left_on is None:
+        if self.left_on is None or not self.pk:
             return None
         return Departure.objects.filter(person=self).order_by("-died").values_list("died", flat=True).first()
 

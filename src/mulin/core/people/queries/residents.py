@@ -19,6 +19,9 @@ from mulin.core.people.models import DataRequest, Merge, Person, Purpose
 from mulin.core.people.rules import consent, phone
 from mulin.core.people.rules.consent import ConsentFacts, DelegationTerms, GivenConsent
 from mulin.core.people.rules.phone import mask_phone
+from mulin.core.people.rules.presence import (
+    build_presence_filter,
+)
 from mulin.core.places import address
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.normalization import build_name_key
@@ -54,10 +57,7 @@ class Namesake:
 
 def list_current_residents(on: date | None = None) -> QuerySet[Person]:
     """Return the residents who have not moved away or died (by the given day)."""
-    is_resident = Q(left_on__isnull=True)
-    if on:
-        is_resident |= Q(left_on__gt=on)
-    return Person.objects.filter(is_resident)
+    return Person.objects.filter(build_presence_filter(on))
 
 
 def get_signed_in_resident(viewer: Viewer) -> Person:
@@ -399,7 +399,7 @@ def needs_guardian_consent(person: Person, *, now: datetime) -> bool:
 def list_delegates(person: Person, purpose: str, *, on: date) -> list[Person]:
     """Return the delegates who may act for a person for a purpose on a day."""
     delegations = person.delegations_given.filter(starts_on__lte=on).filter(Q(ends_on=None) | Q(ends_on__gte=on))
-    delegations = delegations.exclude(delegate__left_on__lte=on)
+    delegations = delegations.filter(build_presence_filter(on, "delegate"))
     delegates = {
         delegation.delegate.pk: delegation.delegate
         for delegation in delegations.select_related("delegate")

@@ -6,7 +6,7 @@ An arrangement for the future refuses (`require_not_departed`), because the depa
 
 from __future__ import annotations
 
-from datetime import date
+from datetime import date, timedelta
 from typing import TYPE_CHECKING
 
 from django.db.models import Q
@@ -43,6 +43,13 @@ def describe_departure(person: Person) -> str:
     return _("档案显示“%(name)s”%(absence)s（%(day)s）。") % placeholders
 
 
+def format_name_with_departure(name: str, person: Person | None, on: date | None = None) -> str:
+    """Return a name for a staff list or choice, marked if its person had died or moved away by a day."""
+    if person is None or not has_departed(person, on):
+        return name
+    return _("%(name)s（%(absence)s）") % {"name": name, "absence": person.departure_label}
+
+
 def build_presence_confirmation(person: Person) -> str:
     """Return the form value, under any field name, by which a user who was shown a departure says to go on."""
     return f"{CONFIRMATION_PREFIX}{person.uuid}"
@@ -72,9 +79,18 @@ def require_present(*people: Person | None, on: date, by: Viewer) -> None:
         raise Unconfirmed(message, tuple(sentences_by_confirmation))
 
 
-def require_not_departed(*people: Person | None) -> None:
-    """Refuse to arrange anything for somebody who has died or moved away."""
+def require_not_departed(*people: Person | None, before: date | None = None) -> None:
+    """Refuse to arrange anything for somebody who has died or moved away.
+
+    `before` is the day of past help, which earns hours and so cannot be confirmed: only an earlier departure counts.
+    """
+    if before is None:
+        last_day = None
+        message = _("%(departure)s无法办理。如档案有误，请先由社工更正。")
+    else:
+        last_day = before - timedelta(days=1)
+        message = _("%(departure)s此后的服务不能登记，请核对日期。")
+
     for person in people:
-        if person is not None and has_departed(person):
-            message = _("%(departure)s无法办理。如档案有误，请先由社工更正。")
+        if person is not None and has_departed(person, last_day):
             raise Refusal(message % {"departure": describe_departure(person)})
