@@ -32,12 +32,13 @@ from mulin.apps.voice.queries.speaker_input import load_locations_and_supplement
 from mulin.apps.voice.queries.voices import list_voice_numbers_without_receipt
 from mulin.core import gate
 from mulin.core.dates import to_local_date
+from mulin.core.forms.confirmations import ask_for_confirmation
 from mulin.core.forms.fields import TokenForm
 from mulin.core.gate import Viewer
 from mulin.core.places.queries import get_community_path
 from mulin.core.records import qr_reading
 from mulin.core.records.numbering import parse_register_number
-from mulin.core.refusals import Refusal
+from mulin.core.refusals import Refusal, Unconfirmed
 from mulin.core.registry import Registry
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
@@ -199,6 +200,8 @@ def enter_paper_form(request: Request, code: str) -> HttpResponse:
             form.order_fields(["person"])  # the question which person is meant comes first
         except Http404:
             form.add_error("number", _("未找到该诉求，请核对编号。"))
+        except Unconfirmed as question:
+            ask_for_confirmation(form, question)
         except Refusal as refusal:
             if str(refusal):  # a refusal without text has already put its error on the form
                 form.add_error(None, str(refusal))
