@@ -5,18 +5,26 @@ An unambiguous match is taken at once. Otherwise the form asks, with nobody pres
 
 from __future__ import annotations
 
-from urllib.parse import parse_qs, urlsplit
+from functools import partial
+from typing import Any
 
 from django import forms
+from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.core import gate
+from mulin.core.access.colleagues import get_or_create_colleague_record, list_colleagues_without_record
 from mulin.core.access.models import Card
-from mulin.core.access.queries import find_card_by_number, find_card_by_token, is_card_searchable
+from mulin.core.access.queries import (
+    find_card_by_scan_or_number,
+    is_card_searchable,
+)
 from mulin.core.gate import Viewer
 from mulin.core.people import queries, search
 from mulin.core.people.forms import disambiguation
 from mulin.core.people.forms.disambiguation import MOST
+from mulin.core.people.forms.person_field import PersonField, UnrecordedPerson
+from mulin.core.people.matching.resolver import Scope
 from mulin.core.people.models import Person
 from mulin.core.people.rules import phone
 from mulin.core.places.models import Kind, Place
@@ -26,19 +34,37 @@ from mulin.core.refusals import Refusal
 from mulin.engines.text.initials import matches_pinyin_initials
 
 
-def _parse_card_token(text: str) -> str:
-    """Return the token in the URL of a card's QR code, or "" for any other text."""
-    if "://" not in text:
-        return ""
-    tokens = parse_qs(urlsplit(text).query).get("t")
-    return tokens[0] if tokens else ""
+class AnybodyField(PersonField):
+    """A person field for somebody who takes part, and may be a resident, a guest or a colleague."""
+
+    def __init__(self, **options: Any) -> None:
+        super().__init__(with_guests=True, **options)
+
+    def list_unrecorded_people(self, name: str, scope: Scope) -> list[UnrecordedPerson]:
+        """Return the viewer's colleagues of this name who have never taken part in anything."""
+        if scope.viewer is None or not name:
+            return []
+
+        # The record must lie where the viewer will find it again.
+        own_paths = sorted(grant.path for grant in scope.viewer.grants if grant.verb == "people.read")
+        colleagues = []
+        for login in list_colleagues_without_record(scope.viewer):
+            if build_name_key(login.display_name) != build_name_key(name):
+                continue
+
+            workplace_path = login.place.path if login.place else ""
+            path = workplace_path if workplace_path.startswith(tuple(own_paths)) else own_paths[0]
+            create_record = partial(
+                get_or_create_colleague_record, login, place_path=scope.within or path, now=timezone.now()
+            )
+            label = f"{login.display_name} · {_('工作人员')} · {login.place}"
+            colleagues.append(UnrecordedPerson(f"login:{login.uuid}", label, create_record))
+        return colleagues
 
 
 def find_scanned_or_typed_card(typed: str) -> Card | None:
     """Return the neighbour card that was scanned or whose number was typed, or None; refuse a revoked one."""
-    text = typed.strip()
-    token = _parse_card_token(text)
-    card = find_card_by_token(token) if token else find_card_by_number(text)
+    card = find_card_by_scan_or_number(typed)
     if card is not None and not is_card_searchable(card):
         raise Refusal(_("该邻里卡已停用，请按姓名查找。"))
     return card

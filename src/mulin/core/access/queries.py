@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from datetime import date
+from urllib.parse import parse_qs
 
 from django.db.models import OuterRef, Prefetch, Q, QuerySet
 
@@ -53,9 +54,19 @@ def find_card_by_number(typed: str) -> Card | None:
     return Card.objects.select_related("person").filter(number=number).first()
 
 
+def find_card_by_scan_or_number(typed: str) -> Card | None:
+    """Return the card whose QR code a scanner typed, or whose number was typed, or None."""
+    if "://" not in typed:
+        return find_card_by_number(typed)
+
+    _address, _mark, query = typed.strip().partition("?")
+    scanned_tokens = parse_qs(query).get("t")
+    return find_card_by_token(scanned_tokens[0]) if scanned_tokens else None
+
+
 def find_card_holder_id(typed: str) -> int | None:
-    """Return the primary key of the holder of the card with this whole number; a partial number finds nobody."""
-    card = find_card_by_number(typed)
+    """Return the primary key of the holder of a scanned or typed card; a partial number finds nobody."""
+    card = find_card_by_scan_or_number(typed)
     return card.person_id if card and is_card_searchable(card) else None
 
 

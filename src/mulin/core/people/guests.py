@@ -9,16 +9,20 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 from dataclasses import dataclass
-from datetime import datetime
+from datetime import date, datetime
 from typing import Any
 
 from django.db import transaction
 from django.db.models import Exists, OuterRef, Q, QuerySet
 
+from mulin.core import gate
+from mulin.core.gate import Viewer
 from mulin.core.parsing import normalize_input
 from mulin.core.people import queries
+from mulin.core.people.matching.doubles import list_records_with_name_and_phone, require_no_departed_double
 from mulin.core.people.models import Different, Person
 from mulin.core.people.rules import phone as phones
+from mulin.core.people.rules.presence import has_departed
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key
@@ -27,6 +31,7 @@ from mulin.core.registry import Registry
 
 LONGEST_NAME = 120
 _SEPARATORS = " ,，:：()（）"
+_UNREGISTERED = re.compile("不在册|not registered")
 _activity_sources: Registry[str, Callable[[datetime], QuerySet[Any, Any]]] = Registry()
 _namesake_checks: Registry[str, Callable[[], QuerySet[Any, Any]]] = Registry()
 
@@ -66,12 +71,25 @@ def split_name_and_phone(typed: str) -> tuple[str, str]:
     return name.strip(_SEPARATORS), number
 
 
-def get_or_create_guest(*, name: str, place_path: str, now: datetime, phone: str = "") -> Person:
+def parse_marked_guest(typed: str) -> GuestDetails | None:
+    """Return the one person of a text that is marked 不在册, under the name as it was typed; None without the mark.
+
+    >>> parse_marked_guest("马兰（不在册） 13800001234")
+    GuestDetails(name='马兰', phone='13800001234')
+    """
+    text, phone = split_name_and_phone(typed)
+    mark = _UNREGISTERED.search(text)
+    return GuestDetails(text[: mark.start()].rstrip(" （(，,“"), phone) if mark else None
+
+
+def get_or_create_guest(
+    *, name: str, place_path: str, now: datetime, phone: str = "", by: Viewer = gate.ANONYMOUS, on: date | None = None
+) -> Person:
     """Return the person with this name and telephone, creating a guest in that community if there is none.
 
-    A resident with that name and number matches, and so does the resident into whom such a guest was
+    Somebody who was a resident on the day `on` matches, and so does the resident into whom such a guest was
     merged. A name without a number identifies nobody, so it always creates a guest. An invalid number is
-    refused.
+    refused, and `by` is asked as `require_no_departed_double` says.
     """
     clean_name = clean_place_name(name, LONGEST_NAME)
     clean_phone = phones.clean_phone_number(phone)
@@ -79,8 +97,17 @@ def get_or_create_guest(*, name: str, place_path: str, now: datetime, phone: str
 
     with transaction.atomic():
         Place.objects.select_for_update(no_key=True).get(path=path)  # so that two workers cannot add the same guest
-        existing = _find_by_name_and_phone(clean_name, clean_phone, path) if clean_phone else None
-        return existing or create_guest(name=clean_name, phone=clean_phone, place_path=path, now=now)
+        records = list_records_with_name_and_phone(clean_name, clean_phone)
+        residents = [person for person in records if not person.guest and not has_departed(person, on)]
+        if len(residents) == 1:
+            return residents[0]
+
+        for person in records:
+            if person.guest and person.place_path == path:
+                return person
+
+        require_no_departed_double(records, by=by)
+        return create_guest(name=clean_name, phone=clean_phone, place_path=path, now=now)
 
 
 def create_guest(*, name: str, place_path: str, now: datetime, phone: str = "") -> Person:
@@ -97,25 +124,6 @@ def create_guest(*, name: str, place_path: str, now: datetime, phone: str = "") 
         place_path=place.path,
         added_at=now,
     )
-
-
-def _find_by_name_and_phone(name: str, number: str, path: str) -> Person | None:
-    namesakes = (
-        Person.records.filter(name_key=build_name_key(name))
-        .exclude(phone="")
-        .select_related("merged_into")
-        .order_by("pk")
-    )
-    matches = dict.fromkeys(
-        namesake.merged_into or namesake
-        for namesake in namesakes
-        if phones.extract_phone_digits(namesake.phone) == phones.extract_phone_digits(number)
-    )
-
-    residents = [person for person in matches if not person.guest and person.left_on is None]
-    if len(residents) == 1:
-        return residents[0]
-    return next((person for person in matches if person.guest and person.place_path == path), None)
 
 
 def find_named_resident(typed: str, within: str) -> tuple[str, Person | None]:

@@ -11,8 +11,9 @@ from django.utils.translation import gettext as _
 
 from mulin.core.people.models import Person
 from mulin.core.people.queries import Namesake, build_namesake_details
+from mulin.core.people.rules.presence import build_presence_confirmation, has_departed
 from mulin.core.places.normalization import build_name_key
-from mulin.core.refusals import Refusal
+from mulin.core.refusals import CONFIRMATION_PREFIX, Refusal
 
 MOST = 8  # candidates offered: as many as can be taken in at a glance
 NEW = "new"
@@ -37,14 +38,19 @@ def is_none_of_them_answer(answer: str, name: str, door: str = "") -> bool:
 
 def find_chosen_person(answer: str, people: Sequence[Namesake]) -> Person | None:
     """Return the candidate that a form value selects, or None."""
-    return next((namesake.person for namesake in people if _get_choice_value(namesake) == answer), None)
+    chosen_id = answer.removeprefix(CONFIRMATION_PREFIX)
+    for namesake in people:
+        if _get_choice_value(namesake).removeprefix(CONFIRMATION_PREFIX) == chosen_id:
+            return namesake.person
+    return None
 
 
 def _get_choice_value(namesake: Namesake) -> str:
     """Return a candidate's form value; that of another community's resident does not reveal the record's uuid."""
     uuid = str(namesake.person.uuid)
     if not namesake.is_elsewhere:
-        return uuid
+        # The choice shows a departure, so the action need not ask about it again.
+        return build_presence_confirmation(namesake.person) if has_departed(namesake.person) else uuid
     return salted_hmac("people.elsewhere", uuid, algorithm="sha256").hexdigest()[:_HIDDEN_ID_LENGTH]
 
 
@@ -56,7 +62,7 @@ def describe_person_among_namesakes(namesake: Namesake) -> str:
     born = _("%(year)s 年生") % {"year": namesake.birth_year} if namesake.birth_year else ""
     parts = (
         namesake.person.name,
-        namesake.door or _("门牌不详"),
+        _("来宾") if namesake.person.guest else namesake.door or _("门牌不详"),
         born,
         namesake.phone,
         namesake.person.departure_label,
@@ -68,8 +74,8 @@ class _PersonChoiceWidget(forms.RadioSelect):
     """Radio buttons with the first focused and none selected; left out of drafts saved on the device."""
 
     def use_required_attribute(self, initial: Any) -> bool:
-        """Require a choice only if "none of them" is offered; otherwise the browser would block a retyped name."""
-        return any(str(value).startswith(NEW) for value, _label in self.choices)
+        """Require no choice unless told to, as the browser would block a retyped name."""
+        return self.is_required
 
     def create_option(self, *args: Any, **kwargs: Any) -> dict[str, Any]:
         """Create a radio option, giving the first one the focus."""
@@ -79,8 +85,13 @@ class _PersonChoiceWidget(forms.RadioSelect):
         return option
 
 
-def add_person_choice_field(form: forms.Form, name: str, people: Sequence[Namesake], *, other: str = "") -> None:
-    """Turn a hidden form field into a choice between people; `other` is the value for "none of them".
+def list_person_choices(people: Sequence[Namesake]) -> list[tuple[str, str]]:
+    """Return each candidate's form value and label."""
+    return [(_get_choice_value(namesake), describe_person_among_namesakes(namesake)) for namesake in people]
+
+
+def show_choices(form: forms.BaseForm, name: str, label: str, choices: Sequence[tuple[str, str]]) -> None:
+    """Turn a hidden form field into radio buttons.
 
     It is called on a form that has already been validated and is about to be shown again. The next request builds the
     field as optional once more, so an empty answer is no error: the question comes again, unless the name was retyped
@@ -89,24 +100,32 @@ def add_person_choice_field(form: forms.Form, name: str, people: Sequence[Namesa
     for field in form.fields.values():
         field.widget.attrs.pop("autofocus", None)
 
-    choices = [(_get_choice_value(namesake), describe_person_among_namesakes(namesake)) for namesake in people]
-    if other:
-        choices.append((other, _("以上都不是")))
-
     bound_field = form[name]
-    if not other:
-        bound_field.label = _("请选择居民")
-    elif len(people) == 1:
-        # `other` is offered after a name and a door were typed. A lone namesake at that door is normally taken without
-        # asking, so the label assumes that this one lives elsewhere.
-        bound_field.label = _("有一位同名居民，但住址不符。是否为同一人？")
-    else:
-        bound_field.label = _("有多位同名居民，请选择")
-
+    bound_field.label = label
     bound_field.field.widget = _PersonChoiceWidget(
         attrs={"autocomplete": "off", "data-draft-skip": True}, choices=choices
     )
     bound_field.field.required = True  # for display only: without it the template labels the field optional (选填)
+
+
+def _describe_namesake_question(people: Sequence[Namesake]) -> str:
+    if len(people) > 1:
+        return _("有多位同名居民，请选择")
+    if has_departed(people[0].person) and not people[0].is_elsewhere:
+        return _("有一位同名居民。是否为同一人？")
+    # A lone namesake who lives at the typed door is taken without asking.
+    return _("有一位同名居民，但住址不符。是否为同一人？")
+
+
+def add_person_choice_field(form: forms.Form, name: str, people: Sequence[Namesake], *, other: str = "") -> None:
+    """Turn a hidden form field into a choice between people; `other` is the value for "none of them"."""
+    choices = list_person_choices(people)
+    if not other:
+        show_choices(form, name, _("请选择居民"), choices)
+        return
+
+    show_choices(form, name, _describe_namesake_question(people), [*choices, (other, _("以上都不是"))])
+    form.fields[name].widget.is_required = True
 
 
 def build_too_many_matches_refusal(typed: str) -> Refusal:

@@ -1,0 +1,194 @@
+"""The form field that names one person.
+
+A form cleans it to the typed text. The view then resolves it inside `refusal_as_form_error`: somebody certain is
+returned at once, and otherwise the form comes back with a choice below the field, in which nobody is preselected.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection
+from dataclasses import dataclass
+from datetime import date, datetime
+from typing import Any, NoReturn
+
+from django import forms
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from mulin.core.dates import to_local_date
+from mulin.core.gate import Viewer
+from mulin.core.people.forms import disambiguation
+from mulin.core.people.guests import GuestDetails, parse_marked_guest
+from mulin.core.people.matching import typed_person
+from mulin.core.people.matching.partial_names import may_be_initials
+from mulin.core.people.matching.resolver import Scope
+from mulin.core.people.models import Person
+from mulin.core.people.queries import build_namesake_details
+from mulin.core.refusals import Refusal
+
+_LONGEST_TEXT = 300  # a scanned card is a whole link
+
+
+@dataclass(frozen=True)
+class UnrecordedPerson:
+    """Somebody whom a field offers although she has no record until she is chosen."""
+
+    value: str
+    label: str
+    create_record: Callable[[], Person]
+
+
+class PersonField(forms.CharField):
+    """A field for a name, perhaps with a door, or for initials, a telephone or a card.
+
+    `day`, `door` and `phone` name other fields of the form. Without a day, the act is today's.
+    """
+
+    def __init__(
+        self, *, day: str = "", door: str = "", phone: str = "", with_guests: bool = False, **options: Any
+    ) -> None:
+        options.setdefault("max_length", _LONGEST_TEXT)
+        super().__init__(**options)
+        self.day_field = day
+        self.door_field = door
+        self.phone_field = phone
+        self.with_guests = with_guests
+
+    def get_day(self, form: forms.BaseForm) -> date:
+        """Return the day of the act that a valid form records."""
+        day: date = form.cleaned_data.get(self.day_field) or timezone.now()
+        return to_local_date(day) if isinstance(day, datetime) else day
+
+    def list_unrecorded_people(self, name: str, scope: Scope) -> list[UnrecordedPerson]:
+        """Return whom to offer for a name besides the people on record; subclasses override this hook."""
+        return []
+
+
+class _TypedPerson:
+    """What a valid form says in one person field, and whom that may mean."""
+
+    def __init__(
+        self,
+        form: forms.BaseForm,
+        name: str,
+        viewer: Viewer,
+        *,
+        on: date | None,
+        within: str,
+        preferred: Collection[Person],
+        door: str = "",
+    ) -> None:
+        field = form.fields[name]
+        if not isinstance(field, PersonField):  # an app of one's own may use a plain text field
+            field = PersonField()
+
+        self.form = form
+        self.field_name = name
+        self.text: str = form.cleaned_data[name]
+        self.answer: str = form.data.get(form.add_prefix(f"{name}_is"), "")
+
+        scope = Scope(viewer, within, preferred, with_guests=field.with_guests)
+        door = door or form.cleaned_data.get(field.door_field, "")
+        phone = form.cleaned_data.get(field.phone_field, "")
+        typed_name = typed_person.read_typed_person(self.text, within, door=door, phone=phone)
+        self.mention = typed_name.mention
+        self.resolution = typed_person.resolve_typed_name(typed_name, self.text, scope, on=on or field.get_day(form))
+        self.namesakes = [build_namesake_details(person) for person in self.resolution.candidates]
+
+        is_identified = self.resolution.is_certain and (self.mention.address or self.mention.phone)
+        self.unrecorded_people = [] if is_identified else field.list_unrecorded_people(self.mention.name, scope)
+
+    @property
+    def has_choices(self) -> bool:
+        return bool(self.namesakes or self.unrecorded_people)
+
+    def find_person(self) -> Person | None:
+        """Return the person who is certain or was chosen, or None."""
+        if self.resolution.is_certain and not self.unrecorded_people:
+            return self.resolution.person
+
+        self._keep_answer()
+        for unrecorded_person in self.unrecorded_people:
+            if unrecorded_person.value == self.answer:
+                return unrecorded_person.create_record()
+        return disambiguation.find_chosen_person(self.answer, self.namesakes)
+
+    def _keep_answer(self) -> None:
+        """Add the answer's field, hidden, so that it is sent again if the form returns for another reason."""
+        answer_field = f"{self.field_name}_is"
+        field_names = list(self.form.fields)
+        self.form.fields[answer_field] = forms.CharField(required=False, widget=forms.HiddenInput)
+        self.form.order_fields([*field_names[: field_names.index(self.field_name) + 1], answer_field])
+
+    def ask(self, *further_choices: tuple[str, str]) -> NoReturn:
+        """Put the choices below the field, and refuse with the reason."""
+        quoted_text = self.text[: typed_person.LONGEST_QUOTE]
+        if not self.has_choices and not further_choices:
+            raise Refusal(typed_person.describe_missing_person(self.text, self.mention))
+        if len(self.namesakes) > disambiguation.MOST:
+            raise disambiguation.build_too_many_matches_refusal(self.text)
+
+        choices = disambiguation.list_person_choices(self.namesakes)
+        choices += [(person.value, person.label) for person in self.unrecorded_people]
+        label = _("请选择人员") if further_choices or self.unrecorded_people else _("请选择居民")
+        disambiguation.show_choices(self.form, f"{self.field_name}_is", label, [*choices, *further_choices])
+
+        if not self.has_choices:
+            message = _("未找到“%(text)s”。请核对姓名；如此人没有居民档案，请在下方选择“不在册”。")
+            raise Refusal(message % {"text": quoted_text})
+
+        reason = self.resolution.question if self.namesakes else ""
+        raise Refusal(
+            (_("%(reason)s请在下方确认“%(text)s”是哪一位。") % {"reason": reason, "text": quoted_text}).strip()
+        )
+
+
+def resolve_person_field(
+    form: forms.BaseForm,
+    name: str,
+    viewer: Viewer,
+    *,
+    on: date | None = None,
+    within: str = "",
+    preferred: Collection[Person] = (),
+    door: str = "",
+) -> Person:
+    """Return the person whom a field means, or raise the `Refusal` with which the form asks.
+
+    `on` and `door` stand in for fields that the form does not have. `within` and `preferred` are those of `Scope`.
+    """
+    typed = _TypedPerson(form, name, viewer, on=on, within=within, preferred=preferred, door=door)
+    return typed.find_person() or typed.ask()
+
+
+def resolve_person_or_guest(
+    form: forms.BaseForm,
+    name: str,
+    viewer: Viewer,
+    *,
+    on: date | None = None,
+    within: str = "",
+    preferred: Collection[Person] = (),
+) -> Person | GuestDetails:
+    """Resolve a field that also takes somebody without a record.
+
+    The user says so with 不在册, with a telephone beside an unknown name, or by a choice. An unknown name alone may be
+    mistyped, and is asked about.
+    """
+    if marked_guest := parse_marked_guest(form.cleaned_data[name]):
+        phone = form.cleaned_data.get(getattr(form.fields[name], "phone_field", ""), "")
+        return GuestDetails(marked_guest.name, marked_guest.phone or phone)
+
+    typed = _TypedPerson(form, name, viewer, on=on, within=within, preferred=preferred)
+    if person := typed.find_person():
+        return person
+
+    mention = typed.mention
+    if not mention.name or (may_be_initials(mention.name) and mention.name.islower()):
+        typed.ask()
+
+    guest = GuestDetails(f"{mention.name} {mention.remark}".strip(), mention.phone)
+    guest_answer = disambiguation.build_none_of_them_answer(guest.name)
+    if typed.answer == guest_answer or (guest.phone and not typed.has_choices):
+        return guest
+    return typed.ask((guest_answer, _("%(name)s（不在册）") % {"name": guest.name}))
