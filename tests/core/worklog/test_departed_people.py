@@ -27,7 +27,7 @@ def test_deceased_is_recognised_only_for_days_before_his_death(street: NewStreet
     street.write_up(category="activity", title="剪纸课", day="2026-12-18", names="吕福生")
     # For a day after his death the form asks back, and stores the name without the person.
     question = street.write_up(category="activity", title="包饺子", day="2026-12-26", names="吕福生")
-    question.submit(**question.choose("是，仅登记姓名"))
+    question.submit(**question.choose("以上都不是，仅登记姓名"))
 
     person = street.people["吕福生"]
     assert Attendance.objects.get().person == person
@@ -44,7 +44,8 @@ def test_earlier_visit_and_hours_of_the_deceased_can_be_entered(street: NewStree
         "person-1": "吕福生",
         "helper-1": "段建军",
     }
-    street.open("/desk/care/visits/?do=past", "worker").submit(**visit_fields)
+    question = street.open("/desk/care/visits/?do=past", "worker").send(**visit_fields)
+    question.submit(**question.choose("吕福生"))
     street.open("/desk/hours/?do=past", "worker").submit(
         helpers="吕福生", day="2026-12-17", began="9:00", ended="10:00"
     )

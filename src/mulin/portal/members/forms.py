@@ -17,7 +17,7 @@ from mulin.core.people.guests import GuestDetails
 from mulin.core.people.matching.name_lists import ListedName, NameQuestions, match_name_list
 from mulin.core.people.queries import build_namesake_details
 from mulin.core.places.queries import get_community_path
-from mulin.core.refusals import catch_refusal
+from mulin.core.refusals import catch_refusal, require
 from mulin.core.workbench.pasting import PasteForm
 
 USUAL = "usual"  # the choice for a member who attends as usual
@@ -40,11 +40,18 @@ class AddMembersForm(PasteForm):
         self.members = {membership.person for membership in memberships}
 
         entries: list[ListedName] = []
-        # A list that cannot be parsed gives no entries here; the action parses it again and shows the refusal.
-        with catch_refusal():
+        # A list that cannot be parsed gives no entries here; the action shows the refusal.
+        with catch_refusal() as self.name_matching:
             within = get_community_path(group.place_path)
             entries = match_name_list(self.pasted, viewer, within=within, preferred=self.members)
-        self.questions = NameQuestions(self, entries)
+        # A unit's name is the list's heading, and no member.
+        self.questions = NameQuestions(self, [entry for entry in entries if not entry.is_unit])
+
+    def require_names(self) -> None:
+        """Refuse a list that cannot be read, or that names nobody."""
+        if self.name_matching.refusal:
+            raise self.name_matching.refusal
+        require(self.questions.entries, _("请粘贴名单或上传名册。"))
 
     def _describe_match(self, entry: ListedName) -> str:
         if not entry.candidates:

@@ -25,8 +25,6 @@ from mulin.core.gate import Viewer
 from mulin.core.groups import member_actions
 from mulin.core.groups.models import Group, Membership
 from mulin.core.groups.queries import list_office_holders
-from mulin.core.people.matching.name_lists import parse_name_list
-from mulin.core.refusals import require
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action, ActionSubject
 from mulin.core.workbench.action_pages import Link, get_requested_action, render_action
@@ -148,13 +146,14 @@ def _build_add_members_action(request: Request, group: Group, subject: ActionSub
         text = form.cleaned_data["text"]
         if upload := form.cleaned_data["file"]:
             text = f"{text}\n{convert_member_file_to_lines(upload.read(), group)}".strip()
-        require(parse_name_list(text), _("请粘贴名单或上传名册。"))
 
         if upload or not form.is_previewed:
             initial = {"since": form.cleaned_data["since"]}
             preview = AddMembersForm(group=group, viewer=viewer, pasted=text, initial=initial)
+            preview.require_names()
             return render_action(request, subject, action, "add_members", preview)
 
+        form.require_names()
         added_members = member_actions.add_group_members(
             group=group,
             members=form.list_new_members(),

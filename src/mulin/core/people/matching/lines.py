@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date
 
+from django.utils.translation import gettext as _
+
 from mulin.core.people.matching.reader import TypedLine, TypedName, read_lines
-from mulin.core.people.matching.resolver import Resolution, Scope, resolve_mentions
+from mulin.core.people.matching.resolver import MatchDoubt, Resolution, Scope, resolve_mentions
 
 
 @dataclass(frozen=True)
@@ -26,11 +28,19 @@ def _may_be_on_roll(name: TypedName) -> bool:
     return not name.is_unit and not name.is_unregistered
 
 
+def _ask_if_nameless(resolution: Resolution) -> Resolution:
+    """Turn a door or a number that leads to nobody into a question, as it is no name to record."""
+    if resolution.mention.name or not resolution.is_nobody:
+        return resolution
+    return Resolution(replace(resolution.mention, doubt=_("未填写姓名。")), why=MatchDoubt.WORDING)
+
+
 def resolve_lines(lines: Sequence[str], scope: Scope, *, on: date) -> list[ResolvedLine]:
     """Return whom each line means on a day; a unit, or somebody marked 不在册, is nobody of the roll."""
     typed_lines = read_lines(lines, scope.within)
     names = [name for line in typed_lines for name in line.names if _may_be_on_roll(name)]
-    resolutions = dict(zip(names, resolve_mentions([name.mention for name in names], scope, on=on), strict=True))
+    answers = resolve_mentions([name.mention for name in names], scope, on=on)
+    resolutions = dict(zip(names, map(_ask_if_nameless, answers), strict=True))
     return [
         ResolvedLine(line, tuple(resolutions.get(name, Resolution(name.mention)) for name in line.names))
         for line in typed_lines
