@@ -141,7 +141,10 @@ def test_the_scope_and_the_day_change_the_answer(town):
     assert answer(mention("张伟"), within=town.three.path) == "张伟301"
     assert answer(mention("孙秀英"), within=town.three.path) == "elsewhere? 孙秀英301"
 
-    assert answer(mention("马兰"), with_guests=True) == "guest? 马兰GH"
+    create_guest(name="赵德发", place_path=town.gh.path, now=NOW)
+    assert answer(mention("赵德发"), with_guests=True) == "several? 赵德发GH 赵德发201"
+    assert answer(mention("马兰"), with_guests=True) == "马兰GH"
+    assert answer(mention("马兰", "3-201"), with_guests=True) == "guest? 马兰GH"
     assert answer(mention("马兰", phone="13800000004"), with_guests=True) == "马兰GH"
     assert answer(mention("马兰", phone="13900000000"), with_guests=True) == ""
 

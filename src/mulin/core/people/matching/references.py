@@ -48,6 +48,13 @@ def judge_referenced_people(
         if verdict:
             namesakes.append(JudgedCandidate(agreement.weight, person, verdict))
 
+    # Like a resident, a guest is known by her bare name as long as nobody else has it.
+    is_bare_name = not (mention.address or row.phone or row.year or documents.doubt)
+    if is_bare_name and len({candidate.person.pk for candidate in namesakes}) == 1:
+        only_namesake = namesakes[0]
+        if only_namesake.verdict is MatchDoubt.GUEST and not only_namesake.person.is_renamed:
+            return [only_namesake._replace(verdict=Fit.LIKELY)]
+
     return _drop_outweighed_rivals(namesakes or _judge_other_names(row, mention, people, documents))
 
 
@@ -57,8 +64,8 @@ def _judge_namesake(
     if not person.is_in_scope:
         return MatchDoubt.ELSEWHERE if _may_mean_outsider(row, person, agreement) else None
 
-    # A guest's record has nothing but the telephone by which to know her again.
-    if person.is_guest and not person.is_preferred and agreement.phone != AGREES:
+    # A guest's record has nothing but the telephone by which to tell her from a namesake.
+    if person.is_guest and not person.is_preferred and not person.left and agreement.phone != AGREES:
         return None if agreement.phone == CONFLICTS else MatchDoubt.GUEST
 
     if person.is_former_entry and not person.left:
