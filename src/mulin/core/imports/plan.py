@@ -13,7 +13,7 @@ An importer takes part like this:
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from datetime import date
 from typing import Any, TypeVar
@@ -216,6 +216,13 @@ def _read_import_row(sheet: Sheet, line: SheetRow, mapped_fields: list[ImportFie
     return row
 
 
+def read_import_rows(sheet: Sheet, fields: tuple[ImportField, ...], mapped: Mapped) -> Iterator[ImportRow]:
+    """Yield a sheet's rows as a validator gets them, so that an importer can look up what they name all at once."""
+    mapped_fields = [import_field for import_field in fields if import_field.code in mapped]
+    for line in sheet.lines:
+        yield _read_import_row(sheet, line, mapped_fields, mapped)
+
+
 def validate_import_rows(
     sheet: Sheet, fields: tuple[ImportField, ...], mapped: Mapped, take: RowHandler, progress: ProgressCallback | None
 ) -> ImportPlan:
@@ -227,11 +234,9 @@ def validate_import_rows(
     plan = ImportPlan()
     labels = {import_field.code: str(import_field.label) for import_field in fields}
     field_order = [_WHOLE_ROW, *labels]
-    mapped_fields = [import_field for import_field in fields if import_field.code in mapped]
 
-    for line in sheet.lines:
+    for row in read_import_rows(sheet, fields, mapped):
         plan.rows += 1
-        row = _read_import_row(sheet, line, mapped_fields, mapped)
         # This calls `take(row)`. It goes through `parse_field` so that a `Refusal` is recorded as a fault of the whole
         # row; the outcome of such a row is `no_outcome`.
         no_outcome = ""
@@ -240,7 +245,7 @@ def validate_import_rows(
             faulty_codes = sorted(row.faults, key=field_order.index)
             # Messages may quote a cell, so identity numbers in them are masked.
             plan.problems += [
-                RowProblem(line.number, labels.get(code, ""), mask_identity_numbers_in_text(row.faults[code]))
+                RowProblem(row.line, labels.get(code, ""), mask_identity_numbers_in_text(row.faults[code]))
                 for code in faulty_codes
             ]
         else:

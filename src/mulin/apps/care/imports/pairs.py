@@ -19,11 +19,20 @@ from mulin.core import parsing
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.imports.journal import ImportJournal
-from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
+from mulin.core.imports.plan import (
+    ImportPlan,
+    ImportRow,
+    ProgressCallback,
+    Wrong,
+    read_import_rows,
+    validate_import_rows,
+)
 from mulin.core.imports.questions import ImportDraft, ImportQuestion
 from mulin.core.imports.steps.states import ENDED
+from mulin.core.people.matching.cells import resolve_cells
+from mulin.core.people.matching.mention import Mention
+from mulin.core.people.matching.resolver import MatchDoubt, Resolution, Scope
 from mulin.core.people.models import Consent, Person
-from mulin.core.people.queries import list_residents_by_name, narrow_namesakes
 from mulin.core.places.models import Place
 from mulin.core.spreadsheet import Sheet, vocabulary
 from mulin.core.spreadsheet.fields import Mapped
@@ -98,26 +107,34 @@ class PairsImport:
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
         self._pairs = []
+        rows = list(read_import_rows(sheet, FIELDS, mapped))
+        self._helpers = self._resolve_column(rows, "helper", "helper_door", with_guests=True)
+        self._recipients = self._resolve_column(rows, "name", "door", with_guests=False)
         return validate_import_rows(sheet, FIELDS, mapped, self._plan_row, progress)
 
-    def _find_resident(self, row: ImportRow, name_code: str, door_code: str) -> Person:
-        namesakes = list_residents_by_name(row.text(name_code), self._within)
-        residents = [
-            person for person in namesakes if self._by == SYSTEM or self._by.can("care.work", person.place_path)
-        ]
-        if residents and row.text(door_code):
-            residents = narrow_namesakes(residents, row.text(door_code))
+    def _resolve_column(
+        self, rows: list[ImportRow], name_code: str, door_code: str, *, with_guests: bool
+    ) -> dict[int, Resolution]:
+        """Return, by line, whom a column of names and its column of doors mean."""
+        written_rows = [Mention(row.text(name_code), address=row.text(door_code)) for row in rows]
+        scope = Scope(self._by, self._within, with_guests=with_guests)
+        resolutions = resolve_cells(written_rows, scope, on=to_local_date(self._now))
+        return {row.line: resolution for row, resolution in zip(rows, resolutions, strict=True)}
 
-        if not residents:
-            raise Wrong(name_code, _("未找到该居民。请核对姓名和门牌，或先登记居民档案。"))
-        if len(residents) > 1:
+    def _require_person(self, resolution: Resolution, name_code: str) -> Person:
+        if resolution.why is MatchDoubt.SEVERAL:
             raise Wrong(name_code, _("有多位同名居民，请填写门牌。"))
-        return residents[0]
+        if resolution.is_question:
+            raise Wrong(name_code, _("%(question)s请核对姓名和门牌。") % {"question": resolution.question})
 
-    def _parse_resident(self, row: ImportRow, name_code: str, door_code: str) -> Person | None:
-        """Return the resident whom two columns name; otherwise record the row's fault and return None."""
-        find_resident = partial(self._find_resident, row, name_code, door_code)
-        return row.parse_field(name_code, otherwise=None, clean=find_resident)
+        person = resolution.person
+        if person is None or not (self._by == SYSTEM or self._by.can("care.work", person.place_path)):
+            raise Wrong(name_code, _("未找到该居民。请核对姓名和门牌，或先登记居民档案。"))
+        return person
+
+    def _parse_person(self, row: ImportRow, name_code: str, resolutions: Mapping[int, Resolution]) -> Person | None:
+        """Return the person whom a row names in a column; otherwise record the row's fault and return None."""
+        return row.parse_field(name_code, None, self._require_person, resolutions[row.line], name_code)
 
     def _parse_optional(self, row: ImportRow, code: str, parse: Callable[[str], Any]) -> dict[str, Any]:
         """Return `{code: value}` for a filled cell and `{}` for an empty one, so that the pair's default applies."""
@@ -131,8 +148,8 @@ class PairsImport:
         if row.text(ENDED):
             return "same"
 
-        helper = self._parse_resident(row, "helper", "helper_door")
-        person = self._parse_resident(row, "name", "door")
+        helper = self._parse_person(row, "helper", self._helpers)
+        person = self._parse_person(row, "name", self._recipients)
         details = self._parse_optional(row, "since", parsing.parse_typed_date)
         for code, parser in self._choices.items():
             details |= self._parse_optional(row, code, parser.parse_choice)

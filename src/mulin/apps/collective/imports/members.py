@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import re
 from collections import Counter, defaultdict
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
+from datetime import date
 from typing import NamedTuple
 
 from django.utils.translation import gettext as _
@@ -16,15 +17,19 @@ from mulin.apps.collective.imports.books import CollectiveImport, clean_cell_tex
 from mulin.apps.collective.imports.columns import STAKES
 from mulin.apps.collective.models import Books, Stake
 from mulin.apps.collective.rules import measures
-from mulin.core import gate, parsing
-from mulin.core.gate import SYSTEM
+from mulin.core import parsing
 from mulin.core.imports.journal import ImportJournal
-from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong
+from mulin.core.imports.place_index import ResolvedHome
+from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, read_import_rows
 from mulin.core.imports.quantities import append_column_measurement_unit, format_measurement_unit_key
 from mulin.core.imports.questions import ImportDraft, ImportQuestion
 from mulin.core.imports.steps.states import ENDED as ENDED_STATUS_KEY
+from mulin.core.people.matching.cells import resolve_cells
+from mulin.core.people.matching.mention import Mention
+from mulin.core.people.matching.resolver import MatchDoubt, Resolution, Scope
 from mulin.core.people.models import Person
 from mulin.core.places.actions import clean_place_name
+from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key, collapse_whitespace
 from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import Refusal, require
@@ -257,40 +262,61 @@ class StakesImport(CollectiveImport):
         self.validator = members.StakeValidator()
         self.rows: dict[Books, list[Stake]] = defaultdict(list)
         self.payees: dict[Books, dict[str, Stake]] = {}  # the stored ones, by household
-        self.people: dict[str, list[Person]] = defaultdict(list)  # by name key
-
-        everybody = Person.objects.only("uuid", "name", "name_key", "place_path")
-        visible_people = everybody if self.by.ref == SYSTEM.ref else gate.filter_visible(everybody, self.by, "list")
-        for person in visible_people:
-            self.people[person.name_key].append(person)
-
+        self._resolutions = self._resolve_members(read_import_rows(sheet, self.fields, mapped))
         return super().check(sheet, mapped, progress)
 
-    def _find_resident(self, row: ImportRow, books: Books) -> Person | None:
-        """Return the resident with the row's name, if any; an address that is not a local door is ignored."""
-        if members.NON_RESIDENT_SUFFIX.search(row.text("name")) or _COLLECTIVE_STAKE_NAME.fullmatch(row.text("name")):
-            return None
-
+    def _locate_member(self, row: ImportRow, books: Books) -> tuple[Place, ResolvedHome | None]:
+        """Return a member's community and home; an address that is not a local door is ignored."""
         community = self.atlas.by_path[get_community_path(books.place_path)]
         if row.text("community"):
             with suppress(Wrong, Refusal):
                 community = self.atlas.get_community(collapse_whitespace(row.text("community")), "community")
 
-        namesakes = self.people.get(build_name_key(row.text("name")), [])
-        namesakes = [person for person in namesakes if person.place_path.startswith(community.path)]
-
-        door = None
-        if namesakes and row.text("door"):
+        if row.text("door"):
             with suppress(Wrong, Refusal):
-                door = self.atlas.resolve_address(community, row.text("door"), "door")
+                return community, self.atlas.resolve_address(community, row.text("door"), "door")
+        return community, None
 
-        if door:
-            row.values["door"] = door
-            namesakes = [person for person in namesakes if person.place_path.startswith(door.path)]
-            require(namesakes, _("同名居民的住址与该门牌不符，请核对。如非同一人，请在姓名后注明“不在册”。"))
+    def _resolve_members(self, rows: Iterable[ImportRow]) -> dict[int, Resolution]:
+        """Return, by line, whom each row means in its community."""
+        mentions_by_community: dict[str, dict[int, Mention]] = defaultdict(dict)
+        for row in rows:
+            with suppress(Wrong, Refusal):  # an unknown owner is reported when the row is validated
+                community, home = self._locate_member(row, self.owners.get_owner_books(row.text("owner")))
+                name = row.text("name")
+                mention = Mention(name, row.text("door"), (home.path,)) if home else Mention(name)
+                mentions_by_community[community.path][row.line] = mention
 
-        require(len(namesakes) < 2, _("有多位同名居民，请填写门牌。"))
-        return namesakes[0] if namesakes else None
+        resolutions: dict[int, Resolution] = {}
+        for path, mentions in mentions_by_community.items():
+            # Shares outlast a move or a death, so a row can mean anybody who was ever here.
+            answers = resolve_cells(list(mentions.values()), Scope(self.by, path), on=date.min)
+            resolutions.update(zip(mentions, answers, strict=True))
+        return resolutions
+
+    def _find_resident(self, row: ImportRow, books: Books) -> Person | None:
+        """Return the resident whom a row names, or None for a member who has no record."""
+        if members.NON_RESIDENT_SUFFIX.search(row.text("name")) or _COLLECTIVE_STAKE_NAME.fullmatch(row.text("name")):
+            return None
+
+        # Members who live elsewhere are listed at their family's door. The preview shows that they have no record.
+        resolution = self._resolutions[row.line]
+        if not resolution.candidates or resolution.why is MatchDoubt.PARTIAL:
+            return None
+
+        _community, home = self._locate_member(row, books)
+        if home:
+            row.values["door"] = home
+
+        if resolution.why is MatchDoubt.SEVERAL and not home:
+            raise Refusal(_("有多位同名居民，请填写门牌。"))
+        if resolution.why is MatchDoubt.MOVED:
+            raise Refusal(_("同名居民的住址与该门牌不符，请核对。如非同一人，请在姓名后注明“不在册”。"))
+        if resolution.is_question:
+            raise Refusal(
+                _("%(question)s请核对。如非同一人，请在姓名后注明“不在册”。") % {"question": resolution.question}
+            )
+        return resolution.person
 
     def _build_collective_member_stake(self, row: ImportRow, books: Books) -> Stake:
         person = row.parse_field("name", None, self._find_resident, row, books)

@@ -1,0 +1,53 @@
+"""Whom the rows of a table mean, where name, address and identity number stand in cells of their own."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from datetime import date
+
+from django.utils.translation import gettext as _
+
+from mulin.core.parsing.masks import is_masked
+from mulin.core.people.matching.mention import Mention
+from mulin.core.people.matching.reader import LONGEST_LINE, TypedLine, read_lines
+from mulin.core.people.matching.resolver import Resolution, Scope, resolve_mentions
+from mulin.core.places.gazetteer import load_gazetteer
+
+
+def resolve_cells(rows: Sequence[Mention], scope: Scope, *, on: date) -> list[Resolution]:
+    """Return whom each row means on a day. A row holds its cells as written; the name's is read like a typed line."""
+    lines = read_lines([row.name[:LONGEST_LINE] for row in rows], scope.within)
+    located_rows = _locate_addresses(rows, scope.within)
+    mentions = [_combine_cells(row, line) for row, line in zip(located_rows, lines, strict=True)]
+    return resolve_mentions(mentions, scope, on=on)
+
+
+def _locate_addresses(rows: Sequence[Mention], within: str) -> Sequence[Mention]:
+    addresses = {row.address for row in rows if row.address and not row.place_paths}
+    if not addresses:
+        return rows
+
+    gazetteer = load_gazetteer(within)
+    gazetteer.prefetch_doors(addresses)
+    paths = {address: tuple(place.path for place in gazetteer.find_places(address)) for address in addresses}
+    return [replace(row, place_paths=row.place_paths or paths.get(row.address, ())) for row in rows]
+
+
+def _combine_cells(row: Mention, name_cell: TypedLine) -> Mention:
+    """Return what the name's cell says, with the other cells added."""
+    if not name_cell.names or is_masked(row.name):
+        return row
+
+    first_name, *other_names = name_cell.names
+    if first_name.is_unregistered:
+        return Mention()
+
+    mention = first_name.mention
+    if other_names:
+        mention = replace(mention, doubt=_("该单元格疑似包含多人，请每人填写一行。"))
+    if row.address:
+        # An address beside the name that contradicts the column's leaves no place that fits.
+        is_consistent = not mention.place_paths or any(path.startswith(mention.place_paths) for path in row.place_paths)
+        mention = replace(mention, address=row.address, place_paths=row.place_paths if is_consistent else ())
+    return replace(mention, identity_number=row.identity_number or mention.identity_number)
