@@ -1,0 +1,30 @@
+"""Benchmark of finding out whom pasted lines mean."""
+
+from __future__ import annotations
+
+import tempfile
+from collections.abc import Iterator
+from contextlib import ExitStack
+from pathlib import Path
+
+from mulin.bench import Figure, Options
+from mulin.bench.cluster import provide_database_url
+from mulin.bench.pages import town
+from mulin.operations.installing.schema_dump import migrate_database
+
+TITLE = "Names: 1,000 pasted lines read and matched against 50,000 residents"
+
+
+def run(options: Options) -> Iterator[Figure]:
+    """Measure the reader and the resolver in a temporary database."""
+    with ExitStack() as stack:
+        url = stack.enter_context(provide_database_url(options))
+        folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="mulin-bench-")))
+        town.set_up_django_in_folder(folder, url)
+        stack.callback(town.close_database_connections)
+        # This module imports models, so it can only be loaded once Django is set up.
+        from mulin.bench.pages import pasted_names
+
+        migrate_database()
+        residents, rounds = (5000, 1) if options.quick else (50_000, 3)
+        yield from pasted_names.bench_pasted_names(residents, rounds)
