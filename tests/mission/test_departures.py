@@ -6,7 +6,7 @@ from django.urls import reverse
 from time_machine import TimeMachineFixture
 
 from mulin.apps.culture.models import Presence
-from mulin.apps.voice.models import Evaluation
+from mulin.apps.voice.models import Evaluation, Voice
 from mulin.core.people.models import Person
 from tests.browsing import Page
 from tests.mission.installation import COLLEAGUE, SECRETARY, WORKER, Installation
@@ -78,6 +78,8 @@ def test_a_dead_speakers_task_and_call_back_say_so(site: Installation) -> None:
 
     record_death(site, "高立群")
     assert "（反映人已迁出或去世）" in open_tasks(site).text
+    on_behalf = site.open(reverse("voice:hers", args=[Voice.objects.get().thread.number]), WORKER)
+    assert CONFIRM in on_behalf.send(what="withdraw").text
     undo_death(site, "高立群")
     assert "（反映人已迁出或去世）" not in open_tasks(site).text
 
@@ -95,7 +97,7 @@ def test_a_dead_speakers_task_and_call_back_say_so(site: Installation) -> None:
     assert Evaluation.objects.get().solved
 
 
-def test_only_the_living_side_of_a_pair_is_to_be_told(site: Installation) -> None:
+def start_pair(site: Installation) -> None:
     site.import_list(
         "helpers", WORKER, "姓名,门牌,以什么身份,会帮什么,培训管到哪天", "许志远,2幢106,党员,有人说说话,2027-12-01"
     )
@@ -105,6 +107,24 @@ def test_only_the_living_side_of_a_pair_is_to_be_told(site: Installation) -> Non
     form = site.open("/desk/care/answers/", WORKER)
     form.submit(**form.choose("愿意：高立群", "愿意：许志远"))
 
+
+def test_a_slip_counts_only_until_the_death(site: Installation, time_machine: TimeMachineFixture) -> None:
+    start_pair(site)
+    form = site.open("/desk/care/week/", WORKER)
+    form.submit(**form.choose("已约定"))  # for 2 December
+    site.move_to(time_machine, "2026-12-04T15:00")
+    form = site.open("/desk/care/slips/", WORKER)
+    (outcome_field,) = form.main.xpath(".//select/@name")
+
+    record_death(site, "高立群", "2026-12-01")
+    assert "此后的服务不能登记" in form.send(**{outcome_field: "都好"}).text
+
+    record_death(site, "高立群", "2026-12-03")
+    assert "已录入 1 张回条" in form.submit(**{outcome_field: "都好"}).text
+
+
+def test_only_the_living_side_of_a_pair_is_to_be_told(site: Installation) -> None:
+    start_pair(site)
     record_death(site, "高立群")
     tasks = open_tasks(site).text
     assert "结对一方已迁出或去世，需告知另一方" in tasks

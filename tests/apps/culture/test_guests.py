@@ -17,7 +17,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.notifications.actions import set_notification_preference
 from mulin.core.notifications.models import Channel, Notification, Pace
 from mulin.core.people import guests
-from mulin.core.people.actions import add_person, merge_people, unmerge_people
+from mulin.core.people.actions import add_person, merge_people, record_departure, unmerge_people
 from mulin.core.people.guests import GuestDetails
 from mulin.core.people.models import Merge, Person
 from mulin.core.records import checks, retention, tasks
@@ -143,6 +143,18 @@ def test_resident_named_by_a_neighbour_is_signed_up_and_notified(world, desk, co
 
     repeated_response = post_sign_up(desk, course, who=neighbour.name)
     assert "已在名单中" in repeated_response.text
+
+
+def test_a_neighbour_gets_one_answer_for_the_living_the_dead_and_strangers(world, course):
+    acting = {"by": SYSTEM, "now": at_day_hour(-9)}
+    add_person(name="陈秀英", phone=PHONE, place=world.gh, **acting)
+    record_departure(person=add_person(name="周阿娣", phone=PHONE, place=world.gh, **acting), died=True, **acting)
+    browser = sign_in_with_card(world.wang)
+
+    for name in ("陈秀英", "周阿娣", "马兰花"):
+        for line in (name, f"{name} {PHONE}"):
+            page = post_sign_up(browser, course, others=f"{line}\n{line}").text
+            assert f"名单中已有{name}。如为同名的另一人，请到窗口说明。" in page
 
 
 @pytest.mark.parametrize("phone", ["", PHONE])

@@ -18,13 +18,14 @@ from mulin.apps.care.actions.visit_contacts import update_visit_contacts
 from mulin.apps.care.actions.visits import CHECK_OUT_LIMIT, PLANNING_HORIZON, build_help_given_event
 from mulin.apps.care.models import Assessment, Pair, Visit
 from mulin.apps.care.queries.due import select_paused_assessments
-from mulin.apps.care.rules.codes import NEEDS, NOT_MET, OUTCOMES
+from mulin.apps.care.rules.codes import DANGER, NEEDS, NOT_MET, OUTCOMES
 from mulin.apps.care.rules.due import compute_next_visit_due
 from mulin.apps.care.rules.participants import get_actor_uuid
 from mulin.core.dates import to_local_date
 from mulin.core.events import HelpConfirmed, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people import availability
+from mulin.core.people.rules.presence import require_not_departed
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records.locking import bulk_save_locked_rows
 from mulin.core.refusals import require
@@ -188,6 +189,10 @@ def _validate_paper_visit_report(visit: Visit, slip: VisitSlip, by: Viewer, now:
         to_local_date(slip.began) == to_local_date(visit.starts_at),
         _("%(name)s：回条上的日期与预约日期不符。") % message_values,
     )
+
+    # A pair ends when the departure is recorded, which may be days later. The helper may have been the one to find out.
+    met_person = None if slip.outcome in {NOT_MET, DANGER} else visit.pair.person
+    require_not_departed(visit.pair.helper.person, met_person, before=to_local_date(slip.began))
 
     was_paired = visit.pair.ended_at is None or slip.began < visit.pair.ended_at
     require(was_paired, _("%(name)s：当时结对已结束，请核对回条上的时间。") % message_values)

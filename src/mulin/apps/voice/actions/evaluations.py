@@ -180,7 +180,8 @@ def _note_evaluation_words(
         attention.note_later_words(voice, comment, recording=False, now=now)
 
 
-def _require_speaker_present(voice: Voice, day: date, by: Viewer) -> None:
+def require_speaker_present(voice: Voice, day: date, by: Viewer) -> None:
+    """Ask a worker who writes down what a speaker said on a day by which the speaker had died or moved away."""
     speaker = find_departed_speaker(voice)
     if not voice.confidential:
         require_present(speaker, on=day, by=by)
@@ -189,7 +190,7 @@ def _require_speaker_present(voice: Voice, day: date, by: Viewer) -> None:
     # The usual question would give away a confidential caller's name and record.
     confirmation = f"{CONFIRMATION_PREFIX}{voice.thread.number}"
     if has_departed(speaker, day) and confirmation not in by.confirmations:
-        raise Unconfirmed(_("反映人已迁出或去世，无需回访。"), (confirmation,))
+        raise Unconfirmed(_("反映人已迁出或去世，请核对。"), (confirmation,))
 
 
 def record_evaluation(
@@ -235,7 +236,7 @@ def record_evaluation(
         _require_may_evaluate(by, locked_voice, locked, how)
         late_payload = _check_late_evaluation_allowed(locked, voice, how, filled_on)
         if how not in {*Evaluation.SELF_GIVEN, Evaluation.How.MEETING}:  # a meeting has asked at the sign-in
-            _require_speaker_present(locked_voice, filled_on or to_local_date(now), by)
+            require_speaker_present(locked_voice, filled_on or to_local_date(now), by)
 
         sealed, comment_ref = store_sealed_text(comment_text) if comment_text else (None, None)
         via_worker = how not in Evaluation.SELF_GIVEN
@@ -522,7 +523,7 @@ def record_call_attempt(
         if link is None:
             raise Refusal(_("该事项不在回访期内，无需再拨打。"))
 
-        _require_speaker_present(voice, to_local_date(now), by)
+        require_speaker_present(voice, to_local_date(now), by)
         if again_at and not declined:
             require(again_at > now, _("再次拨打的时间须晚于当前时间。"))
             window_ends = link.matter.window_ends

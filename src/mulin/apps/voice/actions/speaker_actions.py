@@ -10,6 +10,9 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.actions import evaluations, intake
+from mulin.apps.voice.models import Voice
+from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.refusals import Refusal
 
@@ -35,6 +38,12 @@ def run_action_on_own_voice(
     """Run a resident's action on their own report; `for_unit` means they were told the unit reads the text."""
     if what in WITH_WORDS and not text.strip():
         raise Refusal(_("请填写补充内容。"))
+
+    # Only a worker is asked: the holder of a receipt must not learn what the roll says.
+    if by.can_somewhere("voice.record"):
+        voice = Voice.objects.filter(thread__number=number).first()
+        if voice and gate.has_permission(by, "voice.record", voice):
+            evaluations.require_speaker_present(voice, to_local_date(now), by)
 
     actions: dict[str, Callable[[], object]] = {
         SpeakerAction.MORE: lambda: intake.add_voice_supplement(
