@@ -29,6 +29,7 @@ from mulin.core.people.changes import departures, erasure
 from mulin.core.people.declarations import personal_data
 from mulin.core.people.models import ContactRecord, DataRequest, Merge, Vacancy
 from mulin.core.people.models.residence import RecordReview
+from mulin.core.people.rules.presence import require_present
 from tests.actions.permission_lines import Step
 from tests.actions.scenarios import Scene, who_may
 
@@ -38,6 +39,7 @@ BOTH_PLACES = "people.edit and people.edit elsewhere"
 # These functions check no permission themselves. Each is a `Step` of the action named beside it, which checks first;
 # `through` is the module that makes the call. `tests.actions.test_every_action_has_a_line` reads this table.
 UNCHECKED = {
+    require_present: Step(actions.record_consent),
     departures.run_departure_handlers: Step(actions.record_departure),
     departures.correct_departure: Step(actions.record_departure),
     departures.undo_departures: Step(actions.undo_departure),
