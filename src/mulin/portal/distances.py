@@ -327,11 +327,8 @@ def _build_indicator_rows_for_buildings(
     door_counts: list[tuple[str, Counter[int | None]]],
 ) -> list[ObservationRow]:
     """Return each building's name and coverage."""
-    buildings = Place.objects.filter(path__in=[path for path, _doors in door_counts]).select_related("parent")
-    names = {}
-    for building in buildings:
-        parent_title = building.parent.title if building.parent else ""
-        names[building.path] = f"{parent_title} {building.title}"
+    buildings = Place.objects.filter(path__in=[path for path, _doors in door_counts])
+    names = {building.path: building.title_with_area for building in buildings}
 
     rows = []
     for path, doors in door_counts:

@@ -125,7 +125,7 @@ def test_a_typed_building_is_given_its_estate(world: World, second_building_thre
 def test_between_two_buildings_of_one_number_the_worker_is_asked(world: World) -> None:
     worker, _number = open_form(world, "3幢二单元的楼道灯不亮了")
 
-    assert "原话没有说明是哪一处：3 幢、稻香园3幢。" in worker.main.text_content()
+    assert "原话没有说明是哪一处：桂花新村社区3 幢、稻香园3幢。" in worker.main.text_content()
     worker.press("受理")
 
     assert get_dispatch_content(Matter.objects.get()).place == f"{world.gh.name} 3幢二单元"

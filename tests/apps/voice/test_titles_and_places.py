@@ -4,22 +4,27 @@ from __future__ import annotations
 
 import pytest
 
-from mulin.apps.voice.rules.place_mentions import CommunityPlaces, KnownPlace, find_place_mention
+from mulin.apps.voice.queries.report_place import CommunityPlaces, find_place_mention
 from mulin.apps.voice.rules.titles import find_problem_clause
+from mulin.core.places.gazetteer import Gazetteer
+from mulin.core.places.models import Kind, Place
 
-PLACES = CommunityPlaces(
-    "桂花新村社区",
-    estates=[KnownPlace("稻香园", "DX/"), KnownPlace("稻香园二期", "DE/"), KnownPlace("桂花园", "GY/")],
-    buildings=[
-        KnownPlace("3幢", "DX/3/", "稻香园"),
-        KnownPlace("3幢", "DE/3/", "稻香园二期"),
-        KnownPlace("桂花园3号楼", "GY/3/", "桂花园"),
-        KnownPlace("12幢", "DX/12/", "稻香园"),
-        KnownPlace("敬老楼", "GY/J/", "桂花园"),
-        KnownPlace("六组", "6/"),
-    ],
-    facilities=[KnownPlace("桂花菜场")],
-)
+ESTATES = {"DX/": "稻香园", "DE/": "稻香园二期", "GY/": "桂花园"}
+BUILDINGS = {"DX/3/": "3幢", "DE/3/": "3幢", "GY/3/": "桂花园3号楼", "DX/12/": "12幢", "GY/J/": "敬老楼", "6/": "六组"}
+
+
+def build_places() -> CommunityPlaces:
+    places = [Place(pk=1, kind=Kind.COMMUNITY, path="BG/GH/", name="桂花新村社区")]
+    for pk, (path, name) in enumerate((ESTATES | BUILDINGS).items(), start=2):
+        place = Place(pk=pk, kind=Kind.COMPOUND, path=f"BG/GH/{path}", code=path.split("/")[-2], name=name)
+        if path in BUILDINGS:
+            place.kind = Kind.BUILDING
+            place.area_name = ESTATES.get(path[:3], "桂花新村社区")
+        places.append(place)
+    return CommunityPlaces(Gazetteer(places), facilities=["桂花菜场"])
+
+
+PLACES = build_places()
 
 
 @pytest.mark.parametrize(
@@ -71,11 +76,23 @@ def test_the_place_is_read_by_the_communitys_own_names(words: str, location: str
     mention = find_place_mention(words, PLACES)
 
     assert mention is not None
-    assert (mention.name + mention.detail, mention.path) == (location, path)
+    assert (mention.name + mention.detail, mention.path.removeprefix("BG/GH/")) == (location, path)
 
 
 @pytest.mark.parametrize(
-    "words", ["我家住在稻香园12幢，路灯坏了", "阳光花园12幢漏水", "112幢漏水", "6幢漏水", "十二楼的灯坏了", ""]
+    "words",
+    [
+        "我家住在稻香园12幢，路灯坏了",
+        "阳光花园12幢漏水",
+        "112幢漏水",
+        "沁园小区b12栋车位被占",
+        "B-12栋漏水",
+        "沁园小区的12栋漏水",
+        "沁园二期12栋漏水",
+        "6幢漏水",
+        "十二楼的灯坏了",
+        "",
+    ],
 )
 def test_no_place_is_guessed(words: str) -> None:
     assert find_place_mention(words, PLACES) is None

@@ -8,7 +8,6 @@ from django.utils import translation
 
 from mulin.apps.voice.actions.location import parse_problem_location
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.naming import name_place, name_places
 from tests.apps.voice.test_matter_workflow import record_sample_voice
 from tests.browsers import signed_in
 from tests.world import World, _create_place, build_world
@@ -30,8 +29,8 @@ def world() -> World:
 
 def test_only_namesakes_within_a_community_carry_their_estate(world: World, django_assert_num_queries) -> None:
     places = list(Place.objects.filter(path__startswith="BG/GH/DX/"))
-    with django_assert_num_queries(1):
-        names = name_places([*places, world.door])
+    with django_assert_num_queries(0):
+        names = {place.path: place.title for place in [*places, world.door]}
     assert names == {
         "BG/GH/DX/": "稻香园",
         "BG/GH/DX/1/": "稻香园1幢",
@@ -42,9 +41,9 @@ def test_only_namesakes_within_a_community_carry_their_estate(world: World, djan
 
 
 @pytest.mark.usefixtures("world")
-def test_english_puts_the_estate_last() -> None:
+def test_english_puts_the_estate_first() -> None:
     with translation.override("en"):
-        assert name_place(Place.objects.get(path="BG/GH/DX/1/")) == "Building 1, 稻香园"
+        assert Place.objects.get(path="BG/GH/DX/1/").title == "稻香园 Building 1"
 
 
 def test_staff_and_public_pages_say_which_estate_is_meant(world: World) -> None:

@@ -144,7 +144,7 @@ def _build_printed_diary_entry(entry: DiaryEntry) -> typeset.Noted:
 
 def _format_diary_entry_place(entry: DiaryEntry) -> str:
     """Return an entry's door or building by its official name, so that each gets one line in the index."""
-    place_name: str = entry.place.name
+    place_name: str = entry.place.chinese_title
     if entry.place.kind == Kind.COMMUNITY and entry.door:
         place_name = entry.door
     return place_name[:_LONGEST_LINE]

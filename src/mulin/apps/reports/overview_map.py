@@ -28,7 +28,7 @@ class OverviewMap(NamedTuple):
 def format_building_name(path: str, places: dict[str, Place], *, with_community: bool) -> str:
     """Return a building's name prefixed by its compound's, since numbers repeat between compounds."""
     below_community = list_path_prefixes(path)[2:]  # without the sub-district and the community
-    names = [places[prefix].title for prefix in below_community if prefix in places]
+    names = [places[prefix].own_title for prefix in below_community if prefix in places]
     if with_community:
         names.insert(0, get_community_title(path))
     return " ".join(names)

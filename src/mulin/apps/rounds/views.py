@@ -94,7 +94,7 @@ def reply_by_card(request: Request, uuid: UUID) -> HttpResponse:
                 round_=stop.round,
                 own_stop=stop,
                 name=person.name,
-                door=person.place.name,
+                door=person.place.chinese_title,
                 answers=answers_form.read_answers(),
                 now=now,
                 key=sender_form.cleaned_data["key"],

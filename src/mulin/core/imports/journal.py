@@ -22,7 +22,8 @@ from django.db.models.functions import Coalesce
 from mulin.core.access.models import Login, RoleGrant
 from mulin.core.people.models import Household, Person
 from mulin.core.people.models.residence import Dwelling
-from mulin.core.places.models import GridPlace
+from mulin.core.places.models import GridPlace, Place
+from mulin.core.places.naming import LabelParts
 
 BATCH = 500
 # Field name → lookup of the row's place path.
@@ -55,9 +56,11 @@ class WrittenRow:
 
 
 def list_tracked_columns(model: type[Model]) -> list[str]:
-    """List the model columns that the journal tracks: all but the primary key and the uuid."""
+    """List the model columns that the journal tracks: all but the primary key, the uuid and derived ones."""
+    # A place's label changes when a namesake is added elsewhere, which must not keep an import from being undone.
+    untracked = {"uuid", *LabelParts._fields} if model is Place else {"uuid"}
     fields = model._meta.concrete_fields
-    return [field.attname for field in fields if not field.primary_key and field.name != "uuid"]
+    return [field.attname for field in fields if not field.primary_key and field.name not in untracked]
 
 
 def compute_row_checksum(values: Iterable[Any]) -> str:

@@ -10,7 +10,6 @@ from mulin.core.people.models import Person
 from mulin.core.people.rules.phone import mask_phone
 from mulin.core.places.grids import GridMap
 from mulin.core.places.queries import get_community_path, list_communities
-from mulin.core.places.table import HomeAddressFormatter
 
 PERSON_HEADINGS = ("姓名", "社区", "门牌")
 
@@ -20,12 +19,11 @@ class PersonColumns:
 
     def __init__(self) -> None:
         self._communities = {place.path: place.name for place in list_communities()}
-        self._doors = HomeAddressFormatter()
 
     def get_cells(self, person: Person) -> tuple[str, str, str]:
         """Return a person's name, community and door."""
         community = self._communities.get(get_community_path(person.place_path), "")
-        return person.name, community, self._doors.format_address(person.place)
+        return person.name, community, person.place.exported_address
 
 
 def build_resident_export_rows(rows: QuerySet[Person]) -> Iterator[tuple[object, ...]]:

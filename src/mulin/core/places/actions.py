@@ -16,6 +16,7 @@ from mulin.core.gate import Viewer
 from mulin.core.parsing import normalize_input
 from mulin.core.places import address, geometry, queries, walking_network
 from mulin.core.places.door_names import derive_door_name
+from mulin.core.places.gazetteer import list_doors_at_address
 from mulin.core.places.models import LEVEL, Kind, Place
 from mulin.core.places.normalization import build_name_key, clean_typed_name, collapse_whitespace
 from mulin.core.places.optimistic_locking import compute_row_fingerprint
@@ -183,10 +184,10 @@ def get_or_create_door(*, community: Place, text: str, by: Viewer, now: datetime
     with transaction.atomic():
         # Lock the building, so that two concurrent requests do not both create the door.
         Place.objects.select_for_update(no_key=True).get(pk=building.pk)
-        doors = queries.find_matching_doors(building, parsed_address)
+        doors = list_doors_at_address(building, parsed_address)
         if len(doors) > 1:
             raise Refusal(
-                _("%(house)s有多个 %(door)s，请注明单元。") % {"house": building.name, "door": parsed_address.door}
+                _("%(house)s有多个 %(door)s，请注明单元。") % {"house": building.title, "door": parsed_address.door}
             )
         if doors:
             return doors[0]
@@ -274,6 +275,7 @@ def rename_place(
                 name_en=locked_place.name_en,
                 phone=locked_place.phone,
             )
+            Place.objects.relabel()
 
         queries.NAMES.invalidate_cache()
         if locked_place.kind in TOP_KINDS:

@@ -69,7 +69,7 @@ _REGISTERED_NAME = re.compile(
     r"(?P<building>\d{1,5}[A-Za-z]?)(?P<what>幢|栋|号楼|组|队)(?:(?P<unit>\w{1,5})单元)?(?:(?P<door>[0-9A-Za-z-]+)[号室]?)?"
 )
 _ROAD_ENDINGS = ("路", "街", "巷", "弄", "大道", "胡同")
-_HOUSE_BESIDE = re.compile(rf"号?[之附]|号-(?={_NUMBER}号?$)")  # 18号之1, 18号附1号 and 18号-1 are all 18-1号
+_HOUSE_BESIDE = re.compile(r"(?<=\d)(?:号?[之附]|号-)(?P<number>\d{1,2}|[一二三四五六七八九十])号?$")
 _ENGLISH = {"组": "Group", "队": "Team"}
 
 
@@ -281,6 +281,11 @@ def parse_building_number(name: str) -> str:
     return parsed_address.building if parsed_address and not parsed_address.door else ""
 
 
+def normalize_house_number(text: str) -> str:
+    """Write the house beside a numbered one in one way: 18号之一, 18号附1号 and 18号-1 all become 18-1号."""
+    return _HOUSE_BESIDE.sub(lambda match: f"-{normalize_address_number(match['number'])}号", text)
+
+
 def parse_door_in_building(text: str, building: str) -> Address | None:
     """Parse what follows the name of a building or road, or return None if it is not one door.
 
@@ -291,7 +296,8 @@ def parse_door_in_building(text: str, building: str) -> Address | None:
     if has_numbered_entrances(building):
         parsed_address = parse_address(f"1幢{text}")
     else:
-        parsed_address = parse_address(f"1组{_HOUSE_BESIDE.sub('-', text)}")
+        house_number = normalize_house_number(text) if is_road_name(building) else text
+        parsed_address = parse_address(f"1组{house_number}")
 
     if parsed_address is None or parsed_address.compound:
         return None

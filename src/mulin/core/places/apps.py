@@ -1,7 +1,23 @@
 """The `AppConfig` of `core.places`."""
 
+from typing import Any
+
 from django.apps import AppConfig
+from django.apps.registry import Apps
+from django.core.exceptions import FieldDoesNotExist
 from django.db.models.signals import post_migrate
+
+
+def _relabel_places(*, using: str, apps: Apps | None = None, **_signal: Any) -> None:
+    from mulin.core.places.models import Place
+
+    if apps is None:  # a flush, which leaves no places
+        return
+    try:
+        apps.get_model("places", "Place")._meta.get_field("needs_area")
+    except (LookupError, FieldDoesNotExist):  # migrated to an earlier state
+        return
+    Place.objects.using(using).relabel()
 
 
 class PlacesConfig(AppConfig):
@@ -12,10 +28,9 @@ class PlacesConfig(AppConfig):
     verbose_name = "地方"
 
     def ready(self) -> None:
-        """Register the access policies and how lists name places, and seed the everyday needs after migrations."""
-        from mulin.core.places import naming, needs, policies
-        from mulin.core.workbench.columns import name_instances
+        """Register the access policies; after migrations, seed the everyday needs and update the labels."""
+        from mulin.core.places import needs, policies
 
         policies.register_policies()
-        name_instances.register(self.get_model("Place"), naming.name_places_in_list)
+        post_migrate.connect(_relabel_places, sender=self)
         post_migrate.connect(needs.seed_default_needs, sender=self)

@@ -15,7 +15,8 @@ from django.utils.translation import gettext_lazy, pgettext
 from mulin.core import gate
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import Viewer
-from mulin.core.places import address, queries
+from mulin.core.places import queries
+from mulin.core.places.gazetteer import load_gazetteer
 from mulin.core.places.grid_filters import GridListing
 from mulin.core.places.list_filters import build_compound_filters
 from mulin.core.places.models import Kind, Place
@@ -70,8 +71,7 @@ def _count_residents(buildings: list[Place]) -> list[BuildingRow]:
 
 def _search_buildings(buildings: QuerySet[Place], text: str, viewer: Viewer) -> QuerySet[Place]:
     """Filter buildings by text: an address finds its building, a compound or community all of its buildings."""
-    parsed_address = address.parse_address(text)
-    addressed_buildings = queries.find_matching_buildings("", parsed_address) if parsed_address else []
+    addressed_buildings = [match.building for match in load_gazetteer().match_address(text)]
     if addressed_buildings:
         return buildings.filter(pk__in=[building.pk for building in addressed_buildings])
 
@@ -106,7 +106,7 @@ def list_buildings(request: Request) -> HttpResponse:
         columns=[
             Column(
                 gettext_lazy("楼栋"),
-                lambda row: Cell(row.place.title, href=reverse("people:building", args=[row.place.uuid])),
+                lambda row: Cell(row.place.own_title, href=reverse("people:building", args=[row.place.uuid])),
             ),
             Column(gettext_lazy("所在"), "place__parent__title", sort="parent__name"),
             grids.build_column(lambda row: row.place.path),

@@ -15,7 +15,7 @@ class DoorField(ParsedTextField):
     """
 
     def __init__(self, *, dictated: bool = False, **kwargs: Any) -> None:
-        super().__init__(max_length=40, empty="", **kwargs)
+        super().__init__(max_length=address.LONGEST, empty="", **kwargs)
         self.dictated = dictated
 
     def read(self, text: str) -> str:

@@ -7,11 +7,12 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
 from django.db.models import Q
+from django.utils.translation import gettext as _
 
 from mulin.core.parsing import normalize_input
 from mulin.core.places import address
@@ -19,8 +20,11 @@ from mulin.core.places.address import Address
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.name_finder import NameFinder
 from mulin.core.places.normalization import build_name_key
-from mulin.core.places.paths import get_parent_path, list_path_prefixes
+from mulin.core.places.paths import get_community_path, get_parent_path, list_path_prefixes
+from mulin.core.refusals import Refusal
 
+_MAX_QUOTED_LENGTH = 20  # of typed text in a message
+_MAX_BUILDINGS_QUOTED = 5
 _SEPARATORS = " ,-"  # between the parts of an address
 _BRACKETS_AND_COMMAS = re.compile(r"[()\[\]【】,、;]")
 _NUMBER = re.compile(r"\d+[a-z]?|[a-z]\d*|[零〇幺一二三四五六七八九十百两]+")
@@ -38,6 +42,13 @@ class AddressMatch(NamedTuple):
     def places(self) -> tuple[Place, ...]:
         """Return the doors, or the building if the address names no door; none for a door that is not registered."""
         return self.doors if self.address.door else (self.building,)
+
+
+def describe_several_matches(matches: Sequence[AddressMatch]) -> str:
+    """Return the message that asks which building is meant; it names no door, as a public form may show it."""
+    titles = _("、").join(match.building.title for match in matches[:_MAX_BUILDINGS_QUOTED])
+    ellipsis = "…" if len(matches) > _MAX_BUILDINGS_QUOTED else ""
+    return _("有多个地点相符：%(places)s。请在前面加上小区名称或路名。") % {"places": titles + ellipsis}
 
 
 def _build_area_key(text: str) -> str:
@@ -200,6 +211,29 @@ class Gazetteer:
         parsed_address = address.parse_address(plain_text)
         return self._match_number(parsed_address, plain_text) if parsed_address else []
 
+    def require_match(self, text: str) -> AddressMatch:
+        """Return the match in the one building that a text means, or raise a refusal that says what is wrong."""
+        matches = self.match_address(text)
+        if len(matches) == 1:
+            return matches[0]
+        if matches:
+            raise Refusal(describe_several_matches(matches))
+
+        parsed_address = address.parse_address(text)
+        if parsed_address is None:
+            raise Refusal(_("无法识别该门牌，请按 3-201（3 幢 201 室）的格式填写。"))
+        not_found = _("未找到 %(building)s 幢（组），请核对门牌。") % {"building": parsed_address.building}
+        raise Refusal(self.describe_unknown_area(parsed_address) or not_found)
+
+    def describe_unknown_area(self, parsed_address: Address) -> str:
+        """Return the message for an address that fails by its road or estate, or "" if it fails by its number."""
+        values = {"n": parsed_address.building, "where": parsed_address.compound[-_MAX_QUOTED_LENGTH:]}
+        if address.is_road_name(parsed_address.compound) and not parsed_address.door:
+            return _("未找到“%(where)s”。请核对路名，或先在“楼栋房屋”中将这条路新增为楼栋。") % values
+        if parsed_address.compound and self.list_numbered_buildings(parsed_address.building):
+            return _("无法识别门牌：“%(where)s”没有 %(n)s 幢（组）。请核对，或去掉门牌前的地名。") % values
+        return ""
+
     def match_in_area(self, area_text: str, text: str) -> list[AddressMatch]:
         """Return the matches of a text that begins with its building; `area_text` is what was written before it."""
         matches = []
@@ -226,12 +260,30 @@ class Gazetteer:
 
         # 桂花园 also fits 桂花园二期 and 新桂花园, but means the estate of exactly that name if there is one.
         places_by_exactness = defaultdict(list)
+        named_areas = [
+            name.bearers
+            for name in self.area_names.find_longest_names(area_key)
+            if area_key[name.end :] in {"", "小区"}
+        ]
         for place in places:
+            if named_areas and self._lies_in_another_estate(place, named_areas[-1]):
+                continue
+
             keys_by_level = [self._area_keys.get(path, []) for path in list_path_prefixes(get_parent_path(place.path))]
             if address.matches_ancestor_names(area_key, [key for keys in keys_by_level for key in keys]):
-                exactness = max((len(key) for key in keys_by_level[-1] if area_key.endswith(key)), default=0)
+                exactness = max(
+                    (len(key) for key in keys_by_level[-1] if area_key.endswith((key, f"{key}小区"))), default=0
+                )
                 places_by_exactness[exactness].append(place)
         return places_by_exactness[max(places_by_exactness, default=0)]
+
+    def _lies_in_another_estate(self, place: Place, named_areas: Sequence[Place]) -> bool:
+        """Return whether a name is exactly that of an estate beside the place's own, and so no shortening of that."""
+        community = self.places_by_path.get(get_community_path(place.path))
+        if community is None or any(place.path.startswith(area.path) for area in named_areas):
+            return False
+        # The estate 桂花新村 may also stand for its community, 桂花新村社区.
+        return any(area.path.startswith(community.path) and area.name not in community.name for area in named_areas)
 
     def _match_number(self, parsed_address: Address, text: str) -> list[AddressMatch]:
         buildings = self.list_numbered_buildings(parsed_address.building, parsed_address.compound)
@@ -249,9 +301,10 @@ class Gazetteer:
 
         if parsed_address.door:
             self._fetch_doors(buildings)
-        return [self._match_in_building(building, parsed_address, text) for building in buildings]
+        return [self.match_in_building(building, parsed_address, text) for building in buildings]
 
-    def _match_in_building(self, building: Place, parsed_address: Address, text: str) -> AddressMatch:
+    def match_in_building(self, building: Place, parsed_address: Address, text: str = "") -> AddressMatch:
+        """Return the match of an address, written as `text`, among the loaded doors of one building."""
         if not parsed_address.door:
             return AddressMatch(building, parsed_address)
 
@@ -270,7 +323,7 @@ class Gazetteer:
         roads = self.narrow_to_area(self._roads, area_text)
         self._fetch_doors(roads)
         number = address.normalize_address_number(text.rstrip(" 号"))
-        matches = [self._match_in_building(road, Address(road.code, door=number), text) for road in roads]
+        matches = [self.match_in_building(road, Address(road.code, door=number), text) for road in roads]
         return [match for match in matches if match.doors]
 
     def _list_leading_buildings(self, area_text: str, text: str) -> Iterator[tuple[list[Place], str]]:
@@ -312,10 +365,18 @@ class Gazetteer:
             parsed_address = address.parse_door_in_building(rest, buildings[0].name)
             if parsed_address:
                 return [
-                    self._match_in_building(building, replace(parsed_address, building=building.code), text)
+                    self.match_in_building(building, replace(parsed_address, building=building.code), text)
                     for building in buildings
                 ]
         return []
+
+
+def list_doors_at_address(building: Place, parsed_address: Address) -> list[Place]:
+    """List the doors that an address may mean in a building, as they are stored now."""
+    doors = _BuildingDoors()
+    for door in building.children.order_by("path"):
+        doors.add_door(door)
+    return doors.list_numbered_doors(parsed_address, has_entrances=address.has_numbered_entrances(building.name))
 
 
 def load_gazetteer(within: str = "") -> Gazetteer:

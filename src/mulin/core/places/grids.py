@@ -91,7 +91,7 @@ def _describe_building_ranges(places: list[Place]) -> Iterator[str]:
             runs.append([place])
 
     for run in runs:
-        names = [place.title for place in run]
+        names = [place.own_title for place in run]
         if len(run) > 2:
             yield _("%(first)s至%(last)s") % {"first": names[0], "last": names[-1]}
         else:
@@ -111,7 +111,7 @@ def describe_grid_area(places: Iterable[Place]) -> str:
         if public_place == place:
             places_by_compound[compound].append(place)
         else:  # a door, so the grid has only a part of its building
-            name = _prefix_with_compound(compound, str(public_place))
+            name = _prefix_with_compound(compound, public_place.own_title)
             partial_names[_("%(place)s（部分）") % {"place": name}] = None
 
     whole_names = []

@@ -2,15 +2,33 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
+from typing import Any
 
-from django.db.models import Q
+from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
+from mulin.core.places.gazetteer import load_gazetteer
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import CommunitySummary, list_permitted_communities, list_permitted_places
-from mulin.core.workbench.filters import ChoiceFilter, build_any_choice_filter
+from mulin.core.records.search.columns import build_column_search_filter
+from mulin.core.workbench.filters import ChoiceFilter, SearchFilter, build_any_choice_filter
+
+
+def build_door_search(label: str, lookups: Sequence[str], *, doors: Sequence[str]) -> SearchFilter:
+    """Return a search of `lookups` and of addresses; `doors` are relations to a place, or "" for the row."""
+    prefixes = [f"{relation}__" if relation else "" for relation in doors]
+    columns = [*lookups, *(prefix + column for prefix in prefixes for column in ("name", "area_name"))]
+
+    def search_rows(rows: QuerySet[Any], text: str) -> QuerySet[Any]:
+        is_match = build_column_search_filter(text, columns)
+        home_ids = [place.pk for match in load_gazetteer().match_address(text) for place in match.places]
+        for prefix in prefixes:
+            is_match |= Q((f"{prefix}pk__in", home_ids)) | Q((f"{prefix}parent__in", home_ids))
+        return rows.filter(is_match)
+
+    return SearchFilter(label, apply=search_rows)
 
 
 def build_place_filter(

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 
 from mulin.core.places import address
 from mulin.core.places.gazetteer import AddressMatch, Gazetteer, load_gazetteer
-from mulin.core.places.models import Place
+from mulin.core.places.models import Kind, Place
 
 _READ_CHARACTERS = 2000
 _LONGEST_DOOR = 32  # characters from the building on
@@ -21,9 +21,9 @@ _NUMBER_START = re.compile(
 )
 # An address does not end inside a number, nor with one that counts something else, as in 3幢 78岁.
 _NO_END = re.compile(r"(?i)(?<=[\da-z])[\da-z]|(?<=\d)(?:-\d|[岁人位个名年月日点]|小时|[幢栋棟组]|单元|号楼)|(?<=号)楼")
-_SAYS_BUILDING = re.compile(r"(?i)[幢栋棟组]|号楼|#|building|bldg|block|group")
+_SAYS_BUILDING = re.compile(r"(?i)[幢栋棟组队]|号楼|#|building|bldg|block|group")
+_NUMBERED_BUILDING = re.compile(rf"(?i)第?[\da-z{_SPOKEN}]{{1,4}} ?(?:[幢栋棟组队]|号楼)")
 _DASHED_DOOR = re.compile(r"[1-9]\d?(?:-\d{1,2})?-\d{3,4}室?")
-_AREA_GAP = re.compile(r"(?:小区|居委会|村?委会)?[的里]?[ ,-]{0,2}")
 _LAST_WORD = re.compile(r"[\u3400-\u9fff]{2,}$")
 _REGIONS = re.compile(r"(?<![\u3400-\u9fff])(?:\w{2}省)?\w{2}市(?:\w{2,3}[区县])?$")
 
@@ -57,6 +57,8 @@ def _fold_width(line: str) -> str:
 class _LineScanner:
     """The search of one line for addresses."""
 
+    area_gap = re.compile(r"(?:小区|居委会|村?委会)?[的里]?[ ,-]{0,2}")  # between an area and what lies in it
+
     def __init__(self, line: str, gazetteer: Gazetteer) -> None:
         self.line = line
         self.text = _fold_width(line[:_READ_CHARACTERS])
@@ -70,6 +72,7 @@ class _LineScanner:
         """Yield the buildings and doors from the left, each with the areas written before it."""
         starts = {match.start() for match in _NUMBER_START.finditer(self.text)} - {area.start for area in self.areas}
         starts |= {name.start for name in self.building_names} | {area.end for area in self.areas}
+        starts -= {match.end() for match in re.finditer(r"(?i)(?<![a-z])[a-z]-", self.text)}  # B-3栋 is not 3栋
 
         position = 0
         for start in sorted(starts):
@@ -101,7 +104,7 @@ class _LineScanner:
         """Return where the names of the areas before a building begin."""
         start = building_start
         for area in reversed(self.areas):
-            if earliest <= area.start and area.end <= start and _AREA_GAP.fullmatch(self.text, area.end, start):
+            if earliest <= area.start and area.end <= start and self.area_gap.fullmatch(self.text, area.end, start):
                 start = area.start
 
         # A shortened name counts only as a word of its own: the 桂花 of 王桂花3-201 is not 桂花园.
@@ -162,11 +165,38 @@ class _LineScanner:
         return bool(_SAYS_BUILDING.search(text) or _DASHED_DOOR.fullmatch(text) or (matches and parsed_address.door))
 
 
+class _BuildingScanner(_LineScanner):
+    """The search of one line for buildings, which reads no door."""
+
+    area_gap = re.compile(r"(?:小区)?[的里 ]?")  # in a sentence, a comma begins another clause
+
+    def _list_ends(self, start: int) -> Iterator[int]:
+        yield from (name.end for name in self.building_names if name.start == start)
+        if numbered_building := _NUMBERED_BUILDING.match(self.text, start):
+            yield numbered_building.end()
+
+
 def find_places_in_line(line: str, gazetteer: Gazetteer) -> list[PlaceSpan]:
     """Return the addresses in a line from the left; none overlaps another."""
     scanner = _LineScanner(line, gazetteer)
     addresses = list(scanner.list_addresses())
     return sorted([*addresses, *scanner.list_lone_areas(addresses)], key=lambda span: span.start)
+
+
+def find_buildings_in_line(line: str, gazetteer: Gazetteer) -> list[PlaceSpan]:
+    """Return the buildings in a line; each span ends with its building, before any entrance or door."""
+    return list(_BuildingScanner(line, gazetteer).list_addresses())
+
+
+def find_searched_homes(text: str, within: str = "") -> list[Place]:
+    """Return the doors and buildings that a search text is the address of, or else the doors that it mentions."""
+    gazetteer = load_gazetteer(within)
+    homes = [place for match in gazetteer.match_address(text) for place in match.places]
+    if homes:
+        return homes
+
+    spans = find_places_in_line(text[: address.LONGEST], gazetteer)
+    return [place for span in spans for place in span.places if place.kind == Kind.DOOR]
 
 
 def find_places_in_lines(lines: Sequence[str], within: str = "") -> list[list[PlaceSpan]]:

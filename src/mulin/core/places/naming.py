@@ -1,76 +1,70 @@
-"""Naming a building or door so that it cannot be taken for its namesake in another estate of the community."""
+"""The rule by which a building and its doors are labelled with their estate."""
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Iterable, Sequence
-from functools import reduce
-from operator import or_
+from collections import defaultdict
+from collections.abc import Sequence
+from typing import NamedTuple
 
-from django.db.models import Q
-
-from mulin.core.i18n.language import is_english_active
-from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import get_community_path, list_path_prefixes
+from mulin.core.places import address
+from mulin.core.places.normalization import build_name_key
+from mulin.core.places.paths import get_community_path, get_parent_path
 
 
-def _get_last_code(path: str) -> str:
-    _parent_path, _slash, code = path.rstrip("/").rpartition("/")
-    return code
+class NamedBuilding(NamedTuple):
+    """A building with the names of its area, which is its estate or else its community."""
+
+    path: str
+    code: str
+    name: str
+    name_en: str
+    area_name: str
+    area_name_en: str
 
 
-def _find_estates_of_namesakes(building_paths: set[str]) -> dict[str, Place]:
-    """Return the estate of each of these buildings that shares its number with another of its community."""
-    codes = {_get_last_code(path) for path in building_paths}
-    communities = {get_community_path(path) for path in building_paths}
-    is_in_communities = reduce(or_, (Q(path__below=community) for community in communities))
-    buildings = list(
-        Place.objects.filter(is_in_communities, kind=Kind.BUILDING, code__in=codes).select_related("parent")
-    )
-    counts = Counter((get_community_path(building.path), building.code) for building in buildings)
+class LabelParts(NamedTuple):
+    """The columns of `Place` that a building and its doors share."""
 
-    estates = {}
-    for building in buildings:
-        community_path = get_community_path(building.path)
-        has_namesake = counts[community_path, building.code] > 1
-        if has_namesake and building.parent and building.parent.path != community_path:
-            estates[building.path] = building.parent
-    return estates
+    area_name: str
+    area_name_en: str
+    needs_area: bool
 
 
-def name_places(places: Iterable[Place]) -> dict[str, str]:
-    """Return the name of each place by path, after its estate's (稻香园1幢) if its community has two of that number.
+def _list_designations(building: NamedBuilding) -> list[tuple[str, str]]:
+    """List each name and number by which a building may be written, with the community in which it counts."""
+    keys = {build_name_key(building.name), build_name_key(building.name_en)}
+    if not address.is_road_name(building.name):
+        keys.add(address.parse_building_number(building.name) or building.code)
+    return [(get_community_path(building.path), key) for key in keys if key]
 
-    It sends at most one query, however many places are given.
+
+def compute_label_parts(buildings: Sequence[NamedBuilding]) -> dict[str, LabelParts]:
+    """Return the label's parts by path, given all buildings of one or more communities.
+
+    A building needs its area if another area of the community has one of that name or number, or if the area is a
+    road, since 18号201 alone is no address.
     """
-    places_by_path = {place.path: place for place in places}
-    building_paths = {}  # by the path of the building itself, or of one of its doors
-    for path, place in places_by_path.items():
-        if place.kind == Kind.BUILDING:
-            building_paths[path] = path
-        elif place.kind == Kind.DOOR:
-            *_higher_paths, parent_path, _own_path = list_path_prefixes(path)
-            building_paths[path] = parent_path
-    estates = _find_estates_of_namesakes(set(building_paths.values())) if building_paths else {}
+    areas_by_designation = defaultdict(set)
+    for building in buildings:
+        for designation in _list_designations(building):
+            areas_by_designation[designation].add(get_parent_path(building.path))
 
-    names = {}
-    for path, place in places_by_path.items():
-        estate = estates.get(building_paths.get(path, ""))
-        if estate is None or place.name.startswith(estate.name):
-            names[path] = place.title
-        elif is_english_active():
-            names[path] = f"{place.title}, {estate.title}"
-        else:
-            names[path] = f"{estate.title}{place.title}"
-    return names
+    parts_by_path = {}
+    for building in buildings:
+        has_namesake = any(len(areas_by_designation[designation]) > 1 for designation in _list_designations(building))
+        needs_area = has_namesake or address.is_road_name(building.area_name)
+        parts_by_path[building.path] = LabelParts(building.area_name, building.area_name_en, needs_area)
+    return parts_by_path
 
 
-def name_places_in_list(_sample: Place, places: Sequence[Place]) -> dict[Place, str]:
-    """Return the names of the places in the cells of a staff list, for `workbench.columns.name_instances`."""
-    names = name_places(places)
-    return {place: names[place.path] for place in places}
+def join_place_names(area: str, name: str, separator: str = "") -> str:
+    """Put an area's name before a place's, unless that begins with it.
 
+    >>> join_place_names("稻香园", "1幢"), join_place_names("公馆1912", "1幢"), join_place_names("稻香园", "稻香园1幢")
+    ('稻香园1幢', '公馆1912 1幢', '稻香园1幢')
+    """
+    if name.startswith(area):
+        return name
 
-def name_place(place: Place) -> str:
-    """Return one place's name as `name_places` gives it; a list asks that function for all its rows at once."""
-    return name_places([place])[place.path]
+    would_run_together = area[-1].isascii() and name[:1].isascii()
+    return f"{area} {name}" if would_run_together else f"{area}{separator}{name}"

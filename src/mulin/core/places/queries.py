@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import sys
-from dataclasses import replace
-from itertools import pairwise
 from typing import NamedTuple
 
 from django.core.cache import cache
@@ -18,7 +16,9 @@ from mulin.core.gate import Viewer
 from mulin.core.i18n.language import NameTranslator, choose_localized_name
 from mulin.core.parsing import normalize_input
 from mulin.core.places import address
+from mulin.core.places.gazetteer import load_gazetteer
 from mulin.core.places.models import Facility, Kind, Place
+from mulin.core.places.naming import join_place_names
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.paths import get_community_path as get_community_path  # noqa: PLC0414
 from mulin.core.places.paths import list_path_prefixes as list_path_prefixes  # noqa: PLC0414
@@ -32,7 +32,6 @@ COMMUNITY_CACHE_KEY = "mulin.communities"
 COMMUNITY_CACHE_SECONDS = 60
 DUTY_KEY = "mulin.duty"
 _MAX_PATH_LENGTH = 120  # of `Place.path`
-_MAX_QUOTED_LENGTH = 20  # of typed text in an error message
 
 
 def choose_duty_phone(*places: Place | None) -> str:
@@ -163,16 +162,12 @@ def list_place_ancestors(place: Place) -> list[Place]:
 
 
 def format_full_address(place: Place) -> str:
-    """Return a place's address from its community down, omitting a name that the next one repeats.
+    """Return a place's label after its community and estate, for a reader who may be anywhere."""
+    if place.path == get_community_path(place.path):
+        return place.title
 
-    A door bears the name of its building (`3幢201`): community and door are its address.
-    """
-    ancestors_below_subdistrict = list_place_ancestors(place)[1:]
-    names = [step.title for step in (*ancestors_below_subdistrict, place)]
-    distinct_names = [
-        name for name, next_name in pairwise(names) if not build_name_key(next_name).startswith(build_name_key(name))
-    ]
-    return " ".join([*distinct_names, names[-1]])
+    local_title = place.title_with_area if place.is_in_estate else place.own_title
+    return join_place_names(get_community_title(place.path), local_title, " ")
 
 
 def search_places(text: str, *, viewer: Viewer, within: str = "") -> QuerySet[Place]:
@@ -182,9 +177,7 @@ def search_places(text: str, *, viewer: Viewer, within: str = "") -> QuerySet[Pl
         return Place.objects.none()
 
     is_match = Q(name_key__contains=key) | Q(name_en__icontains=normalize_input(text))
-    parsed_address = address.parse_address(text)
-    if parsed_address:
-        is_match |= Q(pk__in=[place.pk for place in find_places_matching_address(within, parsed_address)])
+    is_match |= Q(pk__in=[place.pk for place in load_gazetteer(within).find_places(text)])
 
     places = Place.objects.filter(is_match, path__startswith=within)
     return gate.filter_visible(places, viewer, "search").order_by("path")
@@ -248,119 +241,19 @@ def build_door_code_filter(parsed_address: address.Address) -> Q:
     return has_code if parsed_address.unit else has_code | Q(code__endswith=f"-{parsed_address.door}")
 
 
-def find_matching_doors(building: Place, parsed_address: address.Address) -> list[Place]:
-    """Return a building's flats that an address may mean: an exact match, else without or with any entrance.
-
-    A "building" may also be a village group or a road, as its name shows (六组, 桂花路). There 2-1 is the number of a
-    house and not door 1 at entrance 2, so only an exact match counts.
-    """
-    candidates = Place.objects.filter(build_door_code_filter(parsed_address), parent=building, kind=Kind.DOOR)
-    doors = list(candidates.order_by("path"))
-    exact_matches = [door for door in doors if door.code == parsed_address.code]
-    if exact_matches:
-        return exact_matches
-    return doors if address.has_numbered_entrances(building.name) else []
-
-
-def _find_place_by_name(within: str, text: str) -> Place | None:
-    """Return the one place with this name (`桂花楼201`), optionally preceded by its ancestors' names, or None.
-
-    If the text ends in the names of several places, the longest name wins.
-    """
-    key = build_name_key(normalize_input(text), longest=address.LONGEST)
-    # The place's name ends the text, but where it begins is unknown, so every suffix is a possible name.
-    possible_names = [key[start:] for start in range(len(key))]
-    may_match = Q(name_key__in=possible_names) | ~Q(name_en="")  # English names are compared below
-    # `below` is a prefix lookup, so it also matches the place `within` itself.
-    candidates = Place.objects.filter(may_match, path__below=within).exclude(path=within)
-
-    matches_by_length: dict[int, list[Place]] = {}
-    for place in candidates.select_related("parent__parent__parent"):
-        for name in {place.name_key, build_name_key(place.name_en)} - {""}:
-            if not key.endswith(name):
-                continue
-            text_before_name = key.removesuffix(name)
-            if address.matches_ancestor_names(text_before_name, list_ancestor_name_keys(place)):
-                matches_by_length.setdefault(len(name), []).append(place)
-
-    if not matches_by_length:
-        return None
-
-    longest_matches = matches_by_length[max(matches_by_length)]
-    return longest_matches[0] if len(longest_matches) == 1 else None
-
-
-def _find_candidate_buildings(within: str, text: str) -> tuple[list[Place], address.Address | None]:
-    """Return the buildings that a text may mean, by number or by name, and the parsed address.
-
-    If a building is found by its name, the address is rebuilt with that building's code, so that callers can look up
-    the door in the same way in every case.
-    """
-    parsed_address = address.parse_address(text)
-    buildings = find_matching_buildings(within, parsed_address) if parsed_address else []
-    if buildings:
-        same_type = [building for building in buildings if address.matches_building_type(text, building.name)]
-        return same_type or buildings, parsed_address
-
-    # No building has that number, so the whole text may be the name of a building or a door.
-    named_place = _find_place_by_name(within, text)
-    if named_place and named_place.kind == Kind.BUILDING:
-        return [named_place], address.Address(building=named_place.code)
-    if named_place and named_place.kind == Kind.DOOR and named_place.parent:
-        unit, _dash, door = named_place.code.rpartition("-")  # 2-201, or only 201
-        return [named_place.parent], address.Address(building=named_place.parent.code, door=door, unit=unit)
-
-    # Or the text is a building's name and a door. The parser reads 敬老楼202 as building 202 in the compound 敬老楼. If
-    # 敬老楼 is in fact a building, 202 becomes the door. Likewise, 敬老楼2-202 becomes its entrance 2, door 202.
-    if parsed_address and parsed_address.compound:
-        named_place = _find_place_by_name(within, parsed_address.compound)
-        if named_place and named_place.kind == Kind.BUILDING:
-            return [named_place], parsed_address.reinterpret_as_named_building(named_place.code)
-
-    return [], parsed_address
-
-
 def find_place_by_address(within: str, text: str) -> Place | None:
     """Return the building or door at a typed address (`3-201`, `3幢201`, `六组1号`) below a community's path.
 
     A compound or hamlet is found by its name. Returns None if the text is no address, if there is no such
     place, or if several match (the same number in two compounds or entrances): then more must be written.
     """
-    if address.parse_address(text) is None:
-        return _find_place_by_name(within, text)
-
-    buildings, parsed_address = _find_candidate_buildings(within, text)
-    if parsed_address is None or not buildings:
-        return _find_place_by_name(within, text)
-    if len(buildings) > 1:
-        return None
-    if not parsed_address.door:
-        return buildings[0]
-
-    doors = find_matching_doors(buildings[0], parsed_address)
-    return doors[0] if len(doors) == 1 else None
-
-
-def describe_unknown_compound(parsed_address: address.Address) -> str:
-    """Return the error message for an address whose building number exists, but not in the named compound."""
-    message = _("无法识别门牌：“%(where)s”没有 %(n)s 幢（组）。请核对，或去掉门牌前的地名。")
-    return message % {"n": parsed_address.building, "where": parsed_address.compound[-_MAX_QUOTED_LENGTH:]}
+    return load_gazetteer(within).find_place(text) if text.strip() else None
 
 
 def resolve_address(within: str, text: str) -> tuple[Place, address.Address]:
     """Return the building of a typed address and the parsed address, or raise a refusal that says what is wrong."""
-    buildings, parsed_address = _find_candidate_buildings(within, text)
-    if parsed_address is None:
-        raise Refusal(_("无法识别该门牌，请按 3-201（3 幢 201 室）的格式填写。"))
-    if not buildings:
-        without_compound = replace(parsed_address, compound="")
-        if parsed_address.compound and find_matching_buildings(within, without_compound):
-            raise Refusal(describe_unknown_compound(parsed_address))
-        raise Refusal(_("未找到 %(building)s 幢（组），请核对门牌。") % {"building": parsed_address.building})
-    if len(buildings) > 1:
-        raise Refusal(_("有多个 %(building)s 幢，请在前面加上小区名称。") % {"building": parsed_address.building})
-
-    return buildings[0], parsed_address
+    match = load_gazetteer(within).require_match(text)
+    return match.building, match.address
 
 
 def geocode_address(within: str, text: str) -> tuple[int, int]:

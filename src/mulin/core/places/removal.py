@@ -44,6 +44,7 @@ def delete_unused_places(
             unused_ids = [place.pk for place in level_places if place.pk not in users_by_place_id]
             Place.objects.filter(pk__in=unused_ids).delete()
 
+        Place.objects.relabel_around(places)
         queries.NAMES.invalidate_cache()
         if any(place.lat_e7 is not None for place in places):
             walking_network.invalidate_walking_map()

@@ -20,19 +20,3 @@ def build_place_table(rows: QuerySet[Place]) -> Iterator[tuple[object, ...]]:
         parent_path, _slash, _code = place.path.rstrip("/").rpartition("/")
         point = geometry.format_degrees(place.lat_e7), geometry.format_degrees(place.lon_e7)
         yield place.get_kind_display(), place.code, place.name, parent_path, place.name_en, place.phone, *point
-
-
-class HomeAddressFormatter:
-    """A formatter of home addresses that can be imported again: 桂花新村3幢201, without the community's name."""
-
-    def __init__(self) -> None:
-        rows = Place.objects.filter(kind__in=COMPOUNDS).values_list("path", "name")
-        self._compounds = dict(rows)
-
-    def format_address(self, place: Place) -> str:
-        """Return a home's address with its compound, or "" for a place that is no building or door."""
-        if place.kind not in (Kind.BUILDING, Kind.DOOR):
-            return ""
-        compound_codes = place.path.split("/")[:3]  # sub-district, community and compound
-        compound_path = "/".join(compound_codes) + "/"
-        return self._compounds.get(compound_path, "") + place.name

@@ -2,12 +2,9 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
-from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
 from datetime import date, datetime, timedelta
-from functools import singledispatch
-from itertools import chain
 from typing import Any
 
 from django.db.models import Model, QuerySet
@@ -29,7 +26,6 @@ class Cell:
 
     `style` is a class of the text, such as "late", "tag tag--gold", "state state--doing" or "button". `tags` are pairs
     of word and tone. `value` is exported in place of the text: a number for a formatted sum, a day for "逾期 3 天".
-    A model instance as `text` or `note` is named by the list: a place with its estate where that is needed.
     `post` makes the cell a button that posts to that address, with the list's own address as `back`.
     `nowrap` keeps its text and its note on one line each.
     """
@@ -92,7 +88,7 @@ class Cell:
     def exported(self) -> object:
         """Return the cell's value for a spreadsheet export."""
         value = self.text if self.value is None else self.value
-        return str(value) if isinstance(value, Promise) else value
+        return str(value) if isinstance(value, (Promise, Model)) else value
 
 
 @dataclass(frozen=True)
@@ -155,32 +151,6 @@ class Column:
         if isinstance(value, Cell):
             return value
         return Cell() if value is None else Cell(value)
-
-
-@singledispatch
-def name_instances(_sample: Model, _instances: Sequence[Any]) -> Mapping[Any, str]:
-    """Return the names of instances of one model, where they depend on each other; `core.places` supplies its own."""
-    return {}
-
-
-def name_instances_in_cells(rows: list[list[Cell]]) -> list[list[Cell]]:
-    """Replace the model instances in a table's cells by their names, asking once for each model."""
-    instances_by_model = defaultdict(list)
-    for cell in chain.from_iterable(rows):
-        for part in (cell.text, cell.note):
-            if isinstance(part, Model):
-                instances_by_model[type(part)].append(part)
-
-    names: dict[Model, str] = {}
-    for instances in instances_by_model.values():
-        names.update(name_instances(instances[0], instances))  # the first one selects the implementation
-    if not names:
-        return rows
-
-    def name_part(part: Any) -> Any:
-        return names.get(part, part) if isinstance(part, Model) else part
-
-    return [[replace(cell, text=name_part(cell.text), note=name_part(cell.note)) for cell in cells] for cells in rows]
 
 
 def build_hours_late_cell(end: datetime, now: datetime) -> Cell:

@@ -20,7 +20,7 @@ from mulin.core.jobs.payloads import serialize_job_data
 from mulin.core.registry import Registry
 from mulin.core.web.pages import Request
 from mulin.core.workbench.action_pages import PARAMETER, Action, Link
-from mulin.core.workbench.columns import Cell, Column, Rows, name_instances_in_cells
+from mulin.core.workbench.columns import Cell, Column, Rows
 from mulin.core.workbench.filters import SearchFilter
 from mulin.core.workbench.list_request import AS_SHOWN, ListRequest, redirect_for_empty_selection
 from mulin.core.workbench.listing import Export, Listing
@@ -45,9 +45,7 @@ def build_long_list(name: str, request: HttpRequest) -> Listing:
 
 
 def _build_cell_rows(listing: Listing, columns: Sequence[Column], rows: Sequence[Any]) -> list[list[Cell]]:
-    return name_instances_in_cells(
-        [[column.build_cell(row) for column in columns] for row in listing.prepare(list(rows))]
-    )
+    return [[column.build_cell(row) for column in columns] for row in listing.prepare(list(rows))]
 
 
 def _build_table_of_columns(listing: Listing, rows: Rows) -> Iterator[list[object]]:
@@ -55,11 +53,8 @@ def _build_table_of_columns(listing: Listing, rows: Rows) -> Iterator[list[objec
     columns = [column for column in listing.columns if column.exported]
     yield [str(column.label) for column in columns]
 
-    prepared = listing.prepare(list(rows))
-    for start in range(0, len(prepared), EXPORT_BATCH):
-        batch = [[column.build_cell(row) for column in columns] for row in prepared[start : start + EXPORT_BATCH]]
-        for cells in name_instances_in_cells(batch):
-            yield [cell.exported for cell in cells]
+    for row in listing.prepare(list(rows)):
+        yield [column.build_cell(row).exported for column in columns]
 
 
 @dataclass

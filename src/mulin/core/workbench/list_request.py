@@ -21,7 +21,7 @@ from mulin.core.workbench.action_pages import (
     Link,
     Text,
 )
-from mulin.core.workbench.columns import Cell, Column, Rows, name_instances_in_cells, resolve_attribute_path, sort_rows
+from mulin.core.workbench.columns import Cell, Column, Rows, resolve_attribute_path, sort_rows
 from mulin.core.workbench.filters import ChoiceFilter, FilterControl, FilterForm, SearchFilter
 from mulin.core.workbench.listing import Listing, ListTab
 
@@ -108,7 +108,7 @@ class ListRequest:
         listing = self.listing
         source_rows = list(rows)
         prepared_rows = listing.prepare(source_rows)  # the columns read these; keys and editors use the source rows
-        cells = name_instances_in_cells([[column.build_cell(row) for column in self.columns] for row in prepared_rows])
+        cells = [[column.build_cell(row) for column in self.columns] for row in prepared_rows]
 
         table_rows = []
         for source_row, prepared_row, row_cells in zip(source_rows, prepared_rows, cells, strict=True):

@@ -15,11 +15,10 @@ from mulin.core.access.actions.grids import LONGEST_NAME, compute_grid_edit_fing
 from mulin.core.access.grid_workers import list_grid_worker_candidates
 from mulin.core.forms.fields import PhoneField, TokenForm
 from mulin.core.places.form_mixins import limit_place_choices
+from mulin.core.places.gazetteer import load_gazetteer
 from mulin.core.places.grids import GridMap, get_grid_title
 from mulin.core.places.models import Grid, Kind, Place
 from mulin.core.places.normalization import build_natural_sort_key
-from mulin.core.places.queries import find_place_by_address
-from mulin.core.places.table import HomeAddressFormatter
 
 _MAX_ADDRESS_LENGTH = 120
 # How many unknown doors an error message lists, and how many characters of each.
@@ -83,9 +82,8 @@ class GridForm(TokenForm):
 
         if grid:
             linked_places = _sort_places(Place.objects.filter(grid_link__grid=grid))
-            formatter = HomeAddressFormatter()
             doors = [place for place in linked_places if place.kind == Kind.DOOR]
-            self.linked_doors = {formatter.format_address(door): door for door in doors}
+            self.linked_doors = {door.exported_address: door for door in doors}
             self.initial = self._build_initial_values(grid, linked_places)
         else:
             self.initial = {"name": self._suggest_unused_grid_name()}
@@ -96,7 +94,7 @@ class GridForm(TokenForm):
 
     def _format_place_choice_label(self, place: Place, assigned_grid: Grid | None, grid: Grid | None) -> str:
         is_nested = place.parent and place.parent != self.community
-        label = f"{place.parent} {place.title}" if is_nested else place.title
+        label = place.title_with_area if is_nested else place.title
         if place.kind != Kind.BUILDING:
             label = gettext("%(place)s（全部）") % {"place": label}
         if assigned_grid and assigned_grid != grid:
@@ -124,9 +122,10 @@ class GridForm(TokenForm):
         """Resolve each typed flat number to a registered place."""
         stripped_texts = [text.strip() for text in _BETWEEN_DOORS.split(self.cleaned_data["doors"])]
         texts = dict.fromkeys(text for text in stripped_texts if text)
+        gazetteer = load_gazetteer(self.community.path)
+        gazetteer.prefetch_doors(texts)
         places_by_text = {
-            text: self.linked_doors.get(text) or find_place_by_address(self.community.path, text[:_MAX_ADDRESS_LENGTH])
-            for text in texts
+            text: self.linked_doors.get(text) or gazetteer.find_place(text[:_MAX_ADDRESS_LENGTH]) for text in texts
         }
 
         unknown_doors = [text[:_MAX_LISTED_LENGTH] for text, place in places_by_text.items() if place is None]

@@ -198,7 +198,7 @@ def _list_grid_buildings_and_flats(grid: Grid) -> list[tuple[str, str]]:
     links = []
     for place in places:
         needs_parent = spans_compounds and place.kind == Kind.BUILDING
-        label = f"{place.parent} {place.title}" if needs_parent else place.title
+        label = place.title_with_area if needs_parent else place.title
         links.append((label, get_home_url(place)))
     return links
 

@@ -40,6 +40,7 @@ from mulin.core.parsing import normalize_input
 from mulin.core.people import queries as people
 from mulin.core.people.models import Person
 from mulin.core.people.rules import phone as phones
+from mulin.core.places.models import list_title_columns
 from mulin.core.places.queries import find_subdistrict, get_community_path, list_cached_communities
 from mulin.core.records import search as search_index
 from mulin.core.records.models import Thread
@@ -65,7 +66,7 @@ PARTIAL_NUMBER = re.compile(r"[A-Za-z\d-]*\d{6}[\d-]*")  # of a register number,
 EXAMPLE_QUESTIONS = (_("居委会电话"), _("居委会几点上班"), _("物业电话"), _("灯坏了找谁"), _("居住证怎么办"))
 # These sections hold past discussions and decisions, which do not say how to get something done.
 RECORD_SECTIONS = frozenset(["meetings", "surveys", "contracts", "others", "clubs", "items"])
-PLACE_FIELDS = ("place__kind", "place__name", "place__name_en")
+PLACE_FIELDS = list_title_columns("place")
 MATTER_FIELDS = ("title", "description", "opened_at", "thread__number", "holder__name", "holder__name_en")
 VOICE_FIELDS = ("state", "where", "channel", "heard_at", "thread__number", "words__text", *PLACE_FIELDS)
 

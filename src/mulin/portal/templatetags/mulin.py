@@ -27,8 +27,6 @@ from mulin.core.groups.queries import NAMES
 from mulin.core.i18n import language, stored_titles
 from mulin.core.i18n.language import is_english_active
 from mulin.core.places import opening_hours_parser
-from mulin.core.places.models import Place
-from mulin.core.places.naming import name_place
 from mulin.core.places.queries import HOTLINE
 from mulin.core.places.queries import NAMES as PLACE_NAMES
 from mulin.core.practices.state import get_feature_switches
@@ -265,12 +263,6 @@ def of_unit(name: str) -> str:
 def of_place(name: str) -> str:
     """Translate a place's stored name into the visitor's language."""
     return PLACE_NAMES.translate_name(name)
-
-
-@register.filter
-def with_estate(place: Place) -> str:
-    """Name one place, with its estate where its community has a namesake; it may send a query."""
-    return name_place(place)
 
 
 @register.simple_tag(takes_context=True)

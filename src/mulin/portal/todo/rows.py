@@ -24,7 +24,6 @@ from mulin.core.people.rules.presence import (
     format_name_with_departure,
 )
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.naming import name_places
 from mulin.core.places.queries import get_community_path, list_path_prefixes
 from mulin.core.records import tasks as records_tasks
 from mulin.core.workbench import Cell, build_hours_late_cell
@@ -209,7 +208,7 @@ def add_place_and_resident_to_tasks(
 
     # A door identifies a person, so it is shown only beside a name.
     places = Place.objects.filter(path__in=paths).exclude(kind=Kind.DOOR).defer("shape")
-    titles = name_places(places)
+    titles = {place.path: place.title for place in places}
     for item in items:
         enclosing_paths = list_path_prefixes(item.task.place) if item.task.place else []
         titles_outside_in = [titles[path] for path in enclosing_paths if path in titles]
@@ -223,12 +222,11 @@ def _add_task_residents_and_log_access(items: Sequence[TaskItem], viewer: Viewer
     residents = Person.with_guests.filter(uuid__in={item.task.person for item in items}).select_related("place")
     residents = annotate_deaths(residents)
     people = {person.uuid: person for person in gate.filter_visible(residents, viewer, "read")} if items else {}
-    doors = name_places(person.place for person in people.values())
     subjects_by_field = defaultdict[str, set[UUID]](set)
     for item in items:
         if person := people.get(UUID(item.task.person)):
             item.person = person
-            item.where = doors[person.place.path]
+            item.where = person.place.title
             logged_field = item.task.kind.sensitive  # a field name for the access log, such as "address"
             subjects_by_field[logged_field].add(person.uuid)
 

@@ -26,7 +26,7 @@ from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
 from mulin.core.places.grid_filters import GridListing
-from mulin.core.places.list_filters import build_place_filter
+from mulin.core.places.list_filters import build_door_search, build_place_filter
 from mulin.core.places.queries import list_cached_communities
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_message
@@ -93,7 +93,7 @@ def list_helpers(request: Request) -> HttpResponse:
         ),
         prepare=build_row_access_logger(lambda helper: helper.person, viewer),
         filters=[
-            SearchFilter(_("姓名或门牌"), ["person__name", "person__place__name"]),
+            build_door_search(_("姓名或门牌"), ["person__name"], doors=["person__place"]),
             ChoiceFilter("kind", _("身份"), Helper.Kind.choices),
             DateFilter(_("培训有效期至"), "trained_until"),
             *build_place_filters(viewer, "person__place_path"),
@@ -155,8 +155,8 @@ def list_visits(request: Request) -> HttpResponse:
             ListTab(_("已安排"), "?state=planned"),
         ],
         filters=[
-            SearchFilter(
-                _("姓名或门牌"), ["pair__person__name", "pair__helper__person__name", "pair__person__place__name"]
+            build_door_search(
+                _("姓名或门牌"), ["pair__person__name", "pair__helper__person__name"], doors=["pair__person__place"]
             ),
             ChoiceFilter("state", _("状态"), VISIT_STATES.items()),
             ChoiceFilter("outcome", _("走访结果"), OUTCOMES.items()),

@@ -24,6 +24,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
 from mulin.core.places.grid_filters import GridListing
+from mulin.core.places.list_filters import build_door_search
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Cell,
@@ -33,7 +34,6 @@ from mulin.core.workbench import (
     Link,
     Listing,
     ListTab,
-    SearchFilter,
     build_due_cell,
     serve_list,
 )
@@ -159,7 +159,7 @@ def show_care_overview(request: Request) -> HttpResponse:
         return [OverviewRow(row, assessments.get(row.person_id)) for row in rows]
 
     rows: QuerySet[Any]
-    search_fields = ["person__name", "person__place__name"]
+    search_fields = ["person__name"]
     if tab == pairs.ALONE:
         rows = pairs.select_unpaired_assessments(viewer)
     else:
@@ -173,7 +173,7 @@ def show_care_overview(request: Request) -> HttpResponse:
         prepare=build_overview_rows,
         views=_build_overview_tabs(tab, counts),
         filters=[
-            SearchFilter(_("姓名或门牌"), search_fields),
+            build_door_search(_("姓名或门牌"), search_fields, doors=["person__place"]),
             ChoiceFilter("risk", _("关注等级"), RISK_LABELS.items(), apply=_filter_by_risk),
             *lists.build_place_filters(viewer, "person__place_path"),
             grids.build_filter(),

@@ -104,7 +104,7 @@ class AdvanceBanForm(BanForm):
     """A form for banning a pairing in advance, which also asks who the other person is."""
 
     name = forms.CharField(label=_("回避对象"), max_length=120)
-    door = forms.CharField(label=_("门牌"), required=False, max_length=40, help_text=_("有同名时填写，如 3-201。"))
+    door = forms.CharField(label=_("门牌"), required=False, max_length=60, help_text=_("有同名时填写，如 3-201。"))
     field_order = ("name", "door", "side", "reason")
 
 

@@ -51,7 +51,7 @@ class EmergencyAccessForm(CommunityChoicesMixin):
     """A form for emergency access: the address, the resident's name and the reason."""
 
     community = forms.ModelChoiceField(label=_("社区或村"), queryset=Place.objects.none(), empty_label=None)
-    door = forms.CharField(label=_("门牌"), max_length=40, help_text=_("如 3-201"))
+    door = forms.CharField(label=_("门牌"), max_length=60, help_text=_("如 3-201"))
     name = forms.CharField(label=_("姓名"), max_length=120)
     person = forms.CharField(required=False, max_length=disambiguation.LONGEST_ANSWER, widget=forms.HiddenInput)
     reason = forms.ChoiceField(label=_("调阅事由"), choices=Emergency.Reason.choices)

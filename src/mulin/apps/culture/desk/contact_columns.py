@@ -11,13 +11,11 @@ from mulin.apps.culture.models import Activity, SignUp
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Consent, Purpose
 from mulin.core.people.queries import has_withdrawn_consent
-from mulin.core.places.table import HomeAddressFormatter
 from mulin.core.workbench import Column
 
 
 def build_contact_columns(activity: Activity, viewer: Viewer, now: datetime) -> list[Column]:
     """Build the address and telephone columns; the telephone is blank if consent to contact was withdrawn."""
-    get_address_formatter = cache(HomeAddressFormatter)  # built on first use, and only once
 
     @cache
     def list_opted_out_people() -> set[int]:
@@ -37,7 +35,7 @@ def build_contact_columns(activity: Activity, viewer: Viewer, now: datetime) -> 
             return ""
         if sign_up.person.guest:
             return sign_up.door
-        return get_address_formatter().format_address(sign_up.person.place)
+        return sign_up.person.place.exported_address
 
     def get_phone_number(sign_up: SignUp) -> str:
         if not (sign_up.person and viewer.can("people.edit", sign_up.person.place_path)):

@@ -13,6 +13,7 @@ from mulin.core import gate
 from mulin.core.exports.calendar_feed import FeedEvent
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.meetings.models import Meeting
+from mulin.core.places.models import list_title_columns
 
 LIST_COLUMNS = (
     "title",
@@ -21,9 +22,7 @@ LIST_COLUMNS = (
     "starts_at",
     "room",
     "thread__number",
-    "place__kind",
-    "place__name",
-    "place__name_en",
+    *list_title_columns("place"),
 )
 
 

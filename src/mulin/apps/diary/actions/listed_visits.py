@@ -56,4 +56,4 @@ def on_home_visit_noted(event: events.HomeVisitNoted) -> None:
 
     # The door is known exactly here, so it is not read again from a typed address.
     if has_door:
-        DiaryEntry.objects.filter(pk=entry.pk).update(place=person.place, door=person.place.name[:60])
+        DiaryEntry.objects.filter(pk=entry.pk).update(place=person.place, door=person.place.chinese_title[:60])

@@ -29,7 +29,7 @@ from mulin.apps.election.rules import ballots
 from mulin.core import gate
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.people.desk.call_button import build_call_cell
-from mulin.core.places.models import Place
+from mulin.core.places.models import Place, list_title_columns
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
@@ -62,7 +62,7 @@ VOTING_METHODS = {
 }
 VOTER_LIST_COLUMNS = (
     *("uuid", "election", "name", "ground", "holder__name", "box__name", "person__left_on"),
-    *(f"person__place__{name}" for name in ("kind", "name", "name_en")),
+    *list_title_columns("person__place"),
 )
 
 

@@ -29,14 +29,10 @@ def list_community_subplaces(file: ElectionFile) -> list[tuple[Place, str]]:
     community = file.row.place
     places = Place.objects.filter(path__startswith=community.path).exclude(kind=Kind.DOOR).exclude(pk=community.pk)
 
-    titled_places = []
-    for place in sorted(places.select_related("parent"), key=lambda place: build_natural_sort_key(place.path)):
-        if place.parent and place.parent_id != community.pk:
-            titled_places.append((place, f"{place.parent.title} {place.title}"))
-        else:
-            titled_places.append((place, place.title))
-
-    return titled_places
+    ordered_places = sorted(places, key=lambda place: build_natural_sort_key(place.path))
+    return [
+        (place, place.title if place.parent_id == community.pk else place.title_with_area) for place in ordered_places
+    ]
 
 
 def _filter_unregistered_residents(file: ElectionFile, place: Place, viewer: Viewer) -> QuerySet[Person]:

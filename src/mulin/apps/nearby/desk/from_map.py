@@ -157,7 +157,7 @@ def import_building_positions(request: Request) -> HttpResponse:
     label = _("%(house)s · 地图标注为 %(drawn)s")
     choices = []
     for key, (building, map_building) in own_matches.items():
-        building_name = map_matching.format_building_name(building)
+        building_name = building.title_with_area
         map_name = f"{map_building.estate} {map_building.name}".strip()
         choices.append((key, label % {"house": building_name, "drawn": map_name}))
 

@@ -59,9 +59,7 @@ def _get_community_path(row: Row) -> str:
 
 
 def _format_building_or_facility_name(row: Row) -> str:
-    if isinstance(row, Place) and row.parent:
-        return f"{row.parent.title} {row.title}"
-    return row.title
+    return row.title_with_area if isinstance(row, Place) else row.title
 
 
 def _build_position_editor_url(row: Row, **view: object) -> str:

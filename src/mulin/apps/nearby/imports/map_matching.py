@@ -40,11 +40,6 @@ class FacilityCandidate(NamedTuple):
     metres: int
 
 
-def format_building_name(building: Place) -> str:
-    """Return a building's name, prefixed with that of its estate or community."""
-    return f"{building.parent.title} {building.title}" if building.parent else building.title
-
-
 def list_unregistered_facilities(map_facilities: Iterable[MapFacility]) -> list[FacilityCandidate]:
     """List map facilities not yet registered at their point or nearby by name, those nearest to a home first."""
     category_titles = {need.code: need.title for need in Need.objects.filter(ends_on=None)}
@@ -148,7 +143,7 @@ def describe_map_facility(offer: FacilityCandidate) -> str:
     parts = [offer.category, offer.facility.name or _("地图未标注名称")]
     if offer.nearest_building:
         metres = max(10, round(offer.metres, -1))  # to the nearest ten
-        parts.append(_("距%(house)s约 %(n)s 米") % {"house": format_building_name(offer.nearest_building), "n": metres})
+        parts.append(_("距%(house)s约 %(n)s 米") % {"house": offer.nearest_building.title_with_area, "n": metres})
     return " · ".join(parts)
 
 

@@ -56,8 +56,7 @@ def is_stored_siting_study_verified(study: Study) -> bool:
 def _format_site_name(place: Place | None) -> str:
     if place is None:
         return _("已从地图移除的楼栋")
-    parent_title = place.parent.title if place.parent else ""
-    return place.title if place.title.startswith(parent_title) else f"{parent_title} {place.title}"
+    return place.title_with_area
 
 
 def _label_answer_sites(answer: dict[str, Any], places_by_path: dict[str, Place]) -> None:

@@ -26,7 +26,6 @@ from mulin.apps.rounds.queries.stops import RELATED, load_people_at_stops, log_r
 from mulin.core.dates import to_local_date
 from mulin.core.places.grids import build_grid_choices, list_grids
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.naming import name_places
 from mulin.core.web.pages import Request, declare_page_access
 
 DOORS_PER_PAGE = 100
@@ -49,10 +48,10 @@ class DoorRow:
 def _name_in_building(home: Place, building: Place) -> str:
     """Return a place's name without that of the building under which it is listed."""
     if home.kind != Kind.DOOR:
-        return home.title
-    if not home.title.startswith(building.title):
+        return home.own_title
+    if not home.own_title.startswith(building.own_title):
         return home.code
-    return home.title.removeprefix(building.title).lstrip("-, ")
+    return home.own_title.removeprefix(building.own_title).lstrip("-, ")
 
 
 def _list_shown_stop_ids(door: Door) -> list[int]:
@@ -66,7 +65,6 @@ def _build_door_rows(doors: Sequence[Door], walk: Walk) -> list[DoorRow]:
     people_by_stop = load_people_at_stops(list(stops.values()))
     replied_stop_ids = set(Reply.objects.filter(stop__in=shown_ids).values_list("stop", flat=True))
     parent_places = Place.objects.defer("shape").in_bulk({stop.home.parent_id for stop in stops.values()})
-    place_names = name_places([*parent_places.values(), *(stop.home for stop in stops.values())])
 
     rows = []
     named_people = []
@@ -85,7 +83,7 @@ def _build_door_rows(doors: Sequence[Door], walk: Walk) -> list[DoorRow]:
             number = _name_in_building(home, building)
         rows.append(
             DoorRow(
-                building=place_names[building.path],
+                building=building.title,
                 number=number,
                 names=_("、").join(person.name for person in residents),
                 rounds=list(dict.fromkeys(stop.round for stop in own_stops)),

@@ -36,7 +36,6 @@ from mulin.apps.rounds.queries.doors import DONE, Walk, group_stops_by_door
 from mulin.apps.rounds.queries.roll_values import load_roll_values
 from mulin.apps.rounds.queries.stops import RELATED, select_open_stops
 from mulin.apps.rounds.sealing import get_public_key, open_phone_part
-from mulin.core.places.naming import name_places
 from mulin.core.refusals import Refusal, require
 from mulin.core.web import offline
 from mulin.core.web.pages import Request, declare_page_access
@@ -109,7 +108,6 @@ def download_pack(request: Request) -> HttpResponse:
     # building. That place may be in `states` as a target of its own, so such residents are left out once more.
     stops = [stop for stop in open_stops.select_related(*RELATED) if _has_known_door(stop)]
     roll = load_roll_values(stops, viewer, timezone.now(), log=False)
-    names = name_places(stop.home for stop in stops)
     templates = _SectionTemplates()
 
     packed_doors = []
@@ -127,7 +125,7 @@ def download_pack(request: Request) -> HttpResponse:
         ]
         packed_doors.append(
             {
-                "label": names[path],
+                "label": door_stops[0].home.title,
                 "url": walk.build_door_url(door_stops[0].uuid),
                 "state": states[path],
                 "onePress": is_one_press_door(door_stops),

@@ -30,7 +30,6 @@ from mulin.core.gate import Viewer
 from mulin.core.people.changes.fact_editing import PHONE, get_mark_code, list_fact_choices
 from mulin.core.people.facts import Fact, load_fact_values
 from mulin.core.people.models import Person
-from mulin.core.places.naming import name_places
 from mulin.core.places.queries import get_community_title
 from mulin.core.web.pages import Request
 
@@ -102,7 +101,6 @@ def _build_printed_stops(
     """Return the sheet's lines in walking order, with one line for all the stops that have the same target."""
     progress_by_stop = load_progress(stops)
     roll = load_roll_values(stops, viewer, now)
-    door_names_by_path = name_places(stop.home for stop in stops)
     people_to_call = {stop.person for stop in stops if stop.person and stop.round.kind in RUNG_KINDS}
     facts_by_person = load_fact_values(people_to_call, [PHONE], viewer=viewer, now=now, purpose=PRINTED)
 
@@ -116,8 +114,7 @@ def _build_printed_stops(
                 person_facts = facts_by_person.get(stop.person_id, {}) if stop.person_id else {}
                 phone = str(person_facts.get(PHONE) or "")
                 met_label = stop.round.met_label if stop.round.questions and stop.round.visits_residents else ""
-                door_name = door_names_by_path[stop.home.path]
-                lines_by_target[target] = PrintedStop(door_name, name, phone, met_label, questions=[])
+                lines_by_target[target] = PrintedStop(stop.home.title, name, phone, met_label, questions=[])
             lines_by_target[target].questions.extend(_list_printed_questions(answer_sheet, progress_by_stop[stop.pk]))
 
     return list(lines_by_target.values())

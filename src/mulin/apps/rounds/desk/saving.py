@@ -15,7 +15,6 @@ from django.utils.translation import gettext as _
 from mulin.apps.rounds.actions.attempts import record_door_visit
 from mulin.apps.rounds.forms.door import SentDoor
 from mulin.apps.rounds.queries.doors import Walk
-from mulin.core.places.naming import name_place
 from mulin.core.web.pages import Request
 
 
@@ -32,7 +31,7 @@ def save_door_and_continue(
         return walk.build_list_url()
 
     stop = sent_door.sections[0].stop
-    messages.success(request, _("已保存：%(door)s") % {"door": name_place(stop.home)})
+    messages.success(request, _("已保存：%(door)s") % {"door": stop.home.title})
     next_door = walk.find_next_door(stop)
     if next_door:
         return walk.build_door_url(next_door.first_stop.uuid, previous=stop.uuid)

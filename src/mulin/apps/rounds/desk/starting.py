@@ -40,7 +40,6 @@ from mulin.core.people.models import Person
 from mulin.core.people.queries.list_query import ResidentQuery
 from mulin.core.places.grids import list_grids
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.naming import name_places
 from mulin.core.places.normalization import build_natural_sort_key
 from mulin.core.places.queries import list_permitted_communities
 from mulin.core.practices.state import get_feature_switches
@@ -206,7 +205,7 @@ class StartPage:
         places = list(list_permitted_communities(self.viewer, ROUND_PERMISSION))
         if len(places) == 1:
             places = list(Place.objects.filter(kind=Kind.BUILDING, path__below=places[0].path).defer("shape"))
-        names = name_places(places)
+        names = {place.path: place.title for place in places}
         return [(path, names[path]) for path in sorted(names, key=build_natural_sort_key)]
 
     def _list_offers(self) -> list[OfferedQuestion] | None:

@@ -38,6 +38,7 @@ from mulin.core.exports.disclosure import Disclosure
 from mulin.core.i18n.language import format_short_date
 from mulin.core.places.grid_filters import GridListing
 from mulin.core.places.grids import NO_GRID, get_grid_title
+from mulin.core.places.list_filters import build_door_search
 from mulin.core.refusals import Refusal
 from mulin.core.web.charts import render_meter
 from mulin.core.web.pages import Request, declare_page_access
@@ -50,7 +51,6 @@ from mulin.core.workbench import (
     Link,
     Listing,
     ListTab,
-    SearchFilter,
     build_any_choice_filter,
     serve_list,
 )
@@ -237,7 +237,7 @@ class RoundPage:
             prepare=columns.build_rows,
             views=tabs,
             filters=[
-                SearchFilter(_("姓名或门牌"), ["person__name", "person__place__name", "place__name"]),
+                build_door_search(_("姓名或门牌"), ["person__name"], doors=["person__place", "place"]),
                 ChoiceFilter(
                     "state", _("状态"), state_labels.items(), apply=build_any_choice_filter(lambda state: STATES[state])
                 ),

@@ -25,7 +25,7 @@ from mulin.apps.surveys.table import build_sample_export_rows
 from mulin.core.dates import to_local_date
 from mulin.core.forms.fields import WholeNumberField
 from mulin.core.gate import Viewer
-from mulin.core.places.list_filters import build_place_filter
+from mulin.core.places.list_filters import build_door_search, build_place_filter
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_title, list_communities
 from mulin.core.refusals import require
@@ -42,7 +42,6 @@ from mulin.core.workbench import (
     Link,
     Listing,
     ListTab,
-    SearchFilter,
     serve_action,
     serve_list,
 )
@@ -175,7 +174,7 @@ def list_sampled_households(request: Request, number: str) -> HttpResponse:
         rows=invitations,
         views=[ListTab(_("全部")), *(ListTab(label, f"?outcome={code}") for code, label in OUTCOMES.items())],
         filters=[
-            SearchFilter(_("门牌"), ["household__door__name"]),
+            build_door_search(_("门牌"), [], doors=["household__door"]),
             ChoiceFilter("outcome", _("回收情况"), OUTCOMES.items()),
             build_place_filter(places),
         ],

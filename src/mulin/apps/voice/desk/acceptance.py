@@ -101,9 +101,9 @@ class Acceptance:
     def _describe_namesakes(self) -> str:
         """Return the request to name the estate if the proposed location fits several buildings, or ""."""
         mention = self.mention
-        if mention is None or len(mention.places) == 1 or not self.texts.where.startswith(mention.name):
+        if mention is None or len(mention.places) <= 1 or not self.texts.where.startswith(mention.name):
             return ""
-        names = _("、").join(place.full_name for place in mention.places)
+        names = _("、").join(place.title for place in mention.places)
         return _("原话没有说明是哪一处：%(names)s。请核实后补上小区名称。") % {"names": names}
 
     def build_form(self, *form_args: Any, ticked: Sequence[str], **options: Any) -> OpenMatterForm:

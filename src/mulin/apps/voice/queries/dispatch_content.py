@@ -14,9 +14,10 @@ from django.db.models import QuerySet
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries.location import load_community_places
 from mulin.apps.voice.queries.matters import list_linked_voices
+from mulin.apps.voice.queries.report_place import find_place_mention
 from mulin.apps.voice.queries.speaker_input import HIDDEN_FROM_UNIT, ReportedLocation, list_locations_for_unit
 from mulin.apps.voice.rules.attachment_roles import RESIDENT_PHOTO_ROLES
-from mulin.apps.voice.rules.place_mentions import find_place_mention
+from mulin.core.places.naming import join_place_names
 from mulin.core.places.queries import get_community_title
 from mulin.core.records.models import Attachment
 
@@ -54,9 +55,13 @@ def add_estate_to_location(matter: Matter) -> str:
     """Return a matter's public location, with the estate before a building that only one estate has."""
     location = matter.where
     mention = find_place_mention(location, load_community_places(matter.place_path)) if location else None
-    if mention is None or not mention.path or mention.places[0].estate in location:
+    if mention is None or not mention.path:
         return location
-    return location.replace(mention.wording, mention.places[0].estate + mention.wording, 1)
+
+    estate = mention.places[0].area_name
+    if estate in location or not mention.places[0].is_in_estate:
+        return location
+    return location.replace(mention.wording, join_place_names(estate, mention.wording), 1)
 
 
 def describe_matter_place(matter: Matter) -> str:

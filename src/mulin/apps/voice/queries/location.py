@@ -6,14 +6,14 @@ import re
 from collections.abc import Iterable
 from enum import StrEnum
 
-from mulin.apps.voice.rules.place_mentions import CommunityPlaces, KnownPlace, find_place_mention
+from mulin.apps.voice.queries.report_place import CommunityPlaces, find_place_mention
 from mulin.core import gate
 from mulin.core.gate import ANONYMOUS
+from mulin.core.places.gazetteer import load_gazetteer
 from mulin.core.places.geometry import Point, is_point_in_polygons, parse_geojson_outline
 from mulin.core.places.models import Facility, Kind, Place
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import (
-    COMMUNITIES,
     find_place_by_address,
     format_full_address,
     get_community_path,
@@ -124,26 +124,11 @@ def resolve_location(
 def load_community_places(path: str) -> CommunityPlaces:
     """Return the estates, buildings and existing facilities of the community in which a path lies."""
     community_path = get_community_path(path)
-    estate_kinds = (Kind.COMPOUND, Kind.HAMLET)
-    kinds = (*COMMUNITIES, *estate_kinds, Kind.BUILDING)
-    places = Place.objects.filter(kind__in=kinds, path__below=community_path).order_by("path")
-    rows = list(places.values("kind", "name", "path", "parent__kind", "parent__name"))
-
-    buildings = [
-        KnownPlace(row["name"], row["path"], row["parent__name"] if row["parent__kind"] in estate_kinds else "")
-        for row in rows
-        if row["kind"] == Kind.BUILDING
-    ]
     facilities = Facility.objects.filter(place_path__below=community_path, ends_on=None).order_by("pk")
-    return CommunityPlaces(
-        community=next((row["name"] for row in rows if row["path"] == community_path), ""),
-        estates=[KnownPlace(row["name"], row["path"]) for row in rows if row["kind"] in estate_kinds],
-        buildings=buildings,
-        facilities=[KnownPlace(name) for name in facilities.values_list("name", flat=True)],
-    )
+    return CommunityPlaces(load_gazetteer(community_path), list(facilities.values_list("name", flat=True)))
 
 
 def find_place_in_location(path: str, location: str) -> Place | None:
     """Return the one estate or building that a location names in the community of a path, or None."""
     mention = find_place_mention(location, load_community_places(path)) if location else None
-    return Place.objects.filter(path=mention.path).first() if mention and mention.path else None
+    return mention.places[0] if mention and mention.path else None

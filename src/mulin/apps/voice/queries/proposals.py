@@ -17,9 +17,9 @@ from mulin.apps.voice.models import Voice, VoiceKind
 from mulin.apps.voice.queries.categories import CategorySuggestion, get_category_name, get_current_category_names
 from mulin.apps.voice.queries.conflicts_of_interest import map_voices_to_people
 from mulin.apps.voice.queries.location import load_community_places
+from mulin.apps.voice.queries.report_place import PlaceMention, find_place_mention, remove_building_mentions
 from mulin.apps.voice.queries.speaker_input import get_public_place_name
 from mulin.apps.voice.queries.urgency import propose_urgent_category
-from mulin.apps.voice.rules.place_mentions import PlaceMention, find_place_mention, remove_building_mentions
 from mulin.apps.voice.rules.text_cleaning import is_media_placeholder
 from mulin.apps.voice.rules.titles import find_problem_clause, is_letter
 from mulin.core.access.queries import list_employing_units

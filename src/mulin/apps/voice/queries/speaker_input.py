@@ -24,8 +24,7 @@ from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES, REPORT_RECO
 from mulin.apps.voice.rules.door_numbers import find_door_numbers
 from mulin.apps.voice.rules.second_thoughts import SECOND_THOUGHTS_TIME
 from mulin.core.places.geometry import format_degrees
-from mulin.core.places.models import Kind
-from mulin.core.places.naming import name_place
+from mulin.core.places.models import Kind, list_title_columns
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import coarsen_place_to_building
 from mulin.core.records.models import Attachment
@@ -35,7 +34,7 @@ MAX_SUPPLEMENTS_SHOWN = 100  # of the latest things that were added to a matter
 FILE_COLUMNS: dict[str, Any] = {"uuid": UUIDField(), "width": IntegerField(), "height": IntegerField()}
 LOCATION_FIELDS = (  # the columns that a voice's location needs
     *("thread__number", "state", "place", "where", "for_unit", "confidential", "lat_e7", "lon_e7"),
-    *("spot__kind", "spot__name", "spot__name_en"),
+    *list_title_columns("spot"),
 )
 # The files that no unit sees: screenshots of a group chat, and the report's own photos if a worker withheld them.
 HIDDEN_FROM_UNIT = Q(audience=Attachment.WORDS) | Q(role="said", thread__voice__photos_withheld=True)
@@ -371,8 +370,8 @@ def list_voice_supplements(voice: Voice, matter: Matter | None) -> list[Suppleme
 def get_public_place_name(voice: Voice) -> str:
     """Return the name of the known place that a voice is about, at most a building; never the speaker's text."""
     if voice.spot is not None:
-        return name_place(coarsen_place_to_building(voice.spot))
+        return coarsen_place_to_building(voice.spot).title
 
     # `voice.place` is where the speaker lives. It is the problem's place only if the typed location names that door.
     is_problem_at_home = any(door.matches_path(voice.place_path) for door in find_door_numbers(voice.where))
-    return name_place(coarsen_place_to_building(voice.place)) if is_problem_at_home else ""
+    return coarsen_place_to_building(voice.place).title if is_problem_at_home else ""

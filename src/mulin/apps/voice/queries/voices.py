@@ -30,8 +30,9 @@ from mulin.core.groups.models import Group
 from mulin.core.people.models import Person
 from mulin.core.people.queries import has_refused_calls
 from mulin.core.people.rules import phone
-from mulin.core.places.models import Kind
-from mulin.core.places.queries import find_place_by_address, get_community_path
+from mulin.core.places.gazetteer import load_gazetteer
+from mulin.core.places.models import Kind, list_title_columns
+from mulin.core.places.queries import get_community_path
 from mulin.core.records.models import Entry
 from mulin.core.records.queries import annotate_latest_register_hash
 from mulin.core.records.search import build_column_search_filter, contains_all_search_words
@@ -44,7 +45,7 @@ _MAX_SPLITTABLE_VOICES = 100
 _MAX_REPLIES_SHOWN = 3
 _MAX_RECENT_VOICES = 5
 TITLE_COLUMNS = ("thread__number", "thread__title")
-SPLIT_FORM_COLUMNS = ("thread__number", "words__text", "place__kind", "place__name", "place__name_en")
+SPLIT_FORM_COLUMNS = ("thread__number", "words__text", *list_title_columns("place"))
 MASKING_COLUMNS = ("confidential", "speaker_name", "speaker_phone")  # read by `Voice.shown_words`
 PROBLEM_PLACE_PATH = Coalesce("spot__path", "place_path")  # where it is, else where the speaker lives
 
@@ -54,7 +55,7 @@ def list_unhandled_voices(viewer: Viewer, within: str = "") -> QuerySet[Voice]:
     voices = Voice.objects.filter(state=Voice.State.WAITING).filter(viewer.build_scope_filter("voice.read"))
     if within:
         voices = voices.filter(place_path__below=within)
-    columns = ("due_at", "channel", "words__text", "place__kind", "place__name", "place__name_en", "thread__number")
+    columns = ("due_at", "channel", "words__text", *list_title_columns("place"), "thread__number")
     return voices.select_related("thread", "words", "place").only(*columns).order_by(URGENCY_RANK, "due_at", "pk")
 
 
@@ -187,8 +188,9 @@ def filter_voices_by_shown_text(voices: QuerySet[Voice], text: str) -> QuerySet[
 
 def match_unregistered_speaker(words: str, communities: Iterable[str]) -> Q:
     """Return the condition that a voice's unregistered speaker gave this name or door."""
-    places = (find_place_by_address(path, words) for path in communities)
-    doors = [place for place in places if place and place.kind == Kind.DOOR]
+    paths = tuple(communities)
+    places = load_gazetteer(paths[0] if len(paths) == 1 else "").find_places(words) if paths else []
+    doors = [place for place in places if place.kind == Kind.DOOR and place.path.startswith(paths)]
     return Q(speaker=None, confidential=False) & (Q(speaker_name=words) | Q(address=words) | Q(place__in=doors))
 
 

@@ -9,6 +9,7 @@ from django.utils.translation import gettext as _
 from mulin.core.imports.place_index import PlaceIndex
 from mulin.core.imports.questions import ImportQuestion
 from mulin.core.places.models import Kind, Place
+from mulin.core.places.paths import get_parent_path
 from mulin.core.places.queries import get_community_path
 
 
@@ -35,7 +36,7 @@ class CommunityPlaces:
         self.building_names: dict[BuildingKey, str] = {}
         for place in places_below:
             if place.kind == Kind.BUILDING:
-                estate = estate_names_by_path.get(place_index.get_parent_path(place.path), "")
+                estate = estate_names_by_path.get(get_parent_path(place.path), "")
                 self.building_names[BuildingKey(estate, place.code)] = place.name
                 self.building_names[BuildingKey(estate, place.name_key)] = place.name
 

@@ -17,6 +17,7 @@ from mulin.core.imports.roll.person_columns import join_address_cells
 from mulin.core.places import address
 from mulin.core.places.actions import LONGEST_CODE
 from mulin.core.places.models import Kind, Place
+from mulin.core.places.paths import get_parent_path
 from mulin.core.places.queries import COMMUNITIES
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 
@@ -73,7 +74,7 @@ def _parse_unregistered_address(
     if is_registered:
         return None
 
-    street = place_index.by_path[place_index.get_parent_path(community.path)]
+    street = place_index.by_path[get_parent_path(community.path)]
     home = parse_home_address(text, enclosing_names=[street.name, community.name])
     if home is None or _is_too_long(home) or _lacks_building(draft, community, home):
         return None
@@ -130,7 +131,7 @@ def _leaves_out_phase(place_index: PlaceIndex, building: Place, text: str) -> bo
 
     For example, 桂花园3幢 need not mean the 3幢 of 桂花园二期, as it could be in another phase.
     """
-    parent = place_index.by_path[place_index.get_parent_path(building.path)]
+    parent = place_index.by_path[get_parent_path(building.path)]
     if parent.kind in COMMUNITIES:  # the building is in no estate
         return False
 

@@ -19,7 +19,7 @@ from mulin.core.meetings.rooms import LONGEST_HOURS
 from mulin.core.meetings.rules import NO_PROCEDURE, Procedure
 from mulin.core.meetings.rules.legal_limits import is_notice_period_statutory
 from mulin.core.places.form_mixins import PlaceChoicesMixin
-from mulin.core.places.models import Kind, Place
+from mulin.core.places.models import Place
 
 USUAL_PROCEDURES = ("talk", "council", "appraisal", "party_talk", "party_council", "party_appraisal")
 NO_PROCEDURE_PREFIX = "free:"  # before a kind of meeting that follows no procedure
@@ -33,9 +33,7 @@ def format_office_choice(office: Office) -> str:
 
 def _format_subarea_choice(place: Place) -> str:
     """Return a place's choice label, with the compound for a building: two may each have a building 1."""
-    if place.parent and place.kind == Kind.BUILDING:
-        return f"{place.parent.title} {place.title}"
-    return str(place.title)
+    return place.title_with_area
 
 
 def group_procedure_choices(procedures: Iterable[Procedure]) -> list[tuple[str, list[tuple[str, str]]]]:

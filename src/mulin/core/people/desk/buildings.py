@@ -242,7 +242,7 @@ def show_building(request: Request, uuid: UUID) -> HttpResponse:
     }
 
     record = Record(
-        title=f"{building.parent.title} {building.title}" if building.parent else building.title,
+        title=building.title_with_area,
         url=request.path,
         parent=Link(_("楼栋房屋"), reverse("places:buildings")),
         template="people/building.html",

@@ -13,7 +13,6 @@ from mulin.core.people.models import Person
 from mulin.core.people.rules.ages import compute_age
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import get_community_path
-from mulin.core.places.table import HomeAddressFormatter
 from mulin.core.workbench import Cell, Link
 
 
@@ -50,7 +49,7 @@ def build_record_visit_link(place: Place, person: Person | None = None) -> Link:
     """Return the link to record a visit (记走访) to one resident or to all at a door, with the address filled in."""
     query = {
         "community": get_community_path(place.path),
-        "door": HomeAddressFormatter().format_address(place),
+        "door": place.exported_address,
         "visit": str(person.uuid) if person else "door",
     }
     return Link(_("登记走访"), reverse("diary:note", query=query), "pencil-line")

@@ -22,9 +22,10 @@ from mulin.core.people.queries.sensitive_reads import split_into_batches
 from mulin.core.people.rules.choices import DoorUse
 from mulin.core.places.building_list import list_place_tabs
 from mulin.core.places.grid_filters import GridListing
+from mulin.core.places.list_filters import build_door_search
 from mulin.core.places.models import Kind, Place
 from mulin.core.web.pages import Request, declare_page_access
-from mulin.core.workbench import ChoiceFilter, SearchFilter, build_any_choice_filter, serve_list
+from mulin.core.workbench import ChoiceFilter, build_any_choice_filter, serve_list
 from mulin.core.workbench.action_pages import Text
 from mulin.core.workbench.columns import Cell, Column
 from mulin.core.workbench.listing import Export, Listing
@@ -76,7 +77,7 @@ def list_doors(request: Request) -> HttpResponse:
         rows=gate.filter_visible(doors, viewer, "list").order_by(NaturalOrder("path")),
         views=list_place_tabs(viewer),
         filters=[
-            SearchFilter(_("门牌或房东"), ["name", "dwelling__owner__name"]),
+            build_door_search(_("门牌或房东"), ["dwelling__owner__name"], doors=[""]),
             GridListing(request, "people.read", "path").build_filter(counts=False),
             ChoiceFilter("use", _("房屋使用"), uses, apply=build_any_choice_filter(_build_use_condition)),
         ],

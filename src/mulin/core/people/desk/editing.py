@@ -38,7 +38,6 @@ from mulin.core.places.queries import (
     get_community_path,
     list_permitted_communities,
 )
-from mulin.core.places.table import HomeAddressFormatter
 from mulin.core.refusals import Question, require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, ActionSubject, serve_action
@@ -46,7 +45,7 @@ from mulin.core.workbench import Action, ActionSubject, serve_action
 
 def build_initial_address(place: Place) -> dict[str, object]:
     """Return a place as the initial values of a form's `community` and `door`."""
-    door = place.name if place.kind == Kind.DOOR else ""
+    door = place.title if place.kind == Kind.DOOR else ""
     return {"community": find_community_of_path(place.path), "door": door}
 
 
@@ -160,7 +159,7 @@ def build_initial_from_query(request: Request) -> dict[str, object]:
     place = places.filter(uuid=uuid).first() if uuid else None
     if place is None:
         return {}
-    return {"community": find_community_of_path(place.path), "door": HomeAddressFormatter().format_address(place)}
+    return {"community": find_community_of_path(place.path), "door": place.exported_address}
 
 
 @declare_page_access(verb="people.edit", post=True)

@@ -120,7 +120,7 @@ def build_move_action(request: Request, members: Sequence[Person]) -> Action:
         data = form.cleaned_data
         community = data["community"]
         is_same_community = community.path == get_community_path(home.path)
-        is_door_field_unchanged = data["door"].strip() == home.name  # the form opens with the present door filled in
+        is_door_field_unchanged = data["door"].strip() in {home.title, home.name}  # the form opens with it filled in
         if is_door_field_unchanged and is_same_community:
             return home
 

@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy
 from mulin.core.people.facts import masks
 from mulin.core.people.facts.catalogue import MOST_KEYS, ConditionMatch, Criterion, Fact, FactContext, FactType, Value
 from mulin.core.places import grids
-from mulin.core.places.models import Kind, Place
+from mulin.core.places.models import Kind, Place, list_title_columns
 from mulin.core.places.queries import COMMUNITIES, list_path_prefixes
 from mulin.core.places.table import COMPOUNDS
 from mulin.core.spreadsheet import vocabulary
@@ -46,14 +46,13 @@ def _build_place_name_loader(*kinds: str) -> Callable[[FactContext], dict[int, V
 
 
 def _load_addresses(context: FactContext) -> dict[int, Value]:
-    """Return each person's address as compound plus door; a door's name already includes its building."""
-    addresses: dict[int, Value] = {}
-    for pk, names in context.load_once(_load_place_names).items():
-        compound = _pick_place_name_by_kind(names, COMPOUNDS)
-        house = _pick_place_name_by_kind(names, (Kind.DOOR, Kind.BUILDING))
-        address = house if house.startswith(compound) else compound + house
-        addresses[pk] = address or None
-    return addresses
+    paths = {person.place_path for person in context.people}
+    homes = Place.objects.filter(path__in=paths) if len(paths) <= MOST_KEYS else Place.objects.all()
+
+    addresses_by_path = {}
+    for home in homes.only("path", *list_title_columns()):
+        addresses_by_path[home.path] = home.name if home.kind in COMPOUNDS else home.exported_address
+    return {person.pk: addresses_by_path.get(person.place_path) or None for person in context.people}
 
 
 def _load_door_numbers(context: FactContext) -> dict[int, Value]:
@@ -82,7 +81,7 @@ def _load_grid_names(context: FactContext) -> dict[int, Value]:
 def _load_visible_places(context: FactContext) -> dict[str, tuple[str, str]]:
     """Return the kind and title of each place above a door that the viewer may read, by path."""
     places = Place.objects.filter(context.viewer.build_scope_filter("people.read", "path")).exclude(kind=Kind.DOOR)
-    return {place.path: (place.kind, place.title) for place in places.only("path", "kind", "name", "name_en")}
+    return {place.path: (place.kind, place.title) for place in places.only("path", *list_title_columns())}
 
 
 def _build_home_place_filter(*kinds: str) -> Criterion:

@@ -228,14 +228,12 @@ class ResidentQuery:
             wanted |= Q(path__startswith=community_paths[0])
         places = Place.objects.filter(viewer.build_scope_filter(READ, "path"), wanted, kind=Kind.BUILDING)
 
-        buildings = sorted(places.select_related("parent"), key=lambda place: build_natural_sort_key(place.path))
+        buildings = sorted(places, key=lambda place: build_natural_sort_key(place.path))
         has_several_compounds = len({place.parent_id for place in buildings}) > 1
-        choices = []
-        for building in buildings:
-            label = building.title
-            if has_several_compounds and building.parent:
-                label = f"{building.parent} {label}"
-            choices.append((building.path, label))
+        choices = [
+            (building.path, building.title_with_area if has_several_compounds else building.title)
+            for building in buildings
+        ]
         return ChoiceFilter("building", _("楼栋"), choices, apply=_leave_rows_unfiltered)
 
     def _describe_age_filter(self, values: dict[str, Any]) -> str:

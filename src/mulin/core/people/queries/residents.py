@@ -23,10 +23,10 @@ from mulin.core.people.rules.presence import (
     build_presence_filter,
 )
 from mulin.core.places import address
+from mulin.core.places.mentions import find_searched_homes
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import (
-    build_door_code_filter,
     find_places_matching_address,
     has_door_with_prefix,
     list_ancestor_name_keys,
@@ -40,6 +40,7 @@ MANY = 200  # people whose names begin with the same letters
 _MAX_NAMESAKES_LISTED = 20
 _MAX_NAMESAKES_QUOTED = 6  # in an error message
 _MAX_QUOTED_LENGTH = 60  # of typed text in an error message
+_USUAL_NAME_LENGTH = 3
 _DICTATED_PUNCTUATION = " \u3000。，、；？！“”"  # what a dictation leaves around a name
 _NAME_SEPARATORS = re.compile(r"[()【】,，、;]")
 
@@ -119,30 +120,18 @@ def _build_special_search_filter(
         if named:
             return Q(pk__in=[person.pk for person in named])
 
-    typed_address = _parse_searched_address(text)
-    if typed_address is not None or has_door_with_prefix(key):
-        return _build_name_or_home_filter(key, typed_address, within)
-    return None
+    return _build_name_or_home_filter(text, key, _get_single_community_path(viewer, within))
 
 
-def _parse_searched_address(text: str) -> address.Address | None:
-    """Return the address in a search text, or None if it is not to be searched as one.
-
-    The parser takes any words before a building number for the name of a housing compound, even a person's name. So
-    a text with such words counts as an address only if it also has a door: 桂花苑12号楼201 does, 桂花苑12号楼 does not.
-    """
-    typed_address = address.parse_address(text)
-    if typed_address is not None and typed_address.compound and not typed_address.door:
+def _build_name_or_home_filter(text: str, key: str, within: str) -> Q | None:
+    """Return a `Q` for people who live at an address or whose door starts with it, or None if the text is neither."""
+    is_like_name = len(key) <= _USUAL_NAME_LENGTH and address.parse_address(text) is None
+    homes = [] if is_like_name else find_searched_homes(text, within)
+    if not homes and not has_door_with_prefix(key):
         return None
-    return typed_address
 
-
-def _build_name_or_home_filter(key: str, typed_address: address.Address | None, within: str) -> Q:
-    """Return a `Q` for people whose name contains the key, whose door starts with it, or who live at the address."""
-    home_filter = Q(place__kind=Kind.DOOR, place__name_key__startswith=key)
-    if typed_address is not None:
-        home_filter |= _build_address_filter(typed_address, within)
-    return Q(name_key__contains=key) | home_filter
+    begins_door = Q(place__kind=Kind.DOOR, place__name_key__startswith=key)
+    return Q(name_key__contains=key) | begins_door | Q(place__in=homes) | Q(place__parent__in=homes)
 
 
 def _build_card_or_phone_filter(people: QuerySet[Person], text: str) -> Q | None:
@@ -186,17 +175,6 @@ def _get_single_community_path(viewer: Viewer, within: str) -> str:
     if is_below_subdistrict and all(path.startswith(widest_path) for path in paths):
         return widest_path
     return ""
-
-
-def _build_address_filter(typed_address: address.Address, within: str) -> Q:
-    places = find_places_matching_address(within, typed_address) if typed_address.compound else []
-    if places:
-        return Q(place__in=places)
-
-    in_building = Q(place__kind=Kind.DOOR, place__parent__code=typed_address.building)
-    if not typed_address.door:
-        return in_building
-    return in_building & Q(place__in=Place.objects.filter(build_door_code_filter(typed_address)))
 
 
 def build_second_home_filter(at: Q) -> Q:

@@ -2,7 +2,7 @@
 
 from mulin.core.places.models.facilities import Facility, FormerHours, Need, StepFree
 from mulin.core.places.models.grids import Grid, GridPlace
-from mulin.core.places.models.tree import LEVEL, Estate, Kind, Place
+from mulin.core.places.models.tree import LEVEL, Estate, Kind, Place, list_title_columns
 from mulin.core.places.models.walking_network import EditKind, MapVersion, Survey, WayEdit
 
 __all__ = [
@@ -20,4 +20,5 @@ __all__ = [
     "StepFree",
     "Survey",
     "WayEdit",
+    "list_title_columns",
 ]

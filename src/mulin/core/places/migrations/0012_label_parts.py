@@ -1,0 +1,23 @@
+"""The columns of a door's label; `PlacesConfig` fills them once the migrations have run."""
+
+from django.db import migrations, models
+
+
+class Migration(migrations.Migration):
+    dependencies = [("places", "0011_current_choices")]
+
+    operations = [
+        migrations.AddField(
+            "place",
+            "area_name",
+            models.CharField(blank=True, db_default="", default="", max_length=80, verbose_name="所在小区"),
+        ),
+        migrations.AddField(
+            "place",
+            "area_name_en",
+            models.CharField(blank=True, db_default="", default="", max_length=120, verbose_name="所在小区的英文名"),
+        ),
+        migrations.AddField(
+            "place", "needs_area", models.BooleanField(db_default=False, default=False, verbose_name="须注明小区")
+        ),
+    ]
