@@ -265,7 +265,7 @@ def test_every_foreign_key_to_a_person_says_what_life_events_do() -> None:
     }
     declared_keys = [link.key for link in life_events.list_person_links()]
 
-    assert not person_keys - set(declared_keys), "declare it in the package's life_events.py; see docs/life-events.md"
+    assert not person_keys - set(declared_keys), "declare it in the package's personal_data.py; see docs/life-events.md"
     assert sorted(declared_keys) == sorted(person_keys), "a link is declared twice, or points at nobody"
 
 

@@ -16,11 +16,11 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.culture.actions import sign_ups
-from mulin.apps.culture.models import Presence
-from mulin.apps.culture.personal_data import anonymize_participation
+from mulin.apps.culture.personal_data import SignUpData
 from mulin.apps.voice.actions import intake, linking, matters
 from mulin.apps.voice.models import Voice
 from mulin.core.dates import to_local_date
+from mulin.core.gate import SYSTEM
 from mulin.core.parsing.sign_up_lines import parse_sign_up_line
 from mulin.core.people.matching.pasted_lines import match_signups_to_residents
 from mulin.core.people.models import Person
@@ -157,7 +157,7 @@ def test_an_erased_name_leaves_the_line_that_it_shared(world: World, worker: Cli
     assert set(course.row.sign_ups.values_list("line_name", flat=True)) == {"马兰、李四"}
 
     # Both sign-ups store the line's names, so erasing 李四 empties the text of both.
-    anonymize_participation(course.row.sign_ups.filter(person__name="李四"), Presence.objects.none())
+    SignUpData().remove(course.row.sign_ups.filter(person__name="李四"), SYSTEM, timezone.now())
     # The group's list still has the line, but pasting it again must not bring the names back.
     Preview(worker, build_paste_url(course), "1. 马兰、李四").send()
     course.close()

@@ -6,10 +6,10 @@ from dataclasses import replace
 
 import pytest
 
-from mulin.apps.collective import personal_data, queries
+from mulin.apps.collective import queries
 from mulin.apps.collective.actions import members, resolutions
 from mulin.apps.collective.models import Stake
-from mulin.core.records import checks
+from mulin.core.records import checks, retention
 from mulin.core.records.day_corrections import correct_record_dates
 from mulin.core.refusals import Changed, Refusal
 from tests.apps.collective.cooperative import as_system_on, iso, moment
@@ -106,7 +106,9 @@ def test_a_bank_account_is_kept_for_two_years_after_the_stake_ended(coop):
     )
 
     def list_expired_on(day):
-        return list(personal_data._list_expired_bank_accounts(moment(day), personal_data.ACCOUNT_DAYS))
+        return list(
+            retention.list_expired_rows(retention.find_retention_category("collective.accounts"), now=moment(day))
+        )
 
     assert list_expired_on("2028-01-31") == []
     assert list_expired_on("2028-02-01") == [ended_stake]

@@ -89,7 +89,7 @@ def test_a_speech_is_sealed_and_its_gist_can_be_forgotten(town, keeper, talk):
     exported_texts = [row.text for store in personal_data.collect_personal_data(town.wang) for row in store.rows]
     assert "三轮车没有地方停" in exported_texts
 
-    for store in personal_data.list_personal_data_stores():
+    for store in reversed(personal_data.list_personal_data_stores()):  # the order of an erasure
         if store.name in {"deliberation", "meetings"}:
             store.erase(town.wang, SYSTEM, at(90))
 

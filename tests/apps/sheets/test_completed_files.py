@@ -18,8 +18,9 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.utils import timezone
 
-from mulin.apps.sheets import personal_data, retention
+from mulin.apps.sheets import retention
 from mulin.apps.sheets.models import Answer, Fill
+from mulin.core.people.personal_data import find_personal_data_store
 from tests.apps.sheets.form_filling import Desk, build_sheet, read_rows, read_text, type_into
 from tests.apps.sheets.test_collections import send_form_to_communities, start_filling_answer
 from tests.apps.sheets.test_count_tables import JUNE
@@ -103,7 +104,7 @@ def test_submitted_rows_are_encrypted_and_deleted_after_their_period(submitted, 
 
 
 def test_an_erased_residents_row_leaves_the_submission(submitted, office, world, roll):
-    personal_data._erase_person_from_fills(roll["zhou"], world.worker, timezone.now())
+    find_personal_data_store("sheets").erase(roll["zhou"], world.worker, timezone.now())
 
     rows = read_rows(office.download("join"))
     names = [name for _number, _community, name, *_rest in map(str.split, rows)]

@@ -18,6 +18,7 @@ from mulin.apps.voice.queries.similar import find_similar_items
 from mulin.apps.voice.rules.attachment_roles import REPORT_RECORDING
 from mulin.core.access.models import Look
 from mulin.core.jobs.running import run_next_job
+from mulin.core.people.personal_data import find_personal_data_store
 from mulin.core.records import attachments, audio, checks
 from mulin.core.records.models import Attachment, Entry
 from mulin.core.refusals import Refusal
@@ -201,7 +202,7 @@ def test_unit_cannot_hear_any_of_the_speakers_recordings(world: World) -> None:
     for outsider in (unit, Client(), signed_in("yx-worker", "worker", world.yx)):
         assert {outsider.get(url).status_code for url in (*urls, *photo_urls)} == {404}
 
-    personal_data_kinds = [row.what for row in personal_data._list_personal_data_rows(world.wang)]
+    personal_data_kinds = [row.what for row in find_personal_data_store("voices").lines(world.wang)]
     assert personal_data_kinds.count("录音") == 3
     assert list(checks.run_integrity_checks()) == []
 

@@ -37,7 +37,6 @@ NOBODY = {
     "records.Money": "public sums of a thread; its form asks for no names",
     "places.Need": "names of everyday needs",
     "places.Facility": "shops, clinics and parks, with their public telephone",
-    "groups.Group": "units and associations, with their public telephone",
     "access.OneTimeLink": "links for the staff of a unit, as MACs",
     "access.ApiKey": "keys of programs, as MACs, with the name of a unit or a firm",
     "access.Attempt": "counters; whom they are about is a MAC",

@@ -15,7 +15,7 @@ from functools import partial
 from mulin.apps.collective.actions import books, rent_payments
 from mulin.apps.nearby.actions import errands
 from mulin.core.groups.actions import appoint_to_office
-from mulin.core.meetings import personal_data
+from mulin.core.people import personal_models
 from mulin.core.people.actions import grant_erasure_request
 from mulin.core.people.models import Person
 from mulin.core.records import archive_disposal, attachments, calendar, day_corrections, money, retention, sealed_texts
@@ -31,7 +31,7 @@ UNCHECKED = {
     money.record_money_lines: Step(books.record_income_and_spending),
     money.record_money_for_threads: Step(rent_payments.record_rent_payments),
     money.reverse_money_line: Step(books.reverse_money_line),
-    sealed_texts.redact_sealed_texts: Step(grant_erasure_request, through=personal_data),
+    sealed_texts.redact_sealed_texts: Step(grant_erasure_request, through=personal_models),
 }
 
 

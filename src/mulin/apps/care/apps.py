@@ -11,17 +11,15 @@ class CareConfig(AppConfig):
     verbose_name = "帮扶"
 
     def ready(self) -> None:
-        """Register the app's policies, personal data, retention, figures, jobs, checks and event handlers."""
+        """Register the app's policies, retention, figures, jobs, checks and event handlers."""
         from mulin.apps.care import (
             checks,
             distances,
             entry_text,
             figures,
             history,
-            merging,
             news,
             paper,
-            personal_data,
             policies,
             profile,
             public_texts,
@@ -49,8 +47,6 @@ class CareConfig(AppConfig):
         policies.register_policies()
         import_types.register_imports()
         public_texts.register_public_texts()
-        personal_data.register_personal_data()
-        merging.register_merging()
         history.register_history()
         profile.register_profile()
         retention.register_retention()

@@ -11,17 +11,15 @@ from django.utils.translation import gettext as _
 from mulin.apps.care.actions.assessments import MAX_CAPACITY
 from mulin.apps.care.actions.visit_contacts import update_visit_contacts
 from mulin.apps.care.models import OPEN, Assessment, Ban, Helper, Pair, Visit
-from mulin.core.people import merging
-from mulin.core.people.merging import MergeContext, MergeRules, RecordFigure
+from mulin.core.people.merging import MergeContext, RecordFigure
 from mulin.core.people.models import Person
 from mulin.core.refusals import require
 
 HELPER_FIELDS = ("kind", "capacity", "skills", "dialects", "slots", "sex", "trained_until")
 
 
-def _merge_care_records(work: MergeContext) -> None:
+def merge_care_records(work: MergeContext) -> None:
     _refuse_merging_different_people(work)
-    _keep_latest_assessment(work)
     other_helper = Helper.objects.filter(person=work.other).first()
     kept_helper = Helper.objects.filter(person=work.kept).first()
     if kept_helper is not None and other_helper is not None:
@@ -58,7 +56,7 @@ def _refuse_merging_different_people(work: MergeContext) -> None:
         )
 
 
-def _keep_latest_assessment(work: MergeContext) -> None:
+def keep_latest_assessment(work: MergeContext) -> None:
     """End all but the latest current needs assessment of two merged records."""
     assessments = Assessment.objects.filter(person__in=(work.kept, work.other), ended_at=None)
     latest_assessment = assessments.order_by("-assessed_on", "-pk").first()
@@ -107,34 +105,12 @@ def _end_duplicate_pairs(work: MergeContext, pairs: QuerySet[Pair], partner_colu
             work.update_rows(duplicate_pair, state=Pair.State.ENDED, end=Pair.End.REPLACED, ended_at=work.now)
 
 
-def _update_contacts_after_unmerge(work: MergeContext) -> None:
+def update_contacts_after_unmerge(work: MergeContext) -> None:
     """Let the contacts of visits follow their pairs, which may have gone back to the other record."""
     update_visit_contacts(list(Visit.objects.filter(pair__person__in=(work.kept, work.other))), work.now)
 
 
-def _list_merge_preview_counts(person: Person) -> Iterator[RecordFigure]:
+def list_merge_preview_counts(person: Person) -> Iterator[RecordFigure]:
     pairs = Pair.objects.filter(state=Pair.State.ACTIVE)
     yield RecordFigure(_("帮扶人数"), pairs.filter(person=person).count())
     yield RecordFigure(_("帮扶户数"), pairs.filter(helper__person=person).count())
-
-
-def register_merging() -> None:
-    foreign_keys_to_move = (
-        "care.Ask.person",
-        "care.Emergency.person",
-        "care.Assessment.person",
-        "care.Helper.person",
-        "care.Ban.person",
-        "care.Pair.person",
-    )
-    fields_with_person_uuid = ("care.Visit.began_by", "care.Visit.recorder", "care.Visit.confirmer")
-    merging.register(
-        "care",
-        MergeRules(
-            moves=foreign_keys_to_move,
-            names=fields_with_person_uuid,
-            settle=_merge_care_records,  # runs before anything is moved
-            figures=_list_merge_preview_counts,
-            parted=_update_contacts_after_unmerge,  # runs last after an unmerge
-        ),
-    )

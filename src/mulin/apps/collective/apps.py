@@ -27,7 +27,7 @@ class CollectiveConfig(AppConfig):
         motions.register_draft_motion_provider()
         news.register_news()
         tasks.register_tasks()
-        personal_data.register_personal_data()
+        personal_data.register_history()
         policies.register_policies()
         import_types.register_imports()
         kinds.register(members.STAKE_NOTICE)

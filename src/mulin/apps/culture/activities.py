@@ -20,7 +20,7 @@ def register_activities() -> None:
     figures.register_figures()
     news.register_news()
     tasks.register_tasks()
-    personal_data.register_personal_data()
+    personal_data.register_history()
     retention.register_retention()
     availability.register("activities", activities.list_helper_shift_periods)
     bookings.register("activities", activities.list_activity_room_bookings)

@@ -1,4 +1,4 @@
-"""Registers associations with core: permissions, entry texts, `mulin verify`, tasks and erasure."""
+"""Registers associations with core: permissions, entry texts, `mulin verify` and tasks."""
 
 from __future__ import annotations
 
@@ -21,12 +21,7 @@ from mulin.apps.culture.rules import associations
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.groups.models import Group
 from mulin.core.groups.queries import list_groups_managed_by, may_manage_group
-from mulin.core.people import personal_data
-from mulin.core.people.models import Person
-from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
-from mulin.core.people.rules import phone
 from mulin.core.records import checks, entry_text, tasks
 from mulin.core.records.models import Entry
 from mulin.core.records.writing import EntryData, group_entries_by_thread
@@ -131,23 +126,6 @@ def _list_associations_owing_account(viewer: Viewer, now: datetime) -> QuerySet[
     )
 
 
-def _list_associations_showing_phone(person: Person) -> QuerySet[Group]:
-    """Return the associations whose public page shows this person's telephone number."""
-    groups = Group.objects.exclude(association=None).exclude(phone="")
-    own_number = phone.parse_phone_search(person.phone)
-    group_ids = []
-    if own_number:
-        group_ids = [
-            pk for pk, number in groups.values_list("pk", "phone") if phone.parse_phone_search(number) == own_number
-        ]
-    return Group.objects.filter(pk__in=group_ids).order_by("pk")
-
-
-def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    for group in _list_associations_showing_phone(person):
-        yield PersonalDataRow(when=None, what=_("入会联系电话"), text=group.phone, where=group.title)
-
-
 def register_associations() -> None:
     gate.register(Association, AssociationPolicy())
     entry_text.register([THREAD], _describe_association_entry)
@@ -177,14 +155,4 @@ def register_associations() -> None:
             day="last_day",
             place="group__place_path",
         ),
-    )
-
-    personal_data.register(
-        "associations",
-        gettext_lazy("社团"),
-        lines=_list_personal_data_rows,
-        fates=lambda person: [ErasureOutcome(_list_associations_showing_phone(person))],
-        erase=lambda person, _by, _now: ErasureResult(_list_associations_showing_phone(person).update(phone="")),
-        covers=[],
-        rank=37,
     )

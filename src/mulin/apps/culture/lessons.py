@@ -1,4 +1,4 @@
-"""Registers lessons with core: permissions, entry texts, `mulin verify`, tasks, merging and erasure."""
+"""Registers lessons with core: permissions, entry texts, `mulin verify` and tasks."""
 
 from __future__ import annotations
 
@@ -16,9 +16,6 @@ from mulin.apps.culture.actions.lessons import PUBLISH, STEPS, THREAD, WRITE
 from mulin.apps.culture.models import Lesson
 from mulin.core import events, gate
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.people import merging, personal_data
-from mulin.core.people.models import Person
-from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 from mulin.core.records import checks, entry_text, tasks
 from mulin.core.records.models import Entry
 from mulin.core.records.writing import group_entries_by_thread
@@ -89,20 +86,6 @@ def _list_lessons_to_revise(viewer: Viewer, _now: datetime) -> QuerySet[Lesson]:
     return gate.filter_visible(lessons, viewer, "desk")
 
 
-def _list_lessons_showing_person(person: Person) -> QuerySet[Lesson]:
-    return Lesson.objects.filter(shown=person)
-
-
-def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    for lesson in _list_lessons_showing_person(person).select_related("thread").order_by("pk"):
-        yield PersonalDataRow(lesson.published_at, str(_("含有您的录像或录音")), lesson.title, lesson.number)
-
-
-def _erase_recordings_of_person(person: Person, _by: Viewer, now: datetime) -> ErasureResult:
-    withdrawn_count = actions.withdraw_lesson_recordings(_list_lessons_showing_person(person), now=now)
-    return ErasureResult(withdrawn_count)
-
-
 def register_lessons() -> None:
     gate.register(Lesson, LessonPolicy())
     recording_uploads.register_recording_jobs()
@@ -135,14 +118,4 @@ def register_lessons() -> None:
         ),
     )
 
-    personal_data.register(
-        "lessons",
-        _("空中课堂"),
-        lines=_list_personal_data_rows,
-        fates=lambda person: [ErasureOutcome(_list_lessons_showing_person(person))],
-        erase=_erase_recordings_of_person,
-        covers=["culture.Lesson"],
-        rank=36,
-    )
-    merging.register("lessons", merging.MergeRules(moves=("culture.Lesson_shown.person",)))
     events.subscribe(events.ConsentWithdrawn, actions.on_consent_withdrawn)

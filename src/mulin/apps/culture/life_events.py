@@ -34,14 +34,10 @@ from mulin.core.gate import SYSTEM
 from mulin.core.groups import life_events as groups
 from mulin.core.groups.models import Group
 from mulin.core.notifications import private_notices
-from mulin.core.people import guests, life_events
+from mulin.core.people import guests
 from mulin.core.people.life_events import (
     DepartureContext,
     DepartureUndoContext,
-    LifeEventHandlers,
-    OnMerge,
-    build_ending_link,
-    build_unchanged_link,
 )
 from mulin.core.people.merging import MergeContext
 from mulin.core.people.models import Person
@@ -58,7 +54,7 @@ def list_upcoming_sign_ups(now: datetime) -> QuerySet[SignUp]:
     )
 
 
-def _list_upcoming_activities(now: datetime) -> QuerySet[Activity]:
+def list_upcoming_activities(now: datetime) -> QuerySet[Activity]:
     family = Q(activity=OuterRef("pk")) | Q(activity__parent=OuterRef("pk"))
     return Activity.objects.filter(Exists(Occasion.objects.filter(family, cancelled=False, ends_at__gt=now)))
 
@@ -83,7 +79,7 @@ def _notify_rest_of_party(work: DepartureContext, activity: Activity, sign_up: S
     )
 
 
-def _cancel_departing_person_sign_ups(work: DepartureContext) -> None:
+def cancel_departing_person_sign_ups(work: DepartureContext) -> None:
     """Cancel a departing person's coming sign-ups and notify those affected.
 
     The person's own pending messages are not cancelled. They are on hold, as nothing is sent to a departed person,
@@ -147,13 +143,13 @@ def _restore_and_report_sign_up(
     _report_restored_sign_up(locked, sign_up, former_state, worker_warnings=work.said, now=work.now)
 
 
-def _restore_sign_ups(work: DepartureUndoContext) -> None:
+def restore_sign_ups(work: DepartureUndoContext) -> None:
     """Restore the sign-ups that a mistaken departure cancelled, unless the person has signed up again.
 
     This also runs, with `work.mistake` False, when somebody who really left moves back. A sign-up that is not restored
     stays cancelled, so the messages about it that were on hold are cancelled too.
     """
-    for sign_up_id, former_state, open_offer_ids in work.notes:  # as `_cancel_departing_person_sign_ups` wrote them
+    for sign_up_id, former_state, open_offer_ids in work.notes:  # as `cancel_departing_person_sign_ups` wrote them
         sign_up = (
             SignUp.objects.filter(pk=sign_up_id, state=State.GONE)
             .select_related("activity__thread", "occasion")
@@ -217,8 +213,8 @@ def _has_missed_draw(sign_up: SignUp, former_state: str) -> bool:
     return former_state == State.ENTERED and sign_up.state == State.WAITING and not sign_up.slips
 
 
-def _remove_departing_leader(work: DepartureContext) -> None:
-    led_activities = _list_upcoming_activities(work.now).filter(leader=work.person)
+def remove_departing_leader(work: DepartureContext) -> None:
+    led_activities = list_upcoming_activities(work.now).filter(leader=work.person)
     for activity in led_activities.select_related("thread").order_by("pk"):
         work.update_rows(Activity.objects.filter(pk=activity.pk), leader=None)
         work.add_undo_note([activity.pk, work.person.pk])
@@ -241,7 +237,7 @@ def _remove_departing_leader(work: DepartureContext) -> None:
         )
 
 
-def _restore_leader(work: DepartureUndoContext) -> None:
+def restore_leader(work: DepartureUndoContext) -> None:
     """Make the person the leader again, except of the activities that have been given another leader since."""
     for activity_id, former_leader_id in work.notes:
         activity = Activity.objects.select_related("leader").get(pk=activity_id)
@@ -309,8 +305,8 @@ def restore_sign_ups_after_unmerge(work: MergeContext) -> None:
             _report_restored_sign_up(locked, sign_up, former_state, worker_warnings=work.said, now=work.now)
 
 
-def _describe_roles_ended_by_departure(person: Person, now: datetime) -> Iterator[str]:
-    for title in _list_upcoming_activities(now).filter(leader=person).order_by("pk").values_list("title", flat=True):
+def describe_roles_ended_by_departure(person: Person, now: datetime) -> Iterator[str]:
+    for title in list_upcoming_activities(now).filter(leader=person).order_by("pk").values_list("title", flat=True):
         yield _("担任老师或带队人：%(title)s") % {"title": title}
 
     sign_ups = list_upcoming_sign_ups(now).filter(person=person).order_by("pk")
@@ -337,37 +333,3 @@ def _list_active_guest_ids(since: datetime) -> QuerySet[Any, Any]:
 groups.register_successor_page("culture", _find_leader_change_page)
 guests.register_activity_source("culture", _list_active_guest_ids)
 guests.register_namesake_check("culture", list_unverified_guest_ids)
-life_events.register(
-    "activities",
-    LifeEventHandlers(
-        links=(
-            build_ending_link(
-                "culture.SignUp.person",
-                "her place is offered to the next, and her shifts are open again",
-                list_upcoming_sign_ups,
-                OnMerge.ONE,
-                once=("activity", "occasion"),
-            ),
-            build_unchanged_link("culture.Presence.person", "it says who was there", OnMerge.ONE),
-            build_unchanged_link("culture.Lesson_shown.person", "it was published with her consent"),
-        ),
-        end=_cancel_departing_person_sign_ups,
-        undo=_restore_sign_ups,
-        returns=True,
-        preview=_describe_roles_ended_by_departure,
-    ),
-)
-life_events.register(
-    "leaders",
-    LifeEventHandlers(
-        links=(
-            build_ending_link(
-                "culture.Activity.leader",
-                "those who signed up are told, and a successor is sought",
-                _list_upcoming_activities,
-            ),
-        ),
-        end=_remove_departing_leader,
-        undo=_restore_leader,
-    ),
-)

@@ -1,4 +1,4 @@
-"""Sign-ups, attendance and certificates in a person's data export, history, erasure and merge.
+"""Culture's models about a person, and sign-ups in a resident's history.
 
 Rows stay when a name is erased, because published lists and the register's totals must still add up.
 """
@@ -10,81 +10,162 @@ from datetime import datetime
 
 from django.db.models import Exists, OuterRef, QuerySet
 from django.urls import reverse
-from django.utils.translation import gettext_lazy as _
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
 
+from mulin.apps.culture import life_events
 from mulin.apps.culture.actions import sign_ups
+from mulin.apps.culture.actions.lessons import withdraw_lesson_recordings
 from mulin.apps.culture.actions.waiting_list_offers import format_sign_up_reference
-from mulin.apps.culture.life_events import (
-    drop_merged_duplicate_sign_ups,
-    offer_seats_freed_by_merge,
-    restore_sign_ups_after_unmerge,
-)
-from mulin.apps.culture.models import Activity, Presence, SignUp
+from mulin.apps.culture.models import Activity, Lesson, Presence, SignUp
 from mulin.core import gate
 from mulin.core.gate import Viewer
+from mulin.core.groups.models import Group
 from mulin.core.notifications import private_notices
-from mulin.core.people import history, merging, personal_data
+from mulin.core.people import history
+from mulin.core.people.data_sections import DataSection
 from mulin.core.people.history import HistoryItem
+from mulin.core.people.merging import MergeRules
 from mulin.core.people.models import Person, Proof
-from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
+from mulin.core.people.personal_data import PersonalDataRow
+from mulin.core.people.personal_models import DepartureHooks, EndingLink, Link, PersonalModel
+from mulin.core.people.rules import phone
+
+LESSONS = DataSection("lessons", gettext_lazy("空中课堂"), rank=36)
+ASSOCIATIONS = DataSection("associations", gettext_lazy("社团"), rank=37)
+ACTIVITIES = DataSection("activities", gettext_lazy("活动报名和到场记录"), rank=42)
 
 
-def anonymize_participation(sign_ups: QuerySet[SignUp], presences: QuerySet[Presence]) -> int:
-    """Remove the personal data from sign-ups and attendance rows; return how many rows were changed."""
-    private_notices.delete_notifications_about([format_sign_up_reference(sign_up) for sign_up in sign_ups])
-    presence_count = presences.update(person=None, name="", sign_up=None, confirmer="")
-    sign_ups.filter(state=SignUp.State.PENDING).update(state=SignUp.State.GONE)
-
-    # A pasted line may name several people, and each of their rows holds it.
-    same_line = sign_ups.filter(activity=OuterRef("activity"), code=OuterRef("code"))
-    SignUp.objects.exclude(line_name="").filter(Exists(same_line)).update(line_name="")
-    sign_up_count = sign_ups.update(
-        person=None, excused="", recorded_by="", name="", door="", secret_mac="", unchecked=False
+@ACTIVITIES.declare
+class SignUpData(PersonalModel[SignUp]):
+    model = SignUp
+    links = (
+        EndingLink(
+            "person",
+            "her place is offered to the next, and her shifts are open again",
+            running=life_events.list_upcoming_sign_ups,
+            once=("activity", "occasion"),
+        ),
     )
-    return presence_count + sign_up_count
-
-
-def _list_certificates(person: Person) -> QuerySet[Proof]:
-    return Proof.objects.filter(person=person, thread__isnull=False)
-
-
-def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    for sign_up in SignUp.objects.filter(person=person).select_related("activity__thread").order_by("pk"):
-        text = f"{sign_up.activity.title} {sign_up.code} {sign_up.get_state_display()} {sign_up.door}".strip()
-        text = f"{text} {sign_up.line_name}".strip()
-        label = _("志愿者报名") if sign_up.occasion_id else _("报名参加")
-        yield PersonalDataRow(sign_up.signed_at, str(label), text, sign_up.activity.number)
-
-    for presence in Presence.objects.filter(person=person).select_related("occasion__activity__thread").order_by("pk"):
-        yield PersonalDataRow(
-            presence.occasion.starts_at,
-            str(_("到场")),
-            presence.occasion.activity.title,
-            presence.occasion.activity.number,
-        )
-
-    for activity in Activity.objects.filter(leader=person).select_related("thread").order_by("pk"):
-        yield PersonalDataRow(activity.thread.opened_at, str(_("老师或带队人")), activity.title, activity.number)
-
-    for proof in _list_certificates(person).order_by("pk"):
-        yield PersonalDataRow(proof.issued_at, str(_("学习证明")), proof.number, proof.place_path)
-
-
-def _list_rows_affected_by_erasure(person: Person) -> Iterator[ErasureOutcome]:
-    yield ErasureOutcome(SignUp.objects.filter(person=person))
-    yield ErasureOutcome(Presence.objects.filter(person=person))
-    yield ErasureOutcome(Activity.objects.filter(leader=person))
-    yield ErasureOutcome(_list_certificates(person))
-
-
-def _erase_personal_data(person: Person, _by: Viewer, now: datetime) -> ErasureResult:
-    sign_ups.cancel_future_signups(person, now=now)
-    changed_count = anonymize_participation(
-        SignUp.objects.filter(person=person), Presence.objects.filter(person=person)
+    blanked = {
+        "person": None,
+        "excused": "",
+        "recorded_by": "",
+        "name": "",
+        "door": "",
+        "secret_mac": "",
+        "unchecked": False,
+    }
+    on_merge = MergeRules(
+        settle=life_events.drop_merged_duplicate_sign_ups,
+        joined=life_events.offer_seats_freed_by_merge,
+        parted=life_events.restore_sign_ups_after_unmerge,
     )
-    changed_count += Activity.objects.filter(leader=person).update(leader=None)
-    deleted_count, _by_model = _list_certificates(person).delete()
-    return ErasureResult(changed_count + deleted_count)
+    on_departure = DepartureHooks(
+        "activities",
+        end=life_events.cancel_departing_person_sign_ups,
+        undo=life_events.restore_sign_ups,
+        preview=life_events.describe_roles_ended_by_departure,
+        returns=True,
+    )
+
+    def describe(self, rows: QuerySet[SignUp], person: Person) -> Iterator[PersonalDataRow]:
+        for sign_up in rows.select_related("activity__thread"):
+            text = f"{sign_up.activity.title} {sign_up.code} {sign_up.get_state_display()} {sign_up.door}".strip()
+            text = f"{text} {sign_up.line_name}".strip()
+            label = _("志愿者报名") if sign_up.occasion_id else _("报名参加")
+            yield PersonalDataRow(sign_up.signed_at, label, text, sign_up.activity.number)
+
+    def remove(self, rows: QuerySet[SignUp], by: Viewer, now: datetime) -> None:
+        private_notices.delete_notifications_about([format_sign_up_reference(sign_up) for sign_up in rows])
+        rows.filter(state=SignUp.State.PENDING).update(state=SignUp.State.GONE)
+
+        # A pasted line may name several people, and each of their rows holds it.
+        same_line = rows.filter(activity=OuterRef("activity"), code=OuterRef("code"))
+        SignUp.objects.exclude(line_name="").filter(Exists(same_line)).update(line_name="")
+        super().remove(rows, by, now)
+
+    def erase(self, rows: QuerySet[SignUp], person: Person, by: Viewer, now: datetime) -> None:
+        sign_ups.cancel_future_signups(person, now=now)
+        self.remove(rows, by, now)
+
+
+@ACTIVITIES.declare
+class PresenceData(PersonalModel[Presence]):
+    model = Presence
+    links = (Link("person", "it says who was there"),)
+    uuid_fields = ("confirmer",)
+    blanked = {"person": None, "name": "", "sign_up": None, "confirmer": ""}
+    on_merge = MergeRules(names=("culture.Occasion.recorder",))  # who took the attendance
+
+    def describe(self, rows: QuerySet[Presence], person: Person) -> Iterator[PersonalDataRow]:
+        for presence in rows.select_related("occasion__activity__thread"):
+            activity = presence.occasion.activity
+            yield PersonalDataRow(presence.occasion.starts_at, _("到场"), activity.title, activity.number)
+
+
+@ACTIVITIES.declare
+class ActivityData(PersonalModel[Activity]):
+    model = Activity
+    links = (
+        EndingLink(
+            "leader",
+            "those who signed up are told, and a successor is sought",
+            running=life_events.list_upcoming_activities,
+        ),
+    )
+    blanked = {"leader": None}
+    on_departure = DepartureHooks("leaders", end=life_events.remove_departing_leader, undo=life_events.restore_leader)
+
+    def describe(self, rows: QuerySet[Activity], person: Person) -> Iterator[PersonalDataRow]:
+        for activity in rows.select_related("thread"):
+            yield PersonalDataRow(activity.thread.opened_at, _("老师或带队人"), activity.title, activity.number)
+
+
+@ACTIVITIES.declare
+class CourseCertificateData(PersonalModel[Proof]):
+    model = Proof
+
+    def select(self, person: Person) -> QuerySet[Proof]:
+        return Proof.objects.filter(person=person, thread__isnull=False)
+
+    def describe(self, rows: QuerySet[Proof], person: Person) -> Iterator[PersonalDataRow]:
+        for proof in rows:
+            yield PersonalDataRow(proof.issued_at, _("学习证明"), proof.number, proof.place_path)
+
+
+@ASSOCIATIONS.declare
+class AssociationPhoneData(PersonalModel[Group]):
+    model = Group
+    blanked = {"phone": ""}
+
+    def select(self, person: Person) -> QuerySet[Group]:
+        """Return the associations whose public page shows this person's telephone number."""
+        groups = Group.objects.exclude(association=None).exclude(phone="")
+        own_number = phone.parse_phone_search(person.phone)
+        group_ids = []
+        if own_number:
+            group_ids = [
+                pk for pk, number in groups.values_list("pk", "phone") if phone.parse_phone_search(number) == own_number
+            ]
+        return Group.objects.filter(pk__in=group_ids).order_by("pk")
+
+    def describe(self, rows: QuerySet[Group], person: Person) -> Iterator[PersonalDataRow]:
+        for group in rows:
+            yield PersonalDataRow(when=None, what=_("入会联系电话"), text=group.phone, where=group.title)
+
+
+@LESSONS.declare
+class LessonData(PersonalModel[Lesson]):
+    model = Lesson
+    links = (Link("shown", "it was published with her consent"),)
+
+    def describe(self, rows: QuerySet[Lesson], person: Person) -> Iterator[PersonalDataRow]:
+        for lesson in rows.select_related("thread"):
+            yield PersonalDataRow(lesson.published_at, _("含有您的录像或录音"), lesson.title, lesson.number)
+
+    def remove(self, rows: QuerySet[Lesson], by: Viewer, now: datetime) -> None:
+        withdraw_lesson_recordings(rows, now=now)
 
 
 def _list_person_history_items(person: Person, viewer: Viewer, limit: int) -> Iterator[HistoryItem]:
@@ -101,29 +182,5 @@ def _list_person_history_items(person: Person, viewer: Viewer, limit: int) -> It
         )
 
 
-def register_personal_data() -> None:
-    """Register the export, erasure, merging and history of a person's activity data.
-
-    `fates` previews an erasure. `settle` runs before a merge, `joined` after it, and `parted` after it is undone.
-    """
-    personal_data.register(
-        "activities",
-        _("活动报名和到场记录"),
-        lines=_list_personal_data_rows,
-        fates=_list_rows_affected_by_erasure,
-        erase=_erase_personal_data,
-        covers=["culture.Activity", "culture.SignUp", "culture.Presence", "people.Proof"],
-        rank=42,
-    )
-
-    moves = ("culture.Activity.leader", "culture.SignUp.person", "culture.Presence.person")
-    names = ("culture.Occasion.recorder", "culture.Presence.confirmer")
-    merge_rules = merging.MergeRules(
-        moves=moves,
-        names=names,
-        settle=drop_merged_duplicate_sign_ups,
-        joined=offer_seats_freed_by_merge,
-        parted=restore_sign_ups_after_unmerge,
-    )
-    merging.register("activities", merge_rules)
+def register_history() -> None:
     history.register("activities", _list_person_history_items, history.Topic.ACTIVITIES)

@@ -9,7 +9,8 @@ from django.db.models import Exists, OuterRef, QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.culture.models import Activity, Occasion, Presence, SignUp
-from mulin.apps.culture.personal_data import anonymize_participation
+from mulin.apps.culture.personal_data import ActivityData, PresenceData, SignUpData
+from mulin.core.gate import SYSTEM
 from mulin.core.records import retention
 
 DAYS = 1826  # five years
@@ -28,12 +29,10 @@ def _list_expired_activities(now: datetime, days: int) -> QuerySet[Activity]:
     )
 
 
-def _anonymize_activities(rows: Sequence[Activity], _now: datetime) -> int:
-    anonymize_participation(
-        SignUp.objects.filter(activity__in=rows), Presence.objects.filter(occasion__activity__in=rows)
-    )
-    Activity.objects.filter(pk__in=[activity.pk for activity in rows]).update(leader=None)
-    return len(rows)
+def _anonymize_activities(rows: Sequence[Activity], now: datetime) -> int:
+    PresenceData().remove(Presence.objects.filter(occasion__activity__in=rows), SYSTEM, now)
+    SignUpData().remove(SignUp.objects.filter(activity__in=rows), SYSTEM, now)
+    return ActivityData().remove_expired(rows, now)
 
 
 def register_retention() -> None:

@@ -11,16 +11,14 @@ class DeliberationConfig(AppConfig):
     verbose_name = "议事"
 
     def ready(self) -> None:
-        """Register the room's event types and the app's policies, personal data, checks and event handlers."""
+        """Register the room's event types and the app's policies, checks and event handlers."""
         from mulin.apps.deliberation import (
             checks,
             entry_text,
             figures,
             group_posts,
             history,
-            merging,
             news,
-            personal_data,
             policies,
             public_texts,
             retention,
@@ -51,9 +49,7 @@ class DeliberationConfig(AppConfig):
         priorities.register(self.label, list_final_spending_poll_results)
         policies.register_policies()
         group_posts.register_group_posts()
-        merging.register_merging()
         tasks.register_tasks()
-        personal_data.register_personal_data()
         history.register_history()
         retention.register_retention()
         entry_text.register_entry_text()

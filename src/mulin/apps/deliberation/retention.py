@@ -10,13 +10,11 @@ from django.db.models import Q
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.deliberation.models import Opinion, ResolutionObjection, Speech
-from mulin.apps.deliberation.personal_data import erase_objections, list_speech_and_opinion_texts
-from mulin.core.gate import SYSTEM
+from mulin.apps.deliberation.personal_data import OpinionData, ResolutionObjectionData, SpeechData
 from mulin.core.places.queries import build_village_filter
 from mulin.core.records import retention
 from mulin.core.records.retention import FOREVER, RetentionCategory, compute_retention_cutoff
 from mulin.core.records.retention_laws import VILLAGES_EXEMPT
-from mulin.core.records.sealed_texts import redact_sealed_texts
 
 
 def _list_expired_meeting_texts(now: datetime, days: int) -> Sequence[Any]:
@@ -39,13 +37,9 @@ def _list_expired_meeting_texts(now: datetime, days: int) -> Sequence[Any]:
 
 
 def _erase_expired_meeting_texts(rows: Sequence[Any], now: datetime) -> int:
-    speeches = [record for record in rows if isinstance(record, Speech)]
-    opinions = [record for record in rows if isinstance(record, Opinion)]
-    objections = [record for record in rows if isinstance(record, ResolutionObjection)]
-
-    erased_objection_count = erase_objections(objections, SYSTEM, now)
-    texts = list_speech_and_opinion_texts(speeches, opinions)
-    return erased_objection_count + redact_sealed_texts(texts, by=SYSTEM, now=now)
+    for declaration in (ResolutionObjectionData(), SpeechData(), OpinionData()):
+        declaration.remove_expired(rows, now)
+    return len(rows)
 
 
 def register_retention() -> None:

@@ -11,14 +11,11 @@ class DiaryConfig(AppConfig):
     verbose_name = "民情日记"
 
     def ready(self) -> None:
-        """Register the policy, personal data, retention, search, the nightly check and tasks."""
+        """Register the policy, search, the nightly check and tasks."""
         from mulin.apps.diary import (
             checks,
-            merging,
-            personal_data,
             policies,
             profile,
-            retention,
             search,
             tasks,
         )
@@ -26,9 +23,6 @@ class DiaryConfig(AppConfig):
         from mulin.core import events
 
         policies.register_policies()
-        personal_data.register_personal_data()
-        merging.register_merging()
-        retention.register_retention()
         search.register_search()
         profile.register_profile()
         checks.register_checks()

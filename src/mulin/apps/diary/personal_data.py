@@ -18,15 +18,60 @@ from mulin.apps.diary.models import DiaryEntry, DiaryRecording
 from mulin.apps.diary.search import DIARY
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.gate import Viewer
-from mulin.core.people import personal_data
+from mulin.core.people.data_sections import DataSection
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
+from mulin.core.people.personal_data import PersonalDataRow
+from mulin.core.people.personal_models import Link, PersonalModel, Retention
 from mulin.core.people.queries import list_residents_by_name
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path
 from mulin.core.records import search
 
 REDACTED_NAME = "某人"
+TEN_YEARS = 3653
+MENTIONS = DataSection("diary", gettext_lazy("民情日记中的提及记录"), rank=22)
+
+
+@MENTIONS.declare
+class DiaryEntryData(PersonalModel[DiaryEntry]):
+    model = DiaryEntry
+    links = (Link("people", "it says whom a worker met"),)
+    includes = (
+        "diary.DiaryAddition",
+        "diary.DiaryPhoto",
+        "diary.DiaryRecording",
+        "diary.DiaryThing",
+        "diary.DiaryVoice",
+    )
+    retention = (
+        Retention(
+            "voice.diary",
+            gettext_lazy("社工的民情日记"),
+            TEN_YEARS,
+            gettext_lazy("本地设定为两届居委会任期（个人信息保护法第十九条要求尽量缩短）"),
+            since="heard_at",
+        ),
+    )
+
+    def select(self, person: Person) -> QuerySet[DiaryEntry]:
+        return select_entries_mentioning_person(person)
+
+    def describe(self, rows: QuerySet[DiaryEntry], person: Person) -> Iterator[PersonalDataRow]:
+        writer_names = get_public_actor_names({entry.author for entry in rows})
+        for entry in rows:
+            writer_name = writer_names.get(entry.author, _("已离职的社工"))
+            description = _("记录人：%(name)s。如需原文，可请记录人摘抄给您。") % {"name": writer_name}
+            yield PersonalDataRow(entry.heard_at, _("社工的民情日记中提及"), description, _("民情日记"))
+
+    def remove(self, rows: QuerySet[DiaryEntry], by: Viewer, now: datetime) -> None:
+        search.remove_from_search_index(DIARY, [entry.pk for entry in rows])
+        rows.delete()
+
+    def erase(self, rows: QuerySet[DiaryEntry], person: Person, by: Viewer, now: datetime) -> None:
+        entries = list(rows.select_related("place"))
+        for entry in entries:
+            redact_person_from_entry(entry, person)
+        search.refresh_search_index(DIARY, [entry.pk for entry in entries])
 
 
 def select_entries_mentioning_person(person: Person) -> QuerySet[DiaryEntry]:
@@ -43,27 +88,6 @@ def select_entries_mentioning_person(person: Person) -> QuerySet[DiaryEntry]:
 
     entry_ids = DiaryEntry.objects.filter(mentions_person).values("pk")
     return DiaryEntry.objects.filter(pk__in=entry_ids).order_by("heard_at", "pk")
-
-
-def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    entries = list(select_entries_mentioning_person(person))
-    writer_names = get_public_actor_names({entry.author for entry in entries})
-    for entry in entries:
-        writer_name = writer_names.get(entry.author, _("已离职的社工"))
-        description = _("记录人：%(name)s。如需原文，可请记录人摘抄给您。") % {"name": writer_name}
-        yield PersonalDataRow(entry.heard_at, _("社工的民情日记中提及"), description, _("民情日记"))
-
-
-def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
-    yield ErasureOutcome(select_entries_mentioning_person(person))
-
-
-def _erase_diary_mentions(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    entries = list(select_entries_mentioning_person(person).select_related("place"))
-    for entry in entries:
-        redact_person_from_entry(entry, person)
-    search.refresh_search_index(DIARY, [entry.pk for entry in entries])
-    return ErasureResult(len(entries))
 
 
 def redact_person_from_entry(entry: DiaryEntry, person: Person) -> None:
@@ -99,22 +123,3 @@ def redact_person_from_entry(entry: DiaryEntry, person: Person) -> None:
         issue.what = issue.what.replace(person.name, REDACTED_NAME)[:300]
         issue.whom = issue.whom.replace(person.name, REDACTED_NAME)[:120]
         issue.save(update_fields=["what", "whom"])
-
-
-def register_personal_data() -> None:
-    personal_data.register(
-        "diary",
-        gettext_lazy("民情日记中的提及记录"),
-        lines=_list_personal_data_rows,
-        fates=_list_erasure_outcomes,
-        erase=_erase_diary_mentions,
-        covers=[
-            "diary.DiaryEntry",
-            "diary.DiaryAddition",
-            "diary.DiaryPhoto",
-            "diary.DiaryRecording",
-            "diary.DiaryThing",
-            "diary.DiaryVoice",
-        ],
-        rank=22,
-    )

@@ -19,7 +19,6 @@ class ElectionConfig(AppConfig):
             checks,
             entry_text,
             news,
-            personal_data,
             policies,
             procedures,
             public_texts,
@@ -32,7 +31,6 @@ class ElectionConfig(AppConfig):
         from mulin.core.notifications import appointments, bare_names
 
         checks.register_checks()
-        personal_data.register_personal_data()
         retention.register_retention()
         tasks.register_tasks()
         policies.register_policies()

@@ -6,8 +6,7 @@ from django.urls import reverse
 
 from mulin.apps.election.models import Candidate, Election, Seat, Voter
 from mulin.apps.election.policies import ENDED_PHASES, RUN_PERMISSION
-from mulin.core.people import life_events
-from mulin.core.people.life_events import DepartureContext, LifeEventHandlers, OnMerge, build_unchanged_link
+from mulin.core.people.life_events import DepartureContext
 
 RUNNING = [phase for phase in Election.Phase.values if phase not in ENDED_PHASES]
 AT_TABLES = (Election.Phase.VOTING, Election.Phase.COUNTING)
@@ -18,7 +17,7 @@ def format_replacement_task_key(row: Candidate | Seat) -> str:
     return f"election:{row.uuid}"
 
 
-def _handle_person_departure(work: DepartureContext) -> None:
+def handle_person_departure(work: DepartureContext) -> None:
     """Ask staff to replace a candidate or vote counter who died or moved away, and tell voters who lose their proxy."""
 
     def open_replacement_task(row: Candidate | Seat, election: Election, role: str, url: str) -> None:
@@ -47,21 +46,3 @@ def _handle_person_departure(work: DepartureContext) -> None:
         "您的受托人已无法代您投票。请您本人投票，或另行委托。",
         undone="此前通知有误，您的委托投票仍然有效。",  # sent if the record of the departure is undone
     )
-
-
-life_events.register(
-    "election",
-    LifeEventHandlers(
-        links=(
-            build_unchanged_link(
-                "election.Voter.person", "she is marked for the committee; whoever entrusted her is told", OnMerge.ONE
-            ),
-            build_unchanged_link("election.Objection.person", "it must still be answered"),
-            build_unchanged_link(
-                "election.Candidate.person", "the committee is asked to withdraw her; an office that she won ends"
-            ),
-            build_unchanged_link("election.Seat.person", "it says who counted; the committee is asked to relieve her"),
-        ),
-        end=_handle_person_departure,
-    ),
-)

@@ -10,135 +10,128 @@ from collections.abc import Iterator
 from datetime import datetime
 
 from django.db.models import Q, QuerySet
-from django.utils.translation import gettext_lazy as _
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
 
+from mulin.apps.election import life_events
 from mulin.apps.election.models import Candidate, Custody, Election, Objection, Seat, Voter
 from mulin.apps.election.policies import ENDED_PHASES
 from mulin.apps.election.queries import election_file
 from mulin.apps.election.rules import ballot_marks
 from mulin.core.gate import Viewer
 from mulin.core.meetings.personal_data import ERASED_NAME
-from mulin.core.people import merging, personal_data
+from mulin.core.people.data_sections import DataSection
+from mulin.core.people.merging import MergeContext, MergeRules
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
+from mulin.core.people.personal_data import PersonalDataRow
+from mulin.core.people.personal_models import DepartureHooks, Link, PersonalModel
 from mulin.core.places.queries import get_community_path
-from mulin.core.records.sealed_texts import redact_sealed_texts
 from mulin.core.refusals import require
 
-KEPT_WHILE_RUNNING = _("选举尚未结束，名单须保留")
-KEPT_AS_PUBLIC_RECORD = _("候选人和得票情况须依法公布、存档")
+KEPT_WHILE_RUNNING = gettext_lazy("选举尚未结束，名单须保留")
+KEPT_AS_PUBLIC_RECORD = gettext_lazy("候选人和得票情况须依法公布、存档")
 OVER = Q(election__phase__in=ENDED_PHASES)
-TABLE_OVER = Q(table__election__phase__in=ENDED_PHASES)
+_DEPARTURE = DepartureHooks("election", end=life_events.handle_person_departure)
+ELECTION = DataSection("election", gettext_lazy("选举"), rank=46)
 
 
-def erase_election_objections(rows: QuerySet[Objection], by: Viewer, now: datetime) -> int:
-    """Erase the author, text and ruling of election objections."""
-    objections = rows.select_related("election__thread", "text", "ruling")
-    texts = []
-    for objection in objections:
-        texts += [(objection.election.thread, text) for text in (objection.text, objection.ruling) if text]
-
-    redact_sealed_texts(texts, by=by, now=now)
-    return rows.update(person=None)
+def _build_line(election: Election, label: str, text: str) -> PersonalDataRow:
+    return PersonalDataRow(election.starts_at, label, text, election.thread.number)
 
 
-def _list_person_ballot_box_custodies(person: Person) -> list[Custody]:
-    """Return the ballot box custody rows that name a person; custodians are recorded by name only."""
-    custodies = Custody.objects.filter(box__election__place__path=get_community_path(person.place_path))
-    return [
-        custody
-        for custody in custodies.filter(keepers__contains=person.name)
-        if person.name in ballot_marks.split_typed_names(custody.keepers)
-    ]
-
-
-def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    def build_data_row(
-        election: Election, label: object, text: str, keep_reason: object = KEPT_WHILE_RUNNING
-    ) -> PersonalDataRow:
-        has_reason_lapsed = keep_reason is KEPT_WHILE_RUNNING and election.phase in ENDED_PHASES
-        shown_reason = "" if has_reason_lapsed else str(keep_reason)
-        return PersonalDataRow(
-            when=election.starts_at, what=str(label), text=text, where=election.thread.number, stays=shown_reason
-        )
-
-    for voter in Voter.objects.filter(person=person):
-        yield build_data_row(voter.election, _("选民登记"), voter.get_ground_display())
-        if voter.holder:
-            yield build_data_row(voter.election, _("委托投票"), voter.holder.name)
-
-    for objection in Objection.objects.filter(person=person):
-        state = election_file.load_election_with_state(objection.election).state
-        label = _("对结果的异议") if objection.order in state.result_objections else _("选民名单申诉表")
-        yield build_data_row(objection.election, label, objection.text.text)
-
-    for seat in Seat.objects.filter(person=person):
-        yield build_data_row(seat.table.election, _("唱票、计票"), seat.get_role_display())
-
-    for custody in _list_person_ballot_box_custodies(person):
-        yield build_data_row(custody.box.election, _("保管票箱"), custody.box.name)
-
-    for candidate in Candidate.objects.filter(person=person):
-        words = " ".join([candidate.speech, *(pledge.text for pledge in candidate.pledges.all())])
-        yield build_data_row(candidate.election, _("候选人"), words.strip(), KEPT_AS_PUBLIC_RECORD)
-
-
-def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
-    for rows, is_over in ((Voter.objects, OVER), (Objection.objects, OVER), (Seat.objects, TABLE_OVER)):
-        yield ErasureOutcome(rows.filter(is_over, person=person))
-        yield ErasureOutcome(rows.filter(~is_over, person=person), str(KEPT_WHILE_RUNNING))
-    yield ErasureOutcome(Candidate.objects.filter(person=person), str(KEPT_AS_PUBLIC_RECORD))
-
-
-def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    erased_count = erase_election_objections(Objection.objects.filter(OVER, person=person), by, now)
-    erased_count += Voter.objects.filter(OVER, person=person).update(person=None, name=ERASED_NAME, box=None)
-    erased_count += Seat.objects.filter(TABLE_OVER, person=person).update(person=None, name=ERASED_NAME)
-
-    for custody in _list_person_ballot_box_custodies(person):
-        if custody.box.election.phase in ENDED_PHASES:
-            names = [
-                ERASED_NAME if name == person.name else name for name in ballot_marks.split_typed_names(custody.keepers)
-            ]
-            keepers = "、".join(names)[:400]  # the column's length
-            erased_count += Custody.objects.filter(pk=custody.pk).update(keepers=keepers)
-
-    # Only rows of running elections are left: they keep the name and lose the link to the person.
-    running_count = 0
-    for rows in (Voter.objects, Objection.objects, Seat.objects):
-        running_count += rows.filter(person=person).update(person=None)
-    candidacy_count = Candidate.objects.filter(person=person).update(person=None)
-
-    kept_counts = ((running_count, KEPT_WHILE_RUNNING), (candidacy_count, KEPT_AS_PUBLIC_RECORD))
-    return ErasureResult(erased_count, tuple((count, str(reason)) for count, reason in kept_counts if count))
-
-
-def _require_not_registered_twice(work: merging.MergeContext) -> None:
+def _require_not_registered_twice(work: MergeContext) -> None:
     """Refuse to merge two records that are both voters in running elections of the same kind of group."""
     group_kinds = Voter.objects.filter(~OVER, person=work.kept).values("election__group__kind")
     duplicate_voters = Voter.objects.filter(~OVER, person=work.other, election__group__kind__in=group_kinds)
     require(not duplicate_voters.exists(), _("两份档案都在选民名单中，请先从名单删除其中一份。"))
 
 
-def register_personal_data() -> None:
-    """Register the app's personal data and its part in merging person records.
+@ELECTION.declare
+class VoterData(PersonalModel[Voter]):
+    model = Voter
+    links = (Link("person", "she is marked for the committee; whoever entrusted her is told"),)
+    blanked = {"person": None, "name": ERASED_NAME, "box": None}
+    kept_because = KEPT_WHILE_RUNNING
+    kept_when = ~OVER
+    holds_record_when = ~OVER
+    on_merge = MergeRules(settle=_require_not_registered_twice)
+    on_departure = _DEPARTURE
 
-    `fates` previews an erasure, `rank` orders it among the apps, and `busy` gives the people with something still open.
-    """
-    models_with_person = ("election.Voter", "election.Objection", "election.Seat", "election.Candidate")
-    personal_data.register(
-        "election",
-        _("选举"),
-        lines=_list_personal_data_rows,
-        fates=_list_erasure_outcomes,
-        erase=_erase_personal_data,
-        covers=[*models_with_person, "election.Custody", "election.Pledge"],
-        rank=46,
-        busy=lambda: Voter.objects.filter(~OVER).exclude(person=None).values("person"),
-    )
-    merging.register(
-        "election",
-        merging.MergeRules(
-            moves=tuple(f"{model}.person" for model in models_with_person), settle=_require_not_registered_twice
-        ),
-    )
+    def describe(self, rows: QuerySet[Voter], person: Person) -> Iterator[PersonalDataRow]:
+        for voter in rows.select_related("election__thread", "holder"):
+            yield _build_line(voter.election, _("选民登记"), voter.get_ground_display())
+            if voter.holder:
+                yield _build_line(voter.election, _("委托投票"), voter.holder.name)
+
+
+@ELECTION.declare
+class ObjectionData(PersonalModel[Objection]):
+    model = Objection
+    links = (Link("person", "it must still be answered"),)
+    blanked = {"person": None}
+    sealed_texts = ("text", "ruling")
+    thread = "election__thread"
+    kept_because = KEPT_WHILE_RUNNING
+    kept_when = ~OVER
+
+    def describe(self, rows: QuerySet[Objection], person: Person) -> Iterator[PersonalDataRow]:
+        for objection in rows.select_related("election__thread", "text"):
+            state = election_file.load_election_with_state(objection.election).state
+            label = _("对结果的异议") if objection.order in state.result_objections else _("选民名单申诉表")
+            yield _build_line(objection.election, label, objection.text.text)
+
+
+@ELECTION.declare
+class SeatData(PersonalModel[Seat]):
+    model = Seat
+    links = (Link("person", "it says who counted; the committee is asked to relieve her"),)
+    blanked = {"person": None, "name": ERASED_NAME}
+    kept_because = KEPT_WHILE_RUNNING
+    kept_when = ~Q(table__election__phase__in=ENDED_PHASES)
+    on_departure = _DEPARTURE
+
+    def describe(self, rows: QuerySet[Seat], person: Person) -> Iterator[PersonalDataRow]:
+        for seat in rows.select_related("table__election__thread"):
+            yield _build_line(seat.table.election, _("唱票、计票"), seat.get_role_display())
+
+
+@ELECTION.declare
+class CustodyData(PersonalModel[Custody]):
+    model = Custody
+    blanked = {"keepers": ERASED_NAME}
+    kept_because = KEPT_WHILE_RUNNING
+    kept_when = ~Q(box__election__phase__in=ENDED_PHASES)
+
+    def select(self, person: Person) -> QuerySet[Custody]:
+        """Return the ballot box custody rows that name a person; custodians are recorded by name only."""
+        custodies = Custody.objects.filter(box__election__place__path=get_community_path(person.place_path))
+        custody_ids = [
+            custody.pk
+            for custody in custodies.filter(keepers__contains=person.name)
+            if person.name in ballot_marks.split_typed_names(custody.keepers)
+        ]
+        return Custody.objects.filter(pk__in=custody_ids)
+
+    def describe(self, rows: QuerySet[Custody], person: Person) -> Iterator[PersonalDataRow]:
+        for custody in rows.select_related("box__election__thread"):
+            yield _build_line(custody.box.election, _("保管票箱"), custody.box.name)
+
+    def erase(self, rows: QuerySet[Custody], person: Person, by: Viewer, now: datetime) -> None:
+        for custody in rows:
+            names = ballot_marks.split_typed_names(custody.keepers)
+            keepers = "、".join(ERASED_NAME if name == person.name else name for name in names)
+            rows.filter(pk=custody.pk).update(keepers=keepers[:400])  # the column's length
+
+
+@ELECTION.declare
+class CandidateData(PersonalModel[Candidate]):
+    model = Candidate
+    links = (Link("person", "the committee is asked to withdraw her; an office that she won ends"),)
+    includes = ("election.Pledge",)
+    kept_because = KEPT_AS_PUBLIC_RECORD
+    on_departure = _DEPARTURE
+
+    def describe(self, rows: QuerySet[Candidate], person: Person) -> Iterator[PersonalDataRow]:
+        for candidate in rows.select_related("election__thread").prefetch_related("pledges"):
+            words = " ".join([candidate.speech, *(pledge.text for pledge in candidate.pledges.all())])
+            yield _build_line(candidate.election, _("候选人"), words.strip())

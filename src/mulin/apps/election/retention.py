@@ -9,7 +9,7 @@ from django.db.models import Exists, OuterRef, QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.election.models import Custody, Election, Objection, Seat, Voter
-from mulin.apps.election.personal_data import erase_election_objections
+from mulin.apps.election.personal_data import CustodyData, ObjectionData, SeatData, VoterData
 from mulin.apps.election.policies import ENDED_PHASES
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings.personal_data import ERASED_NAME
@@ -33,10 +33,10 @@ def _list_expired_elections(now: datetime, days: int) -> QuerySet[Election]:
 
 
 def _erase_election_names(rows: Sequence[Election], now: datetime) -> int:
-    erase_election_objections(Objection.objects.filter(election__in=rows), SYSTEM, now)
-    Voter.objects.filter(election__in=rows).update(person=None, name=ERASED_NAME, box=None)
-    Seat.objects.filter(table__election__in=rows).update(person=None, name=ERASED_NAME)
-    Custody.objects.filter(box__election__in=rows).update(keepers=ERASED_NAME)
+    ObjectionData().remove(Objection.objects.filter(election__in=rows), SYSTEM, now)
+    VoterData().remove(Voter.objects.filter(election__in=rows), SYSTEM, now)
+    SeatData().remove(Seat.objects.filter(table__election__in=rows), SYSTEM, now)
+    CustodyData().remove(Custody.objects.filter(box__election__in=rows), SYSTEM, now)
     return len(rows)
 
 

@@ -14,14 +14,12 @@ class GovernanceConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the app's checks, policies, tasks, meeting audience and event handler with core."""
-        from mulin.apps.governance import checks, entry_text, personal_data, policies, retention, tasks
+        from mulin.apps.governance import checks, entry_text, policies, tasks
         from mulin.apps.governance.actions import demands, mandates
         from mulin.core import events
         from mulin.core.meetings import audience
 
         checks.register_checks()
-        personal_data.register_personal_data()
-        retention.register_retention()
         tasks.register_tasks()
         policies.register_policies()
         entry_text.register_entry_text()

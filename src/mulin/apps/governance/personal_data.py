@@ -1,56 +1,53 @@
-"""Signatures and ratings in a person's data export, erasure and record merges."""
+"""Governance's models about a person: signatures and ratings."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
-from datetime import datetime
 
-from django.utils.translation import gettext_lazy as _
+from django.db.models import QuerySet
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
 
 from mulin.apps.governance.models import Rating, Signature
-from mulin.core.gate import Viewer
-from mulin.core.people import merging, personal_data
+from mulin.core.people.data_sections import DataSection
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
+from mulin.core.people.personal_data import PersonalDataRow
+from mulin.core.people.personal_models import ALL_ROWS, DormantLink, Link, PersonalModel, Retention
+from mulin.core.records.retention import FOREVER
 
-RETENTION_REASON = _("任职期间的评议结果须依法公布、存档")
-
-
-def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    for signature in Signature.objects.filter(person=person).select_related("demand__thread"):
-        yield PersonalDataRow(
-            signature.at, str(_("联名提议开会")), signature.demand.topic, signature.demand.thread.number
-        )
-    for rating in Rating.objects.filter(person=person).select_related("review__thread"):
-        thread = rating.review.thread
-        yield PersonalDataRow(thread.opened_at, str(_("民主评议")), rating.result, thread.number, str(RETENTION_REASON))
+GOVERNANCE = DataSection("governance", gettext_lazy("联名和民主评议"), rank=48)
 
 
-def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
-    yield ErasureOutcome(Signature.objects.filter(person=person))
-    yield ErasureOutcome(Rating.objects.filter(person=person), str(RETENTION_REASON))
-
-
-def _erase_personal_data(person: Person, _by: Viewer, _now: datetime) -> ErasureResult:
-    signature_count = Signature.objects.filter(person=person).update(person=None, recorded_by="")
-    rating_count = Rating.objects.filter(person=person).update(person=None)
-    kept_counts = ((rating_count, str(RETENTION_REASON)),) if rating_count else ()  # ratings keep the member's name
-    return ErasureResult(signature_count, kept_counts)
-
-
-def register_personal_data() -> None:
-    """Register the app's personal data and its part in merging person records."""
-    personal_data.register(
-        "governance",
-        _("联名和民主评议"),
-        lines=_list_personal_data_rows,
-        fates=_list_erasure_outcomes,  # what an erasure would remove or keep
-        erase=_erase_personal_data,
-        covers=["governance.Signature", "governance.Rating"],
-        rank=48,
-        # These people are not erased merely because a retention period has passed.
-        busy=lambda: Signature.objects.exclude(person=None).values("person"),
+@GOVERNANCE.declare
+class SignatureData(PersonalModel[Signature]):
+    model = Signature
+    links = (DormantLink("person", "a demand counts only signers who live here"),)
+    blanked = {"person": None, "recorded_by": ""}
+    holds_record_when = ALL_ROWS
+    retention = (
+        Retention(
+            "governance.signatures",
+            gettext_lazy("联名名单"),
+            FOREVER,
+            gettext_lazy("按本地规定，随会议记录保存"),
+            archive=True,
+            since="demand__thread__changed_at",
+        ),
     )
-    merging.register(
-        "governance", merging.MergeRules(moves=("governance.Signature.person", "governance.Rating.person"))
-    )
+
+    def describe(self, rows: QuerySet[Signature], person: Person) -> Iterator[PersonalDataRow]:
+        for signature in rows.select_related("demand__thread"):
+            demand = signature.demand
+            yield PersonalDataRow(signature.at, _("联名提议开会"), demand.topic, demand.thread.number)
+
+
+@GOVERNANCE.declare
+class RatingData(PersonalModel[Rating]):
+    model = Rating
+    links = (Link("person", "it was given while she lived here"),)
+    kept_because = gettext_lazy("任职期间的评议结果须依法公布、存档")
+
+    def describe(self, rows: QuerySet[Rating], person: Person) -> Iterator[PersonalDataRow]:
+        for rating in rows.select_related("review__thread"):
+            thread = rating.review.thread
+            yield PersonalDataRow(thread.opened_at, _("民主评议"), rating.result, thread.number)

@@ -10,72 +10,70 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime
 
-from django.db.models import QuerySet
-from django.utils.translation import gettext_lazy as _
+from django.db.models import Q, QuerySet
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
 
-from mulin.apps.mediation.models import Note, Party
+from mulin.apps.mediation.models import Case, Note, Party
 from mulin.core.gate import Viewer
+from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.personal_data import ERASED_NAME
-from mulin.core.people import merging, personal_data
+from mulin.core.notifications.template_fields import format_brief_time
+from mulin.core.people.data_sections import DataSection
+from mulin.core.people.life_events import DepartureContext
+from mulin.core.people.merging import MergeContext, MergeRules
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
+from mulin.core.people.personal_data import PersonalDataRow
+from mulin.core.people.personal_models import ALL_ROWS, DepartureHooks, Link, PersonalModel
 from mulin.core.records.sealed_texts import redact_sealed_texts
 from mulin.core.refusals import require
 
-RETENTION_REASON = _("正在办理的调解和已签订的协议还涉及对方当事人，须依法存档")
+MEDIATION = DataSection("mediation", gettext_lazy("调解卷宗"), rank=47)
 
 
-def anonymize_parties(parties: QuerySet[Party], by: Viewer, now: datetime) -> int:
-    """Remove these parties' identities and erase the notes of their cases."""
-    notes = Note.objects.filter(case__in=parties.values("case")).select_related("case__thread", "text")
-    redact_sealed_texts([(note.case.thread, note.text) for note in notes], by=by, now=now)
-    return parties.update(person=None, name=ERASED_NAME)
-
-
-def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    notes = Note.objects.filter(case__parties__person=person, kind__in=[Note.Kind.DISPUTE, Note.Kind.TERMS])
-    for note in notes.select_related("case__thread", "text"):
-        retention_reason = "" if note.case.phase == "ended" else str(RETENTION_REASON)
-        yield PersonalDataRow(
-            note.on, note.get_kind_display(), note.text.text, note.case.thread.number, retention_reason
-        )
-
-
-def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
-    own_parties = Party.objects.filter(person=person)
-    yield ErasureOutcome(own_parties.filter(case__phase="ended"))
-    yield ErasureOutcome(own_parties.exclude(case__phase="ended"), str(RETENTION_REASON))
-
-
-def _erase_party_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    own_parties = Party.objects.filter(person=person)
-    erased_count = anonymize_parties(own_parties.filter(case__phase="ended"), by, now)
-    # Only the person's other cases still match. They keep the name and lose just the link to the record.
-    kept_count = own_parties.update(person=None)
-    kept_counts = ((kept_count, str(RETENTION_REASON)),) if kept_count else ()
-    return ErasureResult(erased_count, kept_counts)
-
-
-def _require_not_opposing_parties(work: merging.MergeContext) -> None:
+def _require_not_opposing_parties(work: MergeContext) -> None:
     shared_case_parties = Party.objects.filter(person=work.kept, case__parties__person=work.other)
     opposing_parties = shared_case_parties.exclude(case__phase="ended")
     require(not opposing_parties.exists(), _("这两位居民是同一起调解的双方当事人，档案不能合并。"))
 
 
-def register_personal_data() -> None:
-    """Register the app's personal data and its rule for merging person records."""
-    personal_data.register(
-        "mediation",
-        _("调解卷宗"),
-        lines=_list_personal_data_rows,
-        fates=_list_erasure_outcomes,  # what an erasure would remove or keep
-        erase=_erase_party_data,
-        covers=["mediation.Case", "mediation.Party", "mediation.Note"],
-        rank=47,
-        # A party to any case, even an ended one, is not erased merely because the person's own retention period has
-        # passed. Case files have a period of their own, in `retention.py`.
-        busy=lambda: Party.objects.exclude(person=None).values("person"),
+def _warn_parties_of_departure(work: DepartureContext) -> None:
+    """Warn the other parties of a person who died or moved away that their meeting may not take place.
+
+    The meeting is not cancelled, since that could not be undone. The message may go by SMS, so it
+    mentions no dispute.
+    """
+    cases = Case.objects.filter(
+        parties__person=work.person, meeting__state=Meeting.State.NOTICED, meeting__starts_at__gt=work.now
     )
-    merging.register(
-        "mediation", merging.MergeRules(moves=("mediation.Party.person",), settle=_require_not_opposing_parties)
-    )
+    for case in cases.select_related("meeting").distinct().order_by("pk"):
+        assert case.meeting and case.meeting.starts_at  # noqa: S101, PT018 - by the filter
+        meeting_time = format_brief_time(case.meeting.starts_at)
+        work.notify_affected(
+            [party.person for party in case.parties.select_related("person") if party.person],
+            f"社区与您约在{meeting_time}的会议可能无法举行，出发前请先致电社区确认。",
+            undone="此前“会议可能无法举行”的通知有误，请以会议通知为准。",
+        )
+
+
+@MEDIATION.declare
+class PartyData(PersonalModel[Party]):
+    model = Party
+    links = (Link("person", "only the mediator ends the case, so she gets a task"),)
+    includes = ("mediation.Case", "mediation.Note")
+    blanked = {"person": None, "name": ERASED_NAME}
+    kept_because = gettext_lazy("正在办理的调解和已签订的协议还涉及对方当事人，须依法存档")
+    kept_when = ~Q(case__phase="ended")
+    holds_record_when = ALL_ROWS  # until the whole case file expires; see `retention.py`
+    on_merge = MergeRules(settle=_require_not_opposing_parties)
+    on_departure = DepartureHooks("mediation", end=_warn_parties_of_departure)
+
+    def describe(self, rows: QuerySet[Party], person: Person) -> Iterator[PersonalDataRow]:
+        notes = Note.objects.filter(case__in=rows.values("case"), kind__in=[Note.Kind.DISPUTE, Note.Kind.TERMS])
+        for note in notes.select_related("case__thread", "text"):
+            yield PersonalDataRow(note.on, note.get_kind_display(), note.text.text, note.case.thread.number)
+
+    def remove(self, rows: QuerySet[Party], by: Viewer, now: datetime) -> None:
+        notes = Note.objects.filter(case__in=rows.values("case")).select_related("case__thread", "text")
+        redact_sealed_texts([(note.case.thread, note.text) for note in notes], by=by, now=now)
+        super().remove(rows, by, now)

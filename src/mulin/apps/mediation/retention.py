@@ -9,7 +9,7 @@ from django.db.models import Q, QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.mediation.models import Case, Party
-from mulin.apps.mediation.personal_data import anonymize_parties
+from mulin.apps.mediation.personal_data import PartyData
 from mulin.core.gate import SYSTEM
 from mulin.core.places.queries import build_village_filter
 from mulin.core.records import retention
@@ -26,7 +26,7 @@ def _list_expired_cases(now: datetime, days: int) -> QuerySet[Case]:
 
 
 def _anonymize_cases(rows: Sequence[Case], now: datetime) -> int:
-    anonymize_parties(Party.objects.filter(case__in=rows), SYSTEM, now)
+    PartyData().remove(Party.objects.filter(case__in=rows), SYSTEM, now)
     return Case.objects.filter(pk__in=[case.pk for case in rows]).update(mediator="")
 
 

@@ -11,14 +11,13 @@ class NearbyConfig(AppConfig):
     verbose_name = "生活圈"
 
     def ready(self) -> None:
-        """Register the app's policies, personal data, entry texts, news, checks and jobs."""
-        from mulin.apps.nearby import checks, entry_text, news, personal_data, policies, public_texts
+        """Register the app's policies, entry texts, news, checks and jobs."""
+        from mulin.apps.nearby import checks, entry_text, news, policies, public_texts
         from mulin.apps.nearby.actions import map_files, siting
         from mulin.apps.nearby.imports import import_types
 
         policies.register_policies()
         import_types.register_imports()
-        personal_data.register_personal_data()
         entry_text.register_entry_text()
         news.register_news()
         checks.register_checks()

@@ -19,9 +19,7 @@ class PressConfig(AppConfig):
             event_reports,
             group_posts,
             issue_checks,
-            merging,
             news,
-            personal_data,
             policies,
             public_texts,
             search,
@@ -33,8 +31,6 @@ class PressConfig(AppConfig):
 
         policies.register_policies()
         group_posts.register_group_posts()
-        personal_data.register_personal_data()
-        merging.register_merging()
         search.register_search()
         entry_text.register_entry_text()
         checks.register_checks()

@@ -13,48 +13,39 @@ from mulin.apps.press.actions.photos import remove_person_name_from_articles, re
 from mulin.apps.press.actions.praise import take_down_praise_articles
 from mulin.apps.press.models import Photo, Praise
 from mulin.core.gate import Viewer
-from mulin.core.people import personal_data
+from mulin.core.people.data_sections import DataSection
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
+from mulin.core.people.personal_data import PersonalDataRow
+from mulin.core.people.personal_models import Link, PersonalModel
+
+PRESS = DataSection("press", gettext_lazy("社区报"), rank=53)
 
 
-def _list_person_photos(person: Person) -> QuerySet[Photo]:
-    return Photo.objects.filter(shown=person).select_related("article", "file__thread").order_by("pk")
+@PRESS.declare
+class PraiseData(PersonalModel[Praise]):
+    model = Praise
+    links = (Link("person", "it was published with her consent"),)
+
+    def describe(self, rows: QuerySet[Praise], person: Person) -> Iterator[PersonalDataRow]:
+        for praise in rows.select_related("article__thread"):
+            article = praise.article
+            yield PersonalDataRow(article.made_at, _("表扬您的文章"), article.title, article.thread.number)
+
+    def erase(self, rows: QuerySet[Praise], person: Person, by: Viewer, now: datetime) -> None:
+        """Remove a person's name, also from published articles and printed issues."""
+        take_down_praise_articles(rows, now=now)
+        remove_person_name_from_articles(person, now=now)
+        rows.delete()
 
 
-def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    for photo in _list_person_photos(person):
-        yield PersonalDataRow(photo.at, _("含有您的照片"), photo.alt, photo.file.thread.number)
-    for praise in Praise.objects.filter(person=person).select_related("article__thread").order_by("pk"):
-        yield PersonalDataRow(
-            praise.article.made_at, _("表扬您的文章"), praise.article.title, praise.article.thread.number
-        )
+@PRESS.declare
+class PhotoData(PersonalModel[Photo]):
+    model = Photo
+    links = (Link("shown", "it was published with her consent"),)
 
+    def describe(self, rows: QuerySet[Photo], person: Person) -> Iterator[PersonalDataRow]:
+        for photo in rows.select_related("file__thread"):
+            yield PersonalDataRow(photo.at, _("含有您的照片"), photo.alt, photo.file.thread.number)
 
-def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
-    yield ErasureOutcome(_list_person_photos(person))
-    yield ErasureOutcome(Praise.objects.filter(person=person))
-
-
-def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    """Remove a person's photos and name, also from published articles and printed issues."""
-    photos = list(_list_person_photos(person))
-    remove_person_photos(person, photos, by=by, now=now)
-
-    praise = Praise.objects.filter(person=person)
-    take_down_praise_articles(praise, now=now)
-    remove_person_name_from_articles(person, now=now)
-    deleted_praise_count, _by_model = praise.delete()
-    return ErasureResult(len(photos) + deleted_praise_count)
-
-
-def register_personal_data() -> None:
-    personal_data.register(
-        "press",
-        gettext_lazy("社区报"),
-        lines=_list_personal_data_rows,
-        fates=_list_erasure_outcomes,
-        erase=_erase_personal_data,
-        covers=["press.Photo", "press.Praise"],
-        rank=53,
-    )
+    def erase(self, rows: QuerySet[Photo], person: Person, by: Viewer, now: datetime) -> None:
+        remove_person_photos(person, list(rows.select_related("article", "file__thread")), by=by, now=now)

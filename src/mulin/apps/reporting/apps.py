@@ -11,10 +11,8 @@ class ReportingConfig(AppConfig):
     verbose_name = "强制报告"
 
     def ready(self) -> None:
-        """Register the app's personal data, retention rule, task and policy."""
-        from mulin.apps.reporting import personal_data, policies, retention, tasks
+        """Register the app's task and policy."""
+        from mulin.apps.reporting import policies, tasks
 
-        personal_data.register_personal_data()
-        retention.register_retention()
         tasks.register_tasks()
         policies.register_policies()

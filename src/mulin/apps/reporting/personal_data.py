@@ -9,43 +9,44 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime
 
+from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.reporting.models import Report
 from mulin.core.gate import Viewer
-from mulin.core.people import merging, personal_data
+from mulin.core.people.data_sections import DataSection
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
+from mulin.core.people.personal_data import PersonalDataRow
+from mulin.core.people.personal_models import Link, PersonalModel, Retention
+from mulin.core.records.sealed_texts import erase_sealed_text
 
-TITLE = gettext_lazy("依法留存的工作记录")
-RETENTION_REASON = gettext_lazy("这是依法履行职责的记录，保存期满前不能删除")
-
-
-def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    if Report.objects.filter(person=person).exists():
-        yield PersonalDataRow(when=None, what=str(TITLE), text=_("内容保密"), where="", stays=str(RETENTION_REASON))
+THIRTY_YEARS = 10_958
+STATUTORY = DataSection("statutory", gettext_lazy("依法留存的工作记录"), rank=27)
 
 
-def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
-    yield ErasureOutcome(Report.objects.filter(person=person), stays=str(RETENTION_REASON))
-
-
-def _unlink_reports_from_person(person: Person, _by: Viewer, _now: datetime) -> ErasureResult:
-    count = Report.objects.filter(person=person).update(person=None)
-    retained = ((count, str(RETENTION_REASON)),) if count else ()
-    return ErasureResult(gone=0, kept=retained)
-
-
-def register_personal_data() -> None:
-    """Register the export, erasure and merging of mandatory reports."""
-    personal_data.register(
-        "statutory",
-        TITLE,
-        lines=_list_personal_data_rows,
-        fates=_list_erasure_outcomes,
-        erase=_unlink_reports_from_person,
-        covers=["reporting.Report"],
-        rank=27,
+@STATUTORY.declare
+class ReportData(PersonalModel[Report]):
+    model = Report
+    links = (Link("person", "the duty to report does not end"),)
+    kept_because = gettext_lazy("这是依法履行职责的记录，保存期满前不能删除")
+    retention = (
+        Retention(
+            "reporting.reports",
+            gettext_lazy("强制报告"),
+            THIRTY_YEARS,
+            gettext_lazy("参照救助材料保存三十年，年限为本地规定"),
+            archive=True,
+            since="closed_at",
+        ),
     )
-    merging.register("reporting", merging.MergeRules(moves=("reporting.Report.person",)))
+
+    def describe(self, rows: QuerySet[Report], person: Person) -> Iterator[PersonalDataRow]:
+        if rows.exists():
+            yield PersonalDataRow(when=None, what=str(STATUTORY.title), text=_("内容保密"), where="")
+
+    def remove(self, rows: QuerySet[Report], by: Viewer, now: datetime) -> None:
+        for report in rows.select_related("words", "outcome"):
+            for sealed_text in filter(None, (report.words, report.outcome)):
+                erase_sealed_text(sealed_text, now=now)
+        rows.delete()

@@ -11,8 +11,8 @@ class RoundsConfig(AppConfig):
     verbose_name = "上门任务"
 
     def ready(self) -> None:
-        """Register the policies, tasks, history, personal data, merging, retention and the filling of forms' gaps."""
-        from mulin.apps.rounds import history, merging, personal_data, policies, retention, tasks
+        """Register the policies, tasks, history, retention and the filling of forms' gaps."""
+        from mulin.apps.rounds import history, policies, retention, tasks
         from mulin.apps.rounds.actions import answers
         from mulin.apps.rounds.desk import form_rounds
         from mulin.core import events
@@ -20,8 +20,6 @@ class RoundsConfig(AppConfig):
         policies.register_policies()
         tasks.register_tasks()
         history.register_history()
-        personal_data.register_personal_data()
-        merging.register_merging()
         retention.register_retention()
         form_rounds.register_gap_filler()
         events.subscribe(events.FaultReported, answers.on_fault_reported)

@@ -1,4 +1,4 @@
-"""Export and erasure of what rounds hold about a resident."""
+"""What rounds hold about a resident: stops with their answers, and replies."""
 
 from __future__ import annotations
 
@@ -10,52 +10,35 @@ from django.db.models.functions import Replace
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.rounds.models import Answer, Reply, Stop
+from mulin.apps.rounds.actions.projection import refresh_stops
+from mulin.apps.rounds.models import Answer, Attempt, Reply, Stop
 from mulin.apps.rounds.queries.roll_values import describe_answers, get_asked_facts
 from mulin.apps.rounds.queries.stops import build_resident_filter, load_progress
 from mulin.core.gate import Viewer
-from mulin.core.people import personal_data
+from mulin.core.people.data_sections import DataSection
+from mulin.core.people.merging import MergeContext, MergeRules
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
+from mulin.core.people.personal_data import PersonalDataRow
+from mulin.core.people.personal_models import DormantLink, PersonalModel
 from mulin.core.places.queries import get_community_path
 
 REDACTED_NAME = "某人"
-SHARED = gettext_lazy("这是全户共同的记录，已删除您的姓名，其余内容到期后删除")
+ROUNDS = DataSection("rounds", gettext_lazy("上门任务"), rank=56)
 
 
-def _select_shared_stops(person: Person) -> QuerySet[Stop]:
-    """Return the stops of the person's household and door at which something was noted."""
-    return Stop.objects.filter(build_resident_filter(person), person=None).exclude(outcome="")
+def _join_stops(work: MergeContext) -> None:
+    """Move the attempts and replies of the duplicate's stops to the kept person's stops on the same rounds."""
+    kept_stops_by_round = {stop.round_id: stop for stop in Stop.objects.filter(person=work.kept)}
+    for stop in Stop.objects.filter(person=work.other, round__in=kept_stops_by_round).order_by("pk"):
+        kept_stop = kept_stops_by_round[stop.round_id]
+        work.update_rows(stop.attempts.all(), stop=kept_stop)
+        work.update_rows(stop.replies.all(), stop=kept_stop)
 
 
-def _select_replies(person: Person) -> QuerySet[Reply]:
-    """Return the replies to the person's own stops, and other replies sent under their name in their community."""
-    sent_under_name = Q(stop__person=None, name=person.name, round__place_path=get_community_path(person.place_path))
-    return Reply.objects.filter(Q(stop__person=person) | sent_under_name)
-
-
-def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    section_name = _("上门任务")
-    own_stops = Stop.objects.filter(person=person)
-    stops = list((own_stops | _select_shared_stops(person)).select_related("round").order_by("pk"))
-    facts = get_asked_facts(question for stop in stops for question in stop.round.questions)
-
-    for progress in load_progress(stops).values():
-        stop = progress.stop
-        answers = describe_answers(stop.round, progress.answers, facts)
-        text = " ".join(part for part in (stop.round.title, stop.get_outcome_display(), answers) if part)
-        retention_note = "" if stop.person_id else str(SHARED)
-        noted_at = stop.noted_at or stop.round.made_at
-        yield PersonalDataRow(noted_at, stop.round.purpose_text, text, section_name, retention_note)
-
-    for reply in _select_replies(person).select_related("round").order_by("pk"):
-        yield PersonalDataRow(reply.received_at, _("本人填写的回答（待社区确认）"), reply.round.title, section_name)
-
-
-def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
-    yield ErasureOutcome(Stop.objects.filter(person=person))
-    yield ErasureOutcome(_select_replies(person))
-    yield ErasureOutcome(_select_shared_stops(person), str(SHARED))
+def _refresh_both_records(work: MergeContext) -> None:
+    stops = Stop.objects.filter(person__in=(work.kept, work.other))
+    visits = set(Attempt.objects.filter(stop__in=stops).values_list("visit", flat=True))
+    refresh_stops(stops.values_list("pk", flat=True), work.now, visits)
 
 
 def _redact_name_in_answers(person: Person) -> None:
@@ -71,25 +54,48 @@ def _redact_name_in_answers(person: Person) -> None:
     )
 
 
-def _erase_round_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    shared_count = _select_shared_stops(person).count()
-    own_stops = Stop.objects.filter(person=person)
-    reply_count, _counts_by_model = _select_replies(person).delete()
-    deleted_count = reply_count + own_stops.count()
-    own_stops.delete()
-    _redact_name_in_answers(person)
+@ROUNDS.declare
+class StopData(PersonalModel[Stop]):
+    model = Stop
+    links = (DormantLink("person", "an open stop leaves its round, and one with answers stays"),)
+    includes = ("rounds.Attempt", "rounds.Answer")
+    kept_because = gettext_lazy("这是全户共同的记录，已删除您的姓名，其余内容到期后删除")
+    kept_when = Q(person=None)
+    # A person has only one stop on a round, so the stops that `_join_stops` has emptied stay with the duplicate.
+    on_merge = MergeRules(settle=_join_stops, joined=_refresh_both_records, parted=_refresh_both_records)
 
-    kept_counts = ((shared_count, str(SHARED)),) if shared_count else ()
-    return ErasureResult(deleted_count, kept_counts)
+    def select(self, person: Person) -> QuerySet[Stop]:
+        """Return the person's own stops, and those of their household and door at which something was noted."""
+        shared_stops = Stop.objects.filter(build_resident_filter(person), person=None).exclude(outcome="")
+        return super().select(person) | shared_stops
+
+    def describe(self, rows: QuerySet[Stop], person: Person) -> Iterator[PersonalDataRow]:
+        stops = list(rows.select_related("round"))
+        facts = get_asked_facts(question for stop in stops for question in stop.round.questions)
+        for progress in load_progress(stops).values():
+            stop = progress.stop
+            answers = describe_answers(stop.round, progress.answers, facts)
+            text = " ".join(part for part in (stop.round.title, stop.get_outcome_display(), answers) if part)
+            yield PersonalDataRow(stop.noted_at or stop.round.made_at, stop.round.purpose_text, text, _("上门任务"))
+
+    def erase(self, rows: QuerySet[Stop], person: Person, by: Viewer, now: datetime) -> None:
+        rows.delete()
+        _redact_name_in_answers(person)
 
 
-def register_personal_data() -> None:
-    personal_data.register(
-        "rounds",
-        gettext_lazy("上门任务"),
-        lines=_list_personal_data_rows,
-        fates=_list_erasure_outcomes,  # what an erasure would remove or keep
-        erase=_erase_round_data,
-        covers=["rounds.Stop", "rounds.Attempt", "rounds.Answer", "rounds.Reply"],
-        rank=56,
-    )
+@ROUNDS.declare
+class ReplyData(PersonalModel[Reply]):
+    model = Reply
+
+    def select(self, person: Person) -> QuerySet[Reply]:
+        """Return the replies to the person's own stops, and other replies sent under their name in their community."""
+        sent_under_name = Q(
+            stop__person=None, name=person.name, round__place_path=get_community_path(person.place_path)
+        )
+        return Reply.objects.filter(Q(stop__person=person) | sent_under_name)
+
+    def describe(self, rows: QuerySet[Reply], person: Person) -> Iterator[PersonalDataRow]:
+        for reply in rows.select_related("round"):
+            yield PersonalDataRow(
+                reply.received_at, _("本人填写的回答（待社区确认）"), reply.round.title, _("上门任务")
+            )

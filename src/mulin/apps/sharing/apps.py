@@ -11,14 +11,13 @@ class SharingConfig(AppConfig):
     verbose_name = "借书借物"
 
     def ready(self) -> None:
-        """Register the app's policies, personal data, tasks, checks, room bookings and event handlers."""
+        """Register the app's policies, tasks, checks, room bookings and event handlers."""
         from mulin.apps.sharing import (
             arrangements,
             checks,
             entry_text,
             history,
             news,
-            personal_data,
             policies,
             public_texts,
             tasks,
@@ -34,7 +33,6 @@ class SharingConfig(AppConfig):
         policies.register_policies()
         import_types.register_imports()
         public_texts.register_public_texts()
-        personal_data.register_personal_data()
         checks.register_checks()
         entry_text.register_entry_text()
         news.register_news()

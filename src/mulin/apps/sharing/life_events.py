@@ -23,14 +23,9 @@ from mulin.core.dates import to_local_date
 from mulin.core.groups.queries import list_office_holders
 from mulin.core.i18n.language import format_short_date
 from mulin.core.notifications import delivery_records
-from mulin.core.people import life_events
 from mulin.core.people.life_events import (
     DepartureContext,
     DepartureUndoContext,
-    LifeEventHandlers,
-    OnMerge,
-    build_ending_link,
-    build_unchanged_link,
 )
 from mulin.core.people.merging import MergeContext
 from mulin.core.people.models import Person
@@ -38,18 +33,18 @@ from mulin.core.people.models import Person
 State = Loan.State
 
 
-def _list_waiting_loans(_now: datetime) -> QuerySet[Loan]:
+def list_waiting_loans(_now: datetime) -> QuerySet[Loan]:
     return Loan.objects.filter(state__in=WAITING_STATES)
 
 
-def _save_reservations_for_undo(work: DepartureContext) -> None:
+def save_reservations_for_undo(work: DepartureContext) -> None:
     """Note the departing person's reservations, and warn each group on whose behalf one was made.
 
     `request_expiry` reopens ASKED requests by itself, so a room or thing needs a note only if it was approved (READY).
     A book always needs one, because a copy may go to a reader further back in the queue and must then be taken back.
     """
     waiting_loans = list(
-        _list_waiting_loans(work.now).filter(person=work.person).select_related(*loans.JOINS).order_by("pk")
+        list_waiting_loans(work.now).filter(person=work.person).select_related(*loans.JOINS).order_by("pk")
     )
     for loan in waiting_loans:
         # A note holds the loan's id, its state and, for a book, the ids of the loans that have a copy held right now.
@@ -82,7 +77,7 @@ def _ask_groups_for_new_borrowers(work: DepartureContext, waiting_loans: list[Lo
             )
 
 
-def _restore_reservations(work: DepartureUndoContext) -> None:
+def restore_reservations(work: DepartureUndoContext) -> None:
     for loan_id, state, promised_ids in work.notes:
         dropped_loan = Loan.objects.filter(pk=loan_id, state=State.DROPPED, why=Loan.Why.LEFT, person__left_on=None)
         item_id = dropped_loan.values_list("item", flat=True).first()
@@ -279,26 +274,6 @@ def requeue_after_unmerge(work: MergeContext) -> None:
             notices.notify_borrower(loan, notices.NO_LONGER_THERE, work.now)
 
 
-def _describe_departing_person_requests(person: Person, now: datetime) -> Iterator[str]:
-    if request_count := _list_waiting_loans(now).filter(person=person).values("series").distinct().count():
+def describe_departing_person_requests(person: Person, now: datetime) -> Iterator[str]:
+    if request_count := list_waiting_loans(now).filter(person=person).values("series").distinct().count():
         yield _("图书和物品预约：%(n)s 项") % {"n": request_count}
-
-
-life_events.register(
-    "sharing",
-    LifeEventHandlers(
-        links=(
-            build_ending_link(
-                "sharing.Loan.person",
-                "requests go to the next; what she has stays out and stands on the overdue list",
-                _list_waiting_loans,
-                OnMerge.ONE,
-                once=("item", "starts_at", "ends_at"),
-            ),
-            build_unchanged_link("sharing.Turn.person", "it counts for the rest of the year"),
-        ),
-        end=_save_reservations_for_undo,
-        undo=_restore_reservations,
-        preview=_describe_departing_person_requests,
-    ),
-)

@@ -1,68 +1,32 @@
-"""Personal data in loans: export, erasure, merging, and the retention period for who borrowed what."""
+"""Sharing's models about a person: who borrowed what, and how often."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 
-from django.db.models import QuerySet
+from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
+from mulin.apps.sharing import life_events
 from mulin.apps.sharing.actions import notices, reminders
 from mulin.apps.sharing.actions.waiting_list import assign_free_copies, close_loan, lock_item
-from mulin.apps.sharing.life_events import (
-    assign_copies_after_merge,
-    drop_merged_duplicate_requests,
-    requeue_after_unmerge,
-)
 from mulin.apps.sharing.models import LENT_STATES, OPEN_STATES, WAITING_STATES, Loan, Turn
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.notifications import arrangement_checks, private_notices
-from mulin.core.people import merging, personal_data
+from mulin.core.people.data_sections import DataSection
+from mulin.core.people.merging import MergeRules
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
-from mulin.core.records import retention
-from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
+from mulin.core.people.personal_data import PersonalDataRow
+from mulin.core.people.personal_models import DepartureHooks, EndingLink, Link, PersonalModel, Retention
+from mulin.core.records.retention import compute_retention_cutoff
 
 RETENTION_DAYS = 30
 _TURN_RETENTION_DAYS = 1  # after the end of their year
 ANONYMIZED_FIELDS = {"person": None, "words": "", "answer": "", "look_out": "", "look_back": "", "to_door": False}
-
-
-def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    section = _("借书借物")
-    for loan in Loan.objects.filter(person=person).select_related("item").order_by("pk"):
-        parts = (str(loan.item), str(loan.get_state_display()), loan.words, loan.answer, loan.look_out, loan.look_back)
-        text = " ".join(part for part in parts if part)
-        yield PersonalDataRow(when=loan.asked_at, what=_("借用"), text=text, where=section)
-    for turn in Turn.objects.filter(person=person).select_related("item").order_by("pk"):
-        yield PersonalDataRow(
-            when=None,
-            what=_("借用记录一次（用于确定优先顺序）"),
-            text=f"{turn.year} {turn.item}",
-            where=section,
-        )
-
-
-def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
-    yield ErasureOutcome(Loan.objects.filter(person=person))
-    yield ErasureOutcome(Turn.objects.filter(person=person))
-
-
-def _erase_personal_data(person: Person, _by: Viewer, now: datetime) -> ErasureResult:
-    """Cancel a person's requests and anonymise all the loans; anything still borrowed stays out, unnamed."""
-    own_loans = Loan.objects.filter(person=person)
-    for loan in own_loans.filter(state__in=WAITING_STATES).order_by("item"):
-        item = lock_item(loan.item_id)
-        close_loan(loan, Loan.State.DROPPED, now)
-        assign_free_copies(item, now)
-
-    private_notices.delete_notifications_about([notices.format_loan_reference(loan) for loan in own_loans])
-    anonymized_count = own_loans.update(**ANONYMIZED_FIELDS)
-    deleted_count, _counts_by_model = Turn.objects.filter(person=person).delete()
-    return ErasureResult(anonymized_count + deleted_count)
+SHARING = DataSection("sharing", gettext_lazy("借书借物"), rank=43)
 
 
 def _list_expired_loans(now: datetime, days: int) -> QuerySet[Loan]:
@@ -107,51 +71,77 @@ def _anonymize_loans(rows: Sequence[Loan], now: datetime) -> int:
     return anonymized_count
 
 
+@SHARING.declare
+class LoanData(PersonalModel[Loan]):
+    model = Loan
+    links = (
+        EndingLink(
+            "person",
+            "requests go to the next; what she has stays out and stands on the overdue list",
+            running=life_events.list_waiting_loans,
+            once=("item", "starts_at", "ends_at"),
+        ),
+    )
+    blanked = ANONYMIZED_FIELDS
+    holds_record_when = Q(state__in=OPEN_STATES)
+    retention = (
+        Retention(
+            "sharing.borrowers",
+            gettext_lazy("借用人信息"),
+            RETENTION_DAYS,
+            gettext_lazy("借阅信息受《公共图书馆法》第四十三条保护。从归还当天算起，天数由本地规定"),
+            due=_list_expired_loans,
+            remove=_anonymize_loans,
+        ),
+    )
+    on_merge = MergeRules(
+        settle=life_events.drop_merged_duplicate_requests,
+        joined=life_events.assign_copies_after_merge,
+        parted=life_events.requeue_after_unmerge,
+    )
+    on_departure = DepartureHooks(
+        "sharing",
+        end=life_events.save_reservations_for_undo,
+        undo=life_events.restore_reservations,
+        preview=life_events.describe_departing_person_requests,
+    )
+
+    def describe(self, rows: QuerySet[Loan], person: Person) -> Iterator[PersonalDataRow]:
+        for loan in rows.select_related("item"):
+            parts = (str(loan.item), loan.get_state_display(), loan.words, loan.answer, loan.look_out, loan.look_back)
+            yield PersonalDataRow(loan.asked_at, _("借用"), " ".join(part for part in parts if part), _("借书借物"))
+
+    def erase(self, rows: QuerySet[Loan], person: Person, by: Viewer, now: datetime) -> None:
+        """Cancel a person's requests and anonymise all the loans; anything still borrowed stays out, unnamed."""
+        for loan in rows.filter(state__in=WAITING_STATES).order_by("item"):
+            item = lock_item(loan.item_id)
+            close_loan(loan, Loan.State.DROPPED, now)
+            assign_free_copies(item, now)
+
+        private_notices.delete_notifications_about([notices.format_loan_reference(loan) for loan in rows])
+        self.remove(rows, by, now)
+
+
 def _list_expired_item_usage_records(now: datetime, days: int) -> QuerySet[Turn]:
     return Turn.objects.filter(year__lt=to_local_date(compute_retention_cutoff(now, days)).year).order_by("pk")
 
 
-def register_personal_data() -> None:
-    """Register the export, erasure, merging and retention of loans."""
-    personal_data.register(
-        "sharing",
-        gettext_lazy("借书借物"),
-        lines=_list_personal_data_rows,
-        fates=_list_erasure_outcomes,  # what an erasure would delete or keep
-        erase=_erase_personal_data,
-        covers=["sharing.Loan", "sharing.Turn"],
-        rank=43,
-        # People with an open loan are not erased merely because a retention period has passed.
-        busy=lambda: Loan.objects.filter(state__in=OPEN_STATES, person__isnull=False).values("person"),
-    )
-
-    merging.register(
-        "sharing",
-        merging.MergeRules(
-            moves=("sharing.Loan.person", "sharing.Turn.person"),
-            settle=drop_merged_duplicate_requests,
-            joined=assign_copies_after_merge,
-            parted=requeue_after_unmerge,
+@SHARING.declare
+class TurnData(PersonalModel[Turn]):
+    model = Turn
+    links = (Link("person", "it counts for the rest of the year"),)
+    retention = (
+        Retention(
+            "sharing.turns",
+            gettext_lazy("每年借用工具、车辆和场地的次数"),
+            _TURN_RETENTION_DAYS,
+            gettext_lazy("仅用于确定当年的优先顺序。从年底算起，天数由本地规定"),
+            due=_list_expired_item_usage_records,
         ),
     )
 
-    retention.register(
-        RetentionCategory(
-            name="sharing.borrowers",
-            title=gettext_lazy("借用人信息"),
-            days=RETENTION_DAYS,
-            source=gettext_lazy("借阅信息受《公共图书馆法》第四十三条保护。从归还当天算起，天数由本地规定"),
-            due=_list_expired_loans,
-            remove=_anonymize_loans,
-        )
-    )
-    retention.register(
-        RetentionCategory(
-            name="sharing.turns",
-            title=gettext_lazy("每年借用工具、车辆和场地的次数"),
-            days=_TURN_RETENTION_DAYS,
-            source=gettext_lazy("仅用于确定当年的优先顺序。从年底算起，天数由本地规定"),
-            due=_list_expired_item_usage_records,
-            remove=retention.delete_rows,
-        )
-    )
+    def describe(self, rows: QuerySet[Turn], person: Person) -> Iterator[PersonalDataRow]:
+        for turn in rows.select_related("item"):
+            yield PersonalDataRow(
+                None, _("借用记录一次（用于确定优先顺序）"), f"{turn.year} {turn.item}", _("借书借物")
+            )

@@ -11,15 +11,13 @@ class SheetsConfig(AppConfig):
     verbose_name = "填表"
 
     def ready(self) -> None:
-        """Register the policies, personal data, merging, retention, tasks, job, event handler and resident's link."""
-        from mulin.apps.sheets import event_forms, merging, personal_data, policies, profile, retention, tasks
+        """Register the policies, retention, tasks, job, event handler and resident's link."""
+        from mulin.apps.sheets import event_forms, policies, profile, retention, tasks
         from mulin.apps.sheets.actions import fills, uploads
         from mulin.core import events
 
         policies.register_policies()
         uploads.register_conversion_job()
-        personal_data.register_personal_data()
-        merging.register_merging()
         retention.register_retention()
         tasks.register_tasks()
         profile.register_resident_profile_section()

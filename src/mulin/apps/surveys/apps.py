@@ -11,8 +11,8 @@ class SurveysConfig(AppConfig):
     verbose_name = "问卷"
 
     def ready(self) -> None:
-        """Register policies, personal data, tasks, the sentences of the register and the codes of paper forms."""
-        from mulin.apps.surveys import distances, merging, personal_data, policies, tasks
+        """Register policies, tasks, the sentences of the register and the codes of paper forms."""
+        from mulin.apps.surveys import distances, policies, tasks
         from mulin.apps.surveys.desk.paper_entry import redirect_scanned_questionnaire
         from mulin.apps.surveys.entry_text import describe_survey_entry
         from mulin.apps.surveys.queries.results import list_survey_budget_results
@@ -24,8 +24,6 @@ class SurveysConfig(AppConfig):
         from mulin.core.takedowns import registry as takedowns
 
         policies.register_policies()
-        personal_data.register_personal_data()
-        merging.register_merging()
         tasks.register_tasks()
         distances.register_survey_indicators()
         entry_text.register(("survey",), describe_survey_entry)

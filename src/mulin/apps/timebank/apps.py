@@ -13,19 +13,16 @@ class TimebankConfig(AppConfig):
     verbose_name = "爱心储蓄卡"
 
     def ready(self) -> None:
-        """Register the app's policies, personal data, ledger guards, checks and event handlers."""
+        """Register the app's policies, ledger guards, checks and event handlers."""
         from mulin.apps.timebank import (
             checks,
             figures,
             history,
             ledger_store,
-            merging,
             news,
-            personal_data,
             policies,
             profile,
             public_texts,
-            retention,
             summary,
             tasks,
         )
@@ -49,11 +46,8 @@ class TimebankConfig(AppConfig):
         ledger_store.register_ledger_append_only_triggers()
         policies.register_policies()
         public_texts.register_public_texts()
-        personal_data.register_personal_data()
-        merging.register_merging()
         history.register_history()
         profile.register_profile()
-        retention.register_retention()
         figures.register_figures()
         checks.register_checks()
         news.register_news()

@@ -11,15 +11,10 @@ from django.utils.translation import gettext as _
 from mulin.apps.timebank.actions import notices
 from mulin.apps.timebank.actions.helping import UNMATCHED_STATES
 from mulin.apps.timebank.models import Help
-from mulin.core.people import availability, life_events
+from mulin.core.people import availability
 from mulin.core.people.life_events import (
     DepartureContext,
     DepartureUndoContext,
-    LifeEventHandlers,
-    OnMerge,
-    build_dormant_link,
-    build_ending_link,
-    build_unchanged_link,
 )
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal
@@ -28,18 +23,18 @@ State = Help.State
 TIMES = ("planned_at", "planned_from", "planned_until")
 
 
-def _select_upcoming_help(now: datetime) -> QuerySet[Help]:
+def select_upcoming_help(now: datetime) -> QuerySet[Help]:
     return Help.objects.filter(Q(state__in=UNMATCHED_STATES) | Q(state=State.PLANNED, planned_from__gt=now))
 
 
-def _save_appointments_for_undo(work: DepartureContext) -> None:
+def save_appointments_for_undo(work: DepartureContext) -> None:
     """Save the appointments of a departing helper that will become open requests again.
 
     If the recipient (`served`) had asked for the help (`requested`), it goes back to waiting for another helper,
     which clears its helper, insurance and times. Other help is only marked as dropped and keeps them, so it can be
     restored without a note.
     """
-    appointments = _select_upcoming_help(work.now).filter(
+    appointments = select_upcoming_help(work.now).filter(
         helper=work.person, state=State.PLANNED, requested=True, served__isnull=False
     )
     for help_session in appointments.order_by("pk"):
@@ -70,8 +65,8 @@ def _try_restore_appointment(
     return True
 
 
-def _restore_help_appointments(work: DepartureUndoContext) -> None:
-    for help_id, helper_id, insurance, times in work.notes:  # as saved by `_save_appointments_for_undo`
+def restore_help_appointments(work: DepartureUndoContext) -> None:
+    for help_id, helper_id, insurance, times in work.notes:  # as saved by `save_appointments_for_undo`
         help_session = Help.objects.select_for_update(of=("self",)).filter(pk=help_id, served__left_on=None).first()
         if help_session is None or help_session.helper_id == helper_id:
             continue
@@ -81,36 +76,6 @@ def _restore_help_appointments(work: DepartureUndoContext) -> None:
             work.add_warning(warning % {"what": help_session.get_service_display()})
 
 
-def _preview_help_lost_on_departure(person: Person, now: datetime) -> Iterator[str]:
-    if upcoming_count := _select_upcoming_help(now).filter(Q(helper=person) | Q(served=person)).count():
+def preview_help_lost_on_departure(person: Person, now: datetime) -> Iterator[str]:
+    if upcoming_count := select_upcoming_help(now).filter(Q(helper=person) | Q(served=person)).count():
         yield _("已安排或待安排的服务：%(n)s 次") % {"n": upcoming_count}
-
-
-# Each link declares what becomes of the rows behind one foreign key when its person moves away or dies, and why.
-# "Ending" rows are cancelled, and restored if the departure was a mistake. "Dormant" rows are kept but ignored.
-# "Unchanged" rows go on as before. `OnMerge.ONE` says that when two records of a person are merged, only one such row
-# may remain. An application to close the person's card is withdrawn if their departure turns out to be a mistake.
-life_events.register(
-    "timebank",
-    LifeEventHandlers(
-        links=(
-            build_ending_link(
-                "timebank.Help.helper",
-                "the other side is told, and a request waits for another helper",
-                _select_upcoming_help,
-            ),
-            build_ending_link("timebank.Help.served", "her helper is told", _select_upcoming_help),
-            build_dormant_link(
-                "timebank.Holder.person", "the card cannot be used, and settling its hours is a task", OnMerge.ONE
-            ),
-            build_dormant_link("timebank.Skill.person", "it is not offered"),
-            build_unchanged_link(
-                "timebank.Application.person", "a worker decides it; closing her card is withdrawn after a mistake"
-            ),
-            build_unchanged_link("timebank.Application.to", "it cannot be granted while she is gone"),
-        ),
-        end=_save_appointments_for_undo,
-        undo=_restore_help_appointments,
-        preview=_preview_help_lost_on_departure,
-    ),
-)

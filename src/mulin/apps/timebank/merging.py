@@ -16,8 +16,7 @@ from mulin.apps.timebank.actions.accounts import post_ledger_commands
 from mulin.apps.timebank.models import Account, Application, Help, Holder, Posting
 from mulin.apps.timebank.rules.participants import get_actor_ledger_id
 from mulin.apps.timebank.rules.refusal_text import format_minutes
-from mulin.core.people import merging
-from mulin.core.people.merging import MergeContext, MergeRules, RecordFigure
+from mulin.core.people.merging import MergeContext, RecordFigure
 from mulin.core.people.models import Person
 from mulin.core.refusals import require
 from mulin.engines.ledger import Command
@@ -25,7 +24,7 @@ from mulin.engines.ledger import Command
 JOIN = "join"
 
 
-def _merge_timebank_cards(work: MergeContext) -> None:
+def merge_timebank_cards(work: MergeContext) -> None:
     """Refuse two records whose hours cannot be merged; otherwise move the other card's balance to the kept one."""
     both_people = (work.kept, work.other)
     mutual_help = Help.objects.filter(helper__in=both_people, served__in=both_people).exclude(state=Help.State.DROPPED)
@@ -78,7 +77,7 @@ def _sum_minutes_moved_by_merges(source: Account, target: Account) -> int:
     return postings.aggregate(n=Sum("minutes"))["n"] or 0
 
 
-def _undo_timebank_card_merge(work: MergeContext) -> None:
+def undo_timebank_card_merge(work: MergeContext) -> None:
     """Transfer back the minutes that a merge moved between two time-bank cards, as far as they are unspent."""
     cards = _find_accounts_of_merged_people(work)
     if cards is None:
@@ -93,36 +92,9 @@ def _undo_timebank_card_merge(work: MergeContext) -> None:
         _transfer_minutes_between_merged_cards(work, kept_account, other_account, minutes)
 
 
-def _list_merge_preview_counts(person: Person) -> Iterator[RecordFigure]:
+def list_merge_preview_counts(person: Person) -> Iterator[RecordFigure]:
     holder = Holder.objects.filter(person=person).first()
     if holder is not None:
         balance = Account.objects.filter(pk=holder.account).values_list("posted", flat=True).first() or 0
         yield RecordFigure(_("储蓄卡余额"), format_minutes(balance))
     yield RecordFigure(_("提供和接受的服务"), Help.objects.filter(Q(helper=person) | Q(served=person)).count())
-
-
-def register_merging() -> None:
-    moved_fields = (
-        "timebank.Application.person",
-        "timebank.Application.to",
-        "timebank.Holder.person",
-        "timebank.Skill.person",
-        "timebank.Help.helper",
-        "timebank.Help.served",
-    )
-    reference_fields = (
-        "timebank.Help.arranger",
-        "timebank.Help.recorder",
-        "timebank.Help.confirmer",
-        "timebank.Help.approver",
-    )
-    merging.register(
-        "timebank",
-        MergeRules(
-            moves=moved_fields,  # foreign keys that are pointed to the kept record
-            names=reference_fields,  # fields that hold a person's uuid as text
-            settle=_merge_timebank_cards,  # runs before anything is moved
-            apart=_undo_timebank_card_merge,  # runs when the merge is undone
-            figures=_list_merge_preview_counts,
-        ),
-    )

@@ -1,99 +1,137 @@
-"""Export and erasure of the time bank's personal data; the ledger itself holds references, never names."""
+"""The time bank's models about a person; the ledger itself holds references, never names."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from datetime import datetime
+from collections.abc import Iterator, Sequence
+from datetime import date, datetime
 
 from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
+from mulin.apps.timebank import life_events, merging
 from mulin.apps.timebank.actions import helping, notices
-from mulin.apps.timebank.models import Application, Help, Holder, Proof, Signature, Skill
-from mulin.apps.timebank.queries.statement import build_card_statement
+from mulin.apps.timebank.models import Application, Help, Holder, Posting, Proof, Signature, Skill
+from mulin.apps.timebank.queries.statement import EFFECTIVE_PHASES, build_card_statement
 from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.core.gate import Viewer
 from mulin.core.notifications import private_notices
-from mulin.core.people import personal_data
+from mulin.core.people.data_sections import DataSection
+from mulin.core.people.merging import MergeRules
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
+from mulin.core.people.personal_data import ErasureOutcome, PersonalDataRow
+from mulin.core.people.personal_models import DepartureHooks, DormantLink, EndingLink, Link, PersonalModel, Retention
+from mulin.core.records.retention import compute_retention_cutoff
 
 State = Help.State
 LEDGER_KEPT_REASON = gettext_lazy("账本只记账号，不记姓名；改动任何一笔都会影响全部账目的核对")
 # The states of help that is still in progress. GIVEN help waits for confirmation, and CONFIRMED help for a review.
 WAITING = (State.ASKED, State.OFFERED, State.PLANNED, State.GIVEN, State.CONFIRMED)
+HALF_A_YEAR = 184  # days
+_GROUND = gettext_lazy("服务完成后不再需要保存（个人信息保护法第十九条），具体天数由本地设定")
+TIMEBANK = DataSection("timebank", gettext_lazy("爱心储蓄卡"), rank=55)
 
 
-def _select_help_involving_person(person: Person) -> QuerySet[Help]:
-    return Help.objects.filter(Q(helper=person) | Q(served=person))
+@TIMEBANK.declare
+class HolderData(PersonalModel[Holder]):
+    model = Holder
+    links = (DormantLink("person", "the card cannot be used, and settling its hours is a task"),)
+    includes = ("timebank.LostCard",)
+    on_merge = MergeRules(
+        settle=merging.merge_timebank_cards,
+        apart=merging.undo_timebank_card_merge,
+        figures=merging.list_merge_preview_counts,
+    )
+
+    def describe(self, rows: QuerySet[Holder], person: Person) -> Iterator[PersonalDataRow]:
+        for holder in rows:
+            yield PersonalDataRow(holder.opened_at, _("爱心储蓄卡"), str(holder.number), holder.place_path)
+            for lost_card in holder.lost.order_by("pk"):
+                yield PersonalDataRow(lost_card.reported_at, _("已挂失的卡"), str(lost_card.number), holder.place_path)
+
+            for line in build_card_statement(holder.account).lines:
+                text = f"{line.what} {format_minutes(line.minutes)}"
+                yield PersonalDataRow(line.at, _("账本"), text, str(holder.account), stays=str(LEDGER_KEPT_REASON))
+
+    def list_outcomes(self, person: Person, today: date) -> Iterator[ErasureOutcome]:
+        """Yield the card, which is deleted, and its rows in the ledger, which stay."""
+        yield from super().list_outcomes(person, today)
+        accounts = self.select(person).values("account")
+        postings = Posting.objects.filter(Q(src__in=accounts) | Q(dst__in=accounts), phase__in=EFFECTIVE_PHASES)
+        yield ErasureOutcome(postings, str(LEDGER_KEPT_REASON))
 
 
-def _select_hours_certificates(person: Person) -> QuerySet[Proof]:
-    """Return a person's certificates of hours; one with a `thread` certifies attendance there instead."""
-    return Proof.objects.filter(person=person, thread=None)
+@TIMEBANK.declare
+class HoursCertificateData(PersonalModel[Proof]):
+    model = Proof
+
+    def select(self, person: Person) -> QuerySet[Proof]:
+        """Return a person's certificates of hours; one with a `thread` certifies attendance there instead."""
+        return Proof.objects.filter(person=person, thread=None)
+
+    def describe(self, rows: QuerySet[Proof], person: Person) -> Iterator[PersonalDataRow]:
+        for proof in rows:
+            text = f"{proof.number} {format_minutes(proof.minutes)}"
+            yield PersonalDataRow(proof.issued_at, _("时长证明"), text, proof.place_path)
 
 
-def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    holder = Holder.objects.filter(person=person).first()
-    if holder is not None:
-        yield PersonalDataRow(holder.opened_at, _("爱心储蓄卡"), str(holder.number), holder.place_path)
-        for lost_card in holder.lost.order_by("pk"):
-            yield PersonalDataRow(lost_card.reported_at, _("已挂失的卡"), str(lost_card.number), holder.place_path)
+@TIMEBANK.declare
+class SignatureData(PersonalModel[Signature]):
+    model = Signature
+    about = ("signer__person",)
+    blanked = {"signer": None}
 
-        for line in build_card_statement(holder.account).lines:
-            yield PersonalDataRow(
-                when=line.at,
-                what=_("账本"),
-                text=f"{line.what} {format_minutes(line.minutes)}",
-                where=str(holder.account),
-                stays=str(LEDGER_KEPT_REASON),
-            )
-
-    for proof in _select_hours_certificates(person).order_by("pk"):
-        yield PersonalDataRow(
-            proof.issued_at, _("时长证明"), f"{proof.number} {format_minutes(proof.minutes)}", proof.place_path
-        )
-
-    for signature in Signature.objects.filter(signer__person=person).select_related("clearing", "place").order_by("pk"):
-        yield PersonalDataRow(
-            signature.clearing.drawn_at, _("社区间结算单"), signature.objection or _("已签字"), signature.place.path
-        )
-
-    for application in Application.objects.filter(person=person).order_by("pk"):
-        duration = format_minutes(application.minutes)
-        text = (
-            f"{application.get_kind_display()} {duration} {application.get_state_display()} {application.words}".strip()
-        )
-        yield PersonalDataRow(application.asked_at, _("储蓄卡申请"), text, application.place_path)
-
-    for skill in Skill.objects.filter(person=person).order_by("pk"):
-        yield PersonalDataRow(skill.agreed_at, _("邻里技能"), f"{skill.called} {skill.words}", person.place_path)
-
-    for help_session in _select_help_involving_person(person).order_by("pk"):
-        is_helper = help_session.helper_id == person.pk
-        side = _("帮助他人") if is_helper else _("请人帮忙")
-        own_note = help_session.insurance if is_helper else help_session.objection_words
-        parts = (
-            help_session.get_service_display(),
-            help_session.status_label,
-            help_session.words,
-            own_note,
-            help_session.answer,
-        )
-        text = " ".join(part for part in parts if part)
-        yield PersonalDataRow(help_session.asked_at, side, text, help_session.place_path)
+    def describe(self, rows: QuerySet[Signature], person: Person) -> Iterator[PersonalDataRow]:
+        for signature in rows.select_related("clearing", "place"):
+            text = signature.objection or _("已签字")
+            yield PersonalDataRow(signature.clearing.drawn_at, _("社区间结算单"), text, signature.place.path)
 
 
-def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
-    cards = Holder.objects.filter(person=person)
-    yield ErasureOutcome(cards)  # the card is deleted
-    # Its rows in the ledger stay. They are not queried here: having a card stands for having such rows.
-    yield ErasureOutcome(cards, stays=str(LEDGER_KEPT_REASON))
-    yield ErasureOutcome(_select_help_involving_person(person))
-    yield ErasureOutcome(Skill.objects.filter(person=person))
-    yield ErasureOutcome(Application.objects.filter(person=person))
-    yield ErasureOutcome(_select_hours_certificates(person))
+@TIMEBANK.declare
+class ApplicationData(PersonalModel[Application]):
+    model = Application
+    links = (
+        Link("person", "a worker decides it; closing her card is withdrawn after a mistake"),
+        Link("to", "it cannot be granted while she is gone"),
+    )
+    about = ("person",)
+    retention = (
+        Retention(
+            "timebank.applications",
+            gettext_lazy("储蓄卡申请（申请公益时长、转赠亲属等）"),
+            HALF_A_YEAR,
+            _GROUND,
+            since="decided_at",
+        ),
+    )
+
+    def describe(self, rows: QuerySet[Application], person: Person) -> Iterator[PersonalDataRow]:
+        for application in rows:
+            duration = format_minutes(application.minutes)
+            text = f"{application.get_kind_display()} {duration} {application.get_state_display()} {application.words}"
+            yield PersonalDataRow(application.asked_at, _("储蓄卡申请"), text.strip(), application.place_path)
+
+
+@TIMEBANK.declare
+class SkillData(PersonalModel[Skill]):
+    model = Skill
+    links = (DormantLink("person", "it is not offered"),)
+
+    def describe(self, rows: QuerySet[Skill], person: Person) -> Iterator[PersonalDataRow]:
+        for skill in rows:
+            yield PersonalDataRow(skill.agreed_at, _("邻里技能"), f"{skill.called} {skill.words}", person.place_path)
+
+
+def _select_help_with_expired_text(now: datetime, days: int) -> QuerySet[Help]:
+    return (
+        Help.objects.filter(decided_at__lt=compute_retention_cutoff(now, days), objected_at=None)
+        .exclude(words="", objection_words="")
+        .order_by("pk")
+    )
+
+
+def _erase_help_record_texts(rows: Sequence[Help], now: datetime) -> int:
+    return Help.objects.filter(pk__in=[help_session.pk for help_session in rows]).update(words="", objection_words="")
 
 
 def _call_off_help_of_erased_person(help_session: Help, person: Person, by: Viewer, now: datetime) -> None:
@@ -113,70 +151,55 @@ def _call_off_help_of_erased_person(help_session: Help, person: Person, by: View
     helping.call_off_help(help_session, still_wanted=help_session.requested, by=by, now=now)
 
 
-def _call_off_planned_help(person: Person, by: Viewer, now: datetime) -> None:
-    """Cancel each planned session of a person, and remove the person from it."""
-    for help_session in _select_help_involving_person(person).filter(state=State.PLANNED):
-        _call_off_help_of_erased_person(help_session, person, by, now)
-
-
-def _remove_person_from_remaining_help(person: Person, now: datetime) -> None:
-    """Drop the unfinished help that still refers to a person, and clear the texts and the person from all of it."""
-    helps = _select_help_involving_person(person)
-    helps.filter(state__in=WAITING).update(state=State.DROPPED, decided_at=now)
-    helps.update(words="", objection_words="", objected_at=None, answer="", late_why="")
-
-    # These come last, because `helps` finds its rows by these two columns.
-    helps.filter(helper=person).update(helper=None, insurance="")
-    helps.filter(served=person).update(served=None)
-
-
-def _erase_timebank_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    """Unlink a person from the ledger account, cancel help in progress, and remove the person from past help."""
-    holder = Holder.objects.filter(person=person).first()
-    kept_count = len(build_card_statement(holder.account).lines) if holder else 0
-    helps = _select_help_involving_person(person)
-
-    erased_count = helps.count()
-    if holder:
-        erased_count += 1
-    for owned_records in (
-        _select_hours_certificates(person),
-        Application.objects.filter(person=person),
-        Skill.objects.filter(person=person),
-    ):
-        deleted_count, _counts_by_model = owned_records.delete()
-        erased_count += deleted_count
-    Signature.objects.filter(signer__person=person).update(signer=None)
-
-    # The notices to the other side contain the erased person's name.
-    private_notices.delete_notifications_about([notices.build_notice_reference(help_session) for help_session in helps])
-
-    # Planned help goes first. Somebody else's request then no longer refers to the person, so the second step leaves
-    # it alone and it can wait for another helper.
-    _call_off_planned_help(person, by, now)
-    _remove_person_from_remaining_help(person, now)
-    if holder is not None:
-        holder.delete()
-
-    kept_counts = ((kept_count, str(LEDGER_KEPT_REASON)),) if kept_count else ()
-    return ErasureResult(gone=erased_count, kept=kept_counts)
-
-
-def register_personal_data() -> None:
-    personal_data.register(
-        "timebank",
-        gettext_lazy("爱心储蓄卡"),
-        lines=_list_personal_data_rows,
-        fates=_list_erasure_outcomes,
-        erase=_erase_timebank_data,
-        covers=[
-            "people.Proof",
-            "timebank.Application",
-            "timebank.Help",
-            "timebank.Holder",
-            "timebank.LostCard",
-            "timebank.Signature",
-            "timebank.Skill",
-        ],
-        rank=55,
+@TIMEBANK.declare
+class HelpData(PersonalModel[Help]):
+    model = Help
+    links = (
+        EndingLink(
+            "helper",
+            "the other side is told, and a request waits for another helper",
+            running=life_events.select_upcoming_help,
+        ),
+        EndingLink("served", "her helper is told", running=life_events.select_upcoming_help),
     )
+    uuid_fields = ("arranger", "recorder", "confirmer", "approver")
+    blanked = {"words": "", "objection_words": "", "objected_at": None, "answer": "", "late_why": ""}
+    retention = (
+        Retention(
+            "timebank.words",
+            gettext_lazy("求助时填写的说明"),
+            HALF_A_YEAR,
+            _GROUND,
+            due=_select_help_with_expired_text,
+            remove=_erase_help_record_texts,
+        ),
+    )
+    on_departure = DepartureHooks(
+        "timebank",
+        end=life_events.save_appointments_for_undo,
+        undo=life_events.restore_help_appointments,
+        preview=life_events.preview_help_lost_on_departure,
+    )
+
+    def describe(self, rows: QuerySet[Help], person: Person) -> Iterator[PersonalDataRow]:
+        for help_session in rows:
+            is_helper = help_session.helper_id == person.pk
+            side = _("帮助他人") if is_helper else _("请人帮忙")
+            own_note = help_session.insurance if is_helper else help_session.objection_words
+            service = help_session.get_service_display()
+            parts = (service, help_session.status_label, help_session.words, own_note, help_session.answer)
+            text = " ".join(part for part in parts if part)
+            yield PersonalDataRow(help_session.asked_at, side, text, help_session.place_path)
+
+    def erase(self, rows: QuerySet[Help], person: Person, by: Viewer, now: datetime) -> None:
+        # The notices to the other side contain the erased person's name.
+        references = [notices.build_notice_reference(help_session) for help_session in rows]
+        private_notices.delete_notifications_about(references)
+        for help_session in rows.filter(state=State.PLANNED):
+            _call_off_help_of_erased_person(help_session, person, by, now)
+
+        # Somebody else's request no longer refers to the person now, so it is left to wait for another helper.
+        remaining_help = self.select(person)
+        remaining_help.filter(state__in=WAITING).update(state=State.DROPPED, decided_at=now)
+        remaining_help.filter(helper=person).update(insurance="")
+        self.remove(remaining_help, by, now)

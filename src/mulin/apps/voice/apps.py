@@ -12,7 +12,7 @@ class VoiceConfig(AppConfig):
     verbose_name = "民声"
 
     def ready(self) -> None:
-        """Register the app's policies, personal data, retention, search, checks, tasks and event handlers."""
+        """Register the app's policies, retention, search, checks, tasks and event handlers."""
         from mulin.apps.voice import (
             attention_tasks,
             checks,
@@ -23,9 +23,7 @@ class VoiceConfig(AppConfig):
             figures,
             group_posts,
             history,
-            merging,
             news,
-            personal_data,
             petitions,
             policies,
             profile,
@@ -60,8 +58,6 @@ class VoiceConfig(AppConfig):
         contacts.register(notifying.APP, notifying.get_speaker_contacts)
         kinds.register(notifying.ASSESSMENT)
         kinds.register(notifying.KEPT_SAY)
-        personal_data.register_personal_data()
-        merging.register_merging()
         history.register_history()
         profile.register_profile()
         retention.register_retention()

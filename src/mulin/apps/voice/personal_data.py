@@ -10,8 +10,7 @@ from __future__ import annotations
 import json
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
-from datetime import datetime
-from typing import Any
+from datetime import date, datetime
 
 from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.utils.translation import gettext as _
@@ -24,15 +23,18 @@ from mulin.apps.voice.actions.photos import delete_resident_attachments
 from mulin.apps.voice.actions.released_words import WORDS_REVIEWED
 from mulin.apps.voice.models import CallRequest, Evaluation, Petition, Posted, Voice, VoiceLink, WeChatLink
 from mulin.apps.voice.public_texts import request_review_of_matters
+from mulin.apps.voice.retention import TEN_YEARS, THIRTY_YEARS, list_expired_mistaken_voices, list_expired_voices
 from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES, REPLACED_PHOTO, RESIDENT_PHOTO_ROLES
 from mulin.apps.voice.rules.corrections import CORRECTION_EVENT_TYPES
 from mulin.apps.voice.rules.matter import Phase
 from mulin.apps.voice.rules.petition import LETTERS
-from mulin.apps.voice.wechat.links import list_person_wechat_links, list_wechat_data_rows
+from mulin.apps.voice.wechat.links import delete_merged_wechat_links, list_person_wechat_links
 from mulin.core.gate import Viewer
-from mulin.core.people import personal_data
+from mulin.core.people.data_sections import DataSection
+from mulin.core.people.merging import MergeRules, RecordFigure
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
+from mulin.core.people.personal_data import PersonalDataRow
+from mulin.core.people.personal_models import DormantLink, Link, PersonalModel, Retention
 from mulin.core.people.rules.phone import extract_phone_digits
 from mulin.core.records.models import Entry, Sealed, Thread
 from mulin.core.records.sealed_texts import erase_sealed_text
@@ -51,6 +53,7 @@ _VOICE_THREAD_EVENT_TYPES = (
     *CORRECTION_EVENT_TYPES,
     *LETTERS,
 )
+VOICES = DataSection("voices", gettext_lazy("反映和评价记录"), rank=20)
 
 
 @dataclass(frozen=True)
@@ -119,27 +122,6 @@ def shred_texts(texts: Sequence[SealedVoiceText], *, by: Viewer, now: datetime) 
     return len(open_texts)
 
 
-def _list_calls_with_sole_speaker_flag(voices: Sequence[Voice]) -> list[tuple[CallRequest, bool]]:
-    """Return the call requests in these reports' matters, each with whether the matter has no other reports."""
-    voice_ids = [voice.pk for voice in voices]
-    calls = (
-        _list_call_requests(voice_ids)
-        .annotate(shared=_match_matter_with_other_voices(voice_ids))
-        .select_related("matter__thread", "unit")
-    )
-    return [(call, not call.shared) for call in calls.order_by("pk")]
-
-
-def _list_call_requests(voices: Sequence[int] | QuerySet[Voice, Any]) -> QuerySet[CallRequest]:
-    linked = VoiceLink.objects.filter(voice__in=voices, undone_at=None)
-    return CallRequest.objects.filter(matter__in=linked.values("matter"))
-
-
-def _match_matter_with_other_voices(voices: Sequence[int] | QuerySet[Voice, Any]) -> Exists:
-    links = VoiceLink.objects.filter(matter=OuterRef("matter"), undone_at=None)
-    return Exists(links.exclude(voice__in=voices))
-
-
 def _get_text_type_labels() -> dict[str, str]:
     return {
         "heard": _("反映记录"),
@@ -155,29 +137,6 @@ def _get_text_type_labels() -> dict[str, str]:
     }
 
 
-def _explain_why_evaluation_not_erased() -> str:
-    return _("评价已计入事项结果，只保留次数和分数，不保留评价人")
-
-
-def _explain_why_call_not_erased() -> str:
-    return _("该联系记录还涉及其他居民，无法单独删除")
-
-
-def _list_erasure_effects(person: Person) -> Iterator[ErasureOutcome]:
-    """Yield the rows that erasure removes or keeps; a voice's texts, receipt and files go with the voice."""
-    voices = list_person_voices(person)
-    voice_ids = voices.order_by().values("pk")
-    has_notes = ~Q(text="", outcome="")
-    yield ErasureOutcome(person.spoke_for.all())
-    yield ErasureOutcome(voices)
-    yield ErasureOutcome(list_person_wechat_links(person))
-    yield ErasureOutcome(Evaluation.objects.filter(voice__in=voice_ids), stays=_explain_why_evaluation_not_erased())
-    yield ErasureOutcome(
-        _list_call_requests(voice_ids).filter(has_notes, _match_matter_with_other_voices(voice_ids)),
-        stays=_explain_why_call_not_erased(),
-    )
-
-
 def _describe_evaluation(evaluation: Evaluation) -> str:
     answers = [_("已解决") if evaluation.solved else _("未解决")]
     if evaluation.heard is not None:
@@ -185,48 +144,6 @@ def _describe_evaluation(evaluation: Evaluation) -> str:
     if evaluation.satisfied is not None:
         answers.append(_("满意度 %(n)s 分") % {"n": evaluation.satisfied})
     return " · ".join(answers)
-
-
-def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    voices = list(list_person_voices(person).prefetch_related("thread__attachments"))
-    labels = _get_text_type_labels()
-    texts = group_sealed_texts_by_voice(voices)
-
-    for voice in voices:
-        number = voice.thread.number
-        facts = [str(voice.get_kind_display()), voice.get_channel_display(), str(voice.get_state_display())]
-        if voice.words_public:
-            facts.append(_("同意公开原话"))
-        optional_facts = (voice.speaker_name, voice.speaker_phone, voice.address, voice.where, voice.ticket)
-        facts += [fact for fact in optional_facts if fact]
-        yield PersonalDataRow(voice.heard_at, _("反映的事"), " · ".join(facts), number)
-        if voice.slip_printed_at:
-            yield PersonalDataRow(voice.slip_printed_at, _("回执"), _("查询码加密保存，无法还原"), number)
-        yield from _list_attachment_rows(voice, number)
-        for text in texts[voice.pk]:
-            if text.row.text:
-                yield PersonalDataRow(text.at, labels[text.verb], text.row.text, text.thread.number)
-
-    evaluations = Evaluation.objects.filter(voice__in=[voice.pk for voice in voices]).select_related("matter__thread")
-    for evaluation in evaluations.order_by("pk"):
-        answers = _describe_evaluation(evaluation)
-        yield PersonalDataRow(
-            evaluation.at,
-            _("评价"),
-            answers,
-            evaluation.matter.thread.number,
-            stays=_explain_why_evaluation_not_erased(),
-        )
-
-    for spoken in person.spoke_for.select_related("thread").order_by("pk"):
-        yield PersonalDataRow(spoken.heard_at, _("代他人反映"), str(spoken.get_kind_display()), spoken.thread.number)
-    yield from list_wechat_data_rows(person)
-
-    for call, is_sole_speaker in _list_calls_with_sole_speaker_flag(voices):
-        notes = "　".join(part for part in (call.text, call.outcome) if part)
-        if notes:
-            stays = "" if is_sole_speaker else _explain_why_call_not_erased()
-            yield PersonalDataRow(call.asked_at, _("代单位联系"), notes, call.matter.thread.number, stays)
 
 
 def _list_attachment_rows(voice: Voice, number: str) -> Iterator[PersonalDataRow]:
@@ -249,33 +166,10 @@ def _list_attachment_rows(voice: Voice, number: str) -> Iterator[PersonalDataRow
             yield PersonalDataRow(voice.heard_at, _("随附信息"), details, number)
 
 
-def _erase_person_voices(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    voices = list(list_person_voices(person))
-    data_rows = list(_list_personal_data_rows(person))
-
-    # Notes of a call that also concerned other speakers cannot be separated, so they stay.
-    calls = [call for call, is_sole_speaker in _list_calls_with_sole_speaker_flag(voices) if is_sole_speaker]
-    for call in calls:
-        call.text = ""
-        call.outcome = ""
-        call.save(update_fields=["text", "outcome"])
-
-    request_review_of_matters(voices, now=now)
-    for voice in voices:
-        erase_voice(voice, by=by, now=now)
-    list_person_wechat_links(person).delete()
-    person.spoke_for.update(spoken_by=None)
-
-    return ErasureResult(
-        gone=sum(not row.stays for row in data_rows),
-        kept=tuple(personal_data.count_retention_reasons(row.stays for row in data_rows)),
-    )
-
-
 def register_voice_erasure_hook(model: str, untie: Callable[[Voice], None]) -> None:
     """Register how another app's model unlinks itself from an erased report, so that erasure covers that model."""
     _unlink_hooks.add(model, untie)
-    register_personal_data()  # again, so that `covers` includes the new model
+    VOICES.include(model)
 
 
 def _is_still_being_handled(voice: Voice) -> bool:
@@ -327,31 +221,132 @@ def erase_voice(voice: Voice, *, by: Viewer, now: datetime) -> None:
         speakers.refresh_matter_evaluators([voice], writer)
 
 
-def _list_speakers_with_retained_texts() -> QuerySet[Any, Any]:
-    """Return the people whose words are still kept, as archives or because their matter is unfinished."""
-    return Voice.objects.filter(words__shredded_at=None, speaker__isnull=False).values("speaker")
+def _count_person_voices(person: Person) -> Iterator[RecordFigure]:
+    yield RecordFigure(_("反映记录"), person.voices.count())
 
 
-def register_personal_data() -> None:
-    personal_data.register(
-        "voices",
-        gettext_lazy("反映和评价记录"),
-        lines=_list_personal_data_rows,
-        fates=_list_erasure_effects,  # what an erasure would remove or keep
-        erase=_erase_person_voices,
-        covers=[
-            "voice.Voice",
-            "voice.Posted",
-            "voice.Petition",
-            "voice.Correction",
-            "voice.Evaluation",
-            "voice.CallRequest",
-            "voice.Matter",  # for what a unit typed beyond the public text
-            "voice.WeChatLink",
-            "voice.WeChatMessage",
-            "records.Sealed",
-            *_unlink_hooks,
-        ],
-        rank=20,
-        busy=_list_speakers_with_retained_texts,  # who is not erased merely because a retention period has passed
+@VOICES.declare
+class VoiceData(PersonalModel[Voice]):
+    model = Voice
+    links = (
+        DormantLink("speaker", "her words stay and her case goes on; she is not rung up to assess it"),
+        Link("spoken_by", "it says who brought the words"),
     )
+    # A matter is included for what a unit typed beyond the public text.
+    includes = ("voice.Posted", "voice.Petition", "voice.Correction", "voice.Matter", "records.Sealed")
+    about = ("speaker",)
+    holds_record_when = Q(words__shredded_at=None)
+    retention = (
+        Retention(
+            "voice.words",
+            gettext_lazy("已结案事项的原话"),
+            THIRTY_YEARS,
+            gettext_lazy("有处理结果的来信来访保存三十年（机关文件材料归档范围和文书档案保管期限规定 9.13）"),
+            floor=TEN_YEARS,
+            floor_source=gettext_lazy("村级档案管理办法附表：无处理结果的也须保存十年"),
+            archive=True,
+            exempt=gettext_lazy("信访事项和村级有处理结果的事项，仍保存 30 年。"),
+            due=list_expired_voices,
+        ),
+        Retention(
+            "voice.mistakes",
+            gettext_lazy("误录反映的原话"),
+            30,
+            gettext_lazy("属于误录，无需保存（个人信息保护法第四十七条）"),
+            due=list_expired_mistaken_voices,
+        ),
+    )
+    on_merge = MergeRules(figures=_count_person_voices)
+
+    def select(self, person: Person) -> QuerySet[Voice]:
+        return list_person_voices(person)
+
+    def describe(self, rows: QuerySet[Voice], person: Person) -> Iterator[PersonalDataRow]:
+        voices = list(rows.prefetch_related("thread__attachments"))
+        labels = _get_text_type_labels()
+        texts = group_sealed_texts_by_voice(voices)
+
+        for voice in voices:
+            number = voice.thread.number
+            facts = [str(voice.get_kind_display()), voice.get_channel_display(), str(voice.get_state_display())]
+            if voice.words_public:
+                facts.append(_("同意公开原话"))
+            optional_facts = (voice.speaker_name, voice.speaker_phone, voice.address, voice.where, voice.ticket)
+            facts += [fact for fact in optional_facts if fact]
+            yield PersonalDataRow(voice.heard_at, _("反映的事"), " · ".join(facts), number)
+            if voice.slip_printed_at:
+                yield PersonalDataRow(voice.slip_printed_at, _("回执"), _("查询码加密保存，无法还原"), number)
+            yield from _list_attachment_rows(voice, number)
+            for text in texts[voice.pk]:
+                if text.row.text:
+                    yield PersonalDataRow(text.at, labels[text.verb], text.row.text, text.thread.number)
+
+    def remove(self, rows: QuerySet[Voice], by: Viewer, now: datetime) -> None:
+        for voice in rows.select_related("thread", "words", "speaker", "place"):
+            erase_voice(voice, by=by, now=now)
+
+    def erase(self, rows: QuerySet[Voice], person: Person, by: Viewer, now: datetime) -> None:
+        request_review_of_matters(list(rows), now=now)
+        self.remove(rows, by, now)
+
+
+@VOICES.declare
+class RelayedVoiceData(PersonalModel[Voice]):
+    """The voices that a person brought for somebody else, whose words are not theirs to read or erase."""
+
+    model = Voice
+    about = ("spoken_by",)
+    blanked = {"spoken_by": None}
+
+    def describe(self, rows: QuerySet[Voice], person: Person) -> Iterator[PersonalDataRow]:
+        for voice in rows.select_related("thread"):
+            yield PersonalDataRow(voice.heard_at, _("代他人反映"), voice.get_kind_display(), voice.thread.number)
+
+
+@VOICES.declare
+class EvaluationData(PersonalModel[Evaluation]):
+    model = Evaluation
+    kept_because = gettext_lazy("评价已计入事项结果，只保留次数和分数，不保留评价人")
+
+    def select(self, person: Person) -> QuerySet[Evaluation]:
+        return Evaluation.objects.filter(voice__in=list_person_voices(person))
+
+    def describe(self, rows: QuerySet[Evaluation], person: Person) -> Iterator[PersonalDataRow]:
+        for evaluation in rows.select_related("matter__thread"):
+            answers = _describe_evaluation(evaluation)
+            yield PersonalDataRow(evaluation.at, _("评价"), answers, evaluation.matter.thread.number)
+
+
+@VOICES.declare
+class WeChatLinkData(PersonalModel[WeChatLink]):
+    model = WeChatLink
+    includes = ("voice.WeChatMessage",)
+    on_merge = MergeRules(settle=delete_merged_wechat_links, apart=delete_merged_wechat_links)
+
+    def select(self, person: Person) -> QuerySet[WeChatLink]:
+        return list_person_wechat_links(person)
+
+    def describe(self, rows: QuerySet[WeChatLink], person: Person) -> Iterator[PersonalDataRow]:
+        for link in rows.select_related("voice__thread"):
+            subject = link.voice.thread.number if link.voice else _("邻里卡")
+            yield PersonalDataRow(link.linked_at, _("用微信登录"), _("已绑定微信"), subject)
+
+
+@VOICES.declare
+class CallRequestData(PersonalModel[CallRequest]):
+    model = CallRequest
+    blanked = {"text": "", "outcome": ""}
+    kept_because = gettext_lazy("该联系记录还涉及其他居民，无法单独删除")
+
+    def select(self, person: Person) -> QuerySet[CallRequest]:
+        links = VoiceLink.objects.filter(voice__in=list_person_voices(person), undone_at=None)
+        return CallRequest.objects.filter(matter__in=links.values("matter")).exclude(**self.blanked)
+
+    def select_kept(self, rows: QuerySet[CallRequest], person: Person, today: date) -> QuerySet[CallRequest]:
+        links = VoiceLink.objects.filter(matter=OuterRef("matter"), undone_at=None)
+        return rows.filter(Exists(links.exclude(voice__in=list_person_voices(person))))
+
+    def describe(self, rows: QuerySet[CallRequest], person: Person) -> Iterator[PersonalDataRow]:
+        for call in rows.select_related("matter__thread"):
+            notes = "　".join(part for part in (call.text, call.outcome) if part)
+            yield PersonalDataRow(call.asked_at, _("代单位联系"), notes, call.matter.thread.number)

@@ -1,4 +1,4 @@
-"""Retention periods of the words and files of voices."""
+"""Which voices have expired, and the retention periods of withdrawn files and WeChat messages."""
 
 from __future__ import annotations
 
@@ -9,7 +9,6 @@ from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.models import Matter, Voice, VoiceLink, WeChatMessage
-from mulin.apps.voice.personal_data import erase_voice
 from mulin.apps.voice.rules.matter import Phase
 from mulin.core.gate import SYSTEM
 from mulin.core.places.queries import build_village_filter
@@ -34,7 +33,7 @@ def _list_voices_ended_before(now: datetime, days: int) -> QuerySet[Voice]:
     return voices.select_related("thread", "words", "speaker").order_by("pk")
 
 
-def _list_expired_voices(now: datetime, days: int) -> QuerySet[Voice]:
+def list_expired_voices(now: datetime, days: int) -> QuerySet[Voice]:
     if days >= THIRTY_YEARS:
         return _list_voices_ended_before(now, days)
     # Petitions and village voices that were handled keep the statutory 30 years, even under a shorter local
@@ -42,12 +41,6 @@ def _list_expired_voices(now: datetime, days: int) -> QuerySet[Voice]:
     statutory = (Q(petition__isnull=False) | build_village_filter("place_path")) & ~Q(state=Voice.State.WITHDRAWN)
     past_statutory_period = Q(pk__in=_list_voices_ended_before(now, THIRTY_YEARS).values("pk"))
     return _list_voices_ended_before(now, days).filter(~statutory | past_statutory_period)
-
-
-def _erase_voices(voices: Sequence[Voice], now: datetime) -> int:
-    for voice in voices:
-        erase_voice(voice, by=SYSTEM, now=now)
-    return len(voices)
 
 
 def _list_expired_withdrawn_voice_files(now: datetime, days: int) -> QuerySet[Attachment]:
@@ -61,7 +54,7 @@ def _list_expired_withdrawn_voice_files(now: datetime, days: int) -> QuerySet[At
     return files.select_related("thread").order_by("pk")
 
 
-def _list_expired_mistaken_voices(now: datetime, days: int) -> QuerySet[Voice]:
+def list_expired_mistaken_voices(now: datetime, days: int) -> QuerySet[Voice]:
     """Return the voices that were voided as mistakes more than `days` ago."""
     voices = Voice.objects.filter(state=Voice.State.MISTAKE, thread__changed_at__lt=compute_retention_cutoff(now, days))
     return voices.filter(words__shredded_at=None).select_related("thread", "words", "speaker").order_by("pk")
@@ -78,30 +71,6 @@ def _list_expired_wechat_messages(now: datetime, days: int) -> QuerySet[WeChatMe
 
 
 def register_retention() -> None:
-    retention.register(
-        RetentionCategory(
-            name="voice.words",
-            title=_("已结案事项的原话"),
-            days=THIRTY_YEARS,
-            source=_("有处理结果的来信来访保存三十年（机关文件材料归档范围和文书档案保管期限规定 9.13）"),
-            due=_list_expired_voices,
-            remove=_erase_voices,
-            floor=TEN_YEARS,
-            floor_source=_("村级档案管理办法附表：无处理结果的也须保存十年"),
-            archive=True,
-            exempt=_("信访事项和村级有处理结果的事项，仍保存 30 年。"),
-        )
-    )
-    retention.register(
-        RetentionCategory(
-            name="voice.mistakes",
-            title=_("误录反映的原话"),
-            days=30,
-            source=_("属于误录，无需保存（个人信息保护法第四十七条）"),
-            due=_list_expired_mistaken_voices,
-            remove=_erase_voices,
-        )
-    )
     retention.register(
         RetentionCategory(
             name="voice.files",

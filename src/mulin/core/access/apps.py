@@ -11,7 +11,7 @@ class AccessConfig(AppConfig):
     verbose_name = "登录"
 
     def ready(self) -> None:
-        """Register the app's policies, personal data, retention rules, append-only tables and checks."""
+        """Register the app's policies, retention rules, append-only tables and checks."""
         from django.contrib.auth.signals import user_logged_in
 
         from mulin.core.access import (
@@ -20,9 +20,7 @@ class AccessConfig(AppConfig):
             colleagues,
             entry_text,
             grid_workers,
-            merging,
             models,
-            personal_data,
             policies,
             profile,
             queries,
@@ -36,8 +34,6 @@ class AccessConfig(AppConfig):
         from mulin.core.records import entry_text as records_entry_text
 
         policies.register_policies()
-        personal_data.register_personal_data()
-        merging.register_merging()
         profile.register_profile_section()
         grid_workers.register_tasks()
         retention.register_retention()

@@ -16,30 +16,23 @@ from mulin.core.access.actions.logins import disable_login, enable_login, end_se
 from mulin.core.access.models import Card, Login
 from mulin.core.access.refusals import LastSteward
 from mulin.core.gate import SYSTEM
-from mulin.core.people import life_events
 from mulin.core.people.life_events import (
     DepartureContext,
     DepartureUndoContext,
-    LifeEventHandlers,
-    OnDeparture,
-    OnMerge,
-    OnUndo,
-    PersonLink,
-    build_ending_link,
 )
 
 
-def _list_active_cards(_now: datetime) -> QuerySet[Card]:
+def list_active_cards(_now: datetime) -> QuerySet[Card]:
     return Card.objects.filter(revoked_at=None)
 
 
-def _list_active_resident_logins(_now: datetime) -> QuerySet[Login]:
+def list_active_resident_logins(_now: datetime) -> QuerySet[Login]:
     return Login.objects.filter(kind=Login.Kind.RESIDENT, is_active=True)
 
 
-def _end_cards_and_logins(work: DepartureContext) -> None:
-    work.update_rows(_list_active_cards(work.now).filter(person=work.person), revoked_at=work.now)
-    resident_logins = _list_active_resident_logins(work.now).filter(person=work.person)
+def end_cards_and_logins(work: DepartureContext) -> None:
+    work.update_rows(list_active_cards(work.now).filter(person=work.person), revoked_at=work.now)
+    resident_logins = list_active_resident_logins(work.now).filter(person=work.person)
     for login in resident_logins:
         end_sessions(login)
     work.update_rows(resident_logins, is_active=False)
@@ -69,47 +62,16 @@ def _hand_over_work_login(work: DepartureContext, login: Login) -> None:
     )
 
 
-def _restore_cards_and_logins(work: DepartureUndoContext) -> None:
+def restore_cards_and_logins(work: DepartureUndoContext) -> None:
     work.restore_updated_rows()
     for login in Login.objects.filter(pk__in=work.notes).order_by("pk"):  # the work accounts that were disabled
         enable_login(login, by=SYSTEM, now=work.now)
 
 
-def _list_logins_that_death_must_end(_now: datetime) -> QuerySet[Login]:
+def list_logins_that_death_must_end(_now: datetime) -> QuerySet[Login]:
     """Return the active logins that `mulin verify` reports if their owner has died.
 
     The last administrator's login stays active after her death. This query does not work out who was the last,
     so it leaves out every login that has ever been granted that role.
     """
     return Login.objects.filter(is_active=True).exclude(role_grants__role="steward")
-
-
-# Each link declares what becomes of the rows of one foreign key to a person: after a move (`left`), a death (`died`),
-# an undone departure (`back`) and a merge of two records of one person (`merged`). `why` is a note for developers.
-# `running` lists the rows that are still active, so that `mulin verify` can report those that should have ended.
-life_events.register(
-    "access",
-    LifeEventHandlers(
-        links=(
-            build_ending_link("access.Card.person", why="it works again when she is back", running=_list_active_cards),
-            build_ending_link(
-                "access.Login.person",
-                why="her sessions end with it",
-                running=_list_active_resident_logins,
-                merged=OnMerge.ONE,  # the merged person cannot keep two logins
-            ),
-            PersonLink(
-                key="access.Login.resident",
-                left=OnDeparture.STAYS,
-                died=OnDeparture.ENDS,
-                back=OnUndo.RESTORED,
-                merged=OnMerge.MOVES,
-                why="moving house ends no employment, so a steward is asked; the last steward's account stays open",
-                running=_list_logins_that_death_must_end,
-            ),
-        ),
-        end=_end_cards_and_logins,
-        undo=_restore_cards_and_logins,
-        returns=True,  # `undo` also runs when she moves back, and not only when the departure was a mistake
-    ),
-)

@@ -12,24 +12,27 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from datetime import datetime
-from typing import Any
 
 from django.contrib.auth.hashers import make_password
 from django.contrib.sessions.models import Session
-from django.db.models import Exists, OuterRef, Q, QuerySet
-from django.db.models.functions import Coalesce
+from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
+from mulin.core.access import life_events
 from mulin.core.access.actions.access_thread import open_access_register_transaction
 from mulin.core.access.actions.logins import end_sessions
 from mulin.core.access.actor_names import get_access_log_field_labels, get_actor_names_for_data_subject
-from mulin.core.access.models import Card, Login, Look
+from mulin.core.access.models import Card, Login, Look, RoleGrant
+from mulin.core.access.retention import LEAST_NEEDED
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.people import personal_data
+from mulin.core.people.data_sections import DataSection
+from mulin.core.people.life_events import OnDeparture
+from mulin.core.people.merging import MergeContext, MergeRules, RecordFigure
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
+from mulin.core.people.personal_data import PersonalDataRow
+from mulin.core.people.personal_models import DepartureHooks, EndingLink, PersonalModel, Retention
 from mulin.core.records import attachments
 from mulin.core.records.entry_text import describe_entry
 from mulin.core.records.models import Attachment, Entry
@@ -37,6 +40,12 @@ from mulin.core.records.writing import parse_entry_rows
 from mulin.core.refusals import Refusal
 
 ERASED_NAME = "（已删除）"
+_DEPARTURE = DepartureHooks(
+    "access", end=life_events.end_cards_and_logins, undo=life_events.restore_cards_and_logins, returns=True
+)
+REGISTER = DataSection("register", gettext_lazy("公开台账中的相关记录"), rank=5)
+LOOKS = DataSection("looks", gettext_lazy("资料查阅记录"), rank=40)
+SIGNING_IN = DataSection("signing_in", gettext_lazy("邻里卡和账号"), rank=70)
 
 
 def _find_person_login(person: Person) -> Login | None:
@@ -53,267 +62,185 @@ def _is_staff(login: Login) -> bool:
     return login.kind != Login.Kind.RESIDENT
 
 
-def _explain_why_login_is_retained() -> str:
-    return _("工作账号由单位管理，仅解除其与居民档案的关联")
+def _disable_duplicate_resident_login(work: MergeContext) -> None:
+    """Disable the second of two resident logins; a second login that is a worker's stays enabled."""
+    if Login.objects.filter(person=work.kept).exists():
+        duplicate_login = Login.objects.filter(person=work.other, kind=Login.Kind.RESIDENT, is_active=True)
+        work.update_rows(duplicate_login, is_active=False)
 
 
-def _explain_why_role_grant_retained() -> str:
-    return _("角色授予情况已记入公开台账，须保留备查")
-
-
-def _list_sign_in_data(person: Person) -> Iterator[PersonalDataRow]:
-    where = _("登录")
-    login = _find_person_login(person)
-    if login is not None:
-        retention_reason = _explain_why_login_is_retained() if _is_staff(login) else ""
-        text = f"{login.display_name} · {login.username} · {login.get_kind_display()}"
-        yield PersonalDataRow(login.created_at, _("账号"), text, where, retention_reason)
-        for grant in login.role_grants.select_related("place").order_by("pk"):
-            yield PersonalDataRow(
-                grant.starts_on,
-                _("角色"),
-                f"{grant.role} · {grant.place.title}",
-                where,
-                _explain_why_role_grant_retained(),
-            )
-
-        if not _is_staff(login):
-            for session in list_login_sessions(login):
-                expiry = _("有效期至 %(at)s") % {"at": f"{session.expire_date:%Y-%m-%d}"}
-                yield PersonalDataRow(None, _("当前登录状态"), expiry, where)
-            for device in TOTPDevice.objects.filter(user=login).order_by("pk"):
-                yield PersonalDataRow(None, _("两步验证"), device.name, where)
-
-    for work_login in person.work_logins.order_by("pk"):
-        yield PersonalDataRow(
-            work_login.created_at,
-            _("账号"),
-            f"{work_login.display_name} · {work_login.username}",
-            where,
-            _explain_why_login_is_retained(),
-        )
-
-    for card in person.cards.order_by("pk"):
-        state = _("已停用") if card.revoked_at else _("在用")
-        yield PersonalDataRow(card.issued_at, _("邻里卡"), f"{card.number} · {state}", where)
-
-
-def _preview_sign_in_erasure(person: Person) -> Iterator[ErasureOutcome]:
-    """Preview the erasure of logins, roles and cards; sessions and TOTP devices follow their login.
-
-    An outcome's `stays` is the reason why its rows are kept, or empty if they are erased.
-    """
-    login = _find_person_login(person)
-    if login is not None:
-        retention_reason = _explain_why_login_is_retained() if _is_staff(login) else ""
-        yield ErasureOutcome(rows=True, stays=retention_reason)  # True: there is a row, the login itself
-        yield ErasureOutcome(login.role_grants.all(), _explain_why_role_grant_retained())
-    yield ErasureOutcome(person.work_logins.all(), _explain_why_login_is_retained())
-    yield ErasureOutcome(person.cards.all())
-
-
-def _erase_sign_in_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    """Delete a resident's cards, sessions and login; a staff login stays, anonymised and unlinked.
-
-    A staff login may be linked through `person.work_logins` or through `person.login`. It is treated the same under
-    either link, and the erasure is refused while it is active. Its `sentences` are the worker's stock phrases.
-    """
-    if person.work_logins.filter(is_active=True).exists():
-        raise Refusal(_("该居民仍有工作人员账号，请管理员先停用账号再删除。"))
-
-    person.work_logins.update(resident=None, display_name=ERASED_NAME, sentences="")
-    card_count = _erase_cards(person, now=now)
-    login = _find_person_login(person)
-    if login is None:
-        return ErasureResult(gone=card_count)
-    if by.ref == f"login:{login.uuid}":
-        raise Refusal(_("不能为本人办理删除，请由其他同事办理。"))
-
-    login_result = _anonymize_staff_login(login) if _is_staff(login) else _erase_resident_login(login)
-    return ErasureResult(gone=card_count + login_result.gone, kept=login_result.kept)
-
-
-def _anonymize_staff_login(login: Login) -> ErasureResult:
-    """Unlink a disabled staff login from its person and remove the name; an active one is refused."""
-    if login.is_active:
-        raise Refusal(_("该居民仍有工作人员账号，请管理员先停用账号再删除。"))
-
-    login.person = None
-    login.display_name = ERASED_NAME
-    login.sentences = ""
-    login.save(update_fields=["person", "display_name", "sentences"])
-    kept_login = (1, _explain_why_login_is_retained())  # a count and its reason
-    return ErasureResult(gone=0, kept=(kept_login,))
-
-
-def _erase_resident_login(login: Login) -> ErasureResult:
+def _erase_resident_login(login: Login) -> None:
     """Erase a resident's login with its sessions and TOTP devices."""
-    sessions = list_login_sessions(login)
-    for session in sessions:
+    for session in list_login_sessions(login):
         session.delete()
-
-    device_count, _counts_by_model = TOTPDevice.objects.filter(user=login).delete()
-    erased_count = len(sessions) + device_count + 1  # the login itself is the 1
+    TOTPDevice.objects.filter(user=login).delete()
 
     if not login.role_grants.exists():
         login.delete()
-        return ErasureResult(gone=erased_count)
+        return
 
     # The register refers to its role grants, so this login is anonymised instead of deleted.
     end_sessions(login)
-    login.person = None
     login.display_name = ERASED_NAME
     login.username = f"gone-{login.uuid}"
     login.is_active = False
     login.password = make_password(None)
     login.save()
-    retention_reasons = [_explain_why_role_grant_retained()] * login.role_grants.count()
-    return ErasureResult(gone=erased_count, kept=tuple(personal_data.count_retention_reasons(retention_reasons)))
 
 
-def _erase_cards(person: Person, *, now: datetime) -> int:
-    active_cards = list(person.cards.filter(revoked_at=None))
-    if active_cards:
-        with open_access_register_transaction(person.place_path, by=SYSTEM, now=now) as entries:
-            for card in active_cards:
-                entries.add_entry("card.revoked", card=str(card.uuid))
+@SIGNING_IN.declare
+class LoginData(PersonalModel[Login]):
+    model = Login
+    links = (
+        EndingLink("person", "her sessions end with it", running=life_events.list_active_resident_logins),
+        EndingLink(
+            "resident",
+            "moving house ends no employment, so a steward is asked; the last steward's account stays open",
+            running=life_events.list_logins_that_death_must_end,
+            left=OnDeparture.STAYS,
+        ),
+    )
+    includes = (
+        "access.TakenTask",
+        "access.Absence",
+        "access.SavedView",
+        "access.SecondFactor",
+        "access.CodeSheet",
+        "otp_totp.TOTPDevice",
+        "sessions.Session",
+    )
+    kept_because = gettext_lazy("工作账号由单位管理，仅解除其与居民档案的关联")
+    kept_when = ~Q(kind=Login.Kind.RESIDENT)
+    holds_record_when = kept_when & Q(is_active=True)
+    on_merge = MergeRules(settle=_disable_duplicate_resident_login)
+    on_departure = _DEPARTURE
 
-    deleted_count, _counts_by_model = Card.objects.filter(person=person).delete()
-    return deleted_count
+    def describe(self, rows: QuerySet[Login], person: Person) -> Iterator[PersonalDataRow]:
+        for login in rows:
+            text = f"{login.display_name} · {login.username} · {login.get_kind_display()}"
+            yield PersonalDataRow(login.created_at, _("账号"), text, _("登录"))
+            if _is_staff(login):
+                continue
+
+            for session in list_login_sessions(login):
+                expiry = _("有效期至 %(at)s") % {"at": f"{session.expire_date:%Y-%m-%d}"}
+                yield PersonalDataRow(None, _("当前登录状态"), expiry, _("登录"))
+            for device in TOTPDevice.objects.filter(user=login).order_by("pk"):
+                yield PersonalDataRow(None, _("两步验证"), device.name, _("登录"))
+
+    def erase(self, rows: QuerySet[Login], person: Person, by: Viewer, now: datetime) -> None:
+        """Delete a resident's login. A staff login loses its name and stock phrases; an active one is refused."""
+        own_login = _find_person_login(person)
+        if own_login is not None and by.ref == f"login:{own_login.uuid}":
+            raise Refusal(_("不能为本人办理删除，请由其他同事办理。"))
+
+        staff_logins = self.select(person).filter(self.kept_when)
+        if staff_logins.filter(is_active=True).exists():
+            raise Refusal(_("该居民仍有工作人员账号，请管理员先停用账号再删除。"))
+
+        staff_logins.update(display_name=ERASED_NAME, sentences="")
+        for login in rows:
+            _erase_resident_login(login)
 
 
-def _explain_why_access_log_retained() -> str:
-    return _("查阅人和查阅时间每小时封存一次，依法至少保存六个月；记录只含编号，不含姓名")
+@SIGNING_IN.declare
+class RoleGrantData(PersonalModel[RoleGrant]):
+    model = RoleGrant
+    about = ("login__person",)
+    kept_because = gettext_lazy("角色授予情况已记入公开台账，须保留备查")
+
+    def describe(self, rows: QuerySet[RoleGrant], person: Person) -> Iterator[PersonalDataRow]:
+        for grant in rows.select_related("place"):
+            yield PersonalDataRow(grant.starts_on, _("角色"), f"{grant.role} · {grant.place.title}", _("登录"))
 
 
-def _list_access_log_data(person: Person) -> Iterator[PersonalDataRow]:
-    retention_reason = _explain_why_access_log_retained()
-    looks = list(Look.objects.filter(subject=person.uuid).order_by("pk"))
-    actor_names = get_actor_names_for_data_subject(look.viewer for look in looks)
-    field_labels = get_access_log_field_labels()
-
-    for look in looks:
-        reader_name = actor_names.get(look.viewer, _("已删除的账号"))
-        text = _("%(who)s查看了%(field)s，用途：%(purpose)s") % {
-            "who": reader_name,
-            "field": field_labels.get(look.field, look.field),
-            "purpose": look.purpose,
-        }
-        yield PersonalDataRow(look.at, _("资料查阅"), text, _("查阅记录"), retention_reason)
+def _list_active_card_counts(person: Person) -> Iterator[RecordFigure]:
+    yield RecordFigure(_("邻里卡"), person.cards.filter(revoked_at=None).count())
 
 
-def _preview_access_log_erasure(person: Person) -> Iterator[ErasureOutcome]:
-    yield ErasureOutcome(Look.objects.filter(subject=person.uuid), _explain_why_access_log_retained())
+@SIGNING_IN.declare
+class CardData(PersonalModel[Card]):
+    model = Card
+    links = (EndingLink("person", "it works again when she is back", running=life_events.list_active_cards),)
+    retention = (Retention("access.cards", gettext_lazy("已停用的邻里卡"), 366, LEAST_NEEDED, since="revoked_at"),)
+    on_merge = MergeRules(figures=_list_active_card_counts)
+    on_departure = _DEPARTURE
+
+    def describe(self, rows: QuerySet[Card], person: Person) -> Iterator[PersonalDataRow]:
+        for card in rows:
+            state = _("已停用") if card.revoked_at else _("在用")
+            yield PersonalDataRow(card.issued_at, _("邻里卡"), f"{card.number} · {state}", _("登录"))
+
+    def erase(self, rows: QuerySet[Card], person: Person, by: Viewer, now: datetime) -> None:
+        if active_cards := rows.filter(revoked_at=None):
+            with open_access_register_transaction(person.place_path, by=SYSTEM, now=now) as entries:
+                for card in active_cards:
+                    entries.add_entry("card.revoked", card=str(card.uuid))
+        rows.delete()
 
 
-def _count_retained_access_log(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    reasons = (row.stays for row in _list_access_log_data(person))
-    return ErasureResult(gone=0, kept=tuple(personal_data.count_retention_reasons(reasons)))
+@LOOKS.declare
+class LookData(PersonalModel[Look]):
+    model = Look
+    kept_because = gettext_lazy("查阅人和查阅时间每小时封存一次，依法至少保存六个月；记录只含编号，不含姓名")
+
+    def select(self, person: Person) -> QuerySet[Look]:
+        return Look.objects.filter(subject=person.uuid)
+
+    def describe(self, rows: QuerySet[Look], person: Person) -> Iterator[PersonalDataRow]:
+        actor_names = get_actor_names_for_data_subject(look.viewer for look in rows)
+        field_labels = get_access_log_field_labels()
+        for look in rows:
+            text = _("%(who)s查看了%(field)s，用途：%(purpose)s") % {
+                "who": actor_names.get(look.viewer, _("已删除的账号")),
+                "field": field_labels.get(look.field, look.field),
+                "purpose": look.purpose,
+            }
+            yield PersonalDataRow(look.at, _("资料查阅"), text, _("查阅记录"))
 
 
-def _list_entries_about_person(person: Person) -> QuerySet[Entry]:
-    """Return the register entries made by a person's resident login or on their behalf; they hold no names."""
-    login = _find_person_login(person)
-    about_person = Q(on_behalf_of=str(person.uuid))
-    if login is not None and not _is_staff(login):
-        about_person |= Q(actor=f"login:{login.uuid}")
-    return Entry.objects.filter(about_person).select_related("thread").order_by("seq")
-
-
-def _list_submitted_files(person: Person) -> list[Attachment]:
-    """Return the attachments a person submitted: those named in one of their register entries."""
-    file_hashes: set[str] = set()
-    for entry_data in parse_entry_rows(_list_entries_about_person(person)):
-        photos = entry_data.payload.get("photos", ())
-        file_hashes.update(file_hash for file_hash in photos if isinstance(file_hash, str))
-
-    thread_ids = {entry.thread_id for entry in _list_entries_about_person(person)}
-    return list(
-        Attachment.objects.filter(thread__in=thread_ids, sha256__in=file_hashes).select_related("thread").order_by("pk")
+@REGISTER.declare
+class RegisterEntryData(PersonalModel[Entry]):
+    model = Entry
+    # Words that were taken down stay in their entry, and so does the take-down's copy of them.
+    includes = ("records.EntryMask", "takedowns.Takedown")
+    kept_because = gettext_lazy(
+        "公开台账的记录前后关联，不能删除；其中只有编号，没有姓名和原话，档案删除后无法识别本人"
     )
 
+    def select(self, person: Person) -> QuerySet[Entry]:
+        """Return the register entries made by a person's resident login or on their behalf; they hold no names."""
+        login = _find_person_login(person)
+        about_person = Q(on_behalf_of=str(person.uuid))
+        if login is not None and not _is_staff(login):
+            about_person |= Q(actor=f"login:{login.uuid}")
+        return Entry.objects.filter(about_person).select_related("thread").order_by("seq")
 
-def _explain_why_entries_are_retained() -> str:
-    return _("公开台账的记录前后关联，不能删除；其中只有编号，没有姓名和原话，档案删除后无法识别本人")
-
-
-def _list_personal_data_in_register(person: Person) -> Iterator[PersonalDataRow]:
-    retention_reason = _explain_why_entries_are_retained()
-    entries = list(_list_entries_about_person(person))
-    for entry, entry_data in zip(entries, parse_entry_rows(entries), strict=True):
-        sentence, _detail = describe_entry(entry.thread.kind, entry_data)
-        yield PersonalDataRow(entry.at, _("公开台账记录"), sentence, entry.thread.number, retention_reason)
-
-    for file in _list_submitted_files(person):
-        yield PersonalDataRow(file.at, _("提交的照片或文件"), file.caption or file.content_type, file.thread.number)
-
-
-def _preview_entry_erasure(person: Person) -> Iterator[ErasureOutcome]:
-    entries = _list_entries_about_person(person)
-    entries_naming_file = entries.filter(thread=OuterRef("thread"), payload__contains=OuterRef("sha256"))
-    yield ErasureOutcome(entries, _explain_why_entries_are_retained())
-    yield ErasureOutcome(Attachment.objects.filter(Exists(entries_naming_file), thread__in=entries.values("thread")))
+    def describe(self, rows: QuerySet[Entry], person: Person) -> Iterator[PersonalDataRow]:
+        entries = list(rows)
+        for entry, entry_data in zip(entries, parse_entry_rows(entries), strict=True):
+            sentence, _detail = describe_entry(entry.thread.kind, entry_data)
+            yield PersonalDataRow(entry.at, _("公开台账记录"), sentence, entry.thread.number)
 
 
-def _erase_submitted_files(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    erased_count = 0
-    for file in _list_submitted_files(person):
-        attachments.delete_attachment(file, by=by, now=now)
-        erased_count += 1
+@REGISTER.declare
+class AttachmentData(PersonalModel[Attachment]):
+    model = Attachment
 
-    reasons = (row.stays for row in _list_personal_data_in_register(person))
-    return ErasureResult(gone=erased_count, kept=tuple(personal_data.count_retention_reasons(reasons)))
+    def select(self, person: Person) -> QuerySet[Attachment]:
+        """Return the attachments a person submitted: those named in one of their register entries."""
+        entries = list(RegisterEntryData().select(person).filter(payload__contains='"photos"'))
+        file_hashes: set[str] = set()
+        for entry_data in parse_entry_rows(entries):
+            photos = entry_data.payload.get("photos", ())
+            file_hashes.update(file_hash for file_hash in photos if isinstance(file_hash, str))
 
+        return Attachment.objects.filter(thread__in={entry.thread_id for entry in entries}, sha256__in=file_hashes)
 
-def _list_people_with_work_login() -> QuerySet[Any, Any]:
-    """Return the people who have an active staff or unit login."""
-    work_logins = Login.objects.filter(is_active=True).exclude(kind=Login.Kind.RESIDENT)
-    return work_logins.exclude(person=None, resident=None).values(who=Coalesce("person", "resident"))
+    def describe(self, rows: QuerySet[Attachment], person: Person) -> Iterator[PersonalDataRow]:
+        for file in rows.select_related("thread"):
+            yield PersonalDataRow(file.at, _("提交的照片或文件"), file.caption or file.content_type, file.thread.number)
 
-
-def register_personal_data() -> None:
-    """Register this module's three stores of personal data.
-
-    `lines` lists the data for the person's copy, `fates` previews an erasure, `rank` orders the erasure, and `busy`
-    gives the people who are not erased merely because a retention period has passed.
-    """
-    personal_data.register(
-        "register",
-        gettext_lazy("公开台账中的相关记录"),
-        lines=_list_personal_data_in_register,
-        fates=_preview_entry_erasure,
-        erase=_erase_submitted_files,
-        # Words that were taken down stay in their entry, and so does the take-down's copy of them.
-        covers=["records.Entry", "records.EntryMask", "records.Attachment", "takedowns.Takedown"],
-        rank=5,
-    )
-    personal_data.register(
-        "looks",
-        gettext_lazy("资料查阅记录"),
-        lines=_list_access_log_data,
-        fates=_preview_access_log_erasure,
-        erase=_count_retained_access_log,
-        covers=["access.Look"],
-        rank=40,
-    )
-    personal_data.register(
-        "signing_in",
-        gettext_lazy("邻里卡和账号"),
-        lines=_list_sign_in_data,
-        fates=_preview_sign_in_erasure,
-        erase=_erase_sign_in_data,
-        covers=[
-            "access.Login",
-            "access.Card",
-            "access.RoleGrant",
-            "access.TakenTask",
-            "access.Absence",
-            "access.SavedView",
-            "access.SecondFactor",
-            "access.CodeSheet",
-            "otp_totp.TOTPDevice",
-            "sessions.Session",
-        ],
-        rank=70,
-        busy=_list_people_with_work_login,
-    )
+    def remove(self, rows: QuerySet[Attachment], by: Viewer, now: datetime) -> None:
+        for file in rows.select_related("thread"):
+            attachments.delete_attachment(file, by=by, now=now)

@@ -1,4 +1,4 @@
-"""Retention periods for the access log, rate limits, links, sessions, cards, task claims and form tokens."""
+"""Retention periods for the access log, rate limits, links, sessions, task claims and form tokens."""
 
 from __future__ import annotations
 
@@ -11,14 +11,14 @@ from django.db.models import QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.access.actions.access_log import delete_expired_access_log, list_expired_access_log_seals
-from mulin.core.access.models import Absence, Attempt, Card, LookSeal, OneTimeLink, TakenTask
+from mulin.core.access.models import Absence, Attempt, LookSeal, OneTimeLink, TakenTask
 from mulin.core.dates import to_local_date
 from mulin.core.records import retention
 from mulin.core.records.models import Once
 from mulin.core.records.retention import RetentionCategory, Text, compute_retention_cutoff
 
 SIX_MONTHS = 184
-_LEAST_NEEDED = _("使用后无需保留（个人信息保护法第十九条），期限由本地设定")
+LEAST_NEEDED = _("使用后无需保留（个人信息保护法第十九条），期限由本地设定")
 
 
 def _list_expired_access_log_seals(now: datetime, days: int) -> QuerySet[LookSeal]:
@@ -41,10 +41,6 @@ def _list_expired_sessions(now: datetime, days: int) -> QuerySet[Session]:
     return Session.objects.filter(expire_date__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
-def _list_cards_revoked_long_ago(now: datetime, days: int) -> QuerySet[Card]:
-    return Card.objects.filter(revoked_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
-
-
 def _list_expired_task_claims(now: datetime, days: int) -> QuerySet[TakenTask]:
     return TakenTask.objects.filter(at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
@@ -64,7 +60,7 @@ def _register_transient_rows(
 ) -> None:
     """Register rows that are not needed after use, and are simply deleted."""
     category = RetentionCategory(
-        name=name, title=title, days=days, source=_LEAST_NEEDED, due=due, remove=retention.delete_rows
+        name=name, title=title, days=days, source=LEAST_NEEDED, due=due, remove=retention.delete_rows
     )
     retention.register(category)
 
@@ -88,7 +84,7 @@ def register_retention() -> None:
             name="access.attempts",
             title=_("密码错误次数"),
             days=1,
-            source=_LEAST_NEEDED,
+            source=LEAST_NEEDED,
             due=_list_expired_rate_limit_counters,
             remove=retention.delete_rows,
             most=1,  # the most days that can be set
@@ -97,7 +93,6 @@ def register_retention() -> None:
 
     _register_transient_rows("access.links", _("过期的一次性链接"), days=30, due=_list_expired_sign_in_links)
     _register_transient_rows("access.sessions", _("过期的登录状态"), days=1, due=_list_expired_sessions)
-    _register_transient_rows("access.cards", _("已停用的邻里卡"), days=366, due=_list_cards_revoked_long_ago)
     _register_transient_rows("access.tasks", _("待办认领记录"), days=90, due=_list_expired_task_claims)
     _register_transient_rows("access.absences", _("已结束的请假代岗记录"), days=30, due=_list_past_absences)
     _register_transient_rows("records.once", _("防重复提交标识"), days=30, due=_list_expired_form_tokens)

@@ -11,10 +11,8 @@ class GroupsConfig(AppConfig):
     verbose_name = "组织"
 
     def ready(self) -> None:
-        """Register the app's policies, personal data, merge rules and resident facts."""
-        from mulin.core.groups import facts, merging, personal_data, policies
+        """Register the app's policies, merge rules and resident facts."""
+        from mulin.core.groups import facts, policies
 
         policies.register_policies()
-        personal_data.register_personal_data()
-        merging.register_merging()
         facts.register_facts()

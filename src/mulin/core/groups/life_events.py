@@ -12,13 +12,9 @@ from django.utils.translation import gettext as _
 from mulin.core.dates import to_local_date
 from mulin.core.groups.models import Group, GroupKind, Membership, Office
 from mulin.core.groups.queries import list_office_holders
-from mulin.core.people import life_events
 from mulin.core.people.life_events import (
     DepartureContext,
     DepartureUndoContext,
-    LifeEventHandlers,
-    OnMerge,
-    build_ending_link,
 )
 from mulin.core.people.models import Departure, Person
 from mulin.core.registry import Registry
@@ -39,7 +35,7 @@ def build_office_vacancy_key(group: Group, title: str) -> str:
     return f"office:{group.uuid}:{title}"
 
 
-def _list_active_offices(now: datetime) -> QuerySet[Office]:
+def list_active_offices(now: datetime) -> QuerySet[Office]:
     """Return the terms of office that can still be ended.
 
     A check constraint requires `ends_on` to be after `starts_on`, so the shortest term ends on the day after its
@@ -54,7 +50,7 @@ def _list_active_offices(now: datetime) -> QuerySet[Office]:
     return offices.exclude(pk__in=shortest_term_ids)
 
 
-def _list_active_memberships(now: datetime) -> QuerySet[Membership]:
+def list_active_memberships(now: datetime) -> QuerySet[Membership]:
     today = to_local_date(now)
     deceased = Departure.objects.filter(died=True).values("person")
     memberships = Membership.objects.filter(Q(ends_on=None) | Q(ends_on__gt=today, starts_on__lte=today))
@@ -91,24 +87,24 @@ def _ask_for_successor(work: DepartureContext, office: Office, today: date) -> N
     )
 
 
-def _end_offices_and_memberships(work: DepartureContext) -> None:
+def end_offices_and_memberships(work: DepartureContext) -> None:
     last_day = work.day - A_DAY
     today = to_local_date(work.now)
-    offices = _list_active_offices(work.now).filter(person=work.person)
+    offices = list_active_offices(work.now).filter(person=work.person)
     for office in offices.select_related("group").order_by("pk"):
         would_have_continued = office.ends_on is None or office.ends_on > today
         work.update_rows(Office.objects.filter(pk=office.pk), ends_on=max(last_day, office.starts_on + A_DAY))
         if office.group.ended_on is None and would_have_continued:
             _ask_for_successor(work, office, today)
 
-    memberships = _list_active_memberships(work.now).filter(person=work.person)
+    memberships = list_active_memberships(work.now).filter(person=work.person)
     for membership in memberships.select_related("group").order_by("pk"):
         work.update_rows(Membership.objects.filter(pk=membership.pk), ends_on=max(last_day, membership.starts_on))
         if membership.group.kind == GroupKind.DELEGATES:
             _open_find_successor_task(work, membership.group, title="")
 
 
-def _restore_offices_and_memberships(work: DepartureUndoContext) -> None:
+def restore_offices_and_memberships(work: DepartureUndoContext) -> None:
     """Restore offices and memberships, except an office with a successor and those of a dissolved group."""
     work.exclude_from_restore(Office.objects.filter(group__ended_on__isnull=False))
     work.exclude_from_restore(Membership.objects.filter(group__ended_on__isnull=False))
@@ -131,33 +127,6 @@ def _restore_offices_and_memberships(work: DepartureUndoContext) -> None:
     work.restore_updated_rows()
 
 
-def _preview_offices_ended_by_departure(person: Person, now: datetime) -> Iterator[str]:
-    for office in _list_active_offices(now).filter(person=person).select_related("group").order_by("pk"):
+def preview_offices_ended_by_departure(person: Person, now: datetime) -> Iterator[str]:
+    for office in list_active_offices(now).filter(person=person).select_related("group").order_by("pk"):
         yield _("职务：%(group)s %(title)s") % {"group": office.group.title, "title": _(office.title)}
-
-
-# These handlers run when a person moves away or dies. `build_ending_link` declares a foreign key whose rows end then,
-# with a remark and the function that lists the rows still running. `OnMerge.ONE` says that merging two records of one
-# person leaves one of two equal rows, and `once` names the columns in which a person's running rows must not repeat.
-# `dated` says that `end` writes the day of the departure, so it is run again when that day is corrected.
-life_events.register(
-    "groups",
-    LifeEventHandlers(
-        links=(
-            build_ending_link(
-                "groups.Office.person", "its last day is the one before she left", _list_active_offices, OnMerge.ONE
-            ),
-            build_ending_link(
-                "groups.Membership.person",
-                "that of a Party branch or a collective ends only with a death",
-                _list_active_memberships,
-                OnMerge.ONE,
-                once=("group",),
-            ),
-        ),
-        end=_end_offices_and_memberships,
-        undo=_restore_offices_and_memberships,
-        dated=True,
-        preview=_preview_offices_ended_by_departure,
-    ),
-)

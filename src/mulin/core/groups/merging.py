@@ -11,13 +11,12 @@ from django.utils.translation import gettext as _
 from mulin.core.dates import to_local_date
 from mulin.core.groups.models import Membership, Office
 from mulin.core.groups.queries import filter_offices_held_on
-from mulin.core.people import merging
-from mulin.core.people.merging import MergeContext, MergeRules, RecordFigure
+from mulin.core.people.merging import MergeContext, RecordFigure
 from mulin.core.people.models import Person
 
 
-def _resolve_duplicate_memberships(work: MergeContext) -> None:
-    """End the later of two memberships in one group, and likewise keep only one of two equal offices."""
+def resolve_duplicate_memberships(work: MergeContext) -> None:
+    """End the later of two memberships in one group."""
     today = to_local_date(work.now)
     running_memberships = Membership.objects.filter(Q(ends_on=None) | Q(ends_on__gte=today))
     memberships = running_memberships.filter(person__in=(work.kept, work.other)).order_by("group", "starts_on", "pk")
@@ -27,8 +26,6 @@ def _resolve_duplicate_memberships(work: MergeContext) -> None:
             last_day = max(membership.starts_on, today - timedelta(days=1))  # it cannot end before it starts
             work.update_rows(Membership.objects.filter(pk=membership.pk), ends_on=last_day)
         seen_group_ids.add(membership.group_id)
-
-    _end_duplicate_term_of_office(work)
 
 
 def _end_term_on_merged_record(work: MergeContext, office: Office, today: date) -> None:
@@ -43,7 +40,7 @@ def _end_term_on_merged_record(work: MergeContext, office: Office, today: date) 
     work.update_rows(Office.objects.filter(pk=office.pk), ends_on=max(earliest_end, yesterday), person=work.other)
 
 
-def _end_duplicate_term_of_office(work: MergeContext) -> None:
+def end_duplicate_term_of_office(work: MergeContext) -> None:
     """End the shorter term if both records of a person hold the same office."""
     today = to_local_date(work.now)
     offices = filter_offices_held_on(Office.objects.filter(person__in=(work.kept, work.other)), today)
@@ -58,13 +55,6 @@ def _end_duplicate_term_of_office(work: MergeContext) -> None:
             _end_term_on_merged_record(work, office, today)
 
 
-def _count_memberships_and_offices(person: Person) -> Iterator[RecordFigure]:
+def count_memberships_and_offices(person: Person) -> Iterator[RecordFigure]:
     yield RecordFigure(_("参加的组织"), person.memberships.count())
     yield RecordFigure(_("职务"), person.offices.count())
-
-
-def register_merging() -> None:
-    moves = ("groups.Membership.person", "groups.Office.person")
-    merging.register(
-        "groups", MergeRules(moves=moves, settle=_resolve_duplicate_memberships, figures=_count_memberships_and_offices)
-    )

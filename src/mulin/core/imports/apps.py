@@ -21,5 +21,5 @@ class ImportsConfig(AppConfig):
         street_types.register_imports()
         policies.register_policies()
         personal_data.register_personal_data()
-        undo_values.register_import_undo_data()
+        undo_values.register_retention()
         background.register_import_jobs()

@@ -12,16 +12,14 @@ class MeetingsConfig(AppConfig):
     verbose_name = "会议"
 
     def ready(self) -> None:
-        """Register the policies, personal data, retention, checks, tasks and event handlers of meetings."""
+        """Register the policies, retention, checks, tasks and event handlers of meetings."""
         from mulin.core import events
         from mulin.core.meetings import (
             arrangements,
             audience,
             checks,
             entry_text,
-            merging,
             notification_texts,
-            personal_data,
             policies,
             procedure_upgrade,
             retention,
@@ -38,8 +36,6 @@ class MeetingsConfig(AppConfig):
         from mulin.core.records import entry_text as records_entry_text
 
         policies.register_policies()
-        personal_data.register_personal_data()
-        merging.register_merging()
         retention.register_retention()
         post_migrate.connect(procedure_upgrade.install_shipped_procedures, sender=self)
 

@@ -8,13 +8,12 @@ from django.utils.translation import gettext as _
 
 from mulin.core.meetings.models import Attendance, Listed, Meeting
 from mulin.core.meetings.queries import HELD_STATES
-from mulin.core.people import merging
-from mulin.core.people.merging import MergeContext, MergeRules, RecordFigure
+from mulin.core.people.merging import MergeContext, RecordFigure
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal
 
 
-def _refuse_merge_of_two_attendees(work: MergeContext) -> None:
+def refuse_merge_of_two_attendees(work: MergeContext) -> None:
     """Refuse to merge two person records if one person would attend a running or upcoming meeting twice."""
     _refuse_if_both_on_one_roll(work)
     _refuse_if_both_signed_in(work)
@@ -39,12 +38,5 @@ def _refuse_if_both_signed_in(work: MergeContext) -> None:
         raise Refusal(message % {"title": seat.meeting.title})
 
 
-def _count_meetings_attended(person: Person) -> Iterator[RecordFigure]:
+def count_meetings_attended(person: Person) -> Iterator[RecordFigure]:
     yield RecordFigure(_("参加的会议"), Attendance.objects.filter(person=person).count())
-
-
-def register_merging() -> None:
-    moves = ("meetings.Attendance.person", "meetings.Listed.person")
-    merging.register(
-        "meetings", MergeRules(moves=moves, settle=_refuse_merge_of_two_attendees, figures=_count_meetings_attended)
-    )

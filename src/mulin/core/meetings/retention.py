@@ -9,14 +9,12 @@ from typing import Any
 from django.db.models import Q
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.gate import SYSTEM
 from mulin.core.meetings.models import Attendance, Listed, Objection
-from mulin.core.meetings.personal_data import ERASED_NAME
+from mulin.core.meetings.personal_data import ERASED_NAME, AttendanceData, ListedData, ObjectionData
 from mulin.core.places.queries import build_village_filter
 from mulin.core.records import retention
 from mulin.core.records.retention import FOREVER, RetentionCategory, compute_retention_cutoff
 from mulin.core.records.retention_laws import VILLAGES_EXEMPT
-from mulin.core.records.sealed_texts import redact_sealed_texts
 
 
 def _list_expired_meeting_names(now: datetime, days: int) -> Sequence[Any]:
@@ -34,14 +32,8 @@ def _list_expired_meeting_names(now: datetime, days: int) -> Sequence[Any]:
 
 
 def _erase_meeting_names(rows: Sequence[Any], now: datetime) -> int:
-    for row in rows:
-        if not isinstance(row, Objection):
-            row.person = None
-            row.name = ERASED_NAME
-            row.save(update_fields=["person", "name"])
-
-    objection_texts = [(row.meeting.thread, row.text) for row in rows if isinstance(row, Objection)]
-    redact_sealed_texts(objection_texts, by=SYSTEM, now=now)
+    for declaration in (AttendanceData(), ListedData(), ObjectionData()):
+        declaration.remove_expired(rows, now)
     return len(rows)
 
 

@@ -11,7 +11,7 @@ class NotificationsConfig(AppConfig):
     verbose_name = "通知居民"
 
     def ready(self) -> None:
-        """Register the policies, personal data, retention, delivery job and consent handler of notifications."""
+        """Register the policies, delivery job and consent handler of notifications."""
         from mulin.core import events
         from mulin.core.notifications import (
             actions,
@@ -19,20 +19,14 @@ class NotificationsConfig(AppConfig):
             contacts,
             delivery,
             direct_recipients,
-            merging,
-            personal_data,
             policies,
             profile,
             receipts,
-            retention,
             tasks,
         )
 
         policies.register_policies()
         arrangement_checks.register_setback_policy()
-        personal_data.register_personal_data()
-        merging.register_merging()
-        retention.register_retention()
         delivery.register_delivery_job()
         receipts.register_receipt_job()
         tasks.register_tasks()

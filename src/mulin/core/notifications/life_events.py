@@ -7,7 +7,6 @@ from datetime import datetime
 
 from mulin.core.notifications import delivery_records, private_notices
 from mulin.core.people import life_events
-from mulin.core.people.life_events import OnMerge, build_dormant_link
 from mulin.core.people.models import Person
 
 
@@ -27,14 +26,3 @@ class Messenger:
 
 
 life_events.register_messenger("notifications", Messenger())
-# Every foreign key to a person declares what becomes of its rows when the person moves away or dies. With a dormant
-# link the rows are kept but ignored, so they apply again if the departure was recorded by mistake and is undone.
-# When two records of one person are merged, the rows move to the surviving one. `OnMerge.ONE` leaves no duplicates.
-life_events.register_person_links(
-    "notifications",
-    build_dormant_link("notifications.Wish.person", "nothing is sent to her", OnMerge.ONE),
-    build_dormant_link(
-        "notifications.Notification.person", "what waits is neither sent nor listed, and waits again after a mistake"
-    ),
-    build_dormant_link("notifications.Follow.person", "followers who are gone are not told", OnMerge.ONE),
-)

@@ -1,5 +1,7 @@
 """The `AppConfig` of `core.people`."""
 
+from importlib import import_module
+
 from django.apps import AppConfig
 from django.utils.module_loading import autodiscover_modules
 
@@ -14,26 +16,15 @@ class PeopleConfig(AppConfig):
     def ready(self) -> None:
         """Register the app's policies, personal data, retention rules, tasks, facts and search."""
         from mulin.core.people import checks, entry_text, facts, participation, policies, retention, search, tasks
-        from mulin.core.people.declarations import (
-            contacts,
-            history,
-            life_events,
-            merging,
-            personal_data,
-            residence,
-            sensitive,
-        )
+        from mulin.core.people.declarations import contacts, history
         from mulin.core.people.desk import resident_list
         from mulin.core.records import entry_text as records_entry_text
 
         policies.register_policies()
-        personal_data.register_personal_data()
-        merging.register_merging()
-        life_events.register_life_events()
-        autodiscover_modules("life_events")
+        for module in ("personal_data", "residence", "sensitive"):
+            import_module(f"{self.name}.declarations.{module}")
+        autodiscover_modules("personal_data", "life_events")
         checks.register_checks()
-        sensitive.register_sensitive_data()
-        residence.register_residence_data()
         contacts.register_contact_record()
         retention.register_retention()
         tasks.register_tasks()

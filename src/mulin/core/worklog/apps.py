@@ -13,12 +13,11 @@ class WorklogConfig(AppConfig):
     verbose_name = "工作台账"
 
     def ready(self) -> None:
-        """Register the work log's personal data, job, rules, summary paragraph and event handlers."""
-        from mulin.core.worklog import archive, entry_text, party_rules, personal_data, reports, summary
+        """Register the work log's job, rules, summary paragraph and event handlers."""
+        from mulin.core.worklog import archive, entry_text, party_rules, reports, summary
 
         archive.register_archive_job()
         entry_text.register_entry_text()
         party_rules.register_party_rules()
-        personal_data.register_personal_data()
         reports.register_event_handlers()
         summary.register_summary()

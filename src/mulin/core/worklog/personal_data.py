@@ -7,17 +7,19 @@ from datetime import datetime
 
 from django.db.models import Q, QuerySet, Value
 from django.db.models.functions import Replace
-from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core.gate import Viewer
-from mulin.core.people import personal_data
+from mulin.core.people.data_sections import DataSection
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
+from mulin.core.people.personal_data import PersonalDataRow
+from mulin.core.people.personal_models import PersonalModel
 from mulin.core.worklog.models import Note, Writeup
 from mulin.core.worklog.sources import list_event_sources
 
 ERASED_NAME = "（已删除）"
+# Erased before the attendance, by which the write-ups are found.
+WORKLOG = DataSection("worklog", gettext_lazy("工作台账中的相关记录"), rank=35)
 
 
 def _list_attended_writeups(person: Person) -> QuerySet[Writeup]:
@@ -27,43 +29,32 @@ def _list_attended_writeups(person: Person) -> QuerySet[Writeup]:
     return Writeup.objects.filter(attended_filter)
 
 
-def _list_notes_naming(person: Person) -> QuerySet[Note]:
-    return Note.objects.filter(writeup__in=_list_attended_writeups(person), text__contains=person.name)
+@WORKLOG.declare
+class NoteData(PersonalModel[Note]):
+    model = Note
+
+    def select(self, person: Person) -> QuerySet[Note]:
+        return Note.objects.filter(writeup__in=_list_attended_writeups(person), text__contains=person.name)
+
+    def describe(self, rows: QuerySet[Note], person: Person) -> Iterator[PersonalDataRow]:
+        for note in rows.select_related("writeup__thread"):
+            yield PersonalDataRow(note.writeup.recorded_at, str(WORKLOG.title), note.text, note.writeup.thread.number)
+
+    def erase(self, rows: QuerySet[Note], person: Person, by: Viewer, now: datetime) -> None:
+        rows.update(text=Replace("text", Value(person.name), Value(ERASED_NAME)))
 
 
-def _list_agreements_naming(person: Person) -> QuerySet[Writeup]:
-    return _list_attended_writeups(person).filter(agreed__contains=person.name)
+@WORKLOG.declare
+class WriteupData(PersonalModel[Writeup]):
+    model = Writeup
 
+    def select(self, person: Person) -> QuerySet[Writeup]:
+        return _list_attended_writeups(person).filter(agreed__contains=person.name)
 
-def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    label = _("工作台账中的相关记录")
-    for note in _list_notes_naming(person).select_related("writeup__thread"):
-        yield PersonalDataRow(note.writeup.recorded_at, label, note.text, note.writeup.thread.number)
+    def describe(self, rows: QuerySet[Writeup], person: Person) -> Iterator[PersonalDataRow]:
+        for writeup in rows.select_related("thread"):
+            lines = [line for line in writeup.agreed.splitlines() if person.name in line]
+            yield PersonalDataRow(writeup.recorded_at, str(WORKLOG.title), " ".join(lines), writeup.thread.number)
 
-    for writeup in _list_agreements_naming(person).select_related("thread"):
-        lines = [line for line in writeup.agreed.splitlines() if person.name in line]
-        yield PersonalDataRow(writeup.recorded_at, label, " ".join(lines), writeup.thread.number)
-
-
-def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
-    yield ErasureOutcome(_list_notes_naming(person))
-    yield ErasureOutcome(_list_agreements_naming(person))
-
-
-def _erase_name(person: Person, _by: Viewer, _now: datetime) -> ErasureResult:
-    name_and_replacement = Value(person.name), Value(ERASED_NAME)
-    note_count = _list_notes_naming(person).update(text=Replace("text", *name_and_replacement))
-    agreement_count = _list_agreements_naming(person).update(agreed=Replace("agreed", *name_and_replacement))
-    return ErasureResult(note_count + agreement_count)
-
-
-def register_personal_data() -> None:
-    personal_data.register(
-        "worklog",
-        gettext_lazy("工作台账中的相关记录"),
-        lines=_list_personal_data_rows,
-        fates=_list_erasure_outcomes,
-        erase=_erase_name,
-        covers=["worklog.Note", "worklog.Writeup"],
-        rank=35,  # before the attendance is erased, by which the write-ups are found
-    )
+    def erase(self, rows: QuerySet[Writeup], person: Person, by: Viewer, now: datetime) -> None:
+        rows.update(agreed=Replace("agreed", Value(person.name), Value(ERASED_NAME)))

@@ -5,12 +5,11 @@ A sender is the list of an openid's MACs, the one under the server's current key
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from datetime import datetime
 
 from django.db import transaction
 from django.db.models import F, Q, QuerySet
-from django.utils.translation import gettext as _
 
 from mulin.apps.voice.models import Voice, WeChatLink, WeChatMessage
 from mulin.core.access import tokens
@@ -18,7 +17,6 @@ from mulin.core.access.actions.logins import end_sessions
 from mulin.core.access.models import Card, Login
 from mulin.core.people.merging import MergeContext
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import PersonalDataRow
 
 Sender = Sequence[str]
 
@@ -78,13 +76,6 @@ def delete_wechat_links(rows: QuerySet[WeChatLink]) -> None:
 def list_person_wechat_links(*people: Person) -> QuerySet[WeChatLink]:
     """Return the WeChat links of these people's cards and voices."""
     return WeChatLink.objects.filter(Q(card__person__in=people) | Q(voice__speaker__in=people))
-
-
-def list_wechat_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    """Yield a person's WeChat links as rows of their personal data export."""
-    for link in list_person_wechat_links(person).select_related("voice__thread").order_by("pk"):
-        subject = link.voice.thread.number if link.voice else _("邻里卡")
-        yield PersonalDataRow(link.linked_at, _("用微信登录"), _("已绑定微信"), subject)
 
 
 def delete_merged_wechat_links(work: MergeContext) -> None:

@@ -10,13 +10,12 @@ from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.core.gate import Viewer
 from mulin.core.imports.models import Changed, Import, Made
-from mulin.core.people import merging, personal_data
+from mulin.core.people.data_sections import DataSection
 from mulin.core.people.facts import Fact, Value, list_detail_facts
-from mulin.core.people.merging import MergeRules
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
+from mulin.core.people.personal_data import PersonalDataRow
+from mulin.core.people.personal_models import Link, PersonalModel, Retention
 from mulin.core.records import retention
 from mulin.core.records.retention import RetentionCategory
 
@@ -34,44 +33,13 @@ LABELS = {
     "source_key": gettext_lazy("编号"),
     "left_on": gettext_lazy("已迁出或去世"),
 }
-
-
-def _list_import_changes_to_person(person: Person) -> QuerySet[Changed]:
-    return Changed.objects.filter(person=person)
+CHANGES = DataSection("imports-changes", gettext_lazy("经导入更新的档案"), rank=31)
 
 
 def _format_stored_value(detail: Fact | None, value: Value) -> object:
     if not value:
         return "—"
     return detail.describe(value) if detail else value
-
-
-def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    details = {fact.column: fact for fact in list_detail_facts()}
-    labels = {**LABELS, **{column: fact.label for column, fact in details.items()}}
-    for change in _list_import_changes_to_person(person).select_related("source").order_by("pk"):
-        old = json.loads(change.old)
-        new = json.loads(change.new)
-        descriptions = []
-        for name in old:
-            if name in labels:
-                old_text = _format_stored_value(details.get(name), old[name])
-                new_text = _format_stored_value(details.get(name), new[name])
-                descriptions.append(f"{labels[name]}：{old_text} → {new_text}")
-        if not descriptions:  # none of the changed columns has a label
-            descriptions = [f"{old[name]} → {new[name]}" for name in old]
-
-        text = "；".join(descriptions)
-        yield PersonalDataRow(change.source.at, _("档案经名单导入更新，原内容保留以备撤销"), text, _("导入"))
-
-
-def _list_erasure_effects(person: Person) -> Iterator[ErasureOutcome]:
-    yield ErasureOutcome(rows=_list_import_changes_to_person(person))
-
-
-def _erase_persons_import_undo_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    deleted_count, _counts_by_model = _list_import_changes_to_person(person).delete()
-    return ErasureResult(deleted_count)
 
 
 def _list_imports_past_undo_period(now: datetime, days: int) -> QuerySet[Import]:
@@ -87,6 +55,40 @@ def _delete_undo_data(rows: Sequence[Import], now: datetime) -> int:
     return len(rows)
 
 
+@CHANGES.declare
+class ChangedData(PersonalModel[Changed]):
+    model = Changed
+    links = (Link("person", "it is undone on the row it was made on", follows_merge=False),)
+    retention = (
+        Retention(
+            UNDO_RETENTION_KEY,
+            CHANGES.title,
+            MONTH,
+            gettext_lazy("原内容仅用于撤销导入"),
+            due=_list_imports_past_undo_period,
+            remove=_delete_undo_data,
+        ),
+    )
+
+    def describe(self, rows: QuerySet[Changed], person: Person) -> Iterator[PersonalDataRow]:
+        details = {fact.column: fact for fact in list_detail_facts()}
+        labels = {**LABELS, **{column: fact.label for column, fact in details.items()}}
+        for change in rows.select_related("source"):
+            old = json.loads(change.old)
+            new = json.loads(change.new)
+            descriptions = []
+            for name in old:
+                if name in labels:
+                    old_text = _format_stored_value(details.get(name), old[name])
+                    new_text = _format_stored_value(details.get(name), new[name])
+                    descriptions.append(f"{labels[name]}：{old_text} → {new_text}")
+            if not descriptions:  # none of the changed columns has a label
+                descriptions = [f"{old[name]} → {new[name]}" for name in old]
+
+            text = "；".join(descriptions)
+            yield PersonalDataRow(change.source.at, _("档案经名单导入更新，原内容保留以备撤销"), text, _("导入"))
+
+
 def _list_expired_imports(now: datetime, days: int) -> QuerySet[Import]:
     return Import.objects.filter(at__lt=retention.compute_retention_cutoff(now, days)).order_by("pk")
 
@@ -97,31 +99,7 @@ def get_undo_period_days(now: datetime) -> int:
     return retention.get_retention_days(category, on=now.date()) if category else MONTH
 
 
-def register_import_undo_data() -> None:
-    """Register the old values kept for undoing imports with person merging, personal data and retention."""
-    # A change is undone on the record it was made on.
-    merging.register("imports", MergeRules(stays=("imports.Changed.person",)))
-    title = gettext_lazy("经导入更新的档案")
-    personal_data.register(
-        "imports-changes",
-        title,
-        lines=_list_personal_data_rows,
-        fates=_list_erasure_effects,
-        erase=_erase_persons_import_undo_data,
-        covers=["imports.Changed"],
-        rank=31,
-    )
-
-    retention.register(
-        RetentionCategory(
-            name=UNDO_RETENTION_KEY,
-            title=title,
-            days=MONTH,
-            source=gettext_lazy("原内容仅用于撤销导入"),
-            due=_list_imports_past_undo_period,
-            remove=_delete_undo_data,
-        )
-    )
+def register_retention() -> None:
     retention.register(
         RetentionCategory(
             name="imports.list",

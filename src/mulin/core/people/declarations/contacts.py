@@ -13,20 +13,21 @@ from django.utils.translation import gettext_lazy
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.people import history, merging, personal_data, profile
+from mulin.core.people import history, profile
 from mulin.core.people.changes import contacts
 from mulin.core.people.changes.contacts import CALL_SOURCE, CONTACT_PERMISSION, Channel, Finding
+from mulin.core.people.data_sections import DataSection
 from mulin.core.people.entry_text import get_actor_names
 from mulin.core.people.history import HistoryItem
 from mulin.core.people.models import ContactRecord, Person
-from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
+from mulin.core.people.personal_data import PersonalDataRow
+from mulin.core.people.personal_models import Link, PersonalModel, Retention
 from mulin.core.places.models import Kind
 from mulin.core.publications import work_summary
 from mulin.core.publications.work_summary import SummaryPart, SummaryScope, SummaryTopic, join_counted_clauses
-from mulin.core.records import retention
-from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
 
 TEN_YEARS = 3653
+CONTACTS = DataSection("contacts", gettext_lazy("走访记录"), rank=57)
 
 
 class ContactRecordPolicy:
@@ -81,28 +82,36 @@ def _list_summary_parts(scope: SummaryScope) -> Iterator[SummaryPart]:
     yield SummaryPart(SummaryTopic.VISITS, sentences)
 
 
-def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    for record in _select_workers_contacts(person).order_by("at", "pk"):
-        yield PersonalDataRow(record.at, record.get_channel_display(), record.finding_text, _("走访记录"))
+@CONTACTS.declare
+class ContactRecordData(PersonalModel[ContactRecord]):
+    model = ContactRecord
+    links = (Link("person", "it says who looked after her"),)
+    uuid_fields = ("actor",)
+    retention = (
+        Retention(
+            "people.contacts",
+            gettext_lazy("走访记录"),
+            TEN_YEARS,
+            gettext_lazy("本地设定为两届居委会任期（个人信息保护法第十九条要求尽量缩短）"),
+            since="at",
+        ),
+    )
 
+    def select(self, person: Person) -> QuerySet[ContactRecord]:
+        return _select_workers_contacts(person)
 
-def _erase_contacts(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    """Delete all contacts with a person, and remove the person from those that they made as a volunteer helper.
+    def describe(self, rows: QuerySet[ContactRecord], person: Person) -> Iterator[PersonalDataRow]:
+        for record in rows.order_by("at", "pk"):
+            yield PersonalDataRow(record.at, record.get_channel_display(), record.finding_text, _("走访记录"))
 
-    The result counts only the contacts that the person's data copy and the erasure's preview list under this heading.
-    """
-    listed_count = _select_workers_contacts(person).count()
-    ContactRecord.objects.filter(person=person).delete()
-    ContactRecord.objects.filter(actor=str(person.uuid)).update(actor="")  # a helper is recorded by their uuid
-    return ErasureResult(listed_count)
-
-
-def _select_expired_contacts(now: datetime, days: int) -> QuerySet[ContactRecord]:
-    return ContactRecord.objects.filter(at__lt=compute_retention_cutoff(now, days)).order_by("pk")
+    def erase(self, rows: QuerySet[ContactRecord], person: Person, by: Viewer, now: datetime) -> None:
+        """Delete all contacts with a person, listed here or not, and take them out of those made as a helper."""
+        ContactRecord.objects.filter(person=person).delete()
+        ContactRecord.objects.filter(actor=str(person.uuid)).update(actor="")
 
 
 def register_contact_record() -> None:
-    """Register the contact record with everything in core that reads or removes it."""
+    """Register the contact record with everything in core that reads it."""
     gate.register(ContactRecord, ContactRecordPolicy())
     profile.register_visit_source(
         "contacts",
@@ -112,27 +121,3 @@ def register_contact_record() -> None:
     )
     history.register("contacts", _list_contact_history, history.Topic.VISITS)
     work_summary.register("contacts", _list_summary_parts)
-    # When two records of a person are merged, the foreign keys in `moves` are pointed to the kept record, and so are
-    # the fields in `names`, which hold a person's uuid as text.
-    merging.register(
-        "contacts", merging.MergeRules(moves=("people.ContactRecord.person",), names=("people.ContactRecord.actor",))
-    )
-    personal_data.register(
-        "contacts",
-        gettext_lazy("走访记录"),
-        lines=_list_personal_data_rows,
-        fates=lambda person: [ErasureOutcome(_select_workers_contacts(person))],  # what an erasure would delete
-        erase=_erase_contacts,
-        covers=["people.ContactRecord"],
-        rank=57,  # data of a lower rank is erased earlier, and the person's own record last
-    )
-    retention.register(
-        RetentionCategory(
-            name="people.contacts",
-            title=gettext_lazy("走访记录"),
-            days=TEN_YEARS,
-            source=gettext_lazy("本地设定为两届居委会任期（个人信息保护法第十九条要求尽量缩短）"),
-            due=_select_expired_contacts,
-            remove=retention.delete_rows,
-        )
-    )

@@ -8,30 +8,32 @@ from django.db.models import Q
 from django.utils.translation import gettext as _
 
 from mulin.core.dates import to_local_date
-from mulin.core.people import merging
-from mulin.core.people.merging import MergeContext, MergeRules, RecordFigure
+from mulin.core.people.merging import MergeContext, RecordFigure
 from mulin.core.people.models import Consent, DataRequest, Delegation, Person, Proof
 from mulin.core.refusals import require
 
 
-def _resolve_merge_conflicts(merge: MergeContext) -> None:
+def require_no_mutual_delegation(merge: MergeContext) -> None:
     records = (merge.kept, merge.other)
     today = to_local_date(merge.now)
     running = Q(ends_on=None) | Q(ends_on__gte=today)
     delegations = Delegation.objects.filter(running, principal__in=records, delegate__in=records)
     require(not delegations.exists(), _("两份档案之间存在委托关系，请先终止该委托再合并。"))
 
+
+def require_no_open_erasure_request(merge: MergeContext) -> None:
     erasure_requests = DataRequest.objects.filter(
-        person__in=records, kind=DataRequest.Kind.ERASURE, state=DataRequest.State.OPEN
+        person__in=(merge.kept, merge.other), kind=DataRequest.Kind.ERASURE, state=DataRequest.State.OPEN
     )
     require(not erasure_requests.exists(), _("其中一份档案有尚未答复的删除申请，请先答复再合并。"))
 
+
+def merge_consents(merge: MergeContext) -> None:
     _apply_later_consent_withdrawals(merge, consenting=merge.kept, withdrawing=merge.other)
     _apply_later_consent_withdrawals(merge, consenting=merge.other, withdrawing=merge.kept)
-    _keep_fuller_course_certificate(merge)
 
 
-def _keep_fuller_course_certificate(merge: MergeContext) -> None:
+def keep_fuller_course_certificate(merge: MergeContext) -> None:
     """Leave the kept record one certificate for each course for which both records have any.
 
     The surplus certificates all end up with `merge.other`, the record that is merged away.
@@ -74,31 +76,5 @@ def _apply_later_consent_withdrawals(merge: MergeContext, consenting: Person, wi
             merge.update_rows(earlier_consents, withdrawn_at=merge.now)
 
 
-def _list_active_consent_counts(person: Person) -> Iterator[RecordFigure]:
+def list_active_consent_counts(person: Person) -> Iterator[RecordFigure]:
     yield RecordFigure(_("授权同意"), person.consents.filter(withdrawn_at=None).count())
-
-
-def register_merging() -> None:
-    merging.register(
-        "people",
-        MergeRules(
-            moves=(
-                "people.Consent.person",
-                "people.Consent.given_by",
-                "people.Delegation.principal",
-                "people.Delegation.delegate",
-                "people.DataRequest.person",
-                "people.DataRequest.delegate",
-                "people.Person.merged_into",
-                "people.Proof.person",
-                "people.Departure.person",
-                "people.Vacancy.person",
-                "people.Dwelling.owner",
-                "people.FormerValue.person",
-                "people.RecordReview.person",
-            ),
-            stays=("people.Merge.other", "people.Merge.kept", "people.Different.one", "people.Different.other"),
-            settle=_resolve_merge_conflicts,
-            figures=_list_active_consent_counts,
-        ),
-    )

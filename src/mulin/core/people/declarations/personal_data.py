@@ -5,25 +5,45 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from datetime import datetime
 
-from django.db.models import Q
+from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core.gate import Viewer
-from mulin.core.people import personal_data
 from mulin.core.people.changes.departures import has_died
+from mulin.core.people.data_sections import DataSection
+from mulin.core.people.declarations import life_events, merging
 from mulin.core.people.facts import list_detail_facts
-from mulin.core.people.models import Consent, DataRequest, Delegation, Person
+from mulin.core.people.life_events import OnDeparture
+from mulin.core.people.merging import MergeRules
+from mulin.core.people.models import (
+    Consent,
+    DataRequest,
+    Delegation,
+    Departure,
+    Different,
+    Merge,
+    Person,
+    Proof,
+    Purpose,
+    Vacancy,
+)
 from mulin.core.people.models.residence import Dwelling
-from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
+from mulin.core.people.personal_data import PersonalDataRow
+from mulin.core.people.personal_models import DepartureHooks, EndingLink, Link, PersonalModel, Retention, UnlistedModel
 from mulin.core.people.queries.personal_details import describe_detail
 from mulin.core.places.queries import format_full_address
 from mulin.core.records import sealed_texts
 from mulin.core.records.models import Sealed
+from mulin.core.records.retention import compute_retention_cutoff
 from mulin.core.records.writing import write_to_register
 
-LAST = 100  # the rank of the person's own record
-ENDED = ("people.Departure", "people.Vacancy")
+THREE_YEARS = 1096
+_PROOF_OF_CONSENT_GROUND = gettext_lazy("用于证明授权和委托情况，保存三年（民法典第一百八十八条，诉讼时效）")
+PEOPLE = DataSection("people", gettext_lazy("居民登记"), rank=100)
+CONSENTS = DataSection("consents", gettext_lazy("授权同意"), rank=90)
+DELEGATIONS = DataSection("delegations", gettext_lazy("委托"), rank=89)
+REQUESTS = DataSection("requests", gettext_lazy("资料申请"), rank=10)
 
 
 def _describe_door_use(person: Person) -> str:
@@ -62,66 +82,124 @@ def _list_person_data(person: Person) -> Iterator[PersonalDataRow]:
         yield PersonalDataRow(person.added_at, _("家庭成员"), members_text, where)
 
 
-def _preview_person_erasure(person: Person) -> Iterator[ErasureOutcome]:
-    # `rows` may be a boolean that says whether there is anything to erase. The person's own record always exists.
-    yield ErasureOutcome(rows=True)
+@PEOPLE.declare
+class PersonData(PersonalModel[Person]):
+    model = Person
+    links = (Link("merged_into", "it is about the records, not about her life"),)
+    includes = ("people.Household",)
+
+    def select(self, person: Person) -> QuerySet[Person]:
+        return Person.records.filter(pk=person.pk)
+
+    def describe(self, rows: QuerySet[Person], person: Person) -> Iterator[PersonalDataRow]:
+        return _list_person_data(person)
+
+    def erase(self, rows: QuerySet[Person], person: Person, by: Viewer, now: datetime) -> None:
+        household = person.household
+        rows.delete()
+        if household is not None and not household.people.exists():
+            household.delete()
 
 
-def _erase_person_record(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    count = sum(1 for _row in _list_person_data(person))
-    household = person.household
-    Person.records.filter(pk=person.pk).delete()
-    if household is not None and not household.people.exists():
-        household.delete()
-    return ErasureResult(count)
+@PEOPLE.declare
+class MergeData(UnlistedModel[Merge]):
+    model = Merge
+    links = (
+        Link("other", "it is about the records, not about her life", follows_merge=False),
+        Link("kept", "it is about the records, not about her life", follows_merge=False),
+    )
 
 
-def _list_consent_data(person: Person) -> Iterator[PersonalDataRow]:
-    where = _("授权与撤回")
-    for consent in person.consents.select_related("given_by").order_by("pk"):
-        parts = [str(consent.get_purpose_display()), consent.subject, consent.wording]
-        if consent.given_by:
-            parts.append(_("%(name)s代为同意") % {"name": consent.given_by.name})
-        if consent.withdrawn_at:
-            parts.append(_("%(day)s撤回") % {"day": consent.withdrawn_at.date().isoformat()})
-
-        title = _("授权同意") if consent.was_given else _("撤回授权")
-        yield PersonalDataRow(consent.given_at, title, " · ".join(part for part in parts if part), where)
+@PEOPLE.declare
+class DifferentData(UnlistedModel[Different]):
+    model = Different
+    links = (
+        Link("one", "it is about the records, not about her life", follows_merge=False),
+        Link("other", "it is about the records, not about her life", follows_merge=False),
+    )
 
 
-def _preview_consent_erasure(person: Person) -> Iterator[ErasureOutcome]:
-    yield ErasureOutcome(person.consents.all())
+@PEOPLE.declare
+class DepartureData(UnlistedModel[Departure]):
+    model = Departure
+    links = (Link("person", "it is the record of the departure"),)
 
 
-def _erase_consents(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    """Delete a person's consents, and withdraw those given for others, whose giver could no longer be shown."""
-    Consent.objects.filter(given_by=person, withdrawn_at=None).exclude(person=person).update(withdrawn_at=now)
-    deleted_count, _counts_by_model = person.consents.all().delete()
-    return ErasureResult(deleted_count)
+@PEOPLE.declare
+class VacancyData(UnlistedModel[Vacancy]):
+    model = Vacancy
+    links = (Link("person", "a worker closes it"),)
 
 
-def _list_delegation_data(person: Person) -> Iterator[PersonalDataRow]:
-    from mulin.core.people.actions.delegations import DELEGABLE_PURPOSES  # actions import this
-
-    purpose_labels = dict(DELEGABLE_PURPOSES)
-    for delegation in person.delegations_given.select_related("delegate").order_by("pk"):
-        yield PersonalDataRow(
-            delegation.starts_on,
-            _("委托他人代办"),
-            _describe_delegation(delegation, delegation.delegate, purpose_labels),
-            _("委托"),
-        )
-    for delegation in person.delegations_held.select_related("principal").order_by("pk"):
-        yield PersonalDataRow(
-            delegation.starts_on,
-            _("受他人委托"),
-            _describe_delegation(delegation, delegation.principal, purpose_labels),
-            _("委托"),
-        )
+def _select_course_certificates(_now: datetime) -> QuerySet[Proof]:
+    return Proof.objects.filter(thread__isnull=False)
 
 
-def _preview_delegation_erasure(person: Person) -> Iterator[ErasureOutcome]:
-    yield ErasureOutcome(Delegation.objects.filter(Q(principal=person) | Q(delegate=person)))
+# The app that issued a certificate lists it in its own section.
+@PEOPLE.declare
+class ProofData(UnlistedModel[Proof]):
+    model = Proof
+    links = (
+        Link(
+            "person",
+            "a printed certificate can always be checked",
+            running=_select_course_certificates,
+            once=("thread", "times", "minutes"),
+        ),
+    )
+    on_merge = MergeRules(settle=merging.keep_fuller_course_certificate)
+
+
+def _list_expired_consents(now: datetime, days: int) -> QuerySet[Consent]:
+    """Return the consents withdrawn before the cutoff, except refusals of calls that no later consent replaces.
+
+    Calls need no consent, so deleting such a refusal would allow them again.
+    """
+    later_consents = Consent.objects.filter(
+        Q(subject="") | Q(subject=OuterRef("subject")),
+        person=OuterRef("person"),
+        purpose=Purpose.CONTACT,
+        given_at__gt=OuterRef("withdrawn_at"),
+    )
+    long_withdrawn = Consent.objects.filter(withdrawn_at__lt=compute_retention_cutoff(now, days))
+    return long_withdrawn.filter(~Q(purpose=Purpose.CONTACT) | Exists(later_consents)).order_by("pk")
+
+
+@CONSENTS.declare
+class ConsentData(PersonalModel[Consent]):
+    model = Consent
+    links = (
+        Link("person", "only she, or an erasure, takes a yes back"),
+        Link("given_by", "it counts for the day on which it was given"),
+    )
+    about = ("person",)
+    retention = (
+        Retention(
+            "people.consents",
+            gettext_lazy("已撤回的授权（拒绝电话联系的记录在重新同意前不删除）"),
+            THREE_YEARS,
+            _PROOF_OF_CONSENT_GROUND,
+            due=_list_expired_consents,
+        ),
+    )
+    on_merge = MergeRules(settle=merging.merge_consents, figures=merging.list_active_consent_counts)
+
+    def describe(self, rows: QuerySet[Consent], person: Person) -> Iterator[PersonalDataRow]:
+        where = _("授权与撤回")
+        for consent in rows.select_related("given_by"):
+            parts = [str(consent.get_purpose_display()), consent.subject, consent.wording]
+            if consent.given_by:
+                parts.append(_("%(name)s代为同意") % {"name": consent.given_by.name})
+            if consent.withdrawn_at:
+                parts.append(_("%(day)s撤回") % {"day": consent.withdrawn_at.date().isoformat()})
+
+            title = _("授权同意") if consent.was_given else _("撤回授权")
+            yield PersonalDataRow(consent.given_at, title, " · ".join(part for part in parts if part), where)
+
+    def erase(self, rows: QuerySet[Consent], person: Person, by: Viewer, now: datetime) -> None:
+        """Delete a person's consents, and withdraw those given for others, whose giver could no longer be shown."""
+        Consent.objects.filter(given_by=person, withdrawn_at=None).exclude(person=person).update(withdrawn_at=now)
+        rows.delete()
 
 
 def _describe_delegation(delegation: Delegation, other: Person, purpose_labels: Mapping[str, object]) -> str:
@@ -133,47 +211,41 @@ def _describe_delegation(delegation: Delegation, other: Person, purpose_labels: 
     return text % {"name": other.name, "purposes": purposes, "start": delegation.starts_on.isoformat(), "until": until}
 
 
-def _erase_delegations(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    given_count, _counts_by_model = person.delegations_given.all().delete()
-    held_count, _counts_by_model = person.delegations_held.all().delete()
-    return ErasureResult(given_count + held_count)
+@DELEGATIONS.declare
+class DelegationData(PersonalModel[Delegation]):
+    model = Delegation
+    links = (
+        EndingLink(
+            "delegate",
+            "the principal is told, and a worker asks for another",
+            running=life_events.list_active_delegations,
+        ),
+        EndingLink(
+            "principal",
+            "whoever has moved away may still send her proxy to the counter",
+            running=life_events.list_active_delegations,
+            left=OnDeparture.STAYS,
+        ),
+    )
+    retention = (
+        Retention(
+            "people.delegations", gettext_lazy("已终止的委托"), THREE_YEARS, _PROOF_OF_CONSENT_GROUND, since="ends_on"
+        ),
+    )
+    on_merge = MergeRules(settle=merging.require_no_mutual_delegation)
+    on_departure = DepartureHooks(
+        "people", end=life_events.end_delegations, preview=life_events.preview_ending_delegations, dated=True
+    )
 
+    def describe(self, rows: QuerySet[Delegation], person: Person) -> Iterator[PersonalDataRow]:
+        from mulin.core.people.actions.delegations import DELEGABLE_PURPOSES  # actions import this
 
-def _describe_request_retention() -> str:
-    return _("申请时间和答复情况保存三年，申请内容和姓名会删除")
-
-
-def _list_data_request_rows(person: Person) -> Iterator[PersonalDataRow]:
-    retention_reason = _describe_request_retention()
-    data_requests = person.data_requests.select_related("thread", "words", "reason", "delegate").order_by("pk")
-    for data_request in data_requests:
-        parts = [str(data_request.get_kind_display()), str(data_request.get_state_display())]
-        if data_request.delegate:
-            parts.append(_("由%(name)s代办") % {"name": data_request.delegate.name})
-        yield PersonalDataRow(
-            data_request.asked_at, _("资料申请"), " · ".join(parts), data_request.thread.number, retention_reason
-        )
-
-        for label, sealed in ((_("申请内容"), data_request.words), (_("驳回理由"), data_request.reason)):
-            if sealed is not None and sealed.text:
-                yield PersonalDataRow(data_request.asked_at, label, sealed.text, data_request.thread.number)
-
-
-def _preview_data_request_erasure(person: Person) -> Iterator[ErasureOutcome]:
-    yield ErasureOutcome(person.data_requests.all(), _describe_request_retention())
-    with_texts = person.data_requests.filter(Q(words__text__gt="") | Q(reason__text__gt=""))
-    yield ErasureOutcome(with_texts)  # the requests stay, but their texts go
-
-
-def _erase_data_requests(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    erased_count = 0
-    data_requests = list(person.data_requests.select_related("thread", "words", "reason").order_by("pk"))
-    for data_request in data_requests:
-        erased_count += erase_data_request_texts(data_request, by=by, now=now)
-
-    DataRequest.objects.filter(delegate=person).update(delegate=None)
-    reasons = [line.stays for line in _list_data_request_rows(person)]
-    return ErasureResult(erased_count, tuple(personal_data.count_retention_reasons(reasons)))
+        for delegation in rows.select_related("principal", "delegate"):
+            is_principal = delegation.principal_id == person.pk
+            label = _("委托他人代办") if is_principal else _("受他人委托")
+            other = delegation.delegate if is_principal else delegation.principal
+            text = _describe_delegation(delegation, other, dict(DELEGABLE_PURPOSES))
+            yield PersonalDataRow(delegation.starts_on, label, text, _("委托"))
 
 
 def erase_data_request_texts(row: DataRequest, *, by: Viewer, now: datetime) -> int:
@@ -188,41 +260,53 @@ def erase_data_request_texts(row: DataRequest, *, by: Viewer, now: datetime) -> 
     return len(texts)
 
 
-def register_personal_data() -> None:
-    """Register the stores. `lines` lists the data and `fates` previews its erasure; a higher `rank` is erased later."""
-    personal_data.register(
-        "people",
-        gettext_lazy("居民登记"),
-        lines=_list_person_data,
-        fates=_preview_person_erasure,
-        erase=_erase_person_record,
-        covers=["people.Person", "people.Household", "people.Merge", "people.Different", *ENDED],
-        rank=LAST,
+def _list_expired_data_requests(now: datetime, days: int) -> QuerySet[DataRequest]:
+    cutoff = compute_retention_cutoff(now, days)
+    data_requests = DataRequest.objects.filter(answered_at__lt=cutoff).exclude(state=DataRequest.State.OPEN)
+    return data_requests.select_related("thread", "words", "reason").order_by("pk")
+
+
+@REQUESTS.declare
+class DataRequestData(PersonalModel[DataRequest]):
+    model = DataRequest
+    links = (
+        Link("person", "it must still be answered"),
+        Link("delegate", "it says who came"),
     )
-    personal_data.register(
-        "consents",
-        gettext_lazy("授权同意"),
-        lines=_list_consent_data,
-        fates=_preview_consent_erasure,
-        erase=_erase_consents,
-        covers=["people.Consent"],
-        rank=90,
+    about = ("person",)
+    kept_because = gettext_lazy("申请时间和答复情况保存三年，申请内容和姓名会删除")
+    erased_part = Q(words__text__gt="") | Q(reason__text__gt="")
+    retention = (
+        Retention(
+            "people.requests",
+            gettext_lazy("已答复的资料申请"),
+            THREE_YEARS,
+            gettext_lazy("用于证明已答复本人；本地设定为三年"),
+            due=_list_expired_data_requests,
+            floor=THREE_YEARS,
+            floor_source=gettext_lazy("参照三年的诉讼时效（民法典第一百八十八条）"),
+        ),
     )
-    personal_data.register(
-        "delegations",
-        gettext_lazy("委托"),
-        lines=_list_delegation_data,
-        fates=_preview_delegation_erasure,
-        erase=_erase_delegations,
-        covers=["people.Delegation"],
-        rank=89,
-    )
-    personal_data.register(
-        "requests",
-        gettext_lazy("资料申请"),
-        lines=_list_data_request_rows,
-        fates=_preview_data_request_erasure,
-        erase=_erase_data_requests,
-        covers=["people.DataRequest"],
-        rank=10,
-    )
+    on_merge = MergeRules(settle=merging.require_no_open_erasure_request)
+
+    def describe(self, rows: QuerySet[DataRequest], person: Person) -> Iterator[PersonalDataRow]:
+        for data_request in rows.select_related("thread", "delegate"):
+            parts = [str(data_request.get_kind_display()), str(data_request.get_state_display())]
+            if data_request.delegate:
+                parts.append(_("由%(name)s代办") % {"name": data_request.delegate.name})
+            yield PersonalDataRow(data_request.asked_at, _("资料申请"), " · ".join(parts), data_request.thread.number)
+
+    def describe_erased_part(self, rows: QuerySet[DataRequest]) -> Iterator[PersonalDataRow]:
+        for data_request in rows.select_related("thread", "words", "reason"):
+            for label, sealed in ((_("申请内容"), data_request.words), (_("驳回理由"), data_request.reason)):
+                if sealed is not None and sealed.text:
+                    yield PersonalDataRow(data_request.asked_at, label, sealed.text, data_request.thread.number)
+
+    def remove(self, rows: QuerySet[DataRequest], by: Viewer, now: datetime) -> None:
+        for data_request in rows.select_related("thread", "words", "reason"):
+            erase_data_request_texts(data_request, by=by, now=now)
+        rows.delete()
+
+    def erase(self, rows: QuerySet[DataRequest], person: Person, by: Viewer, now: datetime) -> None:
+        for data_request in rows.select_related("thread", "words", "reason"):
+            erase_data_request_texts(data_request, by=by, now=now)

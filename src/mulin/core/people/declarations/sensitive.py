@@ -1,67 +1,29 @@
-"""Identity numbers, marks and data handovers in a resident's data copy, in an erasure and in a merge."""
+"""Identity numbers, marks and data handovers as personal data."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 from datetime import datetime
 
+from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.core.gate import Viewer
-from mulin.core.people import encryption, merging, personal_data
+from mulin.core.dates import to_local_date
+from mulin.core.people import encryption
 from mulin.core.people.changes.data_handovers import describe_handover, list_data_handovers
+from mulin.core.people.data_sections import DataSection
 from mulin.core.people.merging import MergeContext, MergeRules
 from mulin.core.people.models import HandoverSubject, IdentityNumber, Mark, Person
-from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
+from mulin.core.people.personal_data import PersonalDataRow
+from mulin.core.people.personal_models import Link, PersonalModel, Retention
 from mulin.core.people.queries.mark_kinds import get_resident_mark_kinds_by_code
+from mulin.core.records.retention import compute_retention_cutoff
 from mulin.core.refusals import require
 
-
-def _list_sensitive_data(person: Person) -> Iterator[PersonalDataRow]:
-    where = _("居民登记")
-    for stored_number in IdentityNumber.objects.filter(person=person):
-        yield PersonalDataRow(
-            stored_number.recorded_at,
-            _("身份证号"),
-            encryption.decrypt_identity_number(stored_number) or _("已登记，暂时无法读取"),
-            where,
-        )
-
-    marks = list(person.marks.order_by("pk"))
-    kinds = get_resident_mark_kinds_by_code() if marks else {}
-    for mark in marks:
-        parts = [kinds[mark.kind].title, mark.value]
-        if mark.starts_on:
-            parts.append(_("%(day)s 起") % {"day": mark.starts_on.isoformat()})
-        if mark.ends_on:
-            parts.append(_("至 %(day)s") % {"day": mark.ends_on.isoformat()})
-        yield PersonalDataRow(mark.checked_on, _("登记的情况"), " · ".join(filter(None, parts)), where)
-
-
-def _preview_sensitive_data_erasure(person: Person) -> Iterator[ErasureOutcome]:
-    yield ErasureOutcome(IdentityNumber.objects.filter(person=person))
-    yield ErasureOutcome(person.marks.all())
-
-
-def _erase_sensitive_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    number_count, _numbers_by_model = IdentityNumber.objects.filter(person=person).delete()
-    mark_count, _marks_by_model = person.marks.all().delete()
-    return ErasureResult(number_count + mark_count)
-
-
-def _list_person_data_handovers(person: Person) -> Iterator[PersonalDataRow]:
-    for handover in list_data_handovers(person):
-        yield PersonalDataRow(handover.made_at, _("提供给其他单位"), describe_handover(handover), _("对外提供记录"))
-
-
-def _preview_data_handover_erasure(person: Person) -> Iterator[ErasureOutcome]:
-    yield ErasureOutcome(HandoverSubject.objects.filter(person=person))
-
-
-def _erase_person_from_data_handovers(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    deleted_count, _counts_by_model = HandoverSubject.objects.filter(person=person).delete()
-    return ErasureResult(deleted_count)
+_TWO_YEARS = 731
+HANDOVERS = DataSection("handovers", gettext_lazy("对外提供记录"), rank=96)
+MARKS = DataSection("marks", gettext_lazy("身份证号和登记的情况"), rank=97)
 
 
 def _require_same_identity_number(merge: MergeContext) -> None:
@@ -75,10 +37,20 @@ def _require_same_identity_number(merge: MergeContext) -> None:
         require(len(set(numbers)) == 1, _("两份档案的身份证号不同，不能合并。如号码有误，请先更正。"))
 
 
-def _resolve_sensitive_merge_conflicts(merge: MergeContext) -> None:
-    """Refuse to merge differing identity numbers; of two current tags of a kind, keep the later reviewed."""
-    _require_same_identity_number(merge)
+@MARKS.declare
+class IdentityNumberData(PersonalModel[IdentityNumber]):
+    model = IdentityNumber
+    links = (Link("person", "it finds her record if she returns"),)
+    on_merge = MergeRules(settle=_require_same_identity_number)
 
+    def describe(self, rows: QuerySet[IdentityNumber], person: Person) -> Iterator[PersonalDataRow]:
+        for stored_number in rows:
+            text = encryption.decrypt_identity_number(stored_number) or _("已登记，暂时无法读取")
+            yield PersonalDataRow(stored_number.recorded_at, _("身份证号"), text, _("居民登记"))
+
+
+def _merge_marks(merge: MergeContext) -> None:
+    """Keep the later reviewed of two current tags of a kind."""
     kept_marks = {mark.kind: mark for mark in merge.kept.marks.filter(ends_on=None)}
     for mark in merge.other.marks.filter(ends_on=None, kind__in=kept_marks).order_by("pk"):
         kept_mark = kept_marks[mark.kind]
@@ -92,25 +64,43 @@ def _resolve_sensitive_merge_conflicts(merge: MergeContext) -> None:
             merge.update_rows(kept_row, value=mark.value)
 
 
-def register_sensitive_data() -> None:
-    """Register identity numbers, residents' tags and data handovers for data copies, erasure and merging."""
-    personal_data.register(
-        "marks",
-        gettext_lazy("身份证号和登记的情况"),
-        lines=_list_sensitive_data,
-        fates=_preview_sensitive_data_erasure,
-        erase=_erase_sensitive_data,
-        covers=["people.IdentityNumber", "people.Mark"],
-        rank=97,
+def _list_expired_resident_marks(now: datetime, days: int) -> QuerySet[Mark]:
+    day = to_local_date(compute_retention_cutoff(now, days))
+    return Mark.objects.filter(Q(ends_on__lt=day) | Q(check_due_on__lt=day)).order_by("pk")
+
+
+@MARKS.declare
+class MarkData(PersonalModel[Mark]):
+    model = Mark
+    links = (Link("person", "it says what held while she lived here"),)
+    retention = (
+        Retention(
+            "people.marks",
+            gettext_lazy("已结束或逾期未核实的标签"),
+            _TWO_YEARS,
+            gettext_lazy("不再准确的信息不应保留（个人信息保护法第八条、第十九条）；本地设定为两年"),
+            due=_list_expired_resident_marks,
+        ),
     )
-    personal_data.register(
-        "handovers",
-        gettext_lazy("对外提供记录"),
-        lines=_list_person_data_handovers,
-        fates=_preview_data_handover_erasure,
-        erase=_erase_person_from_data_handovers,
-        covers=["people.Handover", "people.HandoverSubject"],
-        rank=96,
-    )
-    moves = ("people.IdentityNumber.person", "people.Mark.person", "people.HandoverSubject.person")
-    merging.register("marks", MergeRules(moves=moves, settle=_resolve_sensitive_merge_conflicts))
+    on_merge = MergeRules(settle=_merge_marks)
+
+    def describe(self, rows: QuerySet[Mark], person: Person) -> Iterator[PersonalDataRow]:
+        kinds = get_resident_mark_kinds_by_code() if rows else {}
+        for mark in rows:
+            parts = [kinds[mark.kind].title, mark.value]
+            if mark.starts_on:
+                parts.append(_("%(day)s 起") % {"day": mark.starts_on.isoformat()})
+            if mark.ends_on:
+                parts.append(_("至 %(day)s") % {"day": mark.ends_on.isoformat()})
+            yield PersonalDataRow(mark.checked_on, _("登记的情况"), " · ".join(filter(None, parts)), _("居民登记"))
+
+
+@HANDOVERS.declare
+class HandoverSubjectData(PersonalModel[HandoverSubject]):
+    model = HandoverSubject
+    links = (Link("person", "it says where her data went"),)
+    includes = ("people.Handover",)
+
+    def describe(self, rows: QuerySet[HandoverSubject], person: Person) -> Iterator[PersonalDataRow]:
+        for handover in list_data_handovers(person):
+            yield PersonalDataRow(handover.made_at, _("提供给其他单位"), describe_handover(handover), _("对外提供记录"))
