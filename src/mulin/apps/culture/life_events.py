@@ -35,10 +35,7 @@ from mulin.core.groups import life_events as groups
 from mulin.core.groups.models import Group
 from mulin.core.notifications import private_notices
 from mulin.core.people import guests
-from mulin.core.people.life_events import (
-    DepartureContext,
-    DepartureUndoContext,
-)
+from mulin.core.people.life_events import DepartureContext, DepartureUndoContext
 from mulin.core.people.merging import MergeContext
 from mulin.core.people.models import Person
 

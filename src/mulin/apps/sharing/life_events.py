@@ -23,10 +23,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.groups.queries import list_office_holders
 from mulin.core.i18n.language import format_short_date
 from mulin.core.notifications import delivery_records
-from mulin.core.people.life_events import (
-    DepartureContext,
-    DepartureUndoContext,
-)
+from mulin.core.people.life_events import DepartureContext, DepartureUndoContext
 from mulin.core.people.merging import MergeContext
 from mulin.core.people.models import Person
 

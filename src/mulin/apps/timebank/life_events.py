@@ -12,10 +12,7 @@ from mulin.apps.timebank.actions import notices
 from mulin.apps.timebank.actions.helping import UNMATCHED_STATES
 from mulin.apps.timebank.models import Help
 from mulin.core.people import availability
-from mulin.core.people.life_events import (
-    DepartureContext,
-    DepartureUndoContext,
-)
+from mulin.core.people.life_events import DepartureContext, DepartureUndoContext
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal
 

@@ -16,10 +16,7 @@ from mulin.core.access.actions.logins import disable_login, enable_login, end_se
 from mulin.core.access.models import Card, Login
 from mulin.core.access.refusals import LastSteward
 from mulin.core.gate import SYSTEM
-from mulin.core.people.life_events import (
-    DepartureContext,
-    DepartureUndoContext,
-)
+from mulin.core.people.life_events import DepartureContext, DepartureUndoContext
 
 
 def list_active_cards(_now: datetime) -> QuerySet[Card]:

@@ -11,7 +11,7 @@ class GroupsConfig(AppConfig):
     verbose_name = "组织"
 
     def ready(self) -> None:
-        """Register the app's policies, merge rules and resident facts."""
+        """Register the app's policies and resident facts."""
         from mulin.core.groups import facts, policies
 
         policies.register_policies()

@@ -12,10 +12,7 @@ from django.utils.translation import gettext as _
 from mulin.core.dates import to_local_date
 from mulin.core.groups.models import Group, GroupKind, Membership, Office
 from mulin.core.groups.queries import list_office_holders
-from mulin.core.people.life_events import (
-    DepartureContext,
-    DepartureUndoContext,
-)
+from mulin.core.people.life_events import DepartureContext, DepartureUndoContext
 from mulin.core.people.models import Departure, Person
 from mulin.core.registry import Registry
 

@@ -21,6 +21,7 @@ class PeopleConfig(AppConfig):
         from mulin.core.records import entry_text as records_entry_text
 
         policies.register_policies()
+        # A declaration registers itself when its module is imported.
         for module in ("personal_data", "residence", "sensitive"):
             import_module(f"{self.name}.declarations.{module}")
         autodiscover_modules("personal_data", "life_events")

@@ -10,9 +10,7 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from mulin.core.dates import to_local_date
-from mulin.core.people.life_events import (
-    DepartureContext,
-)
+from mulin.core.people.life_events import DepartureContext
 from mulin.core.people.models import Consent, Delegation, Person
 
 
