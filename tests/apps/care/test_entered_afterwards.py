@@ -145,7 +145,7 @@ def test_hours_of_many_helpers_are_one_form(street: NewStreet) -> None:
     form_values = {"day": "2026-12-19", "began": "09:00", "ended": "11:00"}
 
     unknown_name_page = form.send(helpers="贺敏 林晓舟", **form_values)
-    assert "档案中没有：林晓舟" in unknown_name_page.text
+    assert "是否登记“林晓舟”？ 未找到此人" in unknown_name_page.text
 
     form.submit(helpers="贺敏、高立群、段建军", **form_values)
     assert list(Help.objects.values_list("state", flat=True)) == ["given"] * 3

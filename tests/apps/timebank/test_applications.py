@@ -32,10 +32,11 @@ from mulin.apps.timebank.actions import (
 from mulin.apps.timebank.actions.helping import HelpPlan
 from mulin.apps.timebank.models import Account, Application, Clearing, Help, Holder, Posting, RuleSet
 from mulin.apps.timebank.queries import community_balances, totals
-from mulin.apps.timebank.queries.person_lookup import resolve_card_holder, resolve_person_or_card
 from mulin.apps.timebank.queries.rules import find_rules_end_date
 from mulin.apps.timebank.queries.statement import build_card_statement, compute_expired_minutes
 from mulin.core.people import actions as people
+from mulin.core.people.matching.resolver import MatchDoubt, Scope
+from mulin.core.people.matching.typed_person import resolve_typed_person
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal
 from tests.apps.timebank.test_card_uses import card, get_balance  # noqa: F401
@@ -159,10 +160,9 @@ def test_recipient_with_too_few_hours_is_helped_with_newly_issued_hours(world: W
 
 def test_the_card_of_somebody_who_died_goes_to_an_heir_the_rest_to_the_pool(world: World, card: Holder) -> None:  # noqa: F811
     people.record_departure(person=world.li, by=world.worker, now=NOW)
-    with pytest.raises(Refusal, match="已迁出或去世"):
-        resolve_person_or_card("李志强", world.worker)
-    assert resolve_card_holder("李志强", world.worker) == world.li
-    assert resolve_card_holder(str(card.account), world.worker) == world.li
+    for text in ("李志强", str(card.account)):
+        resolution = resolve_typed_person(text, Scope(world.worker), on=NOW.date())
+        assert (resolution.why, resolution.candidates) == (MatchDoubt.LEFT, (world.li,))
 
     accounts.freeze_or_thaw_account(row=card, kind="freeze", by=world.worker, now=NOW)
     arguments = {"person": world.li, "kind": "close", "minutes": 0, "by": world.worker, "now": NOW}

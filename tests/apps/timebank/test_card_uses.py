@@ -32,11 +32,12 @@ from mulin.apps.timebank.actions.past_help import PastHelp, record_past_help
 from mulin.apps.timebank.models import Account, Help, Holder, Posting, Proof
 from mulin.apps.timebank.queries import totals
 from mulin.apps.timebank.queries.anchored_head import AnchoredHead, find_last_sealed_ledger_hash
-from mulin.apps.timebank.queries.person_lookup import resolve_person_or_card
 from mulin.apps.timebank.queries.statement import build_card_statement
 from mulin.core.groups import actions as groups
 from mulin.core.groups.models import Group
 from mulin.core.people import personal_data
+from mulin.core.people.matching.resolver import Scope
+from mulin.core.people.matching.typed_person import resolve_typed_person
 from mulin.core.people.models import Person
 from mulin.core.publications.news import NewsPeriod
 from mulin.core.records.days import record_daily_checksum
@@ -293,16 +294,14 @@ def test_expired_help_on_hold_is_not_credited(world: World, card: Holder) -> Non
 
 def test_person_is_resolved_by_card_number_name_or_door(world: World, card: Holder) -> None:  # noqa: F811
     for text in (str(card.account), "李志强", "李志强 3-202"):
-        assert resolve_person_or_card(text, world.worker) == world.li
+        assert resolve_typed_person(text, Scope(world.worker), on=later(days=3).date()).person == world.li
 
     wrong_door = "李志强 3-201"
     wrong_check_digit = "100061"
     for text in (wrong_door, "没有的人", wrong_check_digit, ""):
-        with pytest.raises(Refusal, match="未找到"):
-            resolve_person_or_card(text, world.worker)
+        assert resolve_typed_person(text, Scope(world.worker), on=later(days=3).date()).person is None
 
-    with pytest.raises(Refusal, match="未找到"):
-        resolve_person_or_card(str(card.account), world.stranger)
+    assert resolve_typed_person(str(card.account), Scope(world.stranger), on=later(days=3).date()).candidates == ()
 
 
 def test_the_public_page_says_that_unarranged_help_can_be_recorded(world: World) -> None:  # noqa: F811

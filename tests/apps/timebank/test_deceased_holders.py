@@ -121,7 +121,7 @@ def test_deceased_holder_cannot_receive_hours_or_be_scheduled(town: Town) -> Non
     for people_fields in (helper_by_number, helper_by_name_without_recipient):
         response = town.desk.post(reverse("timebank:plan"), fields | people_fields)
         assert response.status_code == 422
-        assert "已迁出或去世" in response.content.decode()
+        assert "档案显示“李志强”已" in response.content.decode()
         assert people_fields["helper"] in response.content.decode(), "what was typed stays"
 
 

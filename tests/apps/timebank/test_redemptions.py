@@ -25,7 +25,7 @@ from mulin.apps.timebank.actions import (
 )
 from mulin.apps.timebank.actions.helping import HelpPlan
 from mulin.apps.timebank.models import Help, Holder
-from mulin.apps.timebank.queries.person_lookup import find_person_id_by_card
+from mulin.apps.timebank.queries.cards import find_person_id_by_card
 from mulin.core.people.actions.moves import record_departure, undo_departure
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal

@@ -37,7 +37,7 @@ class TimebankConfig(AppConfig):
             rule_sets,
         )
         from mulin.apps.timebank.actions.book_delivery import on_book_delivery_cancelled, on_book_delivery_wanted
-        from mulin.apps.timebank.queries import helps, person_lookup
+        from mulin.apps.timebank.queries import cards, helps
         from mulin.core import events
         from mulin.core.imports.undo import handlers
         from mulin.core.notifications import appointments
@@ -64,7 +64,7 @@ class TimebankConfig(AppConfig):
         events.subscribe(events.VisitDenied, objections.on_visit_denied)
         events.subscribe(events.VisitMoved, corrections.on_visit_moved)
 
-        search.register_card_number_lookup(self.label, person_lookup.find_person_id_by_card)
+        search.register_card_number_lookup(self.label, cards.find_person_id_by_card)
         handlers.register_in_use_reason("timebank.Holder", _("已有爱心储蓄卡"))
         availability.register("timebank", helps.list_helper_busy_periods)
         availability.register_booking_remark("timebank", helping.describe_missing_time_bank_rules)

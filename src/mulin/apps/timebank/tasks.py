@@ -15,7 +15,7 @@ from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION
 from mulin.apps.timebank.actions.settlements import list_places_viewer_signs_for
 from mulin.apps.timebank.models import Application, Clearing, Help, Holder, RuleSet, Signature
 from mulin.apps.timebank.queries import helps
-from mulin.apps.timebank.queries.person_lookup import select_cards_to_close
+from mulin.apps.timebank.queries.cards import select_cards_to_close
 from mulin.apps.timebank.rules.laws import compute_deadline_to_record_help
 from mulin.apps.timebank.rules.participants import get_actor_ledger_id, strip_ref_prefix
 from mulin.core import gate

@@ -16,6 +16,7 @@ from mulin.core.access.models import Login
 from mulin.core.gate import Viewer
 from mulin.core.people.guests import create_guest
 from mulin.core.people.models import Person
+from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import get_community_path, list_path_prefixes
 
 
@@ -28,6 +29,19 @@ def list_colleagues_without_record(viewer: Viewer) -> QuerySet[Login]:
 
     staff = Login.objects.filter(works_nearby, kind=Login.Kind.STAFF, is_active=True)
     return staff.filter(person=None, resident=None).select_related("place").order_by("pk")
+
+
+def map_colleagues_by_name(viewer: Viewer) -> dict[str, list[Login]]:
+    """Return the viewer's colleagues who have no record yet, by the key of their name."""
+    colleagues_by_name: dict[str, list[Login]] = {}
+    for login in list_colleagues_without_record(viewer):
+        colleagues_by_name.setdefault(build_name_key(login.display_name), []).append(login)
+    return colleagues_by_name
+
+
+def describe_colleague(login: Login) -> str:
+    """Return the text that tells a colleague from her namesakes."""
+    return f"{login.display_name} · {login.get_kind_display()} · {login.place}"
 
 
 def get_or_create_colleague_record(login: Login, *, place_path: str, now: datetime) -> Person:

@@ -13,7 +13,11 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.core import gate
-from mulin.core.access.colleagues import get_or_create_colleague_record, list_colleagues_without_record
+from mulin.core.access.colleagues import (
+    describe_colleague,
+    get_or_create_colleague_record,
+    map_colleagues_by_name,
+)
 from mulin.core.access.models import Card
 from mulin.core.access.queries import (
     find_card_by_scan_or_number,
@@ -39,6 +43,7 @@ class AnybodyField(PersonField):
 
     def __init__(self, **options: Any) -> None:
         super().__init__(with_guests=True, **options)
+        self.record_path = ""  # where the act takes place, if the view knows
 
     def list_unrecorded_people(self, name: str, scope: Scope) -> list[UnrecordedPerson]:
         """Return the viewer's colleagues of this name who have never taken part in anything."""
@@ -48,17 +53,16 @@ class AnybodyField(PersonField):
         # The record must lie where the viewer will find it again.
         own_paths = sorted(grant.path for grant in scope.viewer.grants if grant.verb == "people.read")
         colleagues = []
-        for login in list_colleagues_without_record(scope.viewer):
-            if build_name_key(login.display_name) != build_name_key(name):
-                continue
-
+        for login in map_colleagues_by_name(scope.viewer).get(build_name_key(name), []):
             workplace_path = login.place.path if login.place else ""
             path = workplace_path if workplace_path.startswith(tuple(own_paths)) else own_paths[0]
             create_record = partial(
-                get_or_create_colleague_record, login, place_path=scope.within or path, now=timezone.now()
+                get_or_create_colleague_record,
+                login,
+                place_path=self.record_path or scope.within or path,
+                now=timezone.now(),
             )
-            label = f"{login.display_name} · {_('工作人员')} · {login.place}"
-            colleagues.append(UnrecordedPerson(f"login:{login.uuid}", label, create_record))
+            colleagues.append(UnrecordedPerson(f"login:{login.uuid}", describe_colleague(login), create_record))
         return colleagues
 
 

@@ -7,6 +7,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from datetime import date, datetime, time
+from functools import cached_property
 from typing import Any, cast
 
 from django import forms
@@ -15,6 +16,7 @@ from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
+from mulin.core.access.participants import ParticipantQuestions
 from mulin.core.dates import ZONE
 from mulin.core.forms.fields import (
     ClockField,
@@ -29,6 +31,7 @@ from mulin.core.forms.public_text import PublicTextField
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.people.matching.name_lists import ListedName, NameQuestions, match_name_list
+from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.queries import get_community_path, list_permitted_places
@@ -236,7 +239,12 @@ class WriteupForm(UploadsForm):
         self.has_stale_ticks = bool(ticked_keys - offered_keys)
 
         listed_names, self.names_error = self._match_pasted_names(day)  # `clean` reports the error
-        self.name_questions = NameQuestions(self, listed_names)  # adds a field for each doubtful name
+        # The questions add a field for each doubtful name. Only a volunteer needs a record, for her hours.
+        self.name_questions: NameQuestions
+        if self["category"].value() == Category.SERVICE:
+            self.name_questions = ParticipantQuestions(self, listed_names, self.viewer, keeps_bare_names=True)
+        else:
+            self.name_questions = NameQuestions(self, listed_names)
 
     def _load_places_by_path(self) -> dict[str, Place]:
         places = [self.event.place] if self.event else list_permitted_places(self.viewer, queries.PERMISSION)
@@ -349,7 +357,9 @@ class WriteupForm(UploadsForm):
             text = self.fields["names"].to_python(self["names"].value()) or ""
             preferred_people = [choice.attendee.person for choice in self.attendee_choices if choice.attendee.person]
             place_path = place.path if place else ""
-            listed_names = match_name_list(text, self.viewer, within=place_path, preferred=preferred_people, on=day)
+            listed_names = match_name_list(
+                text, self.viewer, within=place_path, preferred=preferred_people, on=day, with_guests=True
+            )
 
         error = outcome.why if outcome.refusal else None
         return listed_names, error
@@ -442,18 +452,25 @@ class WriteupForm(UploadsForm):
         return cleaned_data
 
     def _check_headcount_covers_attendees(self) -> None:
-        attendee_count = len(self.list_attendees())
+        attendee_count = len(self._list_attendees(self.name_questions.list_people()))
         max_attendees = self.cleaned_data["headcount"] or MAX_HEADCOUNT
         if attendee_count > max_attendees:
             message = _("名单中有 %(n)s 人，多于总人数。请核对，或将总人数留空。")
             self.add_error("headcount", message % {"n": attendee_count})
 
-    def list_attendees(self) -> list[Attendee]:
+    @cached_property
+    def pasted_people(self) -> list[tuple[ListedName, Person | None]]:
+        """The pasted people of the valid form. New volunteers get a record, so read it in the saving transaction."""
+        if isinstance(self.name_questions, ParticipantQuestions):
+            return self.name_questions.create_missing_records(cast("Place", self._find_place()).path)
+        return self.name_questions.list_people()
+
+    def _list_attendees(self, pasted_people: list[tuple[ListedName, Person | None]]) -> list[Attendee]:
         """Return the ticked and the pasted people of the valid form, once each."""
         ticked_attendees = [choice.attendee for choice in self.attendee_choices if choice.is_ticked]
         pasted_attendees = [
             Attendee(person.name, person) if person else Attendee(listed_name.label[:_MAX_NAME_LENGTH])
-            for listed_name, person in self.name_questions.list_people()
+            for listed_name, person in pasted_people
         ]
         attendees_by_key = {attendee.key: attendee for attendee in (*ticked_attendees, *pasted_attendees)}
         return list(attendees_by_key.values())
@@ -461,7 +478,7 @@ class WriteupForm(UploadsForm):
     def build_facts(self) -> EventFacts:
         """Return the facts of the valid form that the event's app stores."""
         cleaned_data = self.cleaned_data
-        attendees = self.list_attendees()
+        attendees = self._list_attendees(self.pasted_people)
         results = {
             agenda_item.order: cleaned_data[f"result-{agenda_item.order}"] for agenda_item in self.details.open_items
         }

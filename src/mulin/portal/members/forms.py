@@ -8,13 +8,14 @@ from django import forms
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
+from mulin.core.access.participants import ParticipantQuestions
 from mulin.core.forms.fields import DayField
 from mulin.core.gate import Viewer
 from mulin.core.groups.member_actions import MembershipDetails, NewMember, compute_membership_version
 from mulin.core.groups.models import Group, GroupKind, Membership
 from mulin.core.people.forms.disambiguation import describe_person_among_namesakes
 from mulin.core.people.guests import GuestDetails
-from mulin.core.people.matching.name_lists import ListedName, NameQuestions, match_name_list
+from mulin.core.people.matching.name_lists import ListedName, match_name_list
 from mulin.core.people.queries import build_namesake_details
 from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import catch_refusal, require
@@ -36,6 +37,7 @@ class AddMembersForm(PasteForm):
         self.fields["text"].help_text = _("每行一人，可附门牌、电话和党小组")
         self.fields["text"].widget.attrs["rows"] = 6
 
+        self.group = group
         memberships = group.memberships.filter(ends_on=None).select_related("person__place")
         self.members = {membership.person for membership in memberships}
 
@@ -43,9 +45,10 @@ class AddMembersForm(PasteForm):
         # A list that cannot be parsed gives no entries here; the action shows the refusal.
         with catch_refusal() as self.name_matching:
             within = get_community_path(group.place_path)
-            entries = match_name_list(self.pasted, viewer, within=within, preferred=self.members)
+            entries = match_name_list(self.pasted, viewer, within=within, preferred=self.members, with_guests=True)
         # A unit's name is the list's heading, and no member.
-        self.questions = NameQuestions(self, [entry for entry in entries if not entry.is_unit])
+        entries = [entry for entry in entries if not entry.is_unit]
+        self.questions = ParticipantQuestions(self, entries, viewer, keeps_bare_names=True)
 
     def require_names(self) -> None:
         """Refuse a list that cannot be read, or that names nobody."""
@@ -76,10 +79,10 @@ class AddMembersForm(PasteForm):
         return sum(not self._is_member_already(entry) for entry in self.questions.entries)
 
     def list_new_members(self) -> list[NewMember]:
-        """Return the people of the valid form."""
+        """Return the people of the valid form; call it in the transaction that adds them, as it may create guests."""
         return [
             NewMember(person or GuestDetails(entry.name, entry.phone), entry.subgroup)
-            for entry, person in self.questions.list_people()
+            for entry, person in self.questions.create_missing_records(self.group.place_path)
         ]
 
 

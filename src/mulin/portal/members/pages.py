@@ -11,6 +11,7 @@ from uuid import UUID
 
 from django.contrib import messages
 from django.core.paginator import Paginator
+from django.db import transaction
 from django.db.models import F
 from django.http import Http404, HttpResponse
 from django.urls import reverse
@@ -154,13 +155,15 @@ def _build_add_members_action(request: Request, group: Group, subject: ActionSub
             return render_action(request, subject, action, "add_members", preview)
 
         form.require_names()
-        added_members = member_actions.add_group_members(
-            group=group,
-            members=form.list_new_members(),
-            since=form.cleaned_data["since"],
-            by=viewer,
-            now=timezone.now(),
-        )
+        with transaction.atomic():
+            added_members = member_actions.add_group_members(
+                group=group,
+                members=form.list_new_members(),
+                since=form.cleaned_data["since"],
+                by=viewer,
+                now=timezone.now(),
+            )
+
         added_count = len(added_members)
         messages.success(request, ngettext("已添加 %(n)s 人。", "已添加 %(n)s 人。", added_count) % {"n": added_count})
         return None

@@ -17,7 +17,7 @@ from mulin.apps.care.desk.action_subjects import build_pair_action_page_header, 
 from mulin.apps.care.forms.assessments import AdvanceBanForm, BanForm
 from mulin.apps.care.models import Pair
 from mulin.core import gate
-from mulin.core.access.person_lookup import resolve_person_field
+from mulin.core.people.forms.person_field import resolve_person_field
 from mulin.core.people.models import Person
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, serve_action
@@ -58,7 +58,7 @@ def ban_pair_in_advance(request: Request, uuid: UUID) -> HttpResponse:
 
     def save_ban(form: AdvanceBanForm) -> None:
         cleaned_data = form.cleaned_data
-        other_person = resolve_person_field(form, "name", viewer, door=cleaned_data["door"])
+        other_person = resolve_person_field(form, "name", viewer)
         pair_ending.ban_pairing_between_people(
             one=person,
             other=other_person,

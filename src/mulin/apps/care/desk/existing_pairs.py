@@ -6,6 +6,7 @@ from functools import partial
 from typing import Any
 
 from django import forms
+from django.db import transaction
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
@@ -15,8 +16,10 @@ from mulin.apps.care.actions.existing_pairs import DEFAULT_INTERVAL, ExistingPai
 from mulin.apps.care.forms.assessments import CONSENT_WORDING
 from mulin.apps.care.models import Helper
 from mulin.apps.care.rules.codes import VISIT_INTERVALS
-from mulin.core.access.person_lookup import resolve_person_field
+from mulin.core.access.participants import resolve_participant_field
+from mulin.core.access.person_lookup import AnybodyField
 from mulin.core.forms.fields import DayField
+from mulin.core.people.forms.person_field import PersonField, resolve_person_field
 from mulin.core.people.models import Person
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action
@@ -25,10 +28,10 @@ from mulin.core.workbench import Action
 class ExistingPairForm(forms.Form):
     """The form for the two people of a pair, with what is needed of those who are new to care."""
 
-    helper = forms.CharField(
-        label=gettext_lazy("帮扶人"), max_length=120, help_text=gettext_lazy("如有同名，请在姓名后加上门牌")
+    helper = AnybodyField(
+        label=gettext_lazy("帮扶人"), help_text=gettext_lazy("居民、同事或来宾；新来宾请在姓名后加电话")
     )
-    person = forms.CharField(label=gettext_lazy("帮扶对象"), max_length=120)
+    person = PersonField(label=gettext_lazy("帮扶对象"))
     since = DayField(label=gettext_lazy("结对日期"), required=False)
     kind = forms.ChoiceField(label=gettext_lazy("帮扶人身份"), choices=Helper.Kind.choices)
     every = forms.TypedChoiceField(
@@ -53,12 +56,14 @@ def build_existing_pair_action(request: Request, helper: Person | None = None, p
     """Return the action that enters a pair; `helper` or `person` is the side whose record is open."""
     viewer = request.viewer
 
+    @transaction.atomic
     def save_pair(form: ExistingPairForm) -> str:
         cleaned_data = form.cleaned_data
         consent_wording = str(CONSENT_WORDING) if cleaned_data.get("agreed") else ""
+        resident = person or resolve_person_field(form, "person", viewer)
         pair = ExistingPair(
-            helper=helper or resolve_person_field(form, "helper", viewer),
-            person=person or resolve_person_field(form, "person", viewer),
+            helper=helper or resolve_participant_field(form, "helper", viewer, place_path=resident.place_path),
+            person=resident,
             since=cleaned_data["since"],
             kind=cleaned_data.get("kind", Helper.Kind.VOLUNTEER),
             every=cleaned_data.get("every", DEFAULT_INTERVAL),

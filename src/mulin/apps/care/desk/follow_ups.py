@@ -8,6 +8,7 @@ from typing import Any
 from uuid import UUID
 
 from django.contrib import messages
+from django.db import transaction
 from django.http import HttpResponse
 from django.urls import reverse
 from django.utils import timezone
@@ -28,9 +29,10 @@ from mulin.apps.care.forms.visits import (
 from mulin.apps.care.models import URGENT, FollowUp, Visit
 from mulin.apps.care.queries.follow_ups import find_follow_up_handlers, load_handler_names
 from mulin.core import gate
-from mulin.core.access.person_lookup import resolve_person_field
+from mulin.core.access.participants import resolve_participant_field
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
+from mulin.core.people.forms.person_field import resolve_person_field
 from mulin.core.people.history import Topic, list_person_history
 from mulin.core.people.models import Person
 from mulin.core.people.queries import mark_kinds
@@ -268,14 +270,16 @@ def correct_visit_people(request: Request, uuid: UUID) -> HttpResponse:
     visit = gate.get_visible_or_404(queryset, viewer, "read", uuid=uuid)
     gate.require_permission(viewer, CARE_PERMISSION, visit)
 
+    @transaction.atomic
     def save_reassignment(form: ReassignVisitForm) -> str:
+        day = to_local_date(visit.began_at or visit.starts_at)
         person = visit.pair.person
         if form.cleaned_data["person"]:
-            person = resolve_person_field(form, "person", viewer)
+            person = resolve_person_field(form, "person", viewer, on=day)
 
         helper = visit.pair.helper.person
         if form.cleaned_data["helper"]:
-            helper = resolve_person_field(form, "helper", viewer)
+            helper = resolve_participant_field(form, "helper", viewer, place_path=person.place_path, on=day)
 
         reassigned_visit = reassign_visit(visit=visit, helper=helper, person=person, by=viewer, now=now)
         return reverse("care:pair", args=[reassigned_visit.pair.uuid])

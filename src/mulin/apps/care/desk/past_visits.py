@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import date, datetime, time
 from functools import partial
-from typing import Any, cast
+from typing import Any
 
 from django import forms
 from django.contrib import messages
@@ -15,13 +15,13 @@ from django.utils.translation import ngettext
 
 from mulin.apps.care.actions.past_visits import PastVisit, record_past_visit
 from mulin.apps.care.rules.codes import OUTCOMES
+from mulin.core.access.participants import ParticipantQuestions
 from mulin.core.dates import ZONE
 from mulin.core.forms.fields import ClockField, DayField, TokenForm, WholeNumberField, read_sent_day
 from mulin.core.gate import Viewer
-from mulin.core.people.matching.name_lists import NameQuestions, match_name_list
-from mulin.core.people.models import Person
+from mulin.core.people.matching.name_lists import ListedName, NameQuestions, match_name_list
 from mulin.core.records import idempotency
-from mulin.core.refusals import catch_refusal, require
+from mulin.core.refusals import Unconfirmed, catch_refusal, require
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action
 
@@ -32,7 +32,7 @@ _LONGEST_NAME = 120  # characters
 class VisitLine:
     """The fields of one line, which it adds to `form`; a day that is left empty repeats the one above.
 
-    `people` holds a `NameQuestions` for each of the columns "person" and "helper". It knows the residents who have
+    `people` holds a `NameQuestions` for each of the columns "person" and "helper". It knows the people who have
     the typed name, and which of them the user chose if there are several.
     """
 
@@ -50,27 +50,25 @@ class VisitLine:
         form.fields.update({self.get_name(name): field for name, field in fields.items()})
         self.cells = [form[self.get_name(name)] for name in fields]
         self.day = read_sent_day(form[self.get_name("day")]) or day_above
-        self.people = {name: self._ask_about(name, viewer) for name in ("person", "helper")}
+
+        # Creating the questions adds them to the form.
+        known_residents = [entry for entry in self._match_cell("person", viewer) if entry.candidates]
+        self.resident = NameQuestions(form, known_residents, self.get_name("person"), residents_only=True)
+        self.helper = ParticipantQuestions(form, self._match_cell("helper", viewer), viewer, self.get_name("helper"))
+        self.people = {"person": self.resident, "helper": self.helper}
 
     def get_name(self, column: str) -> str:
         """Return the name of one of the line's fields."""
         return f"{column}-{self.index}"
 
-    def _ask_about(self, column: str, viewer: Viewer) -> NameQuestions:
-        """Look up the name typed in a column, and ask which resident is meant if that is not certain.
+    def _match_cell(self, column: str, viewer: Viewer) -> list[ListedName]:
+        """Return the one name in a cell; with no name or several, return none, which `add_errors` reports."""
+        typed_name = self.form.data.get(self.get_name(column), "")[:_LONGEST_NAME].replace("\x00", "")
+        if not typed_name.strip():
+            return []
 
-        Creating the `NameQuestions` adds that question to `self.form`, as a field with one radio button a resident.
-        """
-        field_name = self.get_name(column)
-        typed_name = self.form.data.get(field_name, "")[:_LONGEST_NAME].replace("\x00", "")
-        any_place = ""  # `within` is a prefix of the residents' place paths
-        listed_names = match_name_list(typed_name, viewer, within=any_place, on=self.day) if typed_name.strip() else []
-
-        # The cell is parsed as a list of names; the `candidates` of each name are the residents whom it may mean.
-        is_one_known_name = len(listed_names) == 1 and listed_names[0].candidates
-        if not is_one_known_name:
-            listed_names = []  # `add_errors` then reports the name
-        return NameQuestions(self.form, listed_names, field_name, residents_only=True)
+        entries = match_name_list(typed_name, viewer, within="", on=self.day, with_guests=column == "helper")
+        return entries if len(entries) == 1 and not entries[0].is_unit else []
 
     @property
     def questions(self) -> list[forms.BoundField]:
@@ -99,16 +97,13 @@ class VisitLine:
             if self.get_name(column) not in self.form.errors:
                 self.form.add_error(self.get_name(column), problem)
 
-    def _find_person(self, column: str) -> Person | None:
-        return next((person for _entry, person in self.people[column].list_people()), None)
-
     def build_visit(self, day: date) -> PastVisit:
-        """Return the visit of a valid line."""
-        person = self._find_person("person")
-        helper = self._find_person("helper")
+        """Return the visit of a valid line; a helper who is new gets a record."""
+        [person] = [person for _entry, person in self.resident.list_people() if person]
+        helpers = self.helper.get_or_create_people(person.place_path)
         return PastVisit(
-            person=cast("Person", person),
-            helper=helper,
+            person=person,
+            helper=helpers[0] if helpers else None,
             began_at=datetime.combine(day, self.get_value("clock") or time(), ZONE),
             minutes=self.get_value("minutes") or 0,
             outcome=self.get_value("outcome") or "well",
@@ -154,6 +149,8 @@ def build_past_visits_action(request: Request) -> Action:
             for line, day in form.filled_lines:
                 with catch_refusal() as attempt:
                     record_past_visit(visit=line.build_visit(day), by=viewer, now=now)
+                if isinstance(attempt.refusal, Unconfirmed):  # the page shows it as a box to tick
+                    raise attempt.refusal
                 require(
                     not attempt.refusal, _("第 %(line)s 行：%(why)s") % {"line": line.index + 1, "why": attempt.why}
                 )

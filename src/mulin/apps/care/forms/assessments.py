@@ -12,6 +12,7 @@ from mulin.apps.care.actions.assessments import AssessmentInput, HelperOffer
 from mulin.apps.care.models import Ban, Helper
 from mulin.apps.care.rules.codes import DIALECTS, NEEDS, RISK_LABELS, SLOTS, TIPS, VISIT_INTERVALS, Text, split_codes
 from mulin.core.forms.fields import DayField
+from mulin.core.people.forms.person_field import PersonField
 
 CONSENT_WORDING = _("我同意社区为结对帮扶登记我的帮扶需求，并告知我的帮扶人；我可以随时撤回同意。")
 HALF_YEAR = timedelta(days=183)
@@ -103,7 +104,7 @@ class BanForm(forms.Form):
 class AdvanceBanForm(BanForm):
     """A form for banning a pairing in advance, which also asks who the other person is."""
 
-    name = forms.CharField(label=_("回避对象"), max_length=120)
+    name = PersonField(label=_("回避对象"), door="door", with_guests=True)
     door = forms.CharField(label=_("门牌"), required=False, max_length=60, help_text=_("有同名时填写，如 3-201。"))
     field_order = ("name", "door", "side", "reason")
 

@@ -10,7 +10,9 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.care.models import URGENT, FollowUp
 from mulin.apps.care.models.follow_ups import CONSEQUENTIAL, SEARCHES
 from mulin.apps.care.rules.codes import NEEDS, OUTCOMES, split_codes
+from mulin.core.access.person_lookup import AnybodyField
 from mulin.core.forms.fields import DayField, MomentField
+from mulin.core.people.forms.person_field import PersonField
 
 Result = FollowUp.Result
 _ESCALATED_SEARCH_KIND = FollowUp.Kind.MISSING
@@ -132,8 +134,8 @@ class PairingRunForm(forms.Form):
 class ReassignVisitForm(forms.Form):
     """A form for naming the resident and the helper whom a visit really involved."""
 
-    person = forms.CharField(label=_("实际走访对象"), max_length=120, required=False, help_text=_("无需更正请留空"))
-    helper = forms.CharField(label=_("实际走访人"), max_length=120, required=False, help_text=_("无需更正请留空"))
+    person = PersonField(label=_("实际走访对象"), required=False, help_text=_("无需更正请留空"))
+    helper = AnybodyField(label=_("实际走访人"), required=False, help_text=_("无需更正请留空"))
 
 
 class AbsenceForm(forms.Form):

@@ -23,17 +23,19 @@ from mulin.apps.timebank.desk.labels import CARD_STATES, CARD_USE_LABELS, build_
 from mulin.apps.timebank.forms.administration import CertificateYearForm
 from mulin.apps.timebank.forms.card_uses import CARD_USES, SELF_SERVICE_USES, CardUseForm, LostCardForm, ReversalForm
 from mulin.apps.timebank.models import Account, Application, Holder, Proof
+from mulin.apps.timebank.queries.cards import require_card_not_lost, select_cards_to_close
 from mulin.apps.timebank.queries.certificates import recount_hours_certificates
-from mulin.apps.timebank.queries.person_lookup import require_card_not_lost, resolve_card_holder, select_cards_to_close
 from mulin.apps.timebank.queries.statement import build_card_statement, compute_expired_minutes
 from mulin.apps.timebank.table import export_card_rows
 from mulin.core import gate
 from mulin.core.access.actions import log_access
-from mulin.core.access.person_lookup import find_people_by_typed_text, resolve_person_field
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
 from mulin.core.people.forms.disambiguation import MOST
+from mulin.core.people.forms.person_field import resolve_person_field
+from mulin.core.people.matching.resolver import MatchDoubt, Scope
+from mulin.core.people.matching.typed_person import describe_missing_person, resolve_typed_person
 from mulin.core.people.models import Person
 from mulin.core.people.queries import build_namesake_details
 from mulin.core.places.list_filters import build_community_filter
@@ -59,7 +61,7 @@ from mulin.core.workbench import (
 
 ROWS = 20
 _MAX_SEARCH_LENGTH = 120
-_MAX_PEOPLE_OFFERED = MOST + 1  # as many as `find_people_by_typed_text` returns for an inexact search
+_MAX_PEOPLE_OFFERED = MOST + 1
 _PROOFS_SHOWN = 5
 ICONS = {
     "redeem": "hand-heart",
@@ -127,12 +129,13 @@ def list_time_bank_cards(request: Request) -> HttpResponse:
     with catch_refusal() as attempt:
         if text.strip():
             require_card_not_lost(text, viewer)
-            matching_people, is_certain = find_people_by_typed_text(text, viewer)
-            if not matching_people:
-                # The holder may have moved away or died. `resolve_card_holder` looks among those too, and raises a
-                # `Refusal` if it finds no single person; the page then shows its message.
-                return redirect("timebank:account", resolve_card_holder(text, viewer).uuid)
-            if is_certain and len(matching_people) == 1:
+            resolution = resolve_typed_person(text, Scope(viewer, with_guests=True), on=timezone.localdate())
+            matching_people = list(resolution.candidates)
+            require(matching_people, describe_missing_person(text, resolution.mention))
+
+            # Opening a card records nothing, and the page says that its holder has left.
+            is_departed_holder = resolution.why is MatchDoubt.LEFT and len(matching_people) == 1
+            if resolution.is_certain or is_departed_holder:
                 return redirect("timebank:account", matching_people[0].uuid)
 
     candidates = matching_people[:_MAX_PEOPLE_OFFERED]

@@ -7,6 +7,7 @@ from functools import partial
 from typing import Any
 
 from django.contrib import messages
+from django.db import transaction
 from django.http import HttpResponse
 from django.urls import reverse
 from django.utils import timezone
@@ -20,15 +21,16 @@ from mulin.apps.timebank.desk.past_help import build_past_help_action
 from mulin.apps.timebank.forms.helps import HelpTimesForm, PlanHelpForm
 from mulin.apps.timebank.models import Help, Service
 from mulin.apps.timebank.queries import helps
-from mulin.apps.timebank.queries.person_lookup import select_cards_to_close
+from mulin.apps.timebank.queries.cards import select_cards_to_close
 from mulin.apps.timebank.queries.rules import find_rules_end_date
 from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.apps.timebank.table import export_help_rows
 from mulin.core import gate
-from mulin.core.access.person_lookup import resolve_person_field
+from mulin.core.access.participants import resolve_participant_field
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
 from mulin.core.parsing import parse_uuid
+from mulin.core.people.forms.person_field import resolve_person_field
 from mulin.core.people.models import Person
 from mulin.core.places.list_filters import build_community_filter
 from mulin.core.places.queries import get_community_title
@@ -222,18 +224,25 @@ def schedule_help_session(request: Request) -> HttpResponse:
                 form.fields[side].help_text = _("此处不能更换人员")
         return form
 
+    @transaction.atomic
     def save_help_plan(form: PlanHelpForm) -> str:
         cleaned = form.cleaned_data
-        if source_help and source_help.helper:
-            helper = source_help.helper
-        else:
-            helper = resolve_person_field(form, "helper", viewer)
-
         recipient: Person | None = None
         if source_help and source_help.served:
             recipient = source_help.served
         elif cleaned["served"]:
             recipient = resolve_person_field(form, "served", viewer)
+
+        if recipient:
+            path = recipient.place_path
+        else:
+            # Help for the community itself has no recipient, so it belongs to the worker's own place.
+            path = next(grant.path for grant in viewer.grants if grant.verb == MANAGE_HOURS_PERMISSION)
+
+        if source_help and source_help.helper:
+            helper = source_help.helper
+        else:
+            helper = resolve_participant_field(form, "helper", viewer, place_path=path)
 
         starts, ends = form.get_start_and_end()
         plan = helping.HelpPlan(
@@ -246,12 +255,6 @@ def schedule_help_session(request: Request) -> HttpResponse:
             risky=cleaned["risky"],
             insurance=cleaned["insurance"],
         )
-
-        if recipient:
-            path = recipient.place_path
-        else:
-            # Help for the community itself has no recipient, so it belongs to the worker's own place.
-            path = next(grant.path for grant in viewer.grants if grant.verb == MANAGE_HOURS_PERMISSION)
 
         help_session = helping.schedule_help_session(
             plan=plan, place_path=path, row=source_help, by=viewer, now=timezone.now(), key=cleaned["key"]

@@ -9,6 +9,7 @@ from typing import Any
 from uuid import UUID
 
 from django.contrib import messages
+from django.db import transaction
 from django.http import HttpResponse
 from django.shortcuts import redirect
 from django.urls import reverse
@@ -36,9 +37,10 @@ from mulin.apps.timebank.rules.laws import compute_deadline_to_record_help
 from mulin.apps.timebank.rules.participants import is_viewer_among_participants
 from mulin.core import gate
 from mulin.core.access import actor_names
-from mulin.core.access.person_lookup import resolve_person_field
+from mulin.core.access.participants import resolve_participant_field
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
+from mulin.core.people.forms.person_field import resolve_person_field
 from mulin.core.places.queries import get_community_title
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, TimelineItem, serve_action, serve_record
@@ -293,11 +295,12 @@ def _build_help_correction_actions(viewer: Viewer, help_session: Help, now: date
         began, ended = form.get_start_and_end()
         corrections.correct_help_times(began=began, ended=ended, **action_kwargs)
 
+    @transaction.atomic
     def correct_helper_and_recipient(form: HelpPeopleForm) -> None:
-        recipient = resolve_person_field(form, "served", viewer) if form.cleaned_data["served"] else None
-        corrections.correct_help_people(
-            helper=resolve_person_field(form, "helper", viewer), recipient=recipient, **action_kwargs
-        )
+        day = to_local_date(help_session.began) if help_session.began else None
+        recipient = resolve_person_field(form, "served", viewer, on=day) if form.cleaned_data["served"] else None
+        helper = resolve_participant_field(form, "helper", viewer, place_path=help_session.place_path, on=day)
+        corrections.correct_help_people(helper=helper, recipient=recipient, **action_kwargs)
 
     return {
         "answer": Action(

@@ -7,20 +7,22 @@ from functools import partial
 from typing import Any
 
 from django import forms
+from django.db import transaction
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, pgettext_lazy
 
+from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION
 from mulin.apps.timebank.actions.past_help import PastHelp, record_past_help
 from mulin.apps.timebank.models import Help, Service
-from mulin.core.access.person_lookup import resolve_person_field
+from mulin.core.access.participants import ParticipantQuestions
 from mulin.core.dates import ZONE
 from mulin.core.forms.fields import ClockField, DayField, TokenForm, read_sent_day
 from mulin.core.gate import Viewer
-from mulin.core.people.matching.name_lists import ListedName, NameQuestions, match_name_list
+from mulin.core.people.forms.person_field import PersonField, resolve_person_field
 from mulin.core.places.queries import get_community_path
-from mulin.core.refusals import catch_refusal, require
+from mulin.core.refusals import require
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action
 from mulin.core.workbench.pasting import PasteField
@@ -33,57 +35,42 @@ class PastHelpForm(TokenForm):
         label=gettext_lazy("志愿者"),
         max_length=10_000,
         widget=forms.Textarea(attrs={"rows": 4}),
-        help_text=gettext_lazy("可粘贴名单；如有同名，请加上门牌"),
+        help_text=gettext_lazy("可粘贴名单；新来宾请在姓名后加电话"),
     )
     service = forms.ChoiceField(label=gettext_lazy("服务项目"), choices=Service.choices, initial=Service.ACTIVITY)
     day = DayField(label=gettext_lazy("日期"))
     began = ClockField(label=gettext_lazy("开始时间"))
     ended = ClockField(label=gettext_lazy("结束时间"))
-    recipient = forms.CharField(
+    recipient = PersonField(
         label=pgettext_lazy("help", "服务对象"),
         required=False,
-        max_length=120,
+        day="day",
         help_text=gettext_lazy("为社区服务的请留空"),
     )
 
     def __init__(self, *args: Any, viewer: Viewer) -> None:
-        """Match the pasted names to residents, and add a question under the list for each doubtful name.
-
-        What is wrong with the list is kept in `name_matching` and `unknown_names`, for `clean_helpers` to report.
-        """
         super().__init__(*args)
-        entries: list[ListedName] = []
-        with catch_refusal() as self.name_matching:
-            text = self.fields["helpers"].to_python(self["helpers"].value()) or ""
-            # `within=""` searches every place.
-            entries = match_name_list(text, viewer, within="", on=read_sent_day(self["day"]))
+        self.questions = ParticipantQuestions.for_field(self, "helpers", viewer, on=read_sent_day(self["day"]))
 
-        self.unknown_names = [entry.name for entry in entries if not entry.candidates]
-        matched_entries = [entry for entry in entries if entry.candidates]
-        self.questions = NameQuestions(self, matched_entries, residents_only=True)  # adds its fields to this form
-        self.order_fields(["helpers", *(question.name for question in self.questions.fields)])
-
-    def clean_helpers(self) -> str:
-        """Refuse names that have no record, because hours need a card to go to."""
-        if self.name_matching.refusal:
-            raise forms.ValidationError(self.name_matching.why)
-        if self.unknown_names:
-            message = _("居民档案中没有：%(names)s。请核对姓名，或先登记居民档案。")
-            raise forms.ValidationError(message % {"names": _("、").join(self.unknown_names)})
-        return str(self.cleaned_data["helpers"])
+    def choose_community_path(self, viewer: Viewer) -> str:
+        """Return where help without a recipient was given: in the first known helper's community, or the worker's."""
+        paths = [person.place_path for _entry, person in self.questions.list_people() if person]
+        paths += [grant.path for grant in viewer.grants if grant.verb == MANAGE_HOURS_PERMISSION]
+        return get_community_path(paths[0])
 
 
 def build_past_help_action(request: Request) -> Action:
     """Return the action that enters hours afterwards."""
     viewer = request.viewer
 
+    @transaction.atomic
     def save_past_help(form: PastHelpForm) -> str:
         cleaned = form.cleaned_data
-        helpers = [person for _entry, person in form.questions.list_people() if person]
-        require(helpers, _("请填写志愿者姓名。"))
         recipient = resolve_person_field(form, "recipient", viewer) if cleaned["recipient"] else None
+        place_path = recipient.place_path if recipient else form.choose_community_path(viewer)
+        helpers = form.questions.get_or_create_people(place_path)
+        require(helpers, _("请填写志愿者姓名。"))
 
-        place_path = recipient.place_path if recipient else get_community_path(helpers[0].place_path)
         past = PastHelp(
             service=cleaned["service"],
             helpers=helpers,

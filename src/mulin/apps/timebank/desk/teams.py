@@ -5,6 +5,7 @@ from __future__ import annotations
 from functools import partial
 from uuid import UUID
 
+from django.db import transaction
 from django.db.models import QuerySet
 from django.http import HttpResponse
 from django.urls import reverse
@@ -19,7 +20,7 @@ from mulin.apps.timebank.queries import totals
 from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.apps.timebank.table import export_team_rows
 from mulin.core import gate
-from mulin.core.access.person_lookup import resolve_person_field
+from mulin.core.access.participants import resolve_participant_field
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY, Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
@@ -83,11 +84,15 @@ def list_team_members(request: Request, uuid: UUID) -> HttpResponse:
     (team_row,) = totals.compute_team_totals(today.year, [team])
     team_total = team_row.total
     may_edit = gate.has_permission(viewer, "edit", team)
+
+    @transaction.atomic
+    def add_member(form: TeamMemberForm) -> None:
+        person = resolve_participant_field(form, "name", viewer, place_path=team.place_path)
+        groups.add_group_member(group=team, person=person, by=viewer, now=now)
+
     join_action = Action(
         _("新增队员"),
-        lambda form: groups.add_group_member(
-            group=team, person=resolve_person_field(form, "name", viewer), by=viewer, now=now
-        ),
+        add_member,
         TeamMemberForm,
         note=_("队员今年的服务时长计入本队的合计。"),
         icon="plus",

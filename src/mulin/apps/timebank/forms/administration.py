@@ -8,6 +8,7 @@ from django import forms
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.timebank.rules.packs import load_city_rule_packs
+from mulin.core.access.person_lookup import AnybodyField
 from mulin.core.forms.fields import DayField, WholeNumberField
 from mulin.core.forms.public_text import PublicTextField
 
@@ -46,7 +47,7 @@ class CertificateYearForm(forms.Form):
 class TeamMemberForm(forms.Form):
     """A form for naming a new member of a volunteer team."""
 
-    name = forms.CharField(label=_("队员"), max_length=120, help_text=_("姓名或爱心储蓄卡卡号"))
+    name = AnybodyField(label=_("队员"), help_text=_("姓名或爱心储蓄卡卡号"))
 
 
 class MarkReportedForm(forms.Form):

@@ -11,6 +11,7 @@ from django.utils.translation import pgettext_lazy
 
 from mulin.apps.timebank.models import Relation, Service
 from mulin.core.forms.fields import TokenField, WholeNumberField
+from mulin.core.people.forms.person_field import PersonField
 
 DURATION_FIELDS = ("hours", "minutes")
 # Each use of a card -> (its title as a request, the note on its form, its form fields).
@@ -54,7 +55,7 @@ class CardUseForm(forms.Form):
     """A form for one use of a time-bank card, with only the fields that this use needs."""
 
     key = TokenField(max_length=64)
-    to = forms.CharField(label=_("接收人"), max_length=120, help_text=_("姓名或爱心储蓄卡卡号"))
+    to = PersonField(label=_("接收人"), with_guests=True, help_text=_("姓名或爱心储蓄卡卡号"))
     relation = forms.ChoiceField(label=_("与持卡人关系"), choices=[("", _("请选择")), *Relation.choices])
     service = forms.ChoiceField(label=_("服务内容"), choices=Service.choices)
     hours = WholeNumberField(label=_("小时数"), min_value=0, max_value=10_000, initial=1)

@@ -12,8 +12,10 @@ from django.utils.translation import pgettext_lazy
 
 from mulin.apps.timebank.actions.helping import MAX_HELP_DURATION
 from mulin.apps.timebank.models import Help, Service
+from mulin.core.access.person_lookup import AnybodyField
 from mulin.core.dates import ZONE
 from mulin.core.forms.fields import ClockField, DayField, TokenField
+from mulin.core.people.forms.person_field import PersonField
 
 
 class HelpRequestForm(forms.Form):
@@ -99,9 +101,9 @@ class ObjectionAnswerForm(forms.Form):
 class HelpPeopleForm(forms.Form):
     """A form for correcting the helper and the recipient of a session of help."""
 
-    helper = forms.CharField(label=_("志愿者"), max_length=120)
-    served = forms.CharField(
-        label=pgettext_lazy("help", "服务对象"), max_length=120, required=False, help_text=_("为社区活动服务的请留空")
+    helper = AnybodyField(label=_("志愿者"))
+    served = PersonField(
+        label=pgettext_lazy("help", "服务对象"), with_guests=True, required=False, help_text=_("为社区活动服务的请留空")
     )
 
 
@@ -121,11 +123,11 @@ class PlanHelpForm(HelpTimesForm):
     """A form for scheduling a session of help in advance."""
 
     key = TokenField()
-    helper = forms.CharField(
-        label=_("志愿者"), max_length=120, help_text=_("姓名或爱心储蓄卡卡号；如有同名，请加上门牌，如：李秀英 3-201")
+    helper = AnybodyField(
+        label=_("志愿者"), day="day", help_text=_("姓名或爱心储蓄卡卡号；如有同名，请加上门牌，如：李秀英 3-201")
     )
-    served = forms.CharField(
-        label=pgettext_lazy("help", "服务对象"), max_length=120, required=False, help_text=_("为社区活动服务的请留空")
+    served = PersonField(
+        label=pgettext_lazy("help", "服务对象"), day="day", required=False, help_text=_("为社区活动服务的请留空")
     )
     service = forms.ChoiceField(label=_("服务内容"), choices=Service.choices)
 

@@ -10,13 +10,14 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.timebank.models import Service
 from mulin.core.forms.fields import TokenField
 from mulin.core.forms.public_text import PublicTextField
+from mulin.core.people.forms.person_field import PersonField
 
 
 class _OnBehalfForm(forms.Form):
     """A base form on which a worker also names the resident being acted for."""
 
     key = TokenField(max_length=64)
-    who = forms.CharField(label=_("居民"), max_length=200, help_text=_("扫描邻里卡，或输入姓名和门牌"))
+    who = PersonField(label=_("居民"), help_text=_("扫描邻里卡，或输入姓名和门牌"))
 
     def __init__(self, *args: Any, worker: bool, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

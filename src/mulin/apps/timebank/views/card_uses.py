@@ -13,7 +13,7 @@ from django.views.decorators.cache import never_cache
 from mulin.apps.timebank.actions import applications, transfers
 from mulin.apps.timebank.forms.card_uses import CARD_USES, SELF_SERVICE_USES, CardUseForm
 from mulin.apps.timebank.models import Holder, LostCard
-from mulin.apps.timebank.queries.person_lookup import get_own_card, get_relative_by_card, match_card_number
+from mulin.apps.timebank.queries.cards import get_own_card, get_relative_by_card, match_card_number
 from mulin.apps.timebank.views.danger import advise_on_danger
 from mulin.core.gate import ANONYMOUS
 from mulin.core.people.models import Person

@@ -19,8 +19,8 @@ from mulin.apps.timebank.models import Service, Skill
 from mulin.apps.timebank.queries.open_requests import list_unmet_requests
 from mulin.apps.timebank.views.danger import advise_on_danger
 from mulin.core import gate
-from mulin.core.access.person_lookup import resolve_person_field
 from mulin.core.gate import Viewer
+from mulin.core.people.forms.person_field import resolve_person_field
 from mulin.core.people.models import Person
 from mulin.core.places.queries import get_community_title
 from mulin.core.refusals import Refusal

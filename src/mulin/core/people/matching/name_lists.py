@@ -77,6 +77,7 @@ def match_name_list(
     preferred: Collection[Person] = (),
     on: date | None = None,
     most: int = MAX_NAMES,
+    with_guests: bool = False,
 ) -> list[ListedName]:
     """Return whom a list's names mean in a place on a day, by default today; a repeated entry counts once."""
     too_many = _("每次最多 %(n)s 人，请分批登记。") % {"n": most}
@@ -84,7 +85,7 @@ def match_name_list(
     require(len(lines) <= 2 * most, too_many)  # some may be headings
 
     entries = {}
-    for line in resolve_lines(lines, Scope(viewer, within, preferred), on=on or timezone.localdate()):
+    for line in resolve_lines(lines, Scope(viewer, within, preferred, with_guests), on=on or timezone.localdate()):
         for name, resolution in line.list_answers():
             entry = _build_listed_name(name, resolution)
             entries[entry.label, entry.phone, entry.candidates, entry.question] = entry

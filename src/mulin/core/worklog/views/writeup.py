@@ -7,6 +7,7 @@ from functools import partial
 from typing import Any
 
 from django.contrib import messages
+from django.db import transaction
 from django.http import HttpResponse
 from django.shortcuts import render
 from django.urls import reverse
@@ -40,11 +41,12 @@ def hold_posted_uploads(request: Request) -> None:
 
 
 def _report_unmatched_names(request: Request, form: WriteupForm) -> None:
-    names = [entry.label for entry, person in form.name_questions.list_people() if person is None]
+    names = [entry.label for entry, person in form.pasted_people if person is None]
     if names:
         messages.info(request, _("以下人员无居民档案，仅记录姓名：%(names)s") % {"names": _("、").join(names)})
 
 
+@transaction.atomic
 def _save_writeup_form(request: Request, form: WriteupForm) -> str:
     """Save the valid form and return the event's address, unless the same event seems to be recorded already."""
     viewer = request.viewer

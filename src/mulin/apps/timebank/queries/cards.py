@@ -1,4 +1,4 @@
-"""Finding the resident whom a worker means: by name, by name and address, or by card number."""
+"""Queries for time-bank cards, by their number or their holder."""
 
 from __future__ import annotations
 
@@ -9,7 +9,6 @@ from mulin.apps.timebank.models import Account, Holder, LostCard
 from mulin.apps.timebank.rules.account_numbers import is_account_number
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.people import queries as people
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal, require
 
@@ -29,14 +28,6 @@ def require_card_not_lost(text: str, viewer: Viewer) -> None:
         visible_holders = gate.filter_visible(Holder.objects.all(), viewer, "desk")
         lost_cards = LostCard.objects.filter(number=int(text), holder__in=visible_holders)
         require(not lost_cards.exists(), _("该卡已挂失，不能使用，请收回。可按姓名查询持卡人的新卡。"))
-
-
-def find_holder_by_card_number(text: str, viewer: Viewer) -> Holder | None:
-    """Return the holder of a card number, or None if it is no valid number or the viewer may not see it."""
-    if not is_account_number(text):
-        return None
-    visible_holders = gate.filter_visible(Holder.objects.select_related("person"), viewer, "desk")
-    return visible_holders.filter(match_card_number(int(text))).first()
 
 
 def find_person_id_by_card(text: str) -> int | None:
@@ -71,20 +62,3 @@ def get_relative_by_card(text: str) -> Person:
     if holder is None:
         raise Refusal(_("未找到该卡号，请核对。如亲属还没有卡，请到社区窗口办理。"))
     return holder.person
-
-
-def resolve_card_holder(text: str, viewer: Viewer) -> Person:
-    """Return the person whose card is searched for, including people who moved away or died."""
-    try:
-        return resolve_person_or_card(text, viewer)
-    except Refusal:
-        former_residents = people.list_former_residents_by_name(text, viewer)
-        if len(former_residents) != 1:
-            raise
-        return former_residents[0]
-
-
-def resolve_person_or_card(text: str, viewer: Viewer) -> Person:
-    """Return the one person identified by a card number such as `100016`, or by the usual people search."""
-    holder = find_holder_by_card_number(text, viewer)
-    return holder.person if holder is not None else people.get_person_by_typed_name(text, viewer)
