@@ -134,19 +134,22 @@ def list_remove_fields(preview: Preview) -> list[str]:
         ("何秀英 5-302 张小宝", "请选择"),
         ("何秀英 5-302 和马兰一起", "请选择"),
         ("何秀英的妈妈", "请选择"),
-        ("何秀英、高明", "请选择"),
+        ("何秀英 高明", "请选择"),
+        ("何秀英、高明", "全部加入：何秀英、高明"),
         # A form of address with the resident's surname, such as Auntie He, needs both her door and her telephone.
         ("何阿姨 5幢302 13900000001", "居民：何秀英"),
         ("何阿姨 5幢302", "请选择"),
         ("小何 5幢302 13900000001", "请选择"),  # "young He" may be her child
         # The worker is also asked about a longer name, a nickname alone, a withdrawal and a line without a name.
-        ("高明亮", "请选择"),
+        ("高明亮 6-202", "请选择"),
         ("开心果 13900000001", "请选择"),
         ("何秀英 不去了", "请选择"),
         ("🌸", "请选择"),
-        # One name that is no resident's is a guest (来宾), but several are asked about.
+        # An unknown name is a guest (来宾), and of two with a blank between, one may be the writer.
+        ("高明亮", "来宾：高明亮"),
         ("马兰 9-909", "来宾：马兰 9-909"),
-        ("马兰、李四", "请选择"),
+        ("马兰 李四", "请选择"),
+        ("马兰、李四", "全部加入：马兰、李四"),
         # A first line that names a social worker (社工) is taken for the organiser's, and left out.
         ("社工小白", "不加入"),
     ],
@@ -221,7 +224,7 @@ def test_everybody_on_a_shared_line_is_signed_up_by_name(world: World, worker: C
     # Only 高明 and 何秀英 are residents. Line 1 is answered with "add all", and line 2 is left to `rest_as_guests`.
     # For line 3 the resident (居民) is chosen. She is signed up first, and the other name follows as a guest.
     choices = {"who0": preview.find_option("who0", "全部加入：高明、马兰"), "who2": preview.find_option("who2", "居民")}
-    response = preview.send(rest_as_guests="on", **choices)
+    response = preview.send(rest_as_guests="on", who1="", **choices)
 
     assert response.status_code == 302
     assert list_names(course) == ["高明", "马兰", "李四", "王五", "何秀英", "赵六"]

@@ -21,8 +21,8 @@ from mulin.apps.voice.actions import intake, linking, matters
 from mulin.apps.voice.models import Voice
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
-from mulin.core.parsing.sign_up_lines import parse_sign_up_line
-from mulin.core.people.matching.pasted_lines import match_signups_to_residents
+from mulin.core.people.matching.resolver import Scope
+from mulin.core.people.matching.sign_ups import match_sign_up_lines
 from mulin.core.people.models import Person
 from mulin.core.places.actions import get_or_create_door
 from mulin.core.places.models import Place
@@ -49,12 +49,11 @@ def tao(world: World) -> Person:
 
 def read_sizes(world: World, lines: list[str], person: Person) -> dict[str, int | None]:
     """Return for each line the size of the person's party, or None where the worker is asked."""
-    parties = [parse_sign_up_line(line) for line in lines]
-    matches = match_signups_to_residents(parties, world.gh.path, world.worker)
+    matches = match_sign_up_lines(lines, Scope(world.worker, world.gh.path), on=timezone.localdate())
     sizes: dict[str, int | None] = {}
-    for line, party, match in zip(lines, parties, matches, strict=True):
-        is_certain = match.resident == person and not party.doubt
-        sizes[line] = party.size if is_certain else None
+    for line, match in zip(lines, matches, strict=True):
+        is_certain = match.resident == person and not match.party.doubt
+        sizes[line] = match.party.size if is_certain else None
     return sizes
 
 

@@ -78,7 +78,7 @@ def test_a_class_from_the_counter_to_the_certificate(world):
             "do": "roll",
             "based_on": "new",  # the version of the roll that the form showed; "new" until one is saved
             f"m-{world.wang.uuid.hex}": "1",  # Wang's mark; "1" is present
-            "others": "李志强 过路人",  # they came without signing up; 过路人 is a passer-by with no record
+            "others": "李志强\n过路人",  # they came without signing up; 过路人 is a passer-by with no record
         }
 
         incomplete_response = desk.post(roll_url, roll_data)

@@ -76,10 +76,10 @@ def test_pasted_roll_lines_are_matched_to_residents_once(evening: Evening) -> No
 
     town = evening.town
     namesake = add_person(name="王桂芳", place=town.li.place, by=SYSTEM, now=timezone.now())
-    # There are now two 王桂芳, and 李志强 does not live at 3-201, so each line is answered with "check the door".
+    # There are now two 王桂芳, and 李志强 does not live at 3-201, so each line is asked about.
     for ambiguous_line in ("王桂芳", "李志强 3-201", "楼长 李志强 3-201"):
         response = paste(ambiguous_line)
-        assert "请核对门牌" in response.content.decode()
+        assert "对应的居民" in response.content.decode()
 
     response = paste(
         "序号\t姓名\t门牌\n"  # headings

@@ -23,6 +23,7 @@ from mulin.core.access.actions import issue_neighbour_card
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings.actions import NewRollLine, add_to_meeting_roll
 from mulin.core.meetings.models import Attendance, Meeting
+from mulin.core.people.matching.reader import read_lines
 from mulin.core.records import checks
 from tests.apps.deliberation.meeting_setup import NAMES, create_evening
 from tests.browsers import signed_in
@@ -157,8 +158,8 @@ def test_the_paper_sheet_is_typed_back_in_one_go():
     evening = create_evening()
     came_at = timezone.localtime(evening.began + timedelta(minutes=2))
     left_at = came_at + timedelta(minutes=20)
-    # A line without a time takes that of the line above. 王 at door 3-201 can only be 王桂芳.
-    sheet = f"1. 陆春梅 {came_at:%H:%M}\n沈国强，\n\n3、顾秀英 {came_at:%H:%M} {left_at:%H:%M}\n王 3-201\n外地小赵"
+    # A line without a time takes that of the line above. wgf at door 3-201 can only be 王桂芳.
+    sheet = f"1. 陆春梅 {came_at:%H:%M}\n沈国强，\n\n3、顾秀英 {came_at:%H:%M} {left_at:%H:%M}\nwgf 3-201\n外地小赵"
     for _time in range(2):  # sending the sheet again signs nobody in twice
         evening.submit_form("sheet", sheet=sheet)
 
@@ -181,8 +182,8 @@ def list_attendee_names():
 
 def test_unregistered_namesakes_on_a_sheet_are_told_apart_by_their_doors():
     evening = create_evening()
-    # 3幢201 is another way to write 3-201, and a line without a door is no sign of another person.
-    lines = ["马兰 3-201", "马兰 5-702", "马兰 3幢201", "马兰 5幢702", "马兰", "赵刚 5-702"]
+    # 3幢901 is another way to write 3-901, and a line without a door is no sign of another person.
+    lines = ["马兰 3-901", "马兰 5-702", "马兰 3幢901", "马兰 5幢702", "马兰", "赵刚 5-702"]
 
     evening.submit_form("sheet", sheet="\n".join(lines))
     assert list_attendee_names() == ["马兰", "马兰 5-702", "赵刚"]
@@ -207,10 +208,14 @@ def test_the_namesake_of_an_unregistered_member_on_a_sheet_is_a_guest():
     assert list(seats) == [("马兰", "member"), ("马兰 5-702", "guest")]
 
 
+def read_people(line):
+    return [(mention.name, mention.address) for mention in read_lines([line.text])[0].mentions]
+
+
 def test_a_sheet_is_read_as_people_write():
     lines = list(parse_sign_in_sheet("1、阿依古丽 买买提 3幢201 7：05\n王桂芳\t19:10 20:30\n , \n"))
-    assert [(line.who, line.door) for line in lines] == [("阿依古丽 买买提", "3幢201"), ("王桂芳", "")]
-    assert [f"{line.arrived:%H:%M}" for line in lines] == ["07:05", "19:10"]
+    assert [read_people(line) for line in lines] == [[("阿依古丽 买买提", "3幢201")], [("王桂芳", "")], []]
+    assert [f"{line.arrived:%H:%M}" for line in lines[:2]] == ["07:05", "19:10"]
     assert f"{lines[1].went:%H:%M}" == "20:30"
 
 
@@ -230,7 +235,7 @@ def test_no_number_and_no_word_about_the_time_joins_the_name(line, came, went):
     *_earlier_lines, parsed_line = parse_sign_in_sheet(line)
     starts_at = timezone.localtime().replace(hour=19, minute=0)
 
-    assert (parsed_line.who, parsed_line.door) == ("王桂芳", "3-201")
+    assert read_people(parsed_line) == [("王桂芳", "3-201")]
     assert resolve_clock_time_near_meeting(starts_at, parsed_line.arrived).time() == came
 
     if went is None:
@@ -242,10 +247,11 @@ def test_no_number_and_no_word_about_the_time_joins_the_name(line, came, went):
 
 
 def test_two_names_or_a_remark_are_not_signed_in_as_a_stranger():
-    unclear_lines = "陆春梅、沈国强\n顾秀英 请假\n姓名 门牌 时间"
-    page = create_evening().submit_form("sheet", sheet=f"{unclear_lines}\n阿依古丽·买买提\nLi Ming")
+    unclear_lines = "顾秀英 请假\n王 3-201\n王桂芳 3-201 3-202\n范建平 18:55 李志强 19:05"
+    sheet = f"姓名 门牌 时间\n陆春梅、沈国强\n阿依古丽·买买提\nLi Ming\n{unclear_lines}"
+    page = create_evening().submit_form("sheet", sheet=sheet)
 
-    assert [attendance.name for attendance in Attendance.objects.order_by("pk")] == ["阿依古丽·买买提", "Li Ming"]
+    assert list_attendee_names() == ["陆春梅", "沈国强", "阿依古丽·买买提", "Li Ming"]
     assert f">{unclear_lines}</textarea>" in page
     assert "每行只填一人" in page
 

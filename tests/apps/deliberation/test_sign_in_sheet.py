@@ -30,7 +30,7 @@ BEGINS = datetime(2026, 11, 3, 19, tzinfo=ZONE)
 def test_arrival_and_departure_times_are_parsed(written: str, came: str, went: str) -> None:
     [line] = parse_sign_in_sheet(f"李 志 强 5-702 {written}")
 
-    assert (line.who, line.door) == ("李志强", "5-702")
+    assert line.text == "李 志 强 5-702"
 
     def format_time(clock_time) -> str:
         if not clock_time:
@@ -41,16 +41,14 @@ def test_arrival_and_departure_times_are_parsed(written: str, came: str, went: s
     assert format_time(line.went) == went
 
 
-@pytest.mark.parametrize(
-    ("written", "who", "door"), [("李志强 5-2 1201", "李志强", "5-2 1201"), ("王三时 5-702", "王三时", "5-702")]
-)
-def test_a_door_or_a_name_is_not_taken_for_a_time(written: str, who: str, door: str) -> None:
+@pytest.mark.parametrize("written", ["李志强 5-2 1201", "王三时 5-702", "李志强 138 0000 1234"])
+def test_a_door_a_name_or_a_telephone_is_not_taken_for_a_time(written: str) -> None:
     [line] = parse_sign_in_sheet(written)
-    assert (line.who, line.door, line.arrived) == (who, door, None)
+    assert (line.text, line.arrived) == (written, None)
 
 
-@pytest.mark.parametrize("written", ["19:65", "19:05 19:30 20:15", "7点70", "1944", "19h20", "5-703", "很晚" * 200])
+@pytest.mark.parametrize("written", ["19:65", "19:05 19:30 20:15", "7点70", "1944", "19h20", "7.5", "很晚" * 200])
 def test_a_line_with_a_time_that_cannot_be_read_names_nobody(written: str) -> None:
     [line] = parse_sign_in_sheet(f"李志强 5-702 {written}")
-    assert not line.is_one_name
+    assert not line.is_readable
     assert line.typed.endswith(written)

@@ -110,7 +110,6 @@ _SPACED_NAME = re.compile(
 _PLACEHOLDER = re.compile(r"某某|(?<![\dA-Za-z×])[xX×]{2,}(?![A-Za-z\d])|同上|楼上")
 # The commonest family names, to tell a second person on a line from a nickname or a remark.
 _FULL_NAME = re.compile(f"(?:欧阳|司马|上官|诸葛|[{PLAIN_SURNAMES}{EVERYDAY_SURNAMES}])[一-鿿]{{1,2}}")
-_JOINED_WORDS = re.compile(r"([^\W\d_]+) ?([、&+]) ?(?=([^\W\d_]+))")  # "张三、李四" gives 张三, 、 and 李四
 # Such as "老王", "何阿姨"
 _FORM_OF_ADDRESS = re.compile(
     r"[老小阿].|.{1,3}(?:阿姨|大[妈爷叔伯姐哥]|奶奶|爷爷|师傅|老师|先生|女士|妈妈?|爸爸?|[叔伯姐哥姨婶])"
@@ -122,8 +121,7 @@ _NAME_SEPARATOR = re.compile(r"[、,/&+]|(?<=[一-鿿]{2}) ?[和与跟及] ?(?=[
 class SignUpParty:
     """The people signed up by one line; `words` are names and nicknames, and `doubt` is why to ask a worker.
 
-    `names` are those of the words that look like whole names, if there are several. `joined_words` are the
-    words that 、, + or & ties to another word.
+    `names` are those of the words that look like whole names, if there are several.
     """
 
     words: tuple[str, ...]
@@ -134,7 +132,6 @@ class SignUpParty:
     doubt: str = ""
     names: tuple[str, ...] = ()
     withdrawn: bool = False
-    joined_words: frozenset[str] = frozenset()
 
 
 def _split_off_first_regex_match(pattern: re.Pattern[str], text: str) -> tuple[re.Match[str] | None, str]:
@@ -216,21 +213,6 @@ def _split_name_words(text: str) -> tuple[tuple[str, ...], bool]:
     return words_as_written, False
 
 
-def _find_joined_words(remaining_text: str, whole_line: str, door: str) -> frozenset[str]:
-    """Return the words that 、, + or & ties to another word, as in 张三+李四.
-
-    Some writers put such a sign between all their fields, as in 3-201+张三+上午, where it ties nothing. A sign that
-    stands next to the door is therefore ignored throughout the line. The door has already been taken out of
-    `remaining_text`, so it is looked for in the `whole_line`.
-    """
-    door_match = re.search(rf"(\S?) ?{re.escape(door)} ?(\S?)", whole_line) if door else None
-    signs_beside_door = door_match.groups() if door_match else ()
-    pairs = [
-        (left, right) for left, sign, right in _JOINED_WORDS.findall(remaining_text) if sign not in signs_beside_door
-    ]
-    return frozenset(word for pair in pairs for word in pair)
-
-
 def choose_written_name(party: SignUpParty, known_names: Sequence[str] = ()) -> str:
     """Return the name on a sign-up line as its writer put it, without door, telephone or remark.
 
@@ -295,7 +277,9 @@ def normalize_sign_up_line(line: str) -> str:
 
 
 def parse_sign_up_line(line: str) -> SignUpParty:
-    """Parse one line of a chat sign-up list, or a group nickname.
+    """Parse one line of a chat sign-up list, or a group nickname, by its form alone.
+
+    That is enough to tell a sign-up from a heading. Whom a line names is read by `people.matching.reader`.
 
     >>> party = parse_sign_up_line("5幢302 王阿姨🌹 2人 138 0000 1234")
     >>> party.words, party.door, party.phone, party.size
@@ -309,8 +293,7 @@ def parse_sign_up_line(line: str) -> SignUpParty:
     text = AGE.sub(" ", text)
     text = MEASURE.sub(" ", text)
     door, text = _extract_door_number(text)
-    joined_words = _find_joined_words(_FILLER.sub(" ", _extract_party_size(text)[1]), line, door)
-    return replace(parse_party_wording(text, door), phone=phone, joined_words=joined_words)
+    return replace(parse_party_wording(text, door), phone=phone)
 
 
 def parse_party_wording(text: str, door: str = "") -> SignUpParty:

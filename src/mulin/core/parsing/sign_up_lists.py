@@ -77,6 +77,7 @@ class SignUpLine:
     text: str
     party: SignUpParty
     begins_list: bool = False  # the numbers start again here
+    may_be_note: bool = False  # it reads like a title or an instruction
 
 
 @dataclass(frozen=True)
@@ -373,9 +374,10 @@ def _build_sign_up_lines(lines: list[_PastedLine]) -> list[SignUpLine]:
     for line in lines:
         if not line.is_set_aside:
             party = parse_sign_up_line(line.text)
-            if (line.needs_checking or line.is_sentence) and not party.withdrawn:
+            may_be_note = (line.needs_checking or line.is_sentence) and not party.withdrawn
+            if may_be_note:
                 party = replace(party, doubt=_("疑似说明文字，可能不是报名。"))
-            entries.append(SignUpLine(line.number, line.text[:LONGEST_LINE], party))
+            entries.append(SignUpLine(line.number, line.text[:LONGEST_LINE], party, may_be_note=may_be_note))
     return entries
 
 

@@ -6,10 +6,12 @@ import re
 from datetime import datetime
 
 from mulin.core import events
+from mulin.core.dates import to_local_date
 from mulin.core.events import publish_event
 from mulin.core.gate import Viewer
 from mulin.core.parsing.sign_up_remarks import may_be_personal_name
-from mulin.core.people.guests import find_named_resident
+from mulin.core.people.matching.mention import Mention
+from mulin.core.people.matching.resolver import Scope, resolve_mention
 from mulin.core.records.models import Sealed
 from mulin.core.records.sealed_texts import register_erasure_listener
 from mulin.core.worklog.models import Note
@@ -31,7 +33,7 @@ def _find_speaker(text: str, facts: EventFacts) -> Attendee:
     if namesakes:
         return namesakes[0] if len(namesakes) == 1 else Attendee(name)
 
-    _name, resident = find_named_resident(name, facts.place.path)
+    resident = resolve_mention(Mention(name), Scope(None, facts.place.path), on=to_local_date(facts.starts_at)).person
     if resident or may_be_personal_name(name):
         return Attendee(name, resident)
     return Attendee(name="")

@@ -34,6 +34,9 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import list_office_holders
 from mulin.core.notifications.arrangements_desk import add_dependency_check
+from mulin.core.people.matching.name_lists import (
+    resolve_resident_list,
+)
 from mulin.core.people.models import Person
 from mulin.core.records import money
 from mulin.core.records.models import Money
@@ -176,9 +179,7 @@ def _build_member_actions(association: Association, by: Viewer, members: list[Pe
     if by.can(RUN, association.group.place_path):
         member_actions["admit"] = build_action(
             _("新增成员"),
-            lambda form: actions.add_association_members(
-                people=association_forms.resolve_typed_people(form.cleaned_data["names"], by), **arguments
-            ),
+            lambda form: actions.add_association_members(people=resolve_resident_list(form, "names", by), **arguments),
             association_forms.AddMembersForm,
             offered=is_open,
             note=_("只公开成员人数，不公开名单。"),

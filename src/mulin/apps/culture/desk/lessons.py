@@ -20,7 +20,6 @@ from mulin.apps.culture.actions import recording_uploads
 from mulin.apps.culture.actions.lessons import PUBLISH, WRITE
 from mulin.apps.culture.desk.activity_desk import DOING, DONE, ENDED, WAITING
 from mulin.apps.culture.forms import lessons as lesson_forms
-from mulin.apps.culture.forms.associations import resolve_typed_people
 from mulin.apps.culture.models import Activity, Lesson, Upload
 from mulin.apps.culture.rules.captions import MAX_CAPTION_BYTES
 from mulin.apps.culture.rules.kinds import list_kinds_with_trait
@@ -28,6 +27,9 @@ from mulin.apps.culture.views.lessons import build_player_context, get_lesson_or
 from mulin.core import gate
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import Viewer
+from mulin.core.people.matching.name_lists import (
+    resolve_resident_list,
+)
 from mulin.core.places.models import Kind
 from mulin.core.places.queries import list_permitted_places
 from mulin.core.refusals import Refusal
@@ -207,7 +209,7 @@ def _build_lesson_actions(lesson: Lesson, by: Viewer, *, has_pending_upload: boo
         "send": Action(
             _("提交审核"),
             lambda form: actions.submit_lesson_for_review(
-                shown=resolve_typed_people(form.cleaned_data.get("shown", ""), by), **timed_arguments
+                shown=resolve_resident_list(form, "shown", by), **timed_arguments
             ),
             partial(lesson_forms.SubmitLessonForm, recorded=has_recording),
             offered=is_draft,

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections import Counter
 from collections.abc import Iterable
 from datetime import date
@@ -16,40 +15,15 @@ from mulin.apps.culture.actions.associations import AssociationProfile
 from mulin.apps.culture.models import Association, FilingRule
 from mulin.apps.culture.queries import associations as queries
 from mulin.apps.culture.rules import associations
-from mulin.core.access.person_lookup import get_person_by_typed_text
 from mulin.core.forms.fields import AmountField, DayField, PhoneField, TokenField, WholeNumberField
 from mulin.core.forms.public_text import PublicTextField
-from mulin.core.gate import Viewer
 from mulin.core.i18n.stored_titles import translate_stored_text
 from mulin.core.people.models import Person
 from mulin.core.places.form_mixins import PlaceChoicesMixin
 from mulin.core.places.models import Place
-from mulin.core.refusals import Refusal, require
+from mulin.core.refusals import require
 
-MOST_NAMES = 200
 MOST_PAPERS = 20
-
-
-def split_names(typed: str) -> list[str]:
-    """Split typed text at line breaks, commas, semicolons and 、."""
-    return [part.strip() for part in re.split(r"[、，,；;\r\n]+", typed) if part.strip()]
-
-
-def resolve_typed_people(typed: str, viewer: Viewer) -> list[Person]:
-    """Return the residents named in typed text; one refusal lists all names that cannot be resolved."""
-    names = split_names(typed)
-    people = []
-    problems = []
-
-    require(len(names) <= MOST_NAMES, _("每次最多 %(n)s 人。") % {"n": MOST_NAMES})
-    for name in names:
-        try:
-            people.append(get_person_by_typed_text(name, viewer))
-        except Refusal as refusal:
-            problems.append(str(refusal))
-
-    require(not problems, " ".join(problems))
-    return people
 
 
 class AssociationProfileForm(forms.Form):

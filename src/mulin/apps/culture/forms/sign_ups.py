@@ -122,7 +122,7 @@ class SignUpForm(_ParticipantForm):
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the party, beginning with the person who signs up, and the chosen options."""
         cleaned = self.cleaned_data
-        party = [self.resolve_participant(), *self.names.resolve_names(cleaned["others"], strangers=False)]
+        party = [self.resolve_participant(), *self.names.resolve_names(self, "others", strangers=False)]
         options = {name: cleaned[name] for name in ("kept", "namesake", "same", "on_paper", "key") if name in cleaned}
         return {"party": party} | options
 
@@ -263,13 +263,15 @@ class AttendanceForm(ActivityActionForm):
 
     def list_other_fields(self) -> list[forms.BoundField]:
         """Return the visible fields below the attendance list."""
-        return [self[name] for name in ("rest", "others", "guests", "signed") if name in self.fields]
+        questions = [name for name in self.fields if name.startswith("who-")]
+        return [self[name] for name in ("rest", "others", *questions, "guests", "signed") if name in self.fields]
 
     def _resolve_unlisted_attendees(self) -> list[Attendee]:
         """Return the people typed below the list, refusing a bare name that the list already has."""
         listed_names = {build_name_key(line.name) for line in self.lines}
         attendees = []
-        for typed in self.names.resolve_names(self.cleaned_data["others"], strangers=True):
+        day = to_local_date(self.occasion.starts_at) if self.occasion else None
+        for typed in self.names.resolve_names(self, "others", strangers=True, on=day):
             attendee: Attendee = typed
             if isinstance(typed, GuestDetails) and not typed.phone:
                 attendee = typed.name  # without a telephone the guest cannot be notified, so no record is made

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import re
+from dataclasses import replace
+from datetime import date
 from functools import cached_property
 from typing import Any
 
@@ -17,18 +19,22 @@ from mulin.core.access import person_lookup
 from mulin.core.forms.fields import TokenField
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Membership
-from mulin.core.meetings.queries.name_matching import UNREGISTERED, parse_unregistered_name
+from mulin.core.meetings.queries.name_matching import parse_unregistered_name
 from mulin.core.people import guests
 from mulin.core.people import queries as people
 from mulin.core.people.guests import GuestDetails
+from mulin.core.people.matching.name_lists import (
+    ListedName,
+    ask_about_names,
+    match_name_list,
+)
+from mulin.core.people.matching.pieces import UNREGISTERED
+from mulin.core.people.matching.reader import read_lines
 from mulin.core.people.models import Person
 from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Refusal, require
 
 NAME_SEPARATORS = re.compile(r"[\n、，,；;]+")
-SPACED_NAMES = re.compile(r"[\u3400-\u9fff]{2,4}(?:\s+[\u3400-\u9fff]{2,4})+")  # such as "王芳 李建国"
-# The comma between a name and a mobile number, as in "王芳，13800001234".
-BEFORE_PHONE = re.compile(r"(?<=[\u3400-\u9fff])[，,]\s*(?=1\d{2}[ -]?\d{4}[ -]?\d{4}(?!\d))")
 _MAX_QUOTED_LENGTH = 60  # of typed text in a refusal
 MOST_NAMES = 200
 
@@ -135,7 +141,7 @@ class NameResolver:
 
         # A worker's search covers all residents of their places. Only a roll call records a name that it missed.
         if self.searches:
-            looks_like_initials = typed.isascii()
+            looks_like_initials = typed.isascii() and " " not in typed
             return is_roll_call and is_name_only and not looks_like_initials
 
         # Other viewers find only a few people, so an unmatched name may well be right.
@@ -146,22 +152,44 @@ class NameResolver:
         starts_with_chinese = not typed[:1].isascii()
         return is_name_only or starts_with_chinese
 
-    def resolve_names(self, text: str, *, strangers: bool) -> list[Person | GuestDetails | str]:
-        """Resolve several names separated by line breaks, commas or spaces."""
-        # A comma before a telephone number, or before the marker 不在册 ("not registered"), separates no two people.
-        text = BEFORE_PHONE.sub(" ", text)
-        text = re.sub(f"[，,（( ]*{UNREGISTERED}", UNREGISTERED, text)
+    def resolve_names(
+        self, form: forms.Form, field_name: str, *, strangers: bool, on: date | None = None
+    ) -> list[Person | GuestDetails | str]:
+        """Resolve the names that a valid form's field lists; a worker is asked about the doubtful ones."""
+        text = form.cleaned_data[field_name]
+        if not self.searches:
+            return [self.resolve_name(typed, strangers=strangers) for typed in self._split_names(text)]
 
-        names: list[str] = []
-        for raw_piece in NAME_SEPARATORS.split(text):
-            piece = raw_piece.strip()
-            if SPACED_NAMES.fullmatch(piece):
-                names += piece.split()
-            elif piece:
-                names.append(piece)
+        entries = match_name_list(text, self.viewer, within="", on=on, most=MOST_NAMES)
+        people: list[Person | GuestDetails | str] = []
+        for entry, person in ask_about_names(form, field_name, [self._accept_card(entry) for entry in entries]):
+            is_declared_guest = entry.is_unregistered or entry.phone or not entry.is_certain
+            if person or is_declared_guest:
+                people.append(person or GuestDetails(entry.name, entry.phone))
+            else:
+                self._refuse_unknown_name(entry.label, is_roll_call=strangers)
+                people.append(entry.label)
+        return people
 
+    def _accept_card(self, entry: ListedName) -> ListedName:
+        """Take the holder of a card that an organiser was shown, even if she lives in another community."""
+        card = person_lookup.find_scanned_or_typed_card(entry.name) if self.runs and not entry.candidates else None
+        return replace(entry, candidates=(card.person,), is_certain=True) if card else entry
+
+    def _split_names(self, text: str) -> list[str]:
+        """Return one text for each person of a list, without using the roll, which the viewer may not search."""
+        within = self.activity.place_path if self.activity else ""
+        names = [name for line in read_lines(text.splitlines(), within, knows_residents=False) for name in line.names]
         require(len(names) <= MOST_NAMES, _("每次最多填写 %(n)s 个姓名。") % {"n": MOST_NAMES})
-        return [self.resolve_name(name, strangers=strangers) for name in names]
+
+        texts = []
+        for name in names:
+            mention = name.mention
+            message = _("%(name)s：%(doubt)s请每行只填一人的姓名。")
+            require(not mention.doubt, message % {"name": mention.label, "doubt": mention.doubt})
+            parts = (mention.name, mention.address, mention.phone, UNREGISTERED if name.is_unregistered else "")
+            texts.append(mention.card or " ".join(filter(None, parts)))
+        return texts
 
     def _find_only_guest_named(self, name: str) -> Person | None:
         """Return the guest of this name who has a telephone number, if the viewer finds exactly one."""

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from datetime import datetime
 from typing import Any, NamedTuple
 
 from django.db.models import Exists, Min, OuterRef, Q, QuerySet
+from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.culture.models import Activity, Occasion, Presence, SignUp
@@ -14,8 +16,10 @@ from mulin.apps.culture.queries.activities import ACTIVE
 from mulin.apps.culture.rules import kinds
 from mulin.apps.culture.rules.cardless_limits import compute_unverified_sign_up_limit
 from mulin.core.gate import Viewer
-from mulin.core.parsing.sign_up_lines import SignUpParty
-from mulin.core.people.matching.pasted_lines import LineMatch, match_signups_to_residents
+from mulin.core.people.forms.disambiguation import MOST
+from mulin.core.people.matching.mention import Mention
+from mulin.core.people.matching.reader import read_lines
+from mulin.core.people.matching.resolver import Resolution, Scope, resolve_mentions
 from mulin.core.people.models import Person
 from mulin.core.people.rules import phone
 
@@ -80,14 +84,9 @@ class ResidentMatch(NamedTuple):
     remark: str
 
 
-def _check_match_by_phone(match: LineMatch, typed_phone: str) -> tuple[Person | None, str]:
-    """Return the resident matched by name and address if the telephone matches too, and the remark for the worker.
-
-    `match.candidates` are the residents who might be meant. `match.resident` is the one of them who clearly is, or
-    None; without candidates it is therefore None too. `match.question` tells the worker what is doubtful about the
-    sign-up, such as several residents with that name, and is empty if nothing is.
-    """
-    resident = match.resident
+def _check_match_by_phone(match: Resolution, typed_phone: str) -> tuple[Person | None, str]:
+    """Return the resident matched by name and address if the telephone matches too, and the remark for the worker."""
+    resident = match.person
     if resident and not resident.phone:
         return None, _("姓名和门牌一致，档案中无电话。")
     if resident and phone.extract_phone_digits(resident.phone) != typed_phone:
@@ -102,27 +101,28 @@ def match_sign_ups_to_residents(sign_ups: Sequence[SignUp], within: str, viewer:
 
     Name and address alone are not a clear match, because any neighbour knows both.
     """
-    typed_parties = []
-    for sign_up in sign_ups:
+    lines = read_lines([f"{sign_up.who} {sign_up.door}" for sign_up in sign_ups], within)
+    mentions = []
+    for sign_up, line in zip(sign_ups, lines, strict=True):
+        mention = line.mentions[0] if len(line.names) == 1 else Mention(sign_up.who, sign_up.door)
         typed_phone = sign_up.person.phone if sign_up.person else ""
-        phone_digits = phone.extract_phone_digits(typed_phone)
-        typed_parties.append(SignUpParty(words=(sign_up.who,), door=sign_up.door, phone=phone_digits))
-    matches = match_signups_to_residents(typed_parties, within, viewer)
+        mentions.append(replace(mention, phone=phone.extract_phone_digits(typed_phone)))
+    matches = resolve_mentions(mentions, Scope(viewer, within), on=timezone.localdate())
 
     proposals = []
     seen_phones = set()
-    for sign_up, party, match in zip(sign_ups, typed_parties, matches, strict=True):
+    for sign_up, match in zip(sign_ups, matches, strict=True):
         if sign_up.person and sign_up.is_resident:  # merged into a resident's record meanwhile
             proposals.append(
                 ResidentMatch(sign_up, exact_match=sign_up.person, candidates=(sign_up.person,), remark="")
             )
             continue
 
-        exact_match, remark = _check_match_by_phone(match, party.phone)
-        if not exact_match and (sign_up.occasion_id, party.phone) in seen_phones:
+        exact_match, remark = _check_match_by_phone(match, match.mention.phone)
+        if not exact_match and (sign_up.occasion_id, match.mention.phone) in seen_phones:
             remark += _("电话与上方一条报名相同。")
 
-        seen_phones.add((sign_up.occasion_id, party.phone))
-        proposals.append(ResidentMatch(sign_up, exact_match, match.candidates, remark))
+        seen_phones.add((sign_up.occasion_id, match.mention.phone))
+        proposals.append(ResidentMatch(sign_up, exact_match, match.candidates[:MOST], remark))
 
     return proposals

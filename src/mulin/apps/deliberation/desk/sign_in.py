@@ -5,6 +5,7 @@ Some meetings have a roll, the list of those entitled to take part. `listed` is 
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
 from datetime import datetime
 from typing import Any
@@ -16,7 +17,7 @@ from django.utils.translation import ngettext
 
 from mulin.apps.deliberation.desk.submissions import Choices, Rest, RoomActionResult, RoomSubmission
 from mulin.apps.deliberation.models import Motion
-from mulin.apps.deliberation.queries.sign_in_search import SignInMatch, find_people_to_sign_in
+from mulin.apps.deliberation.queries.sign_in_search import SignInMatch, find_people_to_sign_in, list_sheet_matches
 from mulin.apps.deliberation.rules import sign_in_sheet
 from mulin.apps.deliberation.rules.sign_in_sheet import ParsedSignInLine
 from mulin.core import gate
@@ -30,6 +31,9 @@ from mulin.core.meetings.models import Attendance, Capacity, Meeting
 from mulin.core.meetings.rules.procedure import ELIGIBLE
 from mulin.core.meetings.rules.time_formats import format_clock_time
 from mulin.core.people.forms.disambiguation import MOST
+from mulin.core.people.matching.lines import resolve_lines
+from mulin.core.people.matching.reader import TypedName
+from mulin.core.people.matching.resolver import MatchDoubt, Resolution, Scope
 from mulin.core.people.models import Person
 from mulin.core.people.rules.presence import (
     build_presence_confirmation,
@@ -340,12 +344,7 @@ class _SheetNamesakes:
 
 def _record_sign_in_sheet_lines(submission: RoomSubmission) -> list[tuple[str, Attendance | Refusal]]:
     """Sign in the lines that can be resolved; return every line as typed, with its attendance or its refusal."""
-    start = timezone.localtime(submission.state.starts_at or submission.now)
-    namesakes = _SheetNamesakes(submission.meeting)
-    resolved_lines = [
-        (line.typed, _resolve_sign_in_sheet_line(submission, line, start, namesakes))
-        for line in sign_in_sheet.parse_sign_in_sheet(submission.data["sheet"])
-    ]
+    resolved_lines = list(_resolve_sign_in_sheet(submission))
     valid_lines = [resolved_line for _typed, resolved_line in resolved_lines if isinstance(resolved_line, SignInLine)]
     valid_line_outcomes = iter(
         actions.record_sign_in_sheet(number=submission.number, lines=valid_lines, by=submission.by, now=submission.now)
@@ -363,7 +362,7 @@ def _record_sign_in_sheet_lines(submission: RoomSubmission) -> list[tuple[str, A
 def handle_sign_in_sheet(submission: RoomSubmission) -> RoomActionResult:
     """Sign in everybody on a paper sheet; unreadable lines stay in the form, each with a reason.
 
-    Each line is an act whose uuid derives from its text, so resending a sheet signs nobody in twice.
+    Each line is an act whose uuid derives from its person and time, so resending a sheet signs nobody in twice.
     """
     signed_in_count = 0
     failures = []
@@ -378,7 +377,7 @@ def handle_sign_in_sheet(submission: RoomSubmission) -> RoomActionResult:
     message = ngettext("已签到 %(n)s 人。", "已签到 %(n)s 人。", signed_in_count) % {"n": signed_in_count}
     if failures:
         reasons = "\n".join(_("%(line)s：%(why)s") % {"line": line, "why": why} for line, why in failures)
-        raise Rest(f"{message}\n{reasons}", {"sheet": "\n".join(line for line, _why in failures)})
+        raise Rest(f"{message}\n{reasons}", {"sheet": "\n".join(dict.fromkeys(line for line, _why in failures))})
 
     return RoomActionResult(message)
 
@@ -392,34 +391,65 @@ def _resolve_arrival_time(submission: RoomSubmission, line: ParsedSignInLine, st
     return min(start, submission.at)
 
 
-def _identify_sheet_attendee(submission: RoomSubmission, line: ParsedSignInLine) -> SignInMatch:
-    """Return the person whom a sheet line names; raise `Refusal` if several match or the text is not one name."""
-    matches = find_people_to_sign_in(line.who, submission.meeting, submission.by, submission.now, door=line.door)
-    if matches:
-        return _require_single_matching_attendee(matches, line.who)
+def _identify_sheet_attendee(submission: RoomSubmission, name: TypedName, answer: Resolution) -> SignInMatch:
+    """Return the attendee whom a name on a sheet means; raise `Refusal` if that is in doubt."""
+    # Whether a departure still needs confirming is decided below.
+    has_only_left = answer.why is MatchDoubt.LEFT and len(answer.candidates) == 1 and not name.mention.doubt
+    person = answer.candidates[0] if has_only_left else answer.person
+    matches = list_sheet_matches(name, person, submission.meeting, submission.by, submission.now)
+
+    # Somebody whom the meeting knows by name alone is not a misspelling of a resident.
+    is_expected_by_name = matches and answer.why is MatchDoubt.PARTIAL and not name.mention.doubt
+    if answer.is_question and not has_only_left and not is_expected_by_name:
+        raise Refusal(_describe_sheet_question(answer))
 
     # The sheet shows that the person attended, so somebody unknown is signed in under the written name.
-    if line.is_one_name:
-        return SignInMatch(line.who, note="")
-
-    message = _("未找到“%(who)s”。每行只填一人的姓名、门牌和时间。如姓名中间有空格，请改为“·”。")
-    raise Refusal(message % {"who": line.who})
-
-
-def _resolve_sign_in_sheet_line(
-    submission: RoomSubmission, line: ParsedSignInLine, start: datetime, namesakes: _SheetNamesakes
-) -> SignInLine | Refusal:
-    """Return a sign-in sheet line's attendee with arrival and departure times, or a refusal naming the fault."""
-    try:
-        came_at = _resolve_arrival_time(submission, line, start)
-        went_at = sign_in_sheet.resolve_clock_time_near_meeting(start, line.went) if line.went else None
-        match = _identify_sheet_attendee(submission, line)
-    except Refusal as refusal:
-        return refusal
-
+    written_name = name.mention.name
+    match = _require_single_matching_attendee(matches, written_name) if matches else SignInMatch(written_name, note="")
     if doubt := _describe_recorded_death(submission, match.person):
-        return Refusal(_("%(doubt)s如确已到会，请单独为其签到。") % {"doubt": doubt})
+        raise Refusal(_("%(doubt)s如确已到会，请单独为其签到。") % {"doubt": doubt})
+    return match
 
-    match = namesakes.distinguish_attendee(match, line.door)
-    act = uuid5(submission.meeting.uuid, f"{line.who} {line.door} {came_at:%H:%M}")
+
+def _describe_sheet_question(answer: Resolution) -> str:
+    if not answer.candidates or answer.why is MatchDoubt.WORDING:
+        return _("%(doubt)s如确已到会，请单独为其签到。") % {"doubt": answer.question}
+
+    people = _("、").join(f"{person.name} {person.place.title}" for person in answer.candidates[:MOST])
+    message = _("%(doubt)s档案中有：%(people)s。请核对门牌和姓名；如为另一人，请在姓名后注明“不在册”。")
+    return message % {"doubt": answer.question, "people": people}
+
+
+def _build_sheet_line(submission: RoomSubmission, line: ParsedSignInLine, match: SignInMatch) -> SignInLine:
+    start = timezone.localtime(submission.state.starts_at or submission.now)
+    came_at = _resolve_arrival_time(submission, line, start)
+    went_at = sign_in_sheet.resolve_clock_time_near_meeting(start, line.went) if line.went else None
+    act = uuid5(submission.meeting.uuid, f"{match.key or match.name} {came_at:%H:%M}")
     return SignInLine(**_build_sign_in_arguments(submission, match), at=came_at, went=went_at, act=act)
+
+
+def _resolve_sign_in_sheet(submission: RoomSubmission) -> Iterator[tuple[str, SignInLine | Refusal]]:
+    """Yield for each name on the sheet its line as typed, with the sign-in or with a refusal that names the fault."""
+    meeting = submission.meeting
+    lines = list(sign_in_sheet.parse_sign_in_sheet(submission.data["sheet"]))
+    people_on_roll = [line.person for line in meeting.roll.select_related("person") if line.person]
+    scope = Scope(submission.by, meeting.place_path, preferred=people_on_roll)
+    day = to_local_date(meeting.starts_at or submission.now)
+    namesakes = _SheetNamesakes(meeting)
+
+    for line, resolved in zip(lines, resolve_lines([line.text for line in lines], scope, on=day), strict=True):
+        has_unclear_departure = line.went is not None and len(resolved.resolutions) > 1
+        if not line.is_readable or has_unclear_departure:
+            yield line.typed, Refusal(_("无法识别该行的时间。请每行只填一人，如：王桂芳 3-201 18:55 20:30。"))
+            continue
+
+        # A line is taken whole, because the doubtful word beside a name may say that she did not come.
+        try:
+            matches = [_identify_sheet_attendee(submission, *answer) for answer in resolved.list_answers()]
+        except Refusal as refusal:
+            yield line.typed, refusal
+            continue
+
+        for match, mention in zip(matches, resolved.typed.mentions, strict=True):
+            attendee = namesakes.distinguish_attendee(match, mention.address)
+            yield line.typed, _build_sheet_line(submission, line, attendee)

@@ -15,8 +15,9 @@ from mulin.core.groups.models import Office
 from mulin.core.groups.queries import list_local_offices
 from mulin.core.meetings import queries as meetings
 from mulin.core.meetings.models import Capacity, Listed, Meeting
-from mulin.core.meetings.queries.name_matching import find_resident_by_typed_name
 from mulin.core.people.forms.disambiguation import MOST
+from mulin.core.people.matching.pieces import UNREGISTERED
+from mulin.core.people.matching.reader import TypedName
 from mulin.core.people.models import Person
 from mulin.core.places.normalization import build_name_key
 
@@ -76,28 +77,14 @@ def _match_card_holder(person: Person, meeting: Meeting, viewer: Viewer) -> Sign
     return SignInMatch(person.name, note="", person=person)
 
 
-def find_people_to_sign_in(
-    query: str, meeting: Meeting, viewer: Viewer, now: datetime, *, door: str = ""
-) -> list[SignInMatch]:
+def find_people_to_sign_in(query: str, meeting: Meeting, viewer: Viewer, now: datetime) -> list[SignInMatch]:
     """Return the people who match a name, part of one, initials, a door or a card; entitled ones first, once each."""
     card = find_scanned_or_typed_card(query)
     if card is not None:
         return [_match_card_holder(card.person, meeting, viewer)]
 
-    # A full name with a door may identify one resident. The lookup raises `Refusal` if the resident of that name lives
-    # elsewhere. It returns None if no resident has the name, as with initials or part of a name.
-    today = to_local_date(now)
-    identified_resident = find_resident_by_typed_name(f"{query} {door}", meeting, viewer) if door else None
-    if identified_resident:
-        matches = _list_matches(query, meeting, viewer, [identified_resident], today)
-        own_matches = [match for match in matches if match.person == identified_resident]
-        return own_matches[:1]
-
-    # Otherwise search by the query alone, and use the door only to narrow the results.
     residents = meetings.search_possible_attendees(query, meeting, viewer)
-    matches = _list_matches(query, meeting, viewer, residents, today)
-    if door:
-        matches = _narrow_to_door(matches, door, meeting, viewer)
+    matches = _list_matches(query, meeting, viewer, residents, to_local_date(now))
 
     name_key = build_name_key(query)
     exact_matches = [match for match in matches if build_name_key(match.name) == name_key]
@@ -105,11 +92,28 @@ def find_people_to_sign_in(
     return (exact_matches or matches)[: MOST + 1]
 
 
-def _narrow_to_door(matches: list[SignInMatch], door: str, meeting: Meeting, viewer: Viewer) -> list[SignInMatch]:
-    """Return the matches who live at a door, or else those without a resident's record, whose door is unknown."""
-    ids_at_door = {resident.pk for resident in meetings.search_possible_attendees(door, meeting, viewer)}
-    matches_at_door = [match for match in matches if match.person and match.person.pk in ids_at_door]
-    return matches_at_door or [match for match in matches if not match.person]
+def list_sheet_matches(
+    name: TypedName, person: Person | None, meeting: Meeting, viewer: Viewer, now: datetime
+) -> list[SignInMatch]:
+    """Return the ways in which a name on a sheet can attend; `person` is the record that it means, if any.
+
+    A line of the roll or an office holder may have no record, and is then found by the name alone.
+    """
+    mention = name.mention
+    query = person.name if person else mention.name
+    matches = _list_matches(query, meeting, viewer, [person] if person else [], to_local_date(now))
+    name_keys = {build_name_key(text) for text in (query, mention.label, query + UNREGISTERED)}
+    namesakes = [match for match in matches if build_name_key(match.name) in name_keys]
+
+    if person is not None:
+        own_matches = [match for match in matches if match.person == person][:1]
+        rivals = [] if mention.address else [match for match in namesakes if match.person is None]
+        return own_matches + rivals
+    if name.is_unregistered:
+        return [match for match in namesakes if match.person is None or match.person.guest]
+
+    # The roll may have a door after the name where the sheet has none.
+    return namesakes or [match for match in matches if not mention.address and match.name.startswith(f"{query} ")]
 
 
 def describe_listed_person_address(roll_entry: Listed) -> str:

@@ -1,4 +1,4 @@
-"""Parsing a typed paper sign-in sheet: one line per person with name, door, arrival and departure time."""
+"""The times of arrival and departure on the lines of a typed paper sign-in sheet."""
 
 from __future__ import annotations
 
@@ -9,8 +9,6 @@ from datetime import datetime, time, timedelta
 from typing import NamedTuple
 
 from mulin.core import parsing
-from mulin.core.meetings.rules.pasted_lines import extract_name_and_door
-from mulin.core.places import address
 
 LONGEST_LINE = 200
 _TO_HALF_WIDTH = str.maketrans("０１２３４５６７８９：", "0123456789:")
@@ -25,8 +23,9 @@ _SPOKEN_HOUR = rf"(?:(?<!\d)\d{{1,2}}|{_AT_WORD_START}{_CHINESE_NUMBER})"  # 7 o
 _MINUTE_NUMBER = rf"(?:\d{{1,2}}|{_CHINESE_NUMBER})"
 _SPOKEN_MINUTES = rf"半|[13一三]刻|{_MINUTE_NUMBER}(?:分)?|钟|整"  # 半, 一刻, 20分, 整
 _SPOKEN_TIME = rf"{_SPOKEN_HOUR}[点时](?:{_SPOKEN_MINUTES})?"  # 7点, 七点半
+_NOT_IN_MOBILE = r"(?<!1[3-9]\d \d{4} )(?!(?<=1[3-9]\d )\d{4} \d{4})"  # the groups of 138 0000 1234
 # Straight after a door that is complete, such as "3-201 ", "12号 " or "201室 ".
-_AFTER_WHOLE_DOOR = r"(?:(?<=\d{3} )|(?<=[号室] ))"
+_AFTER_WHOLE_DOOR = rf"(?:(?<=\d{{3}} )|(?<=[号室] )){_NOT_IN_MOBILE}"
 _DOTTED_HOUR = r"\d{1,2}\."  # the "18." of 18.55
 _UNDOTTED_HOUR = r"(?!19|20[0-2])[012]\d"  # the "18" of 1855; not 1900 to 2029, which may be a year of birth
 _NO_DOOR_SUFFIX = r"(?![-/幢栋室号])"  # 1855室 is a door
@@ -55,10 +54,8 @@ _WORD_AFTER = rf"(?:{_LEAVING_AFTER}|{_ARRIVING_WORDS})"
 _RANGE_DASH = r"[-–—~～ ]*"  # as in 18:55-20:30
 _TIME = re.compile(rf"{_LEAVING_BEFORE}?(?P<clock>{_CLOCK})(?!\d) ?{_WORD_AFTER}?{_RANGE_DASH}", re.IGNORECASE)
 
-_DIGIT = re.compile(r"\d")
-_SEPARATORS = re.compile(r"[\s,，、;；]+")
-_NAME_JOINED_TO_DOOR = re.compile(r"([^\x00-\x7f]{2,}?)(\d.*)")  # 王桂芳3-201
-_ONE_NAME = re.compile(r"(?:[^\W\d]|[·•.])+|[A-Za-z .'-]+")
+# What is left of a time that could not be read, and a number after a door that may be a time or a year of birth.
+_UNREAD_TIME = re.compile(rf"\d[:点时h]\d|\d[点时]|{_AFTER_WHOLE_DOOR}(?:\d{{4}}|\d+\.\d+)\s*$")
 
 
 class _WrittenTime(NamedTuple):
@@ -68,32 +65,13 @@ class _WrittenTime(NamedTuple):
 
 @dataclass(frozen=True)
 class ParsedSignInLine:
-    """One parsed line of a sign-in sheet; `typed` keeps the original line for correction."""
+    """One line of a sign-in sheet: as `typed`, for correction, and as `text` without its times."""
 
     typed: str
-    who: str
-    door: str = ""
+    text: str
     arrived: time | None = None
     went: time | None = None
-
-    @property
-    def is_one_name(self) -> bool:
-        """Return whether a sign-in line's name part can be one name, not several or a name with a remark."""
-        return _ONE_NAME.fullmatch(self.who) is not None
-
-
-def _split_name_and_door_number(words: str) -> tuple[str, str]:
-    # `extract_name_and_door` only drops the other columns: "1. 王桂芳 女 3-201" becomes "王桂芳 3-201".
-    name_and_door = extract_name_and_door(words) or words
-    parts = [part for part in _SEPARATORS.split(name_and_door) if part]
-    if len(parts) == 1 and (joined_match := _NAME_JOINED_TO_DOOR.fullmatch(parts[0])):
-        name, door = joined_match.groups()
-        if address.parse_address(door):
-            return name, door
-
-    # A part with a digit is a door or a card number; if all have one, the first stands for the name.
-    names = [part for part in parts if not _DIGIT.search(part)] or parts[:1]
-    return " ".join(names), " ".join(part for part in parts if part not in names)
+    is_readable: bool = True
 
 
 def _extract_arrival_departure_times(line: str) -> tuple[str, list[_WrittenTime]]:
@@ -119,36 +97,19 @@ def _extract_arrival_departure_times(line: str) -> tuple[str, list[_WrittenTime]
     return " ".join(other_parts), times
 
 
-def _is_line_fully_parsed(door: str, times: list[_WrittenTime]) -> bool:
-    """Return whether a whole line was parsed: no time is left over and no text follows a complete door number."""
-    # `door` holds every word with a digit that was not read as a time. In "3-201 7.5" the first word is a whole door,
-    # but the two words together are no address, so 7.5 was not understood.
-    first_word, _blank, _rest = door.partition(" ")
-    leading_address = address.parse_address(first_word)
-    starts_with_whole_door = leading_address and leading_address.door
-    if starts_with_whole_door and address.parse_address(door) is None:
-        return False
-
-    has_leftover_time = re.search(r"[:点时]\d|\d[:点时]", door) is not None
-    return len(times) <= 2 and not has_leftover_time  # an arrival and a departure at most
-
-
 def parse_sign_in_sheet(sheet: str) -> Iterator[ParsedSignInLine]:
-    r"""Parse each line of a sign-in sheet that names somebody; a line without a time takes the previous line's.
+    r"""Parse each line of a sign-in sheet; a line without a time takes the previous line's.
 
-    >>> [(line.who, line.door, line.arrived) for line in parse_sign_in_sheet("1. 王桂芳 3-201 18:55\n李志强，3幢202")]
-    [('王桂芳', '3-201', datetime.time(18, 55)), ('李志强', '3幢202', datetime.time(18, 55))]
+    >>> [(line.text, line.arrived) for line in parse_sign_in_sheet("王桂芳 3-201 18:55\n李志强，3幢202")]
+    [('王桂芳 3-201', datetime.time(18, 55)), ('李志强，3幢202', datetime.time(18, 55))]
     """
     latest_arrival: time | None = None
     for line in filter(None, map(str.strip, sheet.splitlines())):
         normalized_line = " ".join(line.translate(_TO_HALF_WIDTH).split())
         words, times = _extract_arrival_departure_times(normalized_line[:LONGEST_LINE])
-        name, door = _split_name_and_door_number(words)
-        if not name:
-            continue
-        if len(line) > LONGEST_LINE or not _is_line_fully_parsed(door, times):
-            # The whole line matches nobody's name, so it is returned for correction.
-            yield ParsedSignInLine(typed=line, who=line[:LONGEST_LINE])
+        text = " ".join(words.split())
+        if len(line) > LONGEST_LINE or len(times) > 2 or _UNREAD_TIME.search(text):
+            yield ParsedSignInLine(typed=line, text="", is_readable=False)
             continue
 
         arrival = next((written.at for written in times if not written.is_departure), None)
@@ -158,7 +119,7 @@ def parse_sign_in_sheet(sheet: str) -> Iterator[ParsedSignInLine]:
         if arrival is not None:
             latest_arrival = arrival
 
-        yield ParsedSignInLine(typed=line, who=name, door=door, arrived=latest_arrival, went=departure)
+        yield ParsedSignInLine(typed=line, text=text, arrived=latest_arrival, went=departure)
 
 
 def resolve_clock_time_near_meeting(starts_at: datetime, at: time) -> datetime:

@@ -22,9 +22,10 @@ from mulin.core import gate
 from mulin.core.access import person_lookup
 from mulin.core.gate import Viewer
 from mulin.core.meetings.actions.eligibility import AgeUnclear
-from mulin.core.meetings.rules.pasted_lines import extract_name_and_door
+from mulin.core.people.matching.name_lists import (
+    resolve_resident_list,
+)
 from mulin.core.people.models import Person
-from mulin.core.refusals import Refusal, require
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action, Link, build_due_cell, serve_record
 
@@ -51,25 +52,6 @@ def get_viewer_person_or_404(viewer: Viewer) -> Person:
     if not viewer.person:
         raise Http404
     return gate.get_visible_or_404(Person.objects.all(), viewer, "read", uuid=viewer.person)
-
-
-def _parse_signature_sheet(text: str, viewer: Viewer) -> list[Person]:
-    """Return the people on a typed signature sheet, or refuse the whole sheet, naming every unclear line."""
-    people = []
-    problems = []
-    for typed_line in text.splitlines():
-        is_card = person_lookup.find_scanned_or_typed_card(typed_line)
-        line = typed_line if is_card else extract_name_and_door(typed_line)
-        if not line:
-            continue
-
-        try:
-            people.append(person_lookup.get_person_by_typed_text(line, viewer))
-        except Refusal as refusal:
-            problems.append(_("%(line)s：%(why)s") % {"line": line, "why": refusal})
-
-    require(not problems, " ".join(problems))
-    return people
 
 
 def build_own_signature_actions(demand: Demand, by: Viewer, *, signed: bool) -> dict[str, Action]:
@@ -105,7 +87,7 @@ def _build_meeting_demand_staff_actions(request: Request, demand: Demand) -> dic
     action_arguments: dict[str, Any] = {"number": demand.thread.number, "by": by, "now": timezone.now()}
 
     def save_signature_sheet(form: SignatureSheetForm) -> None:
-        people = _parse_signature_sheet(form.cleaned_data["names"], by)
+        people = resolve_resident_list(form, "names", by)
         with reveal_checkbox_if_age_unclear(form):
             new_count = demands.sign_meeting_demand(
                 people=people, of_age=form.cleaned_data["of_age"], **action_arguments

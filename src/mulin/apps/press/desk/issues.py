@@ -20,7 +20,6 @@ from mulin.apps.press.actions import issue_publishing, permits, photos
 from mulin.apps.press.actions import issues as actions
 from mulin.apps.press.actions.issues import JOB, PUBLISH
 from mulin.apps.press.desk.articles import LAYOUT
-from mulin.apps.press.desk.photos import parse_people_on_photo
 from mulin.apps.press.forms.issues import IssueCorrectionForm, IssueSettingsForm, NewIssueForm, PrintIssueForm, SlotForm
 from mulin.apps.press.models.issues import Issue, Slot
 from mulin.apps.press.queries import issues as queries
@@ -29,6 +28,9 @@ from mulin.core.access import actor_names
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.jobs.models import Job, State
+from mulin.core.people.matching.name_lists import (
+    resolve_resident_list,
+)
 from mulin.core.places.list_filters import build_community_filter
 from mulin.core.places.queries import list_permitted_places
 from mulin.core.records import undo_window
@@ -345,7 +347,7 @@ def edit_newspaper_piece(request: Request, uuid: UUID, slot: UUID) -> HttpRespon
         cleaned = form.cleaned_data
         try:
             people_category = cleaned.get("people", "")  # one of `Photo.People`
-            named_people = parse_people_on_photo(cleaned.get("shown", ""), viewer)
+            named_people = resolve_resident_list(form, "shown", viewer)
             with transaction.atomic():
                 actions.update_newspaper_piece_slot(
                     uuid=uuid,

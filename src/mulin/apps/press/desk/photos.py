@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from dataclasses import replace
 from functools import partial
 
@@ -19,16 +18,11 @@ from mulin.apps.press.desk.articles import build_article_staff_page
 from mulin.apps.press.desk.editor import get_staff_article_or_404
 from mulin.apps.press.forms.articles import PhotoCropForm, PhotoForm
 from mulin.apps.press.models import Article, Photo
-from mulin.core.access.person_lookup import get_person_by_typed_text
-from mulin.core.gate import Viewer
-from mulin.core.people.models import Person
+from mulin.core.people.matching.name_lists import (
+    resolve_resident_list,
+)
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, serve_action
-
-
-def parse_people_on_photo(typed: str, viewer: Viewer) -> list[Person]:
-    """Resolve the typed names of the people on a photo, with a flat's address where needed, to residents."""
-    return [get_person_by_typed_text(name, viewer) for name in re.split(r"[、，,；;\n]+", typed) if name.strip()]
 
 
 @declare_page_access(verb=WRITE, post=True)
@@ -43,7 +37,7 @@ def upload_article_photo(request: Request, number: str) -> HttpResponse:
             alt=cleaned["alt"],
             credit=cleaned["credit"],
             people=cleaned["people"],
-            shown=parse_people_on_photo(cleaned["shown"], viewer),
+            shown=resolve_resident_list(form, "shown", viewer),
         )
         photo = photos.add_article_photo(
             uuid=article.uuid, data=cleaned["file"].read(), taken=details, by=viewer, now=timezone.now()

@@ -32,9 +32,9 @@ from mulin.core.dates import to_local_time
 from mulin.core.forms.fields import MomentField
 from mulin.core.gate import Viewer
 from mulin.core.parsing.chats import ChatMessage, parse_chat_messages
-from mulin.core.parsing.sign_up_lines import parse_sign_up_line
 from mulin.core.people.forms import disambiguation
-from mulin.core.people.matching.pasted_lines import match_signups_to_residents
+from mulin.core.people.matching.resolver import Scope
+from mulin.core.people.matching.sign_ups import match_sign_up_lines
 from mulin.core.people.models import Person
 from mulin.core.people.queries import build_namesake_details
 from mulin.core.places.form_mixins import limit_place_choices
@@ -134,10 +134,8 @@ class ChatForm(PasteForm):
         # The form is not validated yet, so the community is read raw and may hold NUL characters.
         raw_values = self.data or self.initial
         community_path = str(raw_values.get("community", "")).replace("\x00", "")
-        matches = []
-        if chat_messages:
-            nicknames = [parse_sign_up_line(message.name) for message in chat_messages]
-            matches = match_signups_to_residents(nicknames, community_path, viewer)
+        nicknames = [message.name for message in chat_messages]
+        matches = match_sign_up_lines(nicknames, Scope(viewer, community_path), on=to_local_time(now).date())
 
         rows = [
             ChatMessageRow(message, _build_chat_message_dedup_key(message), match.candidates, fields={})

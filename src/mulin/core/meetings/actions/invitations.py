@@ -19,8 +19,10 @@ from mulin.core.meetings.actions import eligibility, notifying
 from mulin.core.meetings.actions.scheduling import clean_long_text
 from mulin.core.meetings.actions.transition import meeting_transaction
 from mulin.core.meetings.models import Capacity, Invitation, Listed, Meeting
-from mulin.core.meetings.queries.name_matching import find_resident_by_typed_name, parse_unregistered_name
+from mulin.core.meetings.queries.name_matching import parse_unregistered_name
 from mulin.core.people.guests import get_or_create_guest
+from mulin.core.people.matching.lines import resolve_lines
+from mulin.core.people.matching.resolver import Scope
 from mulin.core.people.models import Person
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.normalization import build_name_key
@@ -100,19 +102,25 @@ class _RollTracker:
 
 
 def _exclude_people_already_on_roll(
-    meeting: Meeting, lines: Sequence[NewRollLine], by: Viewer
+    meeting: Meeting, lines: Sequence[NewRollLine], by: Viewer, now: datetime
 ) -> Iterator[NewRollLine]:
     """Yield the people who are not on the meeting's roll yet, either as residents or by a typed name."""
+    stored_lines = list(meeting.roll.select_related("person"))
+    all_lines: list[NewRollLine | Listed] = [*stored_lines, *lines]
+    names = [line.name for line in all_lines if not line.person]
+    resolved_lines = resolve_lines(names, Scope(by, meeting.place_path), on=to_local_date(meeting.starts_at or now))
+    people_by_name = {
+        name: resolved.resolutions[0].person
+        for name, resolved in zip(names, resolved_lines, strict=True)
+        if len(resolved.resolutions) == 1
+    }
 
     def identify_line(line: NewRollLine | Listed) -> tuple[Person | None, str]:
-        try:
-            person = line.person or find_resident_by_typed_name(line.name, meeting, by)
-        except Refusal:
-            person = None  # in doubt it stays a name
+        person = line.person or people_by_name.get(line.name)  # in doubt it stays a name
         return person, build_name_key(_get_roll_display_name(line.name, person))
 
     roll = _RollTracker()
-    for stored_line in meeting.roll.select_related("person"):
+    for stored_line in stored_lines:
         person, name_key = identify_line(stored_line)
         roll.add(person, name_key)
 
@@ -134,7 +142,7 @@ def add_to_meeting_roll(
             raise Refusal(_("名单人数过多，最多 %(most)s 人。") % {"most": MOST_LINES})
 
         new_lines: list[Listed] = []
-        for line in _exclude_people_already_on_roll(locked.meeting, lines, by):
+        for line in _exclude_people_already_on_roll(locked.meeting, lines, by, now):
             if line.capacity not in Capacity.values:
                 raise Refusal(_("请选择参会身份。"))
 

@@ -25,13 +25,20 @@ from mulin.core.meetings import actions, queries, rules
 from mulin.core.meetings.forms.preparation import AddToRollForm, PublishNameForm
 from mulin.core.meetings.models import Capacity, Listed, Meeting
 from mulin.core.meetings.personal_data import ERASED_NAME
-from mulin.core.meetings.queries.name_matching import match_pasted_names
 from mulin.core.meetings.queries.preparation import list_previous_meeting_roll
 from mulin.core.meetings.rules.procedure import ELIGIBLE
 from mulin.core.meetings.table import build_roll_export_rows
 from mulin.core.meetings.views.page_context import get_managed_meeting_or_404, list_groups_in_meeting_area
 from mulin.core.meetings.views.record import build_meeting_link, build_meeting_subject
 from mulin.core.people.desk.call_button import build_call_cell
+from mulin.core.people.matching.name_lists import (
+    MAX_ROLL_NAMES,
+    ListedName,
+    ask_about_names,
+    match_name_list,
+)
+from mulin.core.people.matching.pieces import UNREGISTERED
+from mulin.core.places.normalization import build_name_key
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
@@ -55,6 +62,12 @@ _MAX_SEARCH_LENGTH = 120
 _ROLL_VIOLATION_CODES = {"representatives", "affected"}  # too few or the wrong people; changing the roll mends these
 
 
+def _format_name_without_record(entry: ListedName) -> str:
+    """Return the roll's name for somebody who is no resident, marked 不在册 if it could be taken for a resident's."""
+    has_namesake = any(person.name_key == build_name_key(entry.name) for person in entry.candidates)
+    return f"{entry.name} {UNREGISTERED}" if entry.is_unregistered or has_namesake else entry.label
+
+
 def _collect_people_to_add_to_roll(
     form: AddToRollForm, meeting: Meeting, previous_roll: list[Listed], by: Viewer, now: datetime
 ) -> list[actions.NewRollLine]:
@@ -69,11 +82,12 @@ def _collect_people_to_add_to_roll(
         people += [membership.person for membership in memberships]
 
     lines = [actions.NewRollLine(person=person, **line_options) for person in people]
-    pasted_names = match_pasted_names(cleaned_data["names"], meeting, by)
-    lines += [
-        actions.NewRollLine(person=person, name=name, phone=phone, **line_options)
-        for name, person, phone in pasted_names
-    ]
+    day = to_local_date(meeting.starts_at or now)
+    entries = match_name_list(cleaned_data["names"], by, within=meeting.place_path, on=day, most=MAX_ROLL_NAMES)
+    for entry, person in ask_about_names(form, "names", entries):
+        name = person.name if person else _format_name_without_record(entry)
+        lines.append(actions.NewRollLine(person=person, name=name, phone=entry.phone, **line_options))
+
     if cleaned_data.get("last"):  # the box "use the previous roll" is ticked
         for line in previous_roll:
             has_left = line.person and line.person.left_on

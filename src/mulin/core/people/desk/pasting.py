@@ -18,7 +18,9 @@ from django.utils.translation import gettext_lazy
 from mulin.core.forms.fields import WholeNumberField
 from mulin.core.gate import Viewer
 from mulin.core.parsing.sign_up_lists import SignUpLine
-from mulin.core.people.forms import disambiguation
+from mulin.core.people.matching.name_lists import (
+    build_candidate_choice,
+)
 from mulin.core.people.matching.pasted_lists import (
     ALL_NAMED,
     GUEST,
@@ -27,7 +29,6 @@ from mulin.core.people.matching.pasted_lists import (
     PasteTarget,
     plan_pasted_signups,
 )
-from mulin.core.people.queries import build_namesake_details
 from mulin.core.records import idempotency
 from mulin.core.records.models import Once
 from mulin.core.records.writing import write_to_register
@@ -57,9 +58,9 @@ def _list_choices_for_pasted_line(line: NewPastedLine) -> Iterator[tuple[str, st
     if not line.answer:
         yield "", _("请选择")
     for person in line.match.candidates:
-        description = disambiguation.describe_person_among_namesakes(build_namesake_details(person))
-        yield str(person.uuid), _("居民：%(who)s") % {"who": description}
-    if everybody := line.everybody:
+        value, description = build_candidate_choice(person)
+        yield value, _("居民：%(who)s") % {"who": description}
+    if everybody := line.match.everybody:
         yield ALL_NAMED, _("全部加入：%(who)s") % {"who": _("、").join(member.name for member in everybody)}
     yield GUEST, _("来宾：%(who)s") % {"who": line.guest_name}
     yield SKIP, _("不加入")

@@ -2,23 +2,22 @@
 
 A "party" is the people whom one line signs up. `entry.party` is what the line's text says about them:
 
-- `words` are the line's words without the door, telephone and head count. "岁月静好 张三 3-201 2人" has the words
-  岁月静好 (a chat nickname) and 张三, the `door` "3-201" and the `size` 2.
-- `names` is empty unless at least two of the words look like full names, as in "张三、李四 3-201". It then holds those.
+- `words` are the line's names. "岁月静好 张三 3-201 2人" has the word 张三, the `door` "3-201" and the `size` 2.
+- `names` is empty unless the line has at least two names, as "张三、李四 3-201" does.
 - `for_another` is set by wording such as 替我妈报名 (signing up my mother), and `doubt` is a reason to ask the worker.
 - `withdrawn` is set by wording that calls a sign-up off, such as 请假 (excused). Such a line always has a `doubt`.
 
-A line's `LineMatch` has the `resident` whom it certainly means, if any, and the `candidates` whom it may mean. Its
-`remarks` are the words beside that resident's name that were found to name nobody.
+A line's `LineMatch` has the `resident` whom it certainly means, if any, and the `candidates` whom it may mean.
 """
 
 from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any, NamedTuple, Protocol
 
+from django.utils import timezone
 from django.utils.crypto import salted_hmac
 from django.utils.translation import gettext as _
 
@@ -26,7 +25,12 @@ from mulin.core.gate import Viewer
 from mulin.core.parsing.sign_up_lines import parse_sign_up_line
 from mulin.core.parsing.sign_up_lists import SignUpLine, parse_sign_up_list
 from mulin.core.people.guests import LONGEST_NAME, GuestDetails
-from mulin.core.people.matching.pasted_lines import LineMatch, match_signups_to_residents
+from mulin.core.people.matching.name_lists import (
+    build_candidate_choice,
+    find_chosen_candidate,
+)
+from mulin.core.people.matching.resolver import Scope
+from mulin.core.people.matching.sign_ups import LineMatch, match_sign_up_lines
 from mulin.core.people.models import Person
 from mulin.core.places.normalization import build_name_key
 
@@ -85,45 +89,17 @@ class NewPastedLine:
         return f"{name} {door}".strip()[:_LONGEST_GUEST_NAME]
 
     @property
-    def names(self) -> list[str]:
-        """The names on a line that has several, without remarks that only look like a name.
-
-        For example, 高血压 (hypertension) in "王桂芳 高血压 3-201" begins with a surname but is a remark.
-        """
-        return [name for name in self.entry.party.names if name not in self.match.remarks]
-
-    @property
-    def named_guests(self) -> list[str]:
-        """The names that match no resident, on a pasted sign-up line that names several people."""
-        resident_names = {person.name_key for person in self.match.candidates}
-        return [name for name in self.names if build_name_key(name) not in resident_names]
-
-    @property
-    def everybody(self) -> list[Person | GuestDetails]:
-        """All the people a pasted sign-up line names; empty if only one, or if a resident has a namesake.
-
-        For example, if 张三 is a resident and 李四 is not, "张三、李四 3-201" gives the resident and a guest.
-        """
-        written = self.entry.party
-        # `words` is searched rather than `names`, because a resident's name need not look like a name.
-        word_keys = {build_name_key(word) for word in written.words}
-        residents = [person for person in self.match.candidates if person.name_key in word_keys]
-        guests = [GuestDetails(name, written.phone) for name in self.named_guests]
-
-        people: list[Person | GuestDetails] = [*residents, *guests]
-        has_namesakes = len({person.name_key for person in residents}) != len(residents)
-        if len(people) <= 1 or has_namesakes:
-            return []
-        return people
+    def names(self) -> tuple[str, ...]:
+        """The names on a line that has several."""
+        return self.entry.party.names
 
     def _list_chosen_people(self, answer: str, size: int) -> list[Person | GuestDetails]:
         """Return the people for the worker's answer: `ALL_NAMED`, a candidate's uuid, or anything else for a guest."""
         if answer == ALL_NAMED:
-            return self.everybody or [self._build_guest_from_whole_line()]
+            return list(self.match.everybody) or [self._build_guest_from_whole_line()]
 
-        for resident in self.match.candidates:
-            if str(resident.uuid) == answer:
-                return [resident]
+        if resident := find_chosen_candidate(answer, self.match.candidates):
+            return [resident]
 
         # "张三 李四 3-201" is one guest's name, unless the worker confirmed a head count (`size`) above 1.
         # Then 张三 is chosen here, and `build_party` adds 李四.
@@ -177,7 +153,7 @@ class PastePlan:
 class _Preselection(NamedTuple):
     """The choice preselected for a pasted line, a remark, and whether it may not be a real sign-up.
 
-    `answer` is a resident's uuid, `GUEST` or `SKIP`, or "" if the worker has to choose.
+    `answer` is a resident's uuid, `ALL_NAMED`, `GUEST` or `SKIP`, or "" if the worker has to choose.
     """
 
     answer: str
@@ -234,16 +210,16 @@ def _preselect_choice_for_pasted_line(
 
     if match.resident:
         remark = ""
-        if match.remarks:
-            remark = _("“%(words)s”已视为备注或昵称。") % {"words": " ".join(match.remarks)}
-        return _Preselection(answer=str(match.resident.uuid), remark=remark, may_be_void=False)
+        if match.remark:
+            remark = _("“%(words)s”已视为备注或昵称。") % {"words": match.remark}
+        return _Preselection(answer=build_candidate_choice(match.resident)[0], remark=remark, may_be_void=False)
 
-    if _is_guest_name_listed(name, written.door, match, listed_name_keys):
+    repeats_somebody = any(build_name_key(member.name) in listed_name_keys for member in match.everybody)
+    if repeats_somebody or _is_guest_name_listed(name, written.door, match, listed_name_keys):
         return _Preselection(answer="", remark=_("已有同名人员报名。"), may_be_void=True)
 
-    # `match.question` says why the line could not be matched for certain. Without one, it is plainly a guest's.
-    answer = "" if match.question else GUEST
-    return _Preselection(answer=answer, remark=match.question, may_be_void=False)
+    answer = ALL_NAMED if match.everybody else GUEST
+    return _Preselection(answer="" if match.question else answer, remark=match.question, may_be_void=False)
 
 
 def _is_guest_name_listed(name: str, door: str, match: LineMatch, listed_name_keys: set[str]) -> bool:
@@ -301,6 +277,8 @@ def _is_line_for_same_guest(guest: SignUpListMember, entry: SignUpLine) -> bool:
 
     # A guest's stored name is the words and the door of the earlier line (see `guest_name`), so parsing it recovers
     # both. The words must be the same; a door may have been added, but not changed.
+    if build_name_key(guest.name) == build_name_key("".join(written.words) + written.door):
+        return True
     earlier = parse_sign_up_line(guest.name)
     return bool(written.words) and written.words == earlier.words and earlier.door in {"", written.door}
 
@@ -403,15 +381,16 @@ def _build_new_lines(
 
         # Count this line's person as listed, so that a later line for the same person is noticed as a repeat.
         if new_line.answer != SKIP:
-            if match.resident:
-                listed_people.add(match.resident)
+            if match.resident or new_line.answer == ALL_NAMED:
+                listed_people.update(match.candidates)
+                listed_name_keys.update(map(build_name_key, entry.party.words))
             else:
                 listed_name_keys.add(build_name_key(new_line.guest_name))
     return new_lines
 
 
 def _identify_pasted_lines(
-    entries: Sequence[SignUpLine], members: Sequence[SignUpListMember], place_path: str, viewer: Viewer
+    entries: Sequence[SignUpLine], matches: Sequence[LineMatch], members: Sequence[SignUpListMember]
 ) -> tuple[list[str], dict[int, LineMatch]]:
     """Return the key of every line, in order, and the matches of the new lines by their position.
 
@@ -421,11 +400,7 @@ def _identify_pasted_lines(
     """
     keys = _hash_pasted_lines(entries)
     stored_keys = {member.line_key for member in members}
-    unknown_positions = [position for position, key in enumerate(keys) if key not in stored_keys]
-    matches = match_signups_to_residents(
-        [entries[position].party for position in unknown_positions], place_path, viewer
-    )
-    new_matches = dict(zip(unknown_positions, matches, strict=True))
+    new_matches = {position: match for position, match in enumerate(matches) if keys[position] not in stored_keys}
 
     listed_parties = _group_active_members_by_line_key(members)
     parties_without_line = {key: party for key, party in listed_parties.items() if key not in keys}
@@ -435,17 +410,27 @@ def _identify_pasted_lines(
     return keys, new_matches
 
 
+def _adopt_party(entry: SignUpLine, match: LineMatch) -> SignUpLine:
+    """Return a line with the reader's party in place of the one that its form alone suggested."""
+    is_bare_resident = match.resident is not None and entry.text == match.resident.name
+    doubt = entry.party.doubt if entry.may_be_note and not is_bare_resident else match.party.doubt
+    return replace(entry, party=replace(match.party, doubt=doubt))
+
+
 def plan_pasted_signups(text: str, target: PasteTarget, viewer: Viewer, skipped: Collection[str] = ()) -> PastePlan:
     """Compare a pasted chat sign-up list with the stored one; `skipped` are the keys of lines left out before."""
     pasted = parse_sign_up_list(text)
     members = target.list_members()
-    keys, new_matches = _identify_pasted_lines(pasted.entries, members, target.place_path, viewer)
+    texts = [entry.text for entry in pasted.entries]
+    matches = match_sign_up_lines(texts, Scope(viewer, target.place_path), on=timezone.localdate())
+    entries = list(map(_adopt_party, pasted.entries, matches))
+    keys, new_matches = _identify_pasted_lines(entries, matches, members)
 
     listed_parties = _group_active_members_by_line_key(members)
     vanished = {key: party for key, party in listed_parties.items() if key not in keys}
 
     new_lines = _build_new_lines(
-        pasted.entries,
+        entries,
         keys,
         new_matches,
         staying=[member for member in members if member.active and member.line_key not in vanished],
@@ -455,7 +440,7 @@ def plan_pasted_signups(text: str, target: PasteTarget, viewer: Viewer, skipped:
     )
 
     earlier_lines = []
-    for position, entry in enumerate(pasted.entries):
+    for position, entry in enumerate(entries):
         if position not in new_matches:
             is_still_listed = keys[position] in listed_parties
             earlier_lines.append((entry, is_still_listed))
@@ -467,6 +452,6 @@ def plan_pasted_signups(text: str, target: PasteTarget, viewer: Viewer, skipped:
         earlier_lines=earlier_lines,
         vanished_names={key: _join_member_names(party) for key, party in vanished.items()},
         other=pasted.other,
-        lines=dict(zip(keys, pasted.entries, strict=True)),
+        lines=dict(zip(keys, entries, strict=True)),
         withdrawn=_find_withdrawn_parties(parties_with_line, new_lines, skipped),
     )

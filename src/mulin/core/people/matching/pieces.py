@@ -41,6 +41,8 @@ _SPACED_NAME = re.compile(
 )
 _LATIN_NAME = re.compile(r"(?<!\w)[A-Za-z][A-Za-z.'-]*(?: [A-Za-z][A-Za-z.'-]*)+(?!\w)")
 _MASKED_NAME = re.compile(rf"{_WORD_START}[一-鿿]\*{{1,2}}[一-鿿]?(?!\w)")
+_DOTTED_NAME = re.compile(r"[一-鿿]+(?:[.・‧][一-鿿]+)+")
+_WHOLE_WORD = re.compile(r"(?<![\w+·•])[一-鿿]{3}(?![\w·•])")
 _AND_OTHERS = re.compile(r"(?<=[一-鿿]{2})等(?: ?\d+ ?[人位名]|人)?$")  # ends a list of names
 _NUMBERED_WORD = re.compile(r"([一-鿿]{2})\d{1,2}")  # 代表1
 
@@ -202,6 +204,11 @@ class CutLine:
         self._take_matches(PieceKind.IGNORED, _FORM_WORD)
         self._take_matches(PieceKind.NAME, _MASKED_NAME)
         self._take_matches(PieceKind.WORD, _LATIN_NAME)
+        self._take_matches(PieceKind.NAME, _DOTTED_NAME)
+        # A name may hold what is otherwise a count or an excuse, as 林改成 holds "changed to".
+        for match in _WHOLE_WORD.finditer(self._rest):
+            if self._looks_like_name(match[0]):
+                self._take(PieceKind.NAME, *match.span())
 
         words = sorted(sign_up_lines.parse_party_wording(self._rest).words, key=len, reverse=True)
         if not words:

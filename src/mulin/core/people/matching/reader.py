@@ -60,6 +60,19 @@ class TypedLine:
         return [name.mention for name in self.names]
 
 
+def _join_words(line: CutLine, words: Sequence[Piece]) -> list[Piece]:
+    """Return the first word and those that follow it after a blank as one, such as 阿依古丽 买买提."""
+    if not words:
+        return []
+
+    start = words[0].start
+    end = words[0].end
+    for word in words[1:]:
+        if line.text[end : word.start] == " ":
+            end = word.end
+    return [Piece(PieceKind.WORD, start, end, line.text[start:end])]
+
+
 class _HeadFinder:
     """The choice of those pieces of a line that stand for somebody."""
 
@@ -79,8 +92,10 @@ class _HeadFinder:
         words = [piece for piece in self.others if piece.kind == PieceKind.WORD]
         people = [*self.names, *filter(self._is_word_a_person, words)]
         if not people:
-            # The name is then the word that is most like one.
-            people = [word for word in words if sign_up_lines.looks_like_full_name(word.text)][:1] or words[:1]
+            # The name is then the word that is most like one, or else the first.
+            people = [word for word in words if sign_up_lines.looks_like_full_name(word.text)][:1] or _join_words(
+                self.line, words
+            )
 
         units_and_cards = [piece for piece in self.others if piece.kind in (PieceKind.UNIT, PieceKind.CARD)]
         heads = people + [piece for piece in units_and_cards if self._stands_for_itself(piece, people)]
@@ -122,7 +137,16 @@ class _HeadFinder:
             return self.has_several_names or not any(surname in name.text for name in self.names)
 
         wording = parse_party_wording(word.text)
-        return self.has_several_names and len(word.text) > 1 and not (wording.doubt or wording.for_another)
+        if len(word.text) == 1 or wording.doubt or wording.for_another:
+            return False
+        return self.has_several_names or self._follows_bare_name(word)
+
+    def _follows_bare_name(self, word: Piece) -> bool:
+        """Return whether a line reads like two names, as 贺敏 逄博 does; beside a door, the word is a remark."""
+        if not self.names or word.start < self.names[0].start or word.text in self.names[0].text:
+            return False
+        has_details = any(piece.kind in _IDENTIFYING_KINDS for piece in self.line.pieces)
+        return not (has_details or mentions_company(word.text, follows_name=True) or mentions_outsider(word.text))
 
     def _stands_for_itself(self, piece: Piece, people: Sequence[Piece]) -> bool:
         """Return whether a unit or card is listed by itself, and is not that of the person beside it."""
@@ -163,7 +187,8 @@ class _Passage:
         self.line = line
         self.head = head
         self.name = "" if head.kind in _IDENTIFYING_KINDS else head.text
-        self.pieces = [piece for piece in line.pieces if start <= piece.start < end and piece.text != self.name]
+        name_parts = {self.name, *self.name.split()}
+        self.pieces = [piece for piece in line.pieces if start <= piece.start < end and piece.text not in name_parts]
         self.wording = line.get_wording(start, end)
         self._join_unknown_areas()
         self.pieces = [self._interpret_bare_number(piece) for piece in self.pieces]
@@ -243,7 +268,7 @@ class _Passage:
             return _("可能是代他人报名。")
         if word := next(filter(self._may_mean_somebody_else, remarks), None):
             return _("“%(word)s”可能指另一人。") % {"word": word.text}
-        return _("请确认是否为姓名。") if self._is_unlike_name() else ""
+        return _("请确认“%(word)s”是否为姓名。") % {"word": self.name} if self._is_unlike_name() else ""
 
     def _is_unlike_name(self) -> bool:
         """Return whether the head is an unknown word that is long, or that stands among names."""
@@ -321,8 +346,11 @@ def _read_line(line: CutLine) -> TypedLine:
     return TypedLine(tuple(names), line.get_wording(), is_enumeration)
 
 
-def read_lines(lines: Sequence[str], within: str = "") -> list[TypedLine]:
-    """Read each line with the names and places of the installation; addresses are looked for below `within`."""
+def read_lines(lines: Sequence[str], within: str = "", *, knows_residents: bool = True) -> list[TypedLine]:
+    """Read each line with the names and places of the installation; addresses are looked for below `within`.
+
+    Where the writer may not learn who is on the roll, `knows_residents` must be false.
+    """
     for line in lines:
         require_max_length(line, LONGEST_LINE)
 
@@ -330,5 +358,5 @@ def read_lines(lines: Sequence[str], within: str = "") -> list[TypedLine]:
     if not any(texts):
         return [TypedLine(()) for _text in texts]
 
-    vocabulary = Vocabulary(texts, within)
+    vocabulary = Vocabulary(texts, within, knows_residents=knows_residents)
     return [_read_line(CutLine(text, vocabulary)) for text in texts]

@@ -58,16 +58,16 @@ class Vocabulary:
     It does not pass the gate: it only says where a line is cut, and nothing in it is shown.
     """
 
-    def __init__(self, lines: Sequence[str], within: str) -> None:
+    def __init__(self, lines: Sequence[str], within: str, *, knows_residents: bool) -> None:
         self.gazetteer = load_gazetteer(within)
         self.gazetteer.prefetch_doors(lines)
 
         self._bearers: dict[str, list[NameBearer]] = defaultdict(list)
-        people = Person.records.filter(name_key__in=_list_possible_name_keys(lines)).exclude(name_key="")
-        for name_key, path, phone, is_guest in people.values_list("name_key", "place_path", "phone", "guest"):
-            # A guest may be stored under a whole line, with its remarks and door.
-            if not is_guest:
-                self._bearers[name_key].append(NameBearer(path, extract_phone_digits(phone)))
+        name_keys = _list_possible_name_keys(lines) if knows_residents else []
+        # A guest may be stored under a whole line, with its remarks and door.
+        residents = Person.records.filter(guest=False, name_key__in=name_keys).exclude(name_key="")
+        for name_key, path, phone in residents.values_list("name_key", "place_path", "phone"):
+            self._bearers[name_key].append(NameBearer(path, extract_phone_digits(phone)))
 
         self.unit_names = NameFinder[str]()
         self._unit_keys = set[str]()
