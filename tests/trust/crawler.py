@@ -58,6 +58,7 @@ class Field:
     kind: str
     value: str = ""
     options: list[str] = field(default_factory=list)
+    names_person: bool = False
 
 
 @dataclass
@@ -122,7 +123,7 @@ def _read_fields(form: lxml.html.HtmlElement) -> dict[str, Field]:
             continue
 
         kind = element.get("type", "text") if element.tag == "input" else element.tag
-        form_field = fields.setdefault(name, Field(name, kind))
+        form_field = fields.setdefault(name, Field(name, kind, names_person="data-person" in element.attrib))
         if kind in {"radio", "checkbox", "button"}:
             form_field.options.append(element.get("value", "on"))
         elif kind == "textarea":

@@ -16,13 +16,13 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core import gate
-from mulin.core.access.person_lookup import resolve_person_field
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.forms.fields import DayField
 from mulin.core.groups import actions
 from mulin.core.groups.models import Group, Office
 from mulin.core.notifications.arrangements_desk import add_dependency_check
+from mulin.core.people.forms.person_field import PersonField, resolve_person_field
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
@@ -45,7 +45,7 @@ PAGE_SIZE = 20
 class OfficeForm(forms.Form):
     """Form for recording who holds an office in an organisation, with the title and the term."""
 
-    who = forms.CharField(label=gettext_lazy("姓名、门牌或卡号"), max_length=120)
+    who = PersonField(label=gettext_lazy("姓名、门牌或卡号"), day="starts_on")
     outsider = forms.BooleanField(label=gettext_lazy("无居民档案，仅登记姓名"), required=False)
     title = forms.CharField(
         label=gettext_lazy("职务"),

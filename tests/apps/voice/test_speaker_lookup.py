@@ -148,7 +148,7 @@ def test_name_and_door_in_the_name_field_register_nobody_new(world: World) -> No
     response = worker.post("/desk/say/", build_intake_fields(world, name="王桂芳 3幢909", door=""))
 
     assert response.status_code == 422
-    assert "只填姓名" in response.text
+    assert "住址不符" in response.text
 
     son = f"李志强 {world.li.place.title}"
     response = worker.post("/desk/say/", build_intake_fields(world, name="王桂芳 3-201", door="", for_whom=son))

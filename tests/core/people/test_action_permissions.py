@@ -13,7 +13,7 @@ from __future__ import annotations
 
 from functools import partial
 
-from mulin.core.people import actions
+from mulin.core.people import actions, guests
 from mulin.core.people.actions import (
     calls,
     dwellings,
@@ -39,6 +39,7 @@ BOTH_PLACES = "people.edit and people.edit elsewhere"
 # These functions check no permission themselves. Each is a `Step` of the action named beside it, which checks first;
 # `through` is the module that makes the call. `tests.actions.test_every_action_has_a_line` reads this table.
 UNCHECKED = {
+    guests.get_or_create_guest: Step(dwellings.update_dwelling),
     require_present: Step(actions.record_consent),
     departures.run_departure_handlers: Step(actions.record_departure),
     departures.correct_departure: Step(actions.record_departure),

@@ -19,6 +19,7 @@ from mulin.apps.collective.rules import law, measures
 from mulin.core import parsing
 from mulin.core.forms.fields import DayField, ParsedTextField, YearField
 from mulin.core.forms.public_text import PublicTextField
+from mulin.core.people.forms.person_field import PersonField
 
 HOUSEHOLD_HELP = _("户号相同的成员为一户，分红由一人统一领取。不填则由本人领取")
 
@@ -56,7 +57,7 @@ class SharesForm(TokenForm):
 class MemberForm(BankAccountForm, SharesForm):
     """A form to add a member to a collective."""
 
-    who = forms.CharField(label=_("姓名、门牌或卡号"), max_length=300)
+    who = PersonField(label=_("姓名、门牌或卡号"), day="starts_on")
     outside = forms.BooleanField(label=_("无居民档案（如在外地居住），仅登记姓名"), required=False)
     birth_year = YearField(
         label=_("出生年份"), required=False, min_value=1900, max_value=2200, help_text=_("无居民档案的未成年人必填")

@@ -14,6 +14,7 @@ from mulin.core.forms.fields import DayField, TokenForm, WholeNumberField
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.meetings.models import Listed
 from mulin.core.meetings.rules.powers import SUBJECTS, list_topics_assembly_may_delegate
+from mulin.core.people.forms.person_field import PersonField
 from mulin.core.places.models import Kind, Place
 
 
@@ -37,13 +38,13 @@ class SignatureSheetForm(SignForm):
 class ResidentLookupForm(forms.Form):
     """A form that names one resident by name, door or card number."""
 
-    who = forms.CharField(label=_("姓名、门牌或卡号"), max_length=120)
+    who = PersonField(label=_("姓名、门牌或卡号"))
 
 
 class DemandForm(SignForm, TokenForm):
     """The form for a new demand for a meeting; a worker also names the initiator."""
 
-    who = forms.CharField(label=_("发起人"), max_length=120, help_text=_("姓名、门牌或卡号"))
+    who = PersonField(label=_("发起人"), help_text=_("姓名、门牌或卡号"))
     topic = PublicTextField(label=_("提议的议题"), max_length=120, help_text=_("议题会公开，请勿填写他人姓名"))
     body = forms.ChoiceField(
         label=_("会议类别"), choices=Demand.Body.choices, initial="assembly", widget=forms.RadioSelect

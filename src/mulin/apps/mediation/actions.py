@@ -120,7 +120,11 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
         if isinstance(party_identity, GuestDetails):
             path = self.case.place.path
             party_identity = get_or_create_guest(
-                name=party_identity.name, phone=party_identity.phone, place_path=path, now=self.writer.now
+                name=party_identity.name,
+                phone=party_identity.phone,
+                place_path=path,
+                by=self.writer.by,
+                now=self.writer.now,
             )
 
         if isinstance(party_identity, Person):

@@ -11,6 +11,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.mediation.actions import MAX_NOTE_LENGTH
 from mulin.apps.mediation.rules import ANSWERS
 from mulin.core.forms.fields import DayField, TokenForm, WholeNumberField
+from mulin.core.people.forms.person_field import PersonField
 from mulin.core.places.form_mixins import limit_place_choices
 from mulin.core.places.models import Place
 
@@ -30,8 +31,8 @@ def _build_parties_field(label: Any) -> forms.Field:
 class CaseForm(TokenForm):
     """A form to register a new dispute."""
 
-    first = forms.CharField(label=_("一方当事人"), max_length=120, help_text=PARTY_HELP_TEXT)
-    second = forms.CharField(label=_("另一方当事人"), max_length=120)
+    first = PersonField(label=_("一方当事人"), help_text=PARTY_HELP_TEXT)
+    second = PersonField(label=_("另一方当事人"))
     text = _build_textarea_field(_("主要事实和争议"), _("各方均可查看，并将打印在协议书上"))
     mediator = forms.CharField(label=_("调解员"), max_length=40)
 
@@ -77,7 +78,7 @@ class PartyConsentForm(StepForm):
 class PartyForm(StepForm):
     """A form to add a party to a mediation case."""
 
-    who = forms.CharField(label=_("当事人"), max_length=120, help_text=PARTY_HELP_TEXT)
+    who = PersonField(label=_("当事人"), help_text=PARTY_HELP_TEXT)
 
 
 class MediatorForm(StepForm):

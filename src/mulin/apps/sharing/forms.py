@@ -17,6 +17,7 @@ from mulin.apps.sharing.queries import scanning
 from mulin.apps.sharing.rules import call_numbers, codes
 from mulin.core.forms.fields import ClockField, DayField, TokenField, WholeNumberField, refusal_as_validation_error
 from mulin.core.forms.public_text import PublicTextField
+from mulin.core.people.forms.person_field import PersonField
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.records.attachments import BYTES
 
@@ -190,7 +191,7 @@ class LoanRequestForm(QuerysetChoiceForm):
     """The form for requesting a book at a station, or a thing for some days; a keeper names the borrower."""
 
     key = TokenField(required=False)
-    reader = ParsedTextField(_("借用人"), most=300, help_text=_("扫描邻里卡，或填写姓名和门牌；本人借用可留空"))
+    reader = PersonField(label=_("借用人"), required=False, help_text=_("扫描邻里卡，或填写姓名和门牌；本人借用可留空"))
     station = _build_uuid_choice_field(_("领取地点"), empty=None)
     to_door = forms.BooleanField(label=_("出行不便，请邻居送上门"), required=False)
     first = DayField(label=_("开始日期"))

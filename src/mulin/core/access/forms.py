@@ -15,6 +15,7 @@ from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import ApiKey, Login, RoleGrant
 from mulin.core.forms.fields import DayField, TokenField
 from mulin.core.groups.models import Group
+from mulin.core.people.forms.person_field import PersonField
 from mulin.core.places.form_mixins import PlaceChoicesMixin
 from mulin.core.places.models import Place
 from mulin.core.places.queries import find_subdistrict, is_community_alone, list_communities
@@ -33,9 +34,8 @@ class IdempotentForm(forms.Form):
 class ResidentLinkForm(forms.Form):
     """The form that links a staff login to a resident record."""
 
-    resident = forms.CharField(
+    resident = PersonField(
         label=_("关联的居民"),
-        max_length=120,
         required=False,
         help_text=_("填写姓名和门牌；不在本辖区居住的可不填"),
     )

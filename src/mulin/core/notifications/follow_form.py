@@ -12,9 +12,9 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.core.access.person_lookup import resolve_person_field
 from mulin.core.notifications import following
 from mulin.core.notifications.models import Follow
+from mulin.core.people.forms.person_field import PersonField, resolve_person_field
 from mulin.core.people.models import Person
 from mulin.core.records.models import Thread
 from mulin.core.refusals import require
@@ -25,9 +25,7 @@ from mulin.core.web.submit import refusal_as_form_error
 class FollowForm(forms.Form):
     """Form to follow or unfollow a thread; a worker also names the resident."""
 
-    who = forms.CharField(
-        label=gettext_lazy("居民"), max_length=200, help_text=gettext_lazy("扫描邻里卡，或输入姓名和门牌")
-    )
+    who = PersonField(label=gettext_lazy("居民"), help_text=gettext_lazy("扫描邻里卡，或输入姓名和门牌"))
     do = forms.ChoiceField(choices=[("follow", ""), ("unfollow", "")])
 
     def __init__(self, *args: Any, worker: bool, **kwargs: Any) -> None:

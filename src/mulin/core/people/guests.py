@@ -22,7 +22,7 @@ from mulin.core.people import queries
 from mulin.core.people.matching.doubles import list_records_with_name_and_phone, require_no_departed_double
 from mulin.core.people.models import Different, Person
 from mulin.core.people.rules import phone as phones
-from mulin.core.people.rules.presence import has_departed
+from mulin.core.people.rules.presence import build_presence_filter, has_departed
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key
@@ -106,7 +106,7 @@ def get_or_create_guest(
             if person.guest and person.place_path == path:
                 return person
 
-        require_no_departed_double(records, by=by)
+        require_no_departed_double(records, by)
         return create_guest(name=clean_name, phone=clean_phone, place_path=path, now=now)
 
 
@@ -159,9 +159,18 @@ def list_guests_with_namesakes() -> QuerySet[Person]:
     return guests
 
 
+def _select_possible_doubles(guest_id: int | OuterRef) -> QuerySet[Person]:
+    """Return the present residents, and those who have died or left and had a guest's telephone."""
+    digits = phones.build_phone_digits_expression("phone")
+    guest_digits = Person.records.filter(pk=guest_id).exclude(phone="").values_list(digits)
+    return Person.objects.alias(digits=digits).filter(build_presence_filter() | Q(digits__in=guest_digits))
+
+
 def list_resident_namesakes(guest: Person) -> QuerySet[Person]:
     """Return the residents of a guest's community with the same name, unless marked as different people."""
-    namesakes = Person.objects.filter(name_key=guest.name_key, place_path__startswith=guest.place_path, left_on=None)
+    namesakes = _select_possible_doubles(guest.pk).filter(
+        name_key=guest.name_key, place_path__startswith=guest.place_path
+    )
     namesakes = namesakes.exclude(pk__in=Different.objects.filter(one=guest).values("other"))
     return namesakes.exclude(pk__in=Different.objects.filter(other=guest).values("one")).order_by("place_path", "pk")
 
@@ -172,5 +181,7 @@ def build_namesake_subquery() -> Exists:
     namesake = OuterRef("pk")
     guest = OuterRef(OuterRef("pk"))
     marked_different = Different.objects.filter(Q(one=guest, other=namesake) | Q(one=namesake, other=guest))
-    namesakes = Person.objects.filter(name_key=OuterRef("name_key"), place_path__startswith=OuterRef("place_path"))
-    return Exists(namesakes.filter(~Exists(marked_different), left_on=None))
+    namesakes = _select_possible_doubles(guest).filter(
+        name_key=OuterRef("name_key"), place_path__startswith=OuterRef("place_path")
+    )
+    return Exists(namesakes.filter(~Exists(marked_different)))

@@ -27,8 +27,8 @@ from mulin.apps.collective.models import Books, Stake
 from mulin.apps.collective.policies import KEEPER_PERMISSION
 from mulin.apps.collective.rules import law
 from mulin.core import gate
-from mulin.core.access import person_lookup
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
+from mulin.core.people.forms.person_field import resolve_person_field
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.web.pages import Request, declare_page_access
@@ -58,7 +58,7 @@ def _submit_member_form(books: Books, form: member_forms.MemberForm, **actor_kwa
         or cleaned_data["kind"] == Stake.Kind.COLLECTIVE
         or members.NON_RESIDENT_SUFFIX.search(cleaned_data["who"])
     )
-    person = None if is_non_resident else person_lookup.resolve_person_field(form, "who", actor_kwargs["by"])
+    person = None if is_non_resident else resolve_person_field(form, "who", actor_kwargs["by"])
     if person:
         name = person.name
         birth_year = None

@@ -186,10 +186,12 @@ def _confirm_shifts_signed_by_leader(
     _send_shifts_to_timebank(locked, occasion, vouched_shifts, confirmer=str(leader.uuid))
 
 
-def _get_or_create_attendees(came: Sequence[Attendee], place_path: str, now: datetime) -> list[Person | SignUp | str]:
+def _get_or_create_attendees(
+    came: Sequence[Attendee], place_path: str, now: datetime, by: Viewer
+) -> list[Person | SignUp | str]:
     """Return the attendees, with each `GuestDetails` replaced by a person's record."""
     return [
-        get_or_create_participant(attendee, place_path, now) if isinstance(attendee, GuestDetails) else attendee
+        get_or_create_participant(attendee, place_path, now, by) if isinstance(attendee, GuestDetails) else attendee
         for attendee in came
     ]
 
@@ -239,7 +241,7 @@ def record_attendance(
 
         # `names=False` only skips loading each sign-up's person.
         expected_sign_ups = attendance.list_expected_sign_ups(occasion, names=False)
-        attendees = _get_or_create_attendees(came, activity.place_path, now)
+        attendees = _get_or_create_attendees(came, activity.place_path, now, by)
         new_presences = _build_attendance_records(occasion, attendees, expected_sign_ups)
         stored_presences = list(occasion.presences.select_related("sign_up")) if occasion.came else []
         _require_new_attendees_present(occasion, new_presences.values(), stored_presences, by)

@@ -6,6 +6,7 @@ workers' task list, which is built elsewhere, so that somebody can merge the two
 
 from __future__ import annotations
 
+import re
 from datetime import datetime
 
 from django.db import transaction
@@ -14,33 +15,40 @@ from django.db.models import Exists, OuterRef, Q
 from mulin.apps.culture.actions.locking import ActivityTransaction
 from mulin.apps.culture.models import Occasion, Presence, SignUp
 from mulin.apps.culture.queries.activities import ACTIVE
+from mulin.core.dates import to_local_date
+from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications import direct_recipients
 from mulin.core.notifications.models import Notification
 from mulin.core.people import guests
 from mulin.core.people import queries as people
 from mulin.core.people.guests import GuestDetails
+from mulin.core.people.matching.typed_person import find_resident_for_public_form
 from mulin.core.people.models import Person
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import get_community_path
 from mulin.core.records.references import find_referenced_rows
 
+_DOOR_AFTER_NAME = re.compile(r"[\s,，:：(（]*\d.*", re.DOTALL)
+
 Participant = Person | GuestDetails | str  # a text is a name as a neighbour wrote it
 
 
-def get_or_create_participant(participant: Participant, place_path: str, now: datetime) -> Person:
-    """Return a participant's person record, creating one for a new guest."""
+def get_or_create_participant(
+    participant: Participant, place_path: str, now: datetime, viewer: Viewer = ANONYMOUS
+) -> Person:
+    """Return a participant's person record, creating one for a new guest; `viewer` is asked about a double."""
     if isinstance(participant, Person):
         return participant
-    if isinstance(participant, GuestDetails):
-        return guests.get_or_create_guest(
-            name=participant.name, phone=participant.phone, place_path=place_path, now=now
-        )
-    return guests.get_or_create_guest(name=participant, phone="", place_path=place_path, now=now)
+
+    guest = GuestDetails(participant) if isinstance(participant, str) else participant
+    return guests.get_or_create_guest(name=guest.name, phone=guest.phone, place_path=place_path, by=viewer, now=now)
 
 
-def resolve_sign_up_companion(companion: Participant, first: Person, now: datetime) -> tuple[Person, str]:
+def resolve_sign_up_companion(
+    companion: Participant, first: Person, now: datetime, viewer: Viewer
+) -> tuple[Person, str]:
     """Return the person record of somebody who comes with `first`, and the value for `SignUp.name`.
 
     That value is "" if a `Person` was passed, and the name as it was typed otherwise. A typed name that fits exactly
@@ -52,12 +60,14 @@ def resolve_sign_up_companion(companion: Participant, first: Person, now: dateti
 
     if isinstance(companion, str):
         community_path = get_community_path(first.place_path) or first.place_path
-        name, resident = guests.find_named_resident(companion, community_path)
+        resident = find_resident_for_public_form(companion, "", community_path, on=to_local_date(now))
+        # The reader knows the roll's names, so the name that is shown is cut off without it.
+        name = _DOOR_AFTER_NAME.sub("", companion) or companion
         if resident is not None:
             return resident, clean_place_name(name, guests.LONGEST_NAME)
         companion = GuestDetails(name)
 
-    person = get_or_create_participant(companion, first.place_path, now)
+    person = get_or_create_participant(companion, first.place_path, now, viewer)
     return person, clean_place_name(companion.name, guests.LONGEST_NAME)
 
 

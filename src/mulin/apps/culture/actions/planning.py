@@ -184,7 +184,7 @@ def announce_activity(
             public=True,
             holder=group.name if group else "",
         )
-        activity.leader = get_or_create_participant(leader, place.path, now) if leader else None
+        activity.leader = get_or_create_participant(leader, place.path, now, by) if leader else None
         activity.save()
 
         closes = format_chain_timestamp(activity.closes_at) if activity.closes_at else ""
@@ -228,7 +228,7 @@ def update_activity(
         former_title = activity.title
         former_leader = activity.leader
         words.copy_to_activity(activity)
-        activity.leader = get_or_create_participant(leader, activity.place_path, now) if leader else None
+        activity.leader = get_or_create_participant(leader, activity.place_path, now, by) if leader else None
         fills_vacancy = False
         if leader is not None:
             fills_vacancy = fill_vacancy(format_leader_vacancy_key(activity))

@@ -71,9 +71,9 @@ def _build_sign_up(
     `SignUp.name` is filled only if the participant was given by name, and is empty if a `Person` was chosen.
     """
     if comes_with is not None:
-        person, name = resolve_sign_up_companion(participant, comes_with, locked.writer.now)
+        person, name = resolve_sign_up_companion(participant, comes_with, locked.writer.now, locked.writer.by)
     else:
-        person = get_or_create_participant(participant, locked.activity.place_path, locked.writer.now)
+        person = get_or_create_participant(participant, locked.activity.place_path, locked.writer.now, locked.writer.by)
         name = "" if isinstance(participant, Person) else person.name
 
     writer = locked.writer

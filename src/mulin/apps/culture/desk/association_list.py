@@ -17,9 +17,9 @@ from mulin.apps.culture.forms import associations as association_forms
 from mulin.apps.culture.models import Association, FilingRule
 from mulin.apps.culture.queries import associations as queries
 from mulin.apps.culture.rules import associations
-from mulin.core.access.person_lookup import resolve_person_field
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import Viewer
+from mulin.core.people.forms.person_field import resolve_person_field
 from mulin.core.places.queries import list_permitted_places
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action, Cell, ChoiceFilter, Column, Export, Link, Listing, ListTab, SearchFilter

@@ -29,11 +29,11 @@ from mulin.apps.culture.models import Association, FilingRule
 from mulin.apps.culture.queries import associations as queries
 from mulin.apps.culture.rules import associations
 from mulin.core import gate
-from mulin.core.access.person_lookup import resolve_person_field
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import list_office_holders
 from mulin.core.notifications.arrangements_desk import add_dependency_check
+from mulin.core.people.forms.person_field import resolve_person_field
 from mulin.core.people.matching.name_lists import (
     resolve_resident_list,
 )

@@ -18,6 +18,7 @@ from mulin.apps.culture.rules import associations
 from mulin.core.forms.fields import AmountField, DayField, PhoneField, TokenField, WholeNumberField
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.i18n.stored_titles import translate_stored_text
+from mulin.core.people.forms.person_field import PersonField
 from mulin.core.people.models import Person
 from mulin.core.places.form_mixins import PlaceChoicesMixin
 from mulin.core.places.models import Place
@@ -58,9 +59,8 @@ class EditAssociationForm(AssociationProfileForm):
 class LeaderForm(forms.Form):
     """The form that names an association's leader."""
 
-    leader = forms.CharField(
+    leader = PersonField(
         label=_("负责人"),
-        max_length=120,
         help_text=_("填写姓名、门牌或卡号。姓名将公开，负责人可凭邻里卡自行组织活动。"),
     )
 

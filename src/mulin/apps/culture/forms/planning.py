@@ -26,6 +26,7 @@ from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries.activities import ActivityDetails
 from mulin.apps.culture.rules import formatting, kinds, sign_up_period
 from mulin.apps.culture.rules.money import KINDS as MONEY_KINDS
+from mulin.core.access.person_lookup import AnybodyField
 from mulin.core.dates import ZONE, to_local_date
 from mulin.core.forms.fields import ClockField, DayField, MomentField, TokenField, WholeNumberField
 from mulin.core.forms.public_text import PublicTextField
@@ -111,9 +112,9 @@ class _DescriptionForm(forms.Form):
         widget=forms.Textarea(attrs={"rows": 3}),
         help_text=_("活动内容、授课人、需自带的物品"),
     )
-    leader = forms.CharField(
+    leader = AnybodyField(
         label=_("老师或带队人"),
-        max_length=120,
+        day="day",
         required=False,
         help_text=_(
             "填写姓名或卡号，外聘人员请在姓名后加电话。姓名不公开。老师或带队人可用邻里卡登录，点名或调整时间。"

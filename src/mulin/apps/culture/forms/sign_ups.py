@@ -29,6 +29,7 @@ from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries import attendance
 from mulin.apps.culture.queries.activities import ProgrammeSlot, group_programme_by_day
 from mulin.apps.culture.rules import formatting
+from mulin.core.access.person_lookup import AnybodyField
 from mulin.core.dates import to_local_date
 from mulin.core.forms.fields import DayField, PhoneField, WholeNumberField
 from mulin.core.people.guests import GuestDetails
@@ -52,8 +53,11 @@ SIGN_UP_MARKS = (*MARKS, (attendance.EXCUSED, pgettext_lazy("roll", "请假")))
 class _ParticipantForm(ActivityActionForm):
     """A base form for the person who signs up: the viewer, or somebody named by a worker or organiser."""
 
-    who = forms.CharField(
-        label=gettext_lazy("报名人"), max_length=120, widget=forms.TextInput(attrs={"autocomplete": "off"})
+    who = AnybodyField(
+        label=gettext_lazy("报名人"),
+        phone="phone",
+        day="signed_on",
+        widget=forms.TextInput(attrs={"autocomplete": "off"}),
     )
     phone = PhoneField(
         label=gettext_lazy("来宾电话"), help_text=gettext_lazy("报名人没有居民档案时填写，用于通知活动变动")

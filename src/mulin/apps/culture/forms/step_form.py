@@ -14,14 +14,13 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.culture.models import Activity, Occasion, Presence, SignUp
 from mulin.apps.culture.queries.activities import ActivityDetails
-from mulin.core import gate
 from mulin.core.access import person_lookup
 from mulin.core.forms.fields import TokenField
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Membership
-from mulin.core.meetings.queries.name_matching import parse_unregistered_name
 from mulin.core.people import guests
 from mulin.core.people import queries as people
+from mulin.core.people.forms.person_field import resolve_person_or_guest
 from mulin.core.people.guests import GuestDetails
 from mulin.core.people.matching.name_lists import (
     ListedName,
@@ -45,13 +44,6 @@ def build_textarea_field(label: Any, max_length: int, rows: int = 2, **options: 
     return forms.CharField(label=label, max_length=max_length, widget=forms.Textarea(attrs={"rows": rows}), **options)
 
 
-def _strip_phone_and_marker(typed: str) -> str:
-    """Return a typed text without its telephone number and 不在册: "王芳，不在册 13800001234" gives "王芳"."""
-    without_phone, _phone = guests.split_name_and_phone(typed)
-    before_marker, _marker, _rest = without_phone.partition(UNREGISTERED)
-    return before_marker.rstrip("，,")
-
-
 class NameResolver:
     """A resolver of typed names to residents or guests, limited to the people the viewer may find.
 
@@ -63,7 +55,7 @@ class NameResolver:
     - Any resident finds the members of their own household.
 
     A guest is somebody without a resident's record. Typing the marker 不在册 or "not registered" after a name says
-    that the person is a guest, and `parse_unregistered_name` returns None for a text without that marker.
+    that the person is a guest.
     """
 
     def __init__(self, viewer: Viewer, activity: Activity | None, *, runs: bool) -> None:
@@ -90,23 +82,20 @@ class NameResolver:
         return list(people.list_current_residents().filter(is_findable).distinct())
 
     def resolve_name(self, typed: str, *, strangers: bool) -> Person | GuestDetails | str:
-        """Resolve a typed name to a resident (`Person`) or a guest (`GuestDetails`), or return it as it was typed.
+        """Resolve a name typed by somebody who may not search to a resident or a guest, or return it as it was.
 
         It is a guest if the text has the marker or gives a telephone number. A text that matches nobody is refused
         unless `_may_keep_unmatched_text` accepts it. `strangers` is true for a roll call, which can record an
         attendee by name alone, and false for signing up or naming a leader.
         """
-        name, phone = guests.split_name_and_phone(typed)
-        if (guest_name := parse_unregistered_name(name)) is not None:
-            return GuestDetails(guest_name, phone)
+        if guest := guests.parse_marked_guest(typed):
+            return guest
 
         card = person_lookup.find_scanned_or_typed_card(typed) if self.runs else None
         if card:
             return card.person
 
-        if self.searches and (resident := self._search_for_resident(typed)):
-            return resident
-
+        name, phone = guests.split_name_and_phone(typed)
         if name and phone:
             return GuestDetails(name, phone)
 
@@ -119,16 +108,6 @@ class NameResolver:
 
         self._refuse_unknown_name(typed, is_roll_call=strangers)
         return typed
-
-    def _search_for_resident(self, typed: str) -> Person | None:
-        """Return the resident who has exactly the typed name, card number or telephone; refuse if several have."""
-        matches, is_exact = person_lookup.find_people_by_typed_text(typed, self.viewer)
-        if not is_exact:
-            return None
-        if len(matches) == 1:
-            return matches[0]
-        # This is called for its refusal, which lists the doors of namesakes and asks for one of them.
-        return people.get_person_by_typed_name(typed, self.viewer)
 
     def _refuse_unknown_name(self, typed: str, *, is_roll_call: bool) -> None:
         if not self._may_keep_unmatched_text(typed, is_roll_call=is_roll_call):
@@ -191,45 +170,21 @@ class NameResolver:
             texts.append(mention.card or " ".join(filter(None, parts)))
         return texts
 
-    def _find_only_guest_named(self, name: str) -> Person | None:
-        """Return the guest of this name who has a telephone number, if the viewer finds exactly one."""
-        known_guests = guests.list_guests().filter(name_key=build_name_key(name)).exclude(phone="")
-        # Two are enough to see whether there is only one.
-        visible_guests = gate.filter_visible(known_guests, self.viewer, "search")[:2]
-        return visible_guests[0] if len(visible_guests) == 1 else None
-
-    def _search_for_person_in_field(self, form: forms.Form, field_name: str, *, has_phone: bool) -> Person | None:
-        """Return the resident or known guest whom a worker's search finds for a field, or None.
-
-        Unlike `_search_for_resident`, this also uses inexact matches: the form then asks the worker to choose one.
-        """
-        typed: str = form.cleaned_data[field_name]
-        residents, _is_certain = person_lookup.find_people_by_typed_text(typed, self.viewer)
-        if residents:
-            return person_lookup.resolve_person_field(form, field_name, self.viewer)
-        if has_phone:  # a known guest of this name may be somebody else, with another number
-            return None
-        return self._find_only_guest_named(typed)
-
     def resolve_field(self, form: forms.Form, name: str, phone: str = "") -> Person | GuestDetails | str:
-        """Resolve the form field `name`, which holds a single person, to a resident, a guest or the typed text.
+        """Resolve the person field `name` to a resident, a guest or the typed text.
 
-        `phone` is the value of a separate field for a guest's telephone number. Filling it in declares the person a
-        guest, unless a worker's search finds a resident or the text is a neighbour card's number.
+        An organiser is offered no choice from the roll. Her `phone` declares a guest, unless she typed a card's number.
         """
         typed: str = form.cleaned_data[name]
-        is_marked_as_guest = parse_unregistered_name(typed) is not None
-        if self.searches and not is_marked_as_guest:
-            person = self._search_for_person_in_field(form, name, has_phone=bool(phone))
-            if person:
-                return person
+        if self.searches:
+            # Whoever runs the activity takes a card that she is shown, even from another community.
+            card = person_lookup.find_scanned_or_typed_card(typed) if self.runs else None
+            return resolve_person_or_guest(form, name, self.viewer, preferred=[card.person] if card else [])
 
-        name_part = _strip_phone_and_marker(typed)
-        require(not NAME_SEPARATORS.search(name_part), _("此处只能填写一人。"))
+        guest = guests.parse_marked_guest(typed) or GuestDetails(*guests.split_name_and_phone(typed))
+        require(not NAME_SEPARATORS.search(guest.name), _("此处只能填写一人。"))
         if phone and not person_lookup.find_scanned_or_typed_card(typed):
-            # The name may still end in the English marker, or in the bracket that opened the Chinese one.
-            guest_name = parse_unregistered_name(name_part) or name_part.rstrip(" （(")
-            return GuestDetails(guest_name, phone)
+            return GuestDetails(guest.name, phone)
 
         # This gets the whole text, because a marker or a telephone number in it declares a guest too.
         return self.resolve_name(typed, strangers=False)

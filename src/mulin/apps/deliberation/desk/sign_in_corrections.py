@@ -60,6 +60,7 @@ def correct_sign_in(request: Request, number: str, seat: UUID) -> HttpResponse:
         _("更正签到人"),
         what=attendee.meeting.title,
         was=signed_in_as,
+        at=attendee.meeting.starts_at or now,
         then=[_("到会人数不变，该签到号下的发言和表决记录保留。")],
         move=lambda person, _form: actions.reassign_meeting_sign_in(
             number=number, seat=seat, person=person, by=viewer, now=now

@@ -11,6 +11,7 @@ from mulin.apps.deliberation.forms.post_meeting import Choices, set_field_choice
 from mulin.apps.deliberation.models import ResolutionObjection
 from mulin.core.forms.fields import PhoneField, TokenForm
 from mulin.core.forms.public_text import PublicTextField
+from mulin.core.people.forms.person_field import PersonField
 
 Channel = ResolutionObjection.Channel
 Answer = ResolutionObjection.Answer
@@ -37,9 +38,8 @@ class VisitorObjectionForm(OwnObjectionForm):
 class CounterObjectionForm(VisitorObjectionForm):
     """The form in which a worker takes down an objection made at the counter or on paper."""
 
-    who = forms.CharField(
+    who = PersonField(
         label=_("提出人"),
-        max_length=120,
         required=False,
         help_text=_("姓名、门牌或卡号；不在册人员请留空，改填下方的称呼和电话"),
     )

@@ -17,8 +17,9 @@ from mulin.apps.deliberation.forms.objections import CounterObjectionForm, OwnOb
 from mulin.apps.deliberation.models import Resolution, ResolutionObjection
 from mulin.apps.deliberation.views.resolutions import get_resolution_or_404
 from mulin.core import gate
-from mulin.core.access import person_lookup, rate_limits
+from mulin.core.access import rate_limits
 from mulin.core.i18n.language import format_short_date
+from mulin.core.people.forms.person_field import resolve_person_field
 from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import INVALID_FORM_STATUS, refusal_as_form_error
@@ -56,7 +57,7 @@ def submit_resolution_objection(request: Request, number: str) -> HttpResponse:
         if not is_worker:
             _require_within_daily_objection_limit(request, now)
 
-        person = person_lookup.resolve_person_field(form, "who", by) if data.get("who") else None
+        person = resolve_person_field(form, "who", by) if data.get("who") else None
         objection = actions.object_to_resolution(
             number=number,
             text=data["text"],

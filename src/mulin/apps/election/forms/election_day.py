@@ -17,6 +17,7 @@ from mulin.apps.election.queries.election_file import ElectionFile
 from mulin.apps.election.rules import ballot_marks, rules_text
 from mulin.apps.election.rules.state import Vote
 from mulin.core.forms.fields import MomentField, WholeNumberField
+from mulin.core.people.forms.person_field import PersonField
 from mulin.engines import tally
 
 MAX_BALLOTS = 30_000
@@ -149,11 +150,8 @@ class CountingTableForm(StepForm):
 class ReplaceTableMemberForm(StepForm):
     """The form for giving a counting seat to another person; `about` holds the seats."""
 
-    people = ("who",)
     seat = forms.ChoiceField(label=_("岗位"))
-    who = forms.CharField(
-        label=_("接替人"), max_length=120, help_text=_("如口令单遗失，填写原人员的姓名即可生成新口令")
-    )
+    who = PersonField(label=_("接替人"), help_text=_("如口令单遗失，填写原人员的姓名即可生成新口令"))
     declared = _build_not_candidate_relative_field()
 
     def adapt_fields(self) -> None:

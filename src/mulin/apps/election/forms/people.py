@@ -31,6 +31,7 @@ from mulin.apps.election.rules import preparation, rules_text
 from mulin.core.forms.fields import DayField, WholeNumberField
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.i18n.language import format_short_date
+from mulin.core.people.forms.person_field import PersonField
 from mulin.core.people.models import Person
 from mulin.core.people.rules.choices import Sex
 from mulin.core.refusals import Refusal
@@ -58,10 +59,7 @@ class RegistrationGroundForm(StepForm):
 class RegisterVoterForm(RegistrationGroundForm):
     """The form for registering one voter."""
 
-    people = ("who",)
-    who = forms.CharField(
-        label=_("姓名"), max_length=120, help_text=PERSON_HELP_TEXT, widget=forms.TextInput({"autofocus": True})
-    )
+    who = PersonField(label=_("姓名"), help_text=PERSON_HELP_TEXT, widget=forms.TextInput({"autofocus": True}))
     of_age = _build_age_verified_field()
     field_order = ["who", "ground"]
 
@@ -107,8 +105,7 @@ class VoterStepForm(StepForm):
 class ProxyForm(VoterStepForm):
     """The form for naming a voter's proxy holder."""
 
-    people = ("holder",)
-    holder = forms.CharField(label=_("受托人"), max_length=120, help_text=PERSON_HELP_TEXT)
+    holder = PersonField(label=_("受托人"), day="on", help_text=PERSON_HELP_TEXT)
     on = DayField(label=_("收到书面委托的日期"), initial=timezone.localdate)
 
     def adapt_fields(self) -> None:
@@ -156,9 +153,8 @@ class OwnObjectionForm(StepForm):
 class ObjectionForm(OwnObjectionForm):
     """The form in which staff take down an objection to the voter list."""
 
-    people = ("person",)
     text = build_multiline_field(_("申诉内容"), 1000)
-    person = forms.CharField(label=_("申诉人"), max_length=120, help_text=PERSON_HELP_TEXT)
+    person = PersonField(label=_("申诉人"), day="on", help_text=PERSON_HELP_TEXT)
     on = DayField(label=_("收到日期"), initial=timezone.localdate)
     field_order = ["person"]
 
@@ -232,8 +228,7 @@ class _CandidateForm(StepForm):
 class NominationForm(_CandidateForm):
     """The form for nominating one candidate."""
 
-    people = ("who",)
-    who = forms.CharField(label=_("姓名"), max_length=120, help_text=PERSON_HELP_TEXT)
+    who = PersonField(label=_("姓名"), help_text=PERSON_HELP_TEXT)
     posts = forms.MultipleChoiceField(label=_("参选职务"), widget=forms.CheckboxSelectMultiple)
     proposer = forms.ChoiceField(label=_("提名方式"), widget=forms.RadioSelect)
     proposers = WholeNumberField(label=_("联名人数"), min_value=0, max_value=30_000, required=False)
@@ -299,14 +294,15 @@ class NominationsForm(StepForm):
         sexes = [("", _("按居民档案")), ("yes", _("女")), ("no", _("男"))]
 
         self.lines[name] = post
-        self.fields[name] = forms.CharField(label=label, max_length=120, required=False)
+        self.fields[name] = PersonField(label=label, required=False)
         self.fields[f"{name}_woman"] = forms.ChoiceField(
             label=f"{label} {gettext('性别')}", choices=sexes, required=False
         )
 
     def pairs(self) -> list[list[forms.BoundField]]:
-        """Return each nominee's name field and sex field."""
-        return [[self[name], self[f"{name}_woman"]] for name in self.lines]
+        """Return each nominee's name field and sex field, and any question about who is meant."""
+        field_names = [(name, f"{name}_woman", f"{name}_is") for name in self.lines]
+        return [[self[name] for name in line if name in self.fields] for line in field_names]
 
     def others(self) -> list[forms.BoundField]:
         """Return the form fields that apply to all nominees."""

@@ -9,11 +9,11 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.election.actions.election_transaction import PersonOrName
 from mulin.apps.election.queries.election_file import ElectionFile
-from mulin.core.access import person_lookup
 from mulin.core.forms.fields import TokenForm
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.gate import Viewer
-from mulin.core.meetings.queries.name_matching import parse_unregistered_name
+from mulin.core.people.forms.person_field import PersonField, resolve_person_or_guest
+from mulin.core.people.models import Person
 
 PERSON_HELP_TEXT = _("填写姓名、门牌或卡号。如没有居民档案，请在姓名后加“不在册”")
 
@@ -32,12 +32,10 @@ def build_yes_no_field(label: Any, yes: Any, no: Any) -> forms.Field:
 
 
 class StepForm(TokenForm):
-    """The base form for one step of an election; `people` lists the fields that name a person.
+    """The base form for one step of an election.
 
     `file` holds the election's row and state. `about` is what the step concerns, such as a candidate or a place.
     """
-
-    people: tuple[str, ...] = ()
 
     def __init__(self, *args: Any, file: ElectionFile, viewer: Viewer, about: Any = None, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -62,14 +60,13 @@ class StepForm(TokenForm):
 
     def resolve_person(self, name: str) -> PersonOrName:
         """Return the person or unregistered name in a field; if the match is uncertain, the form asks."""
-        unregistered_name = parse_unregistered_name(self.cleaned_data[name])
-        if unregistered_name is not None:
-            return unregistered_name
-        return person_lookup.resolve_person_field(self, name, self.viewer)
+        person = resolve_person_or_guest(self, name, self.viewer)
+        return person if isinstance(person, Person) else person.name
 
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the cleaned data as the action's keyword arguments, with people resolved and the photo read."""
-        data = self.cleaned_data | {name: self.resolve_person(name) for name in self.people}
+        person_fields = [name for name, field in self.fields.items() if isinstance(field, PersonField)]
+        data = self.cleaned_data | {name: self.resolve_person(name) for name in person_fields}
         if data.get("photo"):
             data["photo"] = data["photo"].read()
         return data

@@ -19,9 +19,9 @@ from mulin.apps.governance.desk.page_variants import build_public_page_link
 from mulin.apps.governance.forms import ReasonForm, ResidentLookupForm, SignatureSheetForm, SignForm
 from mulin.apps.governance.models import Demand
 from mulin.core import gate
-from mulin.core.access import person_lookup
 from mulin.core.gate import Viewer
 from mulin.core.meetings.actions.eligibility import AgeUnclear
+from mulin.core.people.forms.person_field import resolve_person_field
 from mulin.core.people.matching.name_lists import (
     resolve_resident_list,
 )
@@ -112,7 +112,7 @@ def _build_meeting_demand_staff_actions(request: Request, demand: Demand) -> dic
         "strike": Action(
             _("代本人撤回签名"),
             lambda form: demands.withdraw_demand_signature(
-                person=person_lookup.resolve_person_field(form, "who", by), **action_arguments
+                person=resolve_person_field(form, "who", by), **action_arguments
             ),
             ResidentLookupForm,
             offered=is_open,

@@ -25,12 +25,12 @@ from mulin.apps.governance.forms import DemandForm
 from mulin.apps.governance.models import Demand
 from mulin.apps.governance.views.communities import get_community_or_404
 from mulin.core import gate
-from mulin.core.access import person_lookup
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.meetings.queries.procedures import get_procedure_in_force
 from mulin.core.meetings.rules.procedure_text import list_procedure_rules_for_display
+from mulin.core.people.forms.person_field import resolve_person_field
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 from mulin.core.workbench import Action, InlineForms, serve_action
@@ -54,7 +54,7 @@ def submit_new_demand(request: Request, code: str) -> HttpResponse:
     def start_demand(form: DemandForm) -> str:
         data = {name: value for name, value in form.cleaned_data.items() if name != "who"}
         with reveal_checkbox_if_age_unclear(form):
-            person = own_person or person_lookup.resolve_person_field(form, "who", by)
+            person = own_person or resolve_person_field(form, "who", by)
             demand = demands.start_meeting_demand(place=place, person=person, by=by, now=timezone.now(), **data)
         return reverse("governance:demand", args=[demand.thread.number])
 

@@ -19,14 +19,13 @@ from mulin.apps.mediation.desk.listing import TITLE, build_case_status_cell
 from mulin.apps.mediation.models import Case, Note
 from mulin.apps.mediation.policies import WORKER_PERMISSION
 from mulin.apps.mediation.queries import CaseFile
-from mulin.core.access import person_lookup
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
-from mulin.core.meetings.queries.name_matching import parse_unregistered_name
 from mulin.core.meetings.views.page_context import get_managed_meeting_or_404
-from mulin.core.people.guests import GuestDetails, split_name_and_phone
+from mulin.core.people.forms.person_field import resolve_person_or_guest
+from mulin.core.people.guests import GuestDetails
 from mulin.core.people.rules.presence import (
     format_name_with_departure,
 )
@@ -143,18 +142,8 @@ STAGES = (_("征询"), _("调解"), _("签订协议"), _("送达"), _("履行回
 
 def _resolve_typed_mediation_party(form: Form, name: str, by: Viewer) -> actions.Who:
     """Resolve a typed party to a resident, to a guest if an outsider's telephone is given, or else to a name."""
-    typed_text = form.cleaned_data[name]
-    typed_name, phone = split_name_and_phone(typed_text)
-    unregistered_name = parse_unregistered_name(typed_name)
-    if unregistered_name is not None:
-        return GuestDetails(unregistered_name, phone) if phone else unregistered_name
-
-    if typed_name and phone:
-        matching_people, _is_certain = person_lookup.find_people_by_typed_text(typed_text, by)
-        if not matching_people:
-            return GuestDetails(typed_name, phone)
-
-    return person_lookup.resolve_person_field(form, name, by)
+    party = resolve_person_or_guest(form, name, by)
+    return party.name if isinstance(party, GuestDetails) and not party.phone else party
 
 
 def _build_action_arguments(form: Form, by: Viewer) -> dict[str, Any]:

@@ -12,7 +12,7 @@ from mulin.apps.press.actions.articles import WRITE, ArticleContent
 from mulin.apps.press.forms.articles import PraiseForm
 from mulin.apps.press.queries import article_display
 from mulin.apps.press.rules import article_markup
-from mulin.core.access.person_lookup import resolve_person_field
+from mulin.core.people.forms.person_field import resolve_person_field
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, ActionSubject, serve_action
 

@@ -16,6 +16,7 @@ from mulin.apps.press.rules.blocks import Block, Picture
 from mulin.core.dates import to_local_date
 from mulin.core.forms.fields import DayField, MomentField, TokenField, refusal_as_validation_error
 from mulin.core.forms.public_text import PublicTextField
+from mulin.core.people.forms.person_field import PersonField
 from mulin.core.people.models import Person
 from mulin.core.places.form_mixins import PlaceChoicesMixin
 from mulin.core.places.models import Place
@@ -114,7 +115,7 @@ class ArticleCorrectionForm(ArticleForm):
 class PraiseForm(forms.Form):
     """The form for a praise article: who was praised, and for what."""
 
-    who = forms.CharField(label=_("被表扬人"), max_length=120, help_text=_("姓名、门牌或卡号"))
+    who = PersonField(label=_("被表扬人"), help_text=_("姓名、门牌或卡号"))
     section = forms.ChoiceField(
         label=_("栏目"),
         choices=[("善举", _("善举：一件好事")), ("善言", _("善言：一句好话")), ("善人", _("善人：多年如一日"))],

@@ -21,9 +21,10 @@ from mulin.apps.rounds.queries.targets import Target
 from mulin.apps.rounds.rules.consequences import Consequence
 from mulin.apps.rounds.sealing import open_value, seal_value
 from mulin.core.danger.reading import DangerSign, read_danger
+from mulin.core.dates import to_local_date
 from mulin.core.events import HelpCalled, publish_event
 from mulin.core.gate import Viewer
-from mulin.core.people.queries import list_residents_by_name, narrow_namesakes
+from mulin.core.people.matching.typed_person import find_resident_for_public_form
 from mulin.core.places.normalization import clean_typed_name, collapse_whitespace
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import find_place_by_address
@@ -35,11 +36,10 @@ SPARE_REPLIES = 200  # how many replies may wait beyond one for each stop
 LONGEST_DOOR = 60  # the length of `Reply.door`
 
 
-def _match_stop(round_: Round, name: str, door: str) -> Stop | None:
+def _match_stop(round_: Round, name: str, door: str, now: datetime) -> Stop | None:
     """Return the one stop that a typed name and door mean; the sender is never told whether there is one."""
-    people = narrow_namesakes(list(list_residents_by_name(name, round_.place_path)), door)
-    if len(people) == 1:
-        return round_.stops.filter(build_resident_filter(people[0])).first()
+    if person := find_resident_for_public_form(name, door, round_.place_path, on=to_local_date(now)):
+        return round_.stops.filter(build_resident_filter(person)).first()
 
     place = find_place_by_address(round_.place_path, door)
     stops = list(round_.stops.filter(place=place)) if place else []
@@ -104,7 +104,7 @@ def receive_reply(
         }
         reply = Reply.objects.create(
             round=round_,
-            stop=own_stop or _match_stop(round_, clean_typed_name(name), door),
+            stop=own_stop or _match_stop(round_, clean_typed_name(name), door, now),
             name=clean_typed_name(name),
             door=collapse_whitespace(door)[:LONGEST_DOOR],
             by_card=own_stop is not None,

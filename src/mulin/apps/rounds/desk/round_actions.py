@@ -22,12 +22,12 @@ from mulin.apps.rounds.queries.targets import Target
 from mulin.apps.rounds.rules.kinds import TEMPLATES
 from mulin.core import gate
 from mulin.core.access.grid_workers import list_grid_worker_candidates
-from mulin.core.access.person_lookup import resolve_person_field
 from mulin.core.access.qr import render_qr_svg
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
 from mulin.core.people.facts import list_facts
+from mulin.core.people.forms.person_field import resolve_person_field
 from mulin.core.places.models import Kind
 from mulin.core.places.queries import find_place_by_address, get_community_title
 from mulin.core.refusals import Refusal, require

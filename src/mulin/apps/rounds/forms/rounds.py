@@ -18,6 +18,7 @@ from mulin.apps.rounds.rules.questions import RoundQuestion, translate_wording
 from mulin.core.forms.fields import DayField, TokenForm
 from mulin.core.people.changes.fact_editing import is_editable_fact, list_fact_choices
 from mulin.core.people.facts import Fact, find_fact_by_heading
+from mulin.core.people.forms.person_field import PersonField
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.questions import LONGEST_LABEL, MANY, NUMBER, ONE, TEXT
 from mulin.core.workbench.action_pages import Text
@@ -266,13 +267,13 @@ class StopOutcomeForm(forms.Form):
 class TargetForm(forms.Form):
     """A form that names one more target: a resident, or for a round of places an address."""
 
-    target = forms.CharField(max_length=120)
+    target = PersonField(label=gettext_lazy("居民"), help_text=gettext_lazy("填写姓名；如有同名，请加上门牌。"))
 
     def __init__(self, *args: Any, is_place: bool, typed: str = "") -> None:
         super().__init__(*args)
         self.initial = {"target": typed}
-        self.fields["target"].label = _("门牌或楼栋") if is_place else _("居民")
-        self.fields["target"].help_text = _("如 3-201。") if is_place else _("填写姓名；如有同名，请加上门牌。")
+        if is_place:
+            self.fields["target"] = forms.CharField(label=_("门牌或楼栋"), max_length=120, help_text=_("如 3-201。"))
 
 
 class SenderForm(TokenForm):

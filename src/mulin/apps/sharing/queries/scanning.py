@@ -3,23 +3,22 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
-from contextlib import suppress
 
 import zxingcpp
 from django.db.models import Exists, OuterRef, Q
+from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.sharing.models import Box, Copy, Item, Loan, Station
 from mulin.apps.sharing.rules import codes
-from mulin.core import gate
 from mulin.core.access.person_lookup import find_scanned_or_typed_card
-from mulin.core.gate import Grant, Viewer
-from mulin.core.people import queries as people
+from mulin.core.gate import Viewer
 from mulin.core.people import search
+from mulin.core.people.matching import typed_person
+from mulin.core.people.matching.resolver import MatchDoubt, Resolution, Scope, resolve_mention
 from mulin.core.people.models import Person
+from mulin.core.people.rules.presence import has_departed
 from mulin.core.places.normalization import build_name_key, collapse_whitespace
-from mulin.core.places.queries import find_subdistrict
 from mulin.core.records import qr_reading
 from mulin.core.refusals import Refusal, require
 
@@ -103,17 +102,10 @@ def find_box_by_barcode(text: str) -> Box | None:
 
 def find_card_holder(text: str) -> Person | None:
     """Return the holder of a scanned neighbour card or savings card number, or None."""
-    with suppress(ValueError):  # the text is not a valid URL
-        if card := find_scanned_or_typed_card(text):
-            return card.person
+    if card := find_scanned_or_typed_card(text):
+        return card.person
     holder_id = search.find_card_holder(text)
     return Person.objects.filter(pk=holder_id).first() if holder_id else None
-
-
-def _filter_people_in_viewer_scope(matches: Iterable[Person], viewer: Viewer) -> list[Person]:
-    candidates = Person.objects.filter(pk__in=[person.pk for person in matches])
-    visible_people = gate.filter_visible(candidates, viewer, "search")
-    return list(visible_people.filter(viewer.build_scope_filter("people.read")))
 
 
 def identify_reader(text: str, viewer: Viewer) -> Person:
@@ -131,24 +123,36 @@ def identify_reader(text: str, viewer: Viewer) -> Person:
     if codes.is_barcode(codes.normalize_code(text)):
         raise Refusal(_("未找到条码或卡号“%(text)s”，请重新扫描。") % placeholders)
 
-    # Readers come from any community, so search the whole sub-district. This reveals nothing: without a full
-    # name and address, only residents whom the viewer may see are kept.
-    subdistrict = find_subdistrict()
-    grants = (Grant("people.read", subdistrict.path),) if subdistrict else ()
-    name, matches = people.find_people_by_typed_name(text, Viewer(grants=grants))
+    return _identify_reader_by_name(text, viewer)
 
-    has_address = build_name_key(name) != build_name_key(text)  # the text holds more than the name
-    if not has_address:
-        matches = _filter_people_in_viewer_scope(matches, viewer)
-    elif len(matches) > 1:  # prefer the viewer's own residents
-        matches = _filter_people_in_viewer_scope(matches, viewer) or matches
 
-    if len(matches) > 1 and has_address:
-        raise Refusal(_("“%(text)s”对应多位居民，请补充小区或村名。") % placeholders)
+def _identify_reader_by_name(text: str, viewer: Viewer) -> Person:
+    today = timezone.localdate()
+    mention = typed_person.read_typed_person(text).mention
+    among_visible = Resolution(mention)
+    if viewer.can_somewhere("people.read"):
+        among_visible = resolve_mention(mention, Scope(viewer), on=today)
+    if among_visible.person:
+        return among_visible.person
 
-    if len(matches) != 1:
-        raise Refusal(
-            _("未找到居民“%(text)s”。请输入全名和门牌，如 王桂芳 3-201。如尚未建档，请先联系社工登记。") % placeholders
-        )
+    # Readers come from any community. Beyond those whom the viewer may see, only a whole name with its address counts.
+    placeholders = {"text": text[:_QUOTED_LENGTH]}
+    namesakes = []
+    if mention.place_paths and not mention.doubt:
+        candidates = resolve_mention(mention, Scope(None), on=today).candidates
+        at_address = [person for person in candidates if person.place_path.startswith(mention.place_paths)]
+        namesakes = [person for person in at_address if person.name_key == build_name_key(mention.name)]
 
-    return matches[0]
+    residents = [person for person in namesakes if not has_departed(person)]
+    require(len(residents) < 2, _("“%(text)s”对应多位居民，请补充小区或村名。") % placeholders)
+    if residents:
+        return residents[0]
+
+    if among_visible.why is MatchDoubt.LEFT:
+        departed = among_visible.candidates[0]
+        if departed.name_key == build_name_key(mention.name) and (departed in namesakes or not mention.address):
+            return departed  # as by her card: lending asks about her, and a request is refused
+
+    raise Refusal(
+        _("未找到居民“%(text)s”。请输入全名和门牌，如 王桂芳 3-201。如尚未建档，请先联系社工登记。") % placeholders
+    )

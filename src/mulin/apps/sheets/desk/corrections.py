@@ -25,7 +25,7 @@ from mulin.apps.sheets.queries.other_sheets import list_other_sheet_names
 from mulin.apps.sheets.queries.plan import FillPlan
 from mulin.apps.sheets.queries.single_forms import FOR_EACH, RECORD
 from mulin.apps.sheets.rules.setup import BY_ROW, LISTS, FormSetup, RowMode
-from mulin.core.access.person_lookup import resolve_person_field
+from mulin.core.people.forms.person_field import resolve_person_field
 from mulin.core.places.models import Place
 from mulin.core.places.queries import find_community_of_path
 from mulin.core.web.pages import Request

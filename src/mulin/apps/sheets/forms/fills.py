@@ -22,6 +22,7 @@ from mulin.core.forms.fields import DayField, TokenForm, WholeNumberField
 from mulin.core.gate import Viewer
 from mulin.core.people.facts import Condition, FactType, Selection
 from mulin.core.people.facts.criteria import parse_number_range
+from mulin.core.people.forms.person_field import PersonField
 from mulin.core.places import grids
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import collapse_whitespace
@@ -367,7 +368,7 @@ class RecordKeyForm(forms.Form):
 class PersonForm(forms.Form):
     """A form to choose the resident that a one-person form is about."""
 
-    name = forms.CharField(label=gettext_lazy("居民"), help_text=gettext_lazy("填写姓名，可加门牌。"), max_length=120)
+    name = PersonField(label=gettext_lazy("居民"), help_text=gettext_lazy("填写姓名，可加门牌。"))
 
 
 class FileRecipientForm(forms.Form):

@@ -48,6 +48,7 @@ def correct_voice_speaker(request: Request, number: str) -> HttpResponse:
         _("更正反映人"),
         what=voice.shown_words,
         was=speaker_label,
+        at=voice.heard_at,
         then=[
             _("更正后，新反映人可凭邻里卡查看和评价，原反映人无法再查看。"),
             receipt_note,

@@ -7,28 +7,30 @@ form is shown again with a choice among them. The whole lookup then runs once mo
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import datetime
+from dataclasses import replace
+from datetime import date, datetime, timedelta
 from typing import NamedTuple
 
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions.intake import ANONYMOUS, Speaker
 from mulin.apps.voice.forms import IntakeForm
-from mulin.apps.voice.rules.door_numbers import find_door_numbers
 from mulin.core import gate
-from mulin.core.access.person_lookup import (
-    find_people_by_card_or_initials,
-    find_people_by_typed_text,
-    find_scanned_or_typed_card,
-)
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import find_unit_by_name
 from mulin.core.people.actions.registration import find_or_add_person
 from mulin.core.people.forms import disambiguation
+from mulin.core.people.matching import typed_person
+from mulin.core.people.matching.partial_names import may_be_initials
+from mulin.core.people.matching.resolver import Scope, resolve_mention
 from mulin.core.people.models import Person
-from mulin.core.people.queries import Namesake, build_namesake_details, list_visible_namesakes
-from mulin.core.places.models import Place
-from mulin.core.refusals import Refusal
+from mulin.core.people.queries import Namesake, build_namesake_details
+from mulin.core.people.rules.presence import has_departed
+from mulin.core.places.models import Kind, Place
+from mulin.core.places.normalization import build_name_key
+from mulin.core.places.queries import get_community_path
+from mulin.core.refusals import FieldRefusal, Refusal, require
+from mulin.core.web.submit import refusal_as_form_error
 
 
 class Unclear(Exception):  # noqa: N818 - not a fault: a question back
@@ -50,6 +52,12 @@ class _NameLookup(NamedTuple):
     def name(self) -> str:
         """Return the name as typed."""
         return str(self.form.cleaned_data[self.field]).strip()
+
+    @property
+    def day(self) -> date:
+        """Return the day on which the voice was heard."""
+        heard_on: date = self.form.cleaned_data["heard_on"]
+        return heard_on
 
     @property
     def answer(self) -> str:
@@ -74,10 +82,16 @@ def identify_speaker(form: IntakeForm, place: Place, viewer: Viewer, now: dateti
     """
     name = form.cleaned_data["name"].strip()
     phone = form.cleaned_data["phone"]
+    represented_lookup = _NameLookup(form, field="for_whom", question="for_person", home=place)
+    unit = find_unit_by_name(name, place) if name else None
+    if form.cleaned_data.get("for_whom") and unit is not None:
+        raise FieldRefusal(field="for_whom", why=_("单位反映的诉求不登记当事人。请清空“姓名”或“当事人姓名”其中一栏。"))
+    if form.cleaned_data.get("for_whom") and not name:
+        # Whoever came stays unnamed. The telephone may be hers, so it goes on no record.
+        return Speaker(person=_resolve_or_add_person(represented_lookup, viewer, now), phone=phone)
+
     if not name:
         return Speaker(phone=phone) if phone else ANONYMOUS
-
-    unit = find_unit_by_name(name, place)
     if unit is not None:
         return Speaker(group=unit, phone=phone)
 
@@ -86,7 +100,6 @@ def identify_speaker(form: IntakeForm, place: Place, viewer: Viewer, now: dateti
     if not form.cleaned_data.get("for_whom"):
         return Speaker(person=present_person, phone=phone)
 
-    represented_lookup = _NameLookup(form, field="for_whom", question="for_person", home=place)
     represented_person = _resolve_or_add_person(represented_lookup, viewer, now)
     through = None if represented_person == present_person else present_person
     return Speaker(person=represented_person, phone=phone, through=through)
@@ -94,76 +107,59 @@ def identify_speaker(form: IntakeForm, place: Place, viewer: Viewer, now: dateti
 
 def _resolve_or_add_person(lookup: _NameLookup, viewer: Viewer, now: datetime, phone: str = "") -> Person:
     """Return the person whom a name field means, and register a new resident if it means nobody on record."""
-    picked_none_of_them = disambiguation.is_none_of_them_answer(
-        lookup.answer, lookup.name, lookup.form.cleaned_data["door"]
-    )
-    if not picked_none_of_them:
-        person = _identify_by_door_card_or_initials(lookup, viewer) or _find_picked_namesake(lookup, viewer)
-        if person is not None:
-            return person
+    is_new_person = disambiguation.is_none_of_them_answer(lookup.answer, lookup.name, lookup.form.cleaned_data["door"])
+    with refusal_as_form_error(lookup.form, lookup.field) as attempt:
+        name, person = _read_name_field(lookup, viewer, is_new_person=is_new_person)
+    if attempt.refusal:
+        raise Unclear
 
-    person = _match_or_register_plain_name(lookup, viewer, now, phone, is_new_person=picked_none_of_them)
-    # The two lookups above search only among people whom the viewer may see. This one can also find others.
-    _require_resident_within_reach(person, viewer)
+    if person is None:
+        match = find_or_add_person(
+            name=name, place=lookup.home, phone=phone, on=lookup.day, by=viewer, now=now, another=is_new_person
+        )
+        person = match.person or _require_pick_among(match.candidates, lookup)
+
+    _require_resident_within_reach(person, viewer, lookup.day)
     return person
 
 
-def _match_or_register_plain_name(
-    lookup: _NameLookup, viewer: Viewer, now: datetime, phone: str, *, is_new_person: bool
-) -> Person:
-    """Return the resident with the typed name, or register one; if the match is in doubt, ask who is meant."""
-    match = find_or_add_person(
-        name=lookup.name, place=lookup.home, phone=phone, by=viewer, now=now, another=is_new_person
-    )
-    # The candidates include people who have left or are registered in another community. A pick of one of those
-    # arrives here, because `_find_picked_namesake` does not find them.
-    return match.person or _require_pick_among(match.candidates, lookup)
-
-
-def _require_resident_within_reach(person: Person, viewer: Viewer) -> None:
-    """Refuse a speaker who is recorded in another community, or as dead."""
+def _require_resident_within_reach(person: Person, viewer: Viewer, day: date) -> None:
+    """Refuse a speaker who is recorded in another community, or as having died before that day."""
     if not gate.has_permission(viewer, "read", person):
         raise Refusal(
             _("该居民的档案在其他社区，本次请只填电话，不填姓名。如该居民已迁入，请在“新增居民”中申请转入档案。")
         )
-    if person.died:
+    if person.died and has_departed(person, day - timedelta(days=1)):
         raise Refusal(_("%(name)s已登记为去世。如登记有误，请先在其档案中撤销。") % {"name": person.name})
 
 
-def _find_resident_by_name_and_door(lookup: _NameLookup, viewer: Viewer) -> Person | None:
-    """Return the resident for a name and door typed in one field, as lists print them; None for a plain name."""
-    if find_scanned_or_typed_card(lookup.name) or not any(find_door_numbers(lookup.name)):
-        return None
-    people, is_certain = find_people_by_typed_text(lookup.name, viewer)
-    if not is_certain or len(people) != 1:
+def _read_name_field(lookup: _NameLookup, viewer: Viewer, *, is_new_person: bool) -> tuple[str, Person | None]:
+    """Return the name to find or register, and the person if a card, a door, initials or a choice already tell."""
+    community_path = get_community_path(lookup.home.path)
+    mention = typed_person.read_typed_person(lookup.name, community_path).mention
+    is_reference = bool(mention.card or mention.address)
+    is_initials = may_be_initials(mention.name)
+    if is_initials and not is_reference and lookup.home.kind == Kind.DOOR:
+        mention = replace(mention, address=lookup.home.title, place_paths=(lookup.home.path,))
+
+    resolution = resolve_mention(mention, Scope(viewer, "" if mention.card else community_path), on=lookup.day)
+    if is_reference and (is_new_person or not resolution.candidates):
+        require(not mention.card, typed_person.describe_missing_person(lookup.name, mention))
         raise Refusal(_("未找到居民“%(typed)s”。此处请只填姓名，门牌请填在“门牌”栏。") % {"typed": lookup.name})
-    return people[0]
+    if is_new_person or not resolution.candidates:
+        return lookup.name, None
 
+    candidates = [build_namesake_details(person) for person in resolution.candidates]
+    has_known_name = any(person.name_key == build_name_key(mention.name) for person in resolution.candidates)
+    if is_reference or (mention.doubt if has_known_name else is_initials):
+        if len(candidates) > disambiguation.MOST:
+            raise disambiguation.build_too_many_matches_refusal(lookup.name)
+        return lookup.name, resolution.person or _require_pick_among(candidates, lookup)
 
-def _identify_by_door_card_or_initials(lookup: _NameLookup, viewer: Viewer) -> Person | None:
-    """Return the person for a name with a door, a card number or initials; None if the text finds nobody that way."""
-    try:
-        resident = _find_resident_by_name_and_door(lookup, viewer)
-        if resident is not None:
-            return resident
-        matches, is_certain = find_people_by_card_or_initials(lookup.name, viewer, home=lookup.home)
-    except Refusal as refusal:
-        lookup.form.add_error(lookup.field, str(refusal))
-        raise Unclear from refusal
-
-    if is_certain:
-        return matches[0]
-    if not matches:
-        return None
-    return _require_pick_among([build_namesake_details(person) for person in matches], lookup)
-
-
-def _find_picked_namesake(lookup: _NameLookup, viewer: Viewer) -> Person | None:
-    """Return the worker's pick if it is one of the community's current residents with the typed name."""
-    if not lookup.answer:
-        return None
-    namesakes = list_visible_namesakes(lookup.name, lookup.form.cleaned_data["community"].path, viewer=viewer)
-    return disambiguation.find_chosen_person(lookup.answer, namesakes)
+    # A name alone may be a newcomer's, so the door and the telephone beside it have to agree.
+    if has_known_name:
+        return mention.name, disambiguation.find_chosen_person(lookup.answer, candidates)
+    return lookup.name, None
 
 
 def _require_pick_among(candidates: Sequence[Namesake], lookup: _NameLookup) -> Person:

@@ -29,6 +29,7 @@ from mulin.core.forms.recording_field import (
     make_text_optional_with_audio,
 )
 from mulin.core.people.forms.disambiguation import LONGEST_ANSWER
+from mulin.core.people.forms.person_field import PersonField
 from mulin.core.places.fields import DoorField
 from mulin.core.places.form_mixins import limit_place_choices
 from mulin.core.places.models import Kind, Place
@@ -239,6 +240,10 @@ class UnitVoiceForm(WordsForm):
     photos = build_resident_photos_field()
 
 
+class SpeakerField(NameField, PersonField):
+    """A person field in which an unknown name registers a resident; `desk.speaker_lookup` resolves it."""
+
+
 class IntakeForm(TokenForm):
     """The staff form for recording voices in a row; community, date and channel carry over to the next one."""
 
@@ -255,14 +260,16 @@ class IntakeForm(TokenForm):
         dictated=True,
         widget=forms.TextInput(attrs={"placeholder": "3-201", "autofocus": True}),
     )
-    name = NameField(
+    name = SpeakerField(
         label=_("姓名"),
+        day="heard_on",
         required=False,
         max_length=120,
         widget=forms.TextInput(attrs={"placeholder": _("不填即为匿名")}),
     )
-    for_whom = NameField(
+    for_whom = SpeakerField(
         label=_("当事人姓名"),
+        day="heard_on",
         required=False,
         max_length=120,
         widget=forms.TextInput(attrs={"placeholder": _("本人反映可不填")}),

@@ -18,7 +18,6 @@ from mulin.core import gate
 from mulin.core.access import actions
 from mulin.core.access.forms import IdempotentForm, ResidentLinkForm, RoleGrantForm
 from mulin.core.access.models import Card, Login, RoleGrant, SecondFactor
-from mulin.core.access.person_lookup import resolve_person_field
 from mulin.core.access.table import get_role_name
 from mulin.core.access.views.account_list import (
     build_account_list_link,
@@ -26,6 +25,7 @@ from mulin.core.access.views.account_list import (
     render_initial_password_printout,
 )
 from mulin.core.dates import to_local_date
+from mulin.core.people.forms.person_field import resolve_person_field
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, ActionSubject, Record, TimelineItem, serve_action, serve_record
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import replace
+from datetime import datetime
 from uuid import UUID
 
 from django import forms
@@ -16,7 +17,8 @@ from django.utils.translation import gettext_lazy
 
 from mulin.core import gate
 from mulin.core.access.actions.wrong_person import move_consent_to_correct_person
-from mulin.core.access.person_lookup import resolve_person_field
+from mulin.core.dates import to_local_date
+from mulin.core.people.forms.person_field import PersonField, resolve_person_field
 from mulin.core.people.models import Consent, Person
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, ActionSubject, Link, serve_action
@@ -25,9 +27,8 @@ from mulin.core.workbench import Action, ActionSubject, Link, serve_action
 class CorrectPersonForm(forms.Form):
     """The form that names the person a record really belongs to."""
 
-    who = forms.CharField(
+    who = PersonField(
         label=gettext_lazy("更正为"),
-        max_length=120,
         help_text=gettext_lazy("可输入姓名、首字母、门牌、电话或邻里卡号；未建档的请先建档"),
         widget=forms.TextInput(attrs={"autofocus": True, "autocomplete": "off"}),
     )
@@ -40,6 +41,7 @@ def serve_record_reassignment_page(
     *,
     what: str,
     was: str,
+    at: datetime,
     then: Sequence[str],
     move: Callable[[Person, forms.Form], object],
     form: type[CorrectPersonForm] = CorrectPersonForm,
@@ -48,11 +50,11 @@ def serve_record_reassignment_page(
     """Serve the form that moves a record filed under the wrong person.
 
     `what` quotes the record, `was` names the person who has it now, and `then` lists the effects of the move.
-    `instead` links to another remedy.
+    `at` is when the recorded act took place. `instead` links to another remedy.
     """
 
     def reassign_to_chosen_person(submitted_form: forms.Form) -> None:
-        person = resolve_person_field(submitted_form, "who", request.viewer)
+        person = resolve_person_field(submitted_form, "who", request.viewer, on=to_local_date(at))
         move(person, submitted_form)
         messages.success(request, _("已更正为%(name)s。") % {"name": person.name})
 
@@ -84,6 +86,7 @@ def reassign_consent_to_right_person(request: Request, uuid: UUID) -> HttpRespon
         _("更正授权人"),
         what=f"{consent.get_purpose_display()}：{consent.wording}",
         was=f"{consent.person.name} · {consent.person.place.title}",
+        at=consent.given_at,
         then=[
             _("原先登记的居民将视为从未授权，依据该授权进行的公开或登记立即停止。"),
             _("从现在起，该授权记在更正后的居民名下。"),

@@ -10,6 +10,8 @@ from django.db import transaction
 from django.db.models import Exists, OuterRef
 from django.utils.translation import gettext as _
 
+from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people import guests
 from mulin.core.people.guests import GuestDetails
@@ -17,6 +19,7 @@ from mulin.core.people.models import Person
 from mulin.core.people.models.residence import Dwelling
 from mulin.core.people.rules import phone as phones
 from mulin.core.people.rules.choices import DoorUse
+from mulin.core.people.rules.presence import require_present
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.permission import require_permission_at
@@ -43,7 +46,14 @@ def _find_registered_owner(door: Place, name: str, phone: str) -> Person | None:
     return matches[0] if len(matches) == 1 else None
 
 
-def _get_or_create_owner(dwelling: Dwelling, owner: GuestDetails, now: datetime) -> Person | None:
+def _get_or_create_owner(
+    dwelling: Dwelling, owner: Person | GuestDetails, typed_phone: str, by: Viewer, now: datetime
+) -> Person | None:
+    if isinstance(owner, Person):
+        require_present(owner, on=to_local_date(now), by=by)
+        may_edit = gate.has_permission(by, "people.edit", owner)
+        return _update_owner_phone(owner, phones.clean_phone_number(typed_phone)) if may_edit else owner
+
     phone = phones.clean_phone_number(owner.phone)
     if not owner.name:
         require(not phone, _("请同时填写房东姓名。"))
@@ -53,8 +63,11 @@ def _get_or_create_owner(dwelling: Dwelling, owner: GuestDetails, now: datetime)
     if person is None or person.name_key != build_name_key(owner.name):
         person = _find_registered_owner(dwelling.door, owner.name, phone)
     if person is None:
-        return guests.get_or_create_guest(name=owner.name, phone=phone, place_path=dwelling.door.path, now=now)
+        return guests.get_or_create_guest(name=owner.name, phone=phone, place_path=dwelling.door.path, by=by, now=now)
+    return _update_owner_phone(person, phone)
 
+
+def _update_owner_phone(person: Person, phone: str) -> Person:
     # A resident's own number is changed only on the resident's record.
     if phone and (person.guest or not person.phone):
         person.phone = phone
@@ -68,12 +81,13 @@ def update_dwelling(
     by: Viewer,
     now: datetime,
     use: str | None = None,
-    owner: GuestDetails | None = None,
+    owner: Person | GuestDetails | None = None,
+    owner_phone: str = "",
     by_hand: bool = True,
 ) -> Dwelling:
     """Set a door's use or owner, whichever is given; an owner without a name removes the owner.
 
-    An owner who is not registered becomes a guest of the community.
+    An owner who is not registered becomes a guest of the community. `owner_phone` goes with one who has a record.
     """
     require_permission_at(by, "people.edit", door.path)
     require(door.kind == Kind.DOOR, _("请先登记门牌。"))
@@ -85,7 +99,8 @@ def update_dwelling(
         if use is not None:
             dwelling.use = use
         if owner is not None:
-            dwelling.owner = _get_or_create_owner(dwelling, owner, now)
+            asked_viewer = by if by_hand else gate.ANONYMOUS  # an import cannot answer a question
+            dwelling.owner = _get_or_create_owner(dwelling, owner, owner_phone, asked_viewer, now)
         dwelling.corrected_by_hand = by_hand
         dwelling.save()
     return dwelling

@@ -16,8 +16,11 @@ from mulin.core.people import search
 from mulin.core.people.changes import former_values, reviews
 from mulin.core.people.changes.households import get_or_create_household
 from mulin.core.people.changes.relocation import relocate_people, require_residential_place
-from mulin.core.people.matching.registered_people import build_candidate, match_typed_people
-from mulin.core.people.matching.rows import PersonInRow
+from mulin.core.people.forms.disambiguation import MOST
+from mulin.core.people.matching.doubles import list_records_with_name_and_phone, require_no_departed_double
+from mulin.core.people.matching.mention import Mention
+from mulin.core.people.matching.registered_people import build_candidate
+from mulin.core.people.matching.resolver import Scope, resolve_mention
 from mulin.core.people.models import Household, Person
 from mulin.core.people.queries import Namesake
 from mulin.core.people.queries.personal_details import OLDEST
@@ -27,6 +30,7 @@ from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key, collapse_whitespace
 from mulin.core.places.optimistic_locking import compute_row_fingerprint
 from mulin.core.places.permission import require_permission_at
+from mulin.core.places.queries import get_community_path
 from mulin.core.records import idempotency
 from mulin.core.refusals import Changed, Refusal
 
@@ -78,6 +82,7 @@ def add_person(
         if earlier_uuid is not None:
             return Person.objects.select_related("place").get(uuid=earlier_uuid)
 
+        require_no_departed_double(list_records_with_name_and_phone(clean_name, clean_phone), by)
         person = Person.objects.create(
             name=clean_name,
             name_key=build_name_key(clean_name),
@@ -106,13 +111,14 @@ def find_or_add_person(
     another: bool = False,
     key: str = "",
     birth_date: date | None = None,
+    on: date | None = None,
     choose_household: Callable[[], Household | None] = lambda: None,
 ) -> FindOrAddResult:
     """Find the resident whom a name, door, birth and telephone describe, or register a new one.
 
     A certain match gets the telephone number if the record has none. Anybody else who may be meant is returned as a
     candidate, also one who has left or is registered in another community; `another` states that the person is none
-    of them. `choose_household` is asked only if somebody is added.
+    of them. `choose_household` is asked only if somebody is added. `on` is the day of an act that is typed late.
     """
     require_permission_at(by, "people.edit", place.path)
     clean_name = clean_place_name(name, LONGEST_NAME)
@@ -122,19 +128,17 @@ def find_or_add_person(
     with transaction.atomic():
         Place.objects.select_for_update(no_key=True).get(pk=place.pk)  # so that two workers cannot add the same person
         if not another:
-            typed = PersonInRow(
-                name=build_name_key(clean_name),
-                path=place.path,
-                year=year,
-                phone=phones.extract_phone_digits(clean_phone),
-                born=birth_date,
+            mention = Mention(
+                clean_name, place_paths=(place.path,), phone=clean_phone, birth_year=year, birth_date=birth_date
             )
-            [(match, doubtful)] = match_typed_people([typed])
-            if match:
-                _fill_missing_phone(match, clean_phone)
-                return FindOrAddResult(match)
-            if doubtful:
-                candidates = tuple(build_candidate(person, by) for person in doubtful)
+            scope = Scope(None, get_community_path(place.path), is_registering=True)
+            resolution = resolve_mention(mention, scope, on=on or to_local_date(now))
+            if resolution.person:
+                _fill_missing_phone(resolution.person, clean_phone)
+                return FindOrAddResult(resolution.person)
+            if resolution.candidates:
+                by_door = sorted(resolution.candidates[:MOST], key=lambda person: (person.place_path, person.pk))
+                candidates = tuple(build_candidate(person, by) for person in by_door)
                 return FindOrAddResult(person=None, candidates=candidates)
 
         person = add_person(

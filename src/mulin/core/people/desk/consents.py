@@ -14,7 +14,7 @@ from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.people import actions, queries
 from mulin.core.people.desk.resident_record import build_person_action_page_header, get_person_or_404
-from mulin.core.people.forms import disambiguation
+from mulin.core.people.forms.person_field import resolve_person_field
 from mulin.core.people.forms.residents import ConsentForm, ConsentWithdrawalForm, DelegationForm
 from mulin.core.people.models import Delegation, Person
 from mulin.core.refusals import FieldRefusal, require
@@ -89,16 +89,7 @@ def add_delegation(request: Request, uuid: UUID) -> HttpResponse:
 
     def create_delegation_from_form(form: DelegationForm) -> None:
         data = form.cleaned_data
-        typed = f"{data['delegate']} {data['delegate_door']}".strip()
-        _name, exact_matches = queries.find_people_by_typed_name(typed, viewer)
-        # One more than can be offered is enough to tell that too many match.
-        candidates = exact_matches or list(queries.search_people(typed, viewer=viewer)[: disambiguation.MOST + 1])
-        if candidates:
-            delegate = disambiguation.resolve_person_or_ask(form, "delegate", candidates, sure=bool(exact_matches))
-        else:
-            # With no match this refuses, and says whether the person has left or is unknown.
-            delegate = queries.get_person_by_typed_name(typed, viewer)
-
+        delegate = resolve_person_field(form, "delegate", viewer)
         terms = {name: data[name] for name in ("purposes", "starts_on", "ends_on")}
         actions.create_delegation(principal=person, delegate=delegate, by=viewer, now=now, **terms)
 

@@ -25,6 +25,7 @@ from mulin.core.people.forms.move_questions import (
     report_open_reviews,
     resolve_typed_address,
 )
+from mulin.core.people.forms.person_field import PersonField, resolve_person_or_guest
 from mulin.core.people.guests import GuestDetails
 from mulin.core.people.models import Household, Person
 from mulin.core.people.models.residence import Dwelling
@@ -167,7 +168,7 @@ class DwellingForm(UnshownValuesMixin, forms.Form):
     use = forms.ChoiceField(
         label=gettext_lazy("房屋使用"), choices=[("", gettext_lazy("不详")), *DoorUse.choices], required=False
     )
-    owner = forms.CharField(label=gettext_lazy("房东姓名"), max_length=120, required=False)
+    owner = PersonField(label=gettext_lazy("房东姓名"), phone="phone", with_guests=True, required=False)
     phone = PhoneField(label=gettext_lazy("房东电话"))
 
     def __init__(self, *args: Any, dwelling: Dwelling) -> None:
@@ -180,16 +181,31 @@ class DwellingForm(UnshownValuesMixin, forms.Form):
             self.fields["phone"].help_text = _("原号码不显示，需更换时再填写")
 
 
+def _resolve_owner(form: DwellingForm, dwelling: Dwelling, viewer: Viewer) -> Person | GuestDetails:
+    """Return the typed owner; an unchanged name is not looked up again, and an empty one removes the owner."""
+    name = form.cleaned_data["owner"]
+    if not name or name == form.initial["owner"]:
+        return GuestDetails(name, form.cleaned_data["phone"])
+
+    occupants = list(Person.objects.filter(place=dwelling.door))
+    return resolve_person_or_guest(form, "owner", viewer, preferred=occupants)
+
+
 def build_dwelling_action(request: Request, dwelling: Dwelling) -> Action:
     """Build the action that records a door's use and owner."""
 
     def save_dwelling(form: DwellingForm) -> None:
         data = form.cleaned_data
-        details = GuestDetails(data["owner"], data["phone"])
+        owner = _resolve_owner(form, dwelling, request.viewer)
         saved = update_dwelling(
-            door=dwelling.door, use=data["use"], owner=details, by=request.viewer, now=timezone.now()
+            door=dwelling.door,
+            use=data["use"],
+            owner=owner,
+            owner_phone=data["phone"],
+            by=request.viewer,
+            now=timezone.now(),
         )
-        if saved.owner and details.phone and details.phone != saved.owner.phone:
+        if saved.owner and data["phone"] and data["phone"] != saved.owner.phone:
             text = _("%(name)s已有居民档案，电话未修改。如需更换电话，请在其档案中修改。")
             messages.warning(request, text % {"name": saved.owner.name})
 

@@ -54,6 +54,10 @@ class PersonField(forms.CharField):
         self.phone_field = phone
         self.with_guests = with_guests
 
+    def widget_attrs(self, widget: forms.Widget) -> dict[str, Any]:
+        """Mark the input, so that a walk over all pages finds it."""
+        return {**super().widget_attrs(widget), "data-person": True}
+
     def get_day(self, form: forms.BaseForm) -> date:
         """Return the day of the act that a valid form records."""
         day: date = form.cleaned_data.get(self.day_field) or timezone.now()

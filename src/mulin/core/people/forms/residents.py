@@ -14,6 +14,7 @@ from mulin.core.forms.fields import DayField, PhoneField, TokenField, YearField,
 from mulin.core.people.actions.data_requests import FIELDS, LONGEST, Correction
 from mulin.core.people.actions.delegations import DELEGABLE_PURPOSES
 from mulin.core.people.forms import disambiguation
+from mulin.core.people.forms.person_field import PersonField
 from mulin.core.people.models import DataRequest, Purpose
 from mulin.core.people.rules.choices import Relation, Sex
 from mulin.core.people.rules.phone import mask_phone
@@ -153,7 +154,7 @@ class ConsentWithdrawalForm(forms.Form):
 class DelegationForm(forms.Form):
     """The form that names a resident's delegate, the purposes and the dates."""
 
-    delegate = forms.CharField(label=_("受托人姓名"), max_length=120)
+    delegate = PersonField(label=_("受托人姓名"), day="starts_on", door="delegate_door")
     delegate_door = forms.CharField(
         label=_("受托人门牌"), required=False, max_length=40, help_text=_("有同名居民时填写")
     )

@@ -26,7 +26,7 @@ def list_records_with_name_and_phone(name: str, phone: str) -> list[Person]:
     return list(dict.fromkeys(people))
 
 
-def require_no_departed_double(records: Iterable[Person], *, by: Viewer) -> None:
+def require_no_departed_double(records: Iterable[Person], viewer: Viewer) -> None:
     """Ask before somebody who has died or moved away gets a second, living record.
 
     The question reveals the roll, so only those who may read the record are asked. A guest whom anybody else adds
@@ -34,6 +34,6 @@ def require_no_departed_double(records: Iterable[Person], *, by: Viewer) -> None
     """
     for person in filter(has_departed, records):
         confirmation = f"{CONFIRMATION_PREFIX}double:{person.uuid}"
-        if confirmation not in by.confirmations and gate.has_permission(by, "read", person):
+        if confirmation not in viewer.confirmations and gate.has_permission(viewer, "read", person):
             message = _("%(departure)s姓名和电话都与该档案相同，继续登记将另建一份档案。")
             raise Unconfirmed(message % {"departure": describe_departure(person)}, (confirmation,))

@@ -11,8 +11,10 @@ from mulin.core.people import search
 from mulin.core.people.matching.mention import Mention
 from mulin.core.people.matching.reader import TypedName, read_lines
 from mulin.core.people.matching.resolver import MOST_CANDIDATES, MatchDoubt, Resolution, Scope, resolve_mention
+from mulin.core.people.models import Person
 from mulin.core.people.queries import search_people
 from mulin.core.people.rules.phone import parse_phone_search
+from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import require
 
 LONGEST_QUOTE = 60  # characters of a typed text that a refusal repeats
@@ -47,6 +49,17 @@ def resolve_typed_name(name: TypedName, text: str, scope: Scope, *, on: date) ->
 def resolve_typed_person(text: str, scope: Scope, *, on: date, door: str = "") -> Resolution:
     """Return whom a name, door, telephone or card means on a day."""
     return resolve_typed_name(read_typed_person(text, scope.within, door=door), text, scope, on=on)
+
+
+def find_resident_for_public_form(name: str, door: str, within: str, *, on: date) -> Person | None:
+    """Return the resident whom a whole name certainly means. The sender must never learn whether there is one."""
+    [line] = read_lines([f"{name} {door}"], within)
+    if len(line.names) != 1:
+        return None
+
+    [mention] = line.mentions
+    person = resolve_mention(mention, Scope(None, within), on=on).person
+    return person if person and person.name_key == build_name_key(mention.name) else None
 
 
 def describe_missing_person(text: str, mention: Mention) -> str:
