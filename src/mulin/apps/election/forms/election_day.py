@@ -126,11 +126,10 @@ class BeginCountForm(StepForm):
 class CountingTableForm(StepForm):
     """The form for the four members of a counting table and its counting method."""
 
-    people = tuple(Seat.Role.values)
-    caller = forms.CharField(label=Seat.Role.CALLER.label, max_length=120, help_text=PERSON_HELP_TEXT)
-    first = forms.CharField(label=Seat.Role.FIRST.label, max_length=120)
-    second = forms.CharField(label=Seat.Role.SECOND.label, max_length=120)
-    scrutineer = forms.CharField(label=Seat.Role.SCRUTINEER.label, max_length=120)
+    caller = PersonField(label=Seat.Role.CALLER.label, help_text=PERSON_HELP_TEXT)
+    first = PersonField(label=Seat.Role.FIRST.label)
+    second = PersonField(label=Seat.Role.SECOND.label)
+    scrutineer = PersonField(label=Seat.Role.SCRUTINEER.label)
     on_paper = forms.TypedChoiceField(
         label=_("计票方式"),
         choices=[("yes", _("纸面画“正”字，两人分别录入合计")), ("no", _("两人逐张录入（更严格）"))],
