@@ -15,16 +15,20 @@ from uuid import uuid4
 
 import pytest
 from django.test import Client
+from django.utils import timezone
 
 from mulin.apps.collective import board, households, paper
 from mulin.apps.collective.actions import members, payouts, resolutions
 from mulin.apps.collective.models import Payout, Stake
 from mulin.apps.deliberation import actions as floor
+from mulin.core.gate import SYSTEM
 from mulin.core.imports import history
 from mulin.core.imports.lists import import_list, prepare_import_draft
 from mulin.core.imports.registry import IMPORT_TYPES
 from mulin.core.meetings import actions as meetings
 from mulin.core.people.actions import add_person
+from mulin.core.people.actions.registration import add_person
+from mulin.core.places.models import Place
 from mulin.core.refusals import Refusal
 from mulin.core.spreadsheet import read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
@@ -144,6 +148,18 @@ def test_households_are_read_in_the_usual_ways(village, text, expected):
 
     assert imported.problems == []
     assert list_added_stakes("household", "payee") == expected
+
+
+def test_a_member_listed_with_a_remark_is_not_added_again_once_she_is_a_resident(village):
+    import_stakes(village, "姓名,股数\n甄一心（党员）,1")
+    place = Place.objects.get(path=Stake.objects.latest("pk").books.place_path)
+    for name in ("甄一心", "贾文静"):
+        add_person(name=name, place=place, by=SYSTEM, now=timezone.now())
+
+    imported = import_stakes(village, "姓名,股数\n甄一心（党员）,1\n贾文静（党员）,1")
+
+    assert imported.problems == []
+    assert list_added_stakes("name", "person__name") == [("甄一心（党员）", None), ("贾文静", "贾文静")]
 
 
 def test_two_accounts_of_one_household_go_back(village):

@@ -219,3 +219,10 @@ def test_no_number_is_stored_when_a_row_of_people_is_taken_for_the_heads(worker)
     # `head_row` is the row of the headings. Here it wrongly names the row of the first resident.
     worker.upload(CHECK, f"{number_in_row_3}.xlsx", head_row=3)
     assert number_in_row_3 not in str(list(Fill.objects.values()))
+
+
+def test_a_name_is_read_as_on_any_other_list(worker):
+    page = worker.upload(build_sheet("核对表", "姓名 电话 备注", "陆阿根（党员） _ _", "秀珍 _ _", free=0))
+
+    assert "第 4 行 秀珍 姓名不完整或与档案不一致。" in page
+    assert list_phones(worker) == ["13800000002", "_"]

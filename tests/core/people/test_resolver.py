@@ -14,6 +14,7 @@ from mulin.core.people.actions.moves import record_departure
 from mulin.core.people.actions.personal_details import set_identity_number
 from mulin.core.people.actions.registration import add_person, update_person
 from mulin.core.people.guests import create_guest
+from mulin.core.people.matching.cells import resolve_cells
 from mulin.core.people.matching.mention import Mention
 from mulin.core.people.matching.resolver import Scope, resolve_mention, resolve_mentions
 from mulin.core.people.models import Person
@@ -160,6 +161,29 @@ def test_the_scope_and_the_day_change_the_answer(town):
     assert answer(mention(identity_number=NUMBER), reader) == ""
     assert answer(mention(identity_number="990101********0248"), reader) == ""
     assert answer(mention("甄一心"), None) == "甄一心1"
+
+
+def test_the_cells_of_a_table_are_read_like_a_line(town):
+    answers = {
+        ("王桂芳🌹", ""): "王桂芳201",
+        ("王桂芳（党员）", ""): "王桂芳201",
+        ("王桂芳（小）", ""): "wording? 王桂芳201",
+        ("王桂芳（不在册）", "3-201"): "",
+        ("王桂芳、李建国", "3-201"): "wording? 王桂芳201",
+        ("王桂芳", "桂花新村社区"): "王桂芳201",
+        ("王桂芳", "阳光花园3-201"): "moved? 王桂芳201",
+        ("王桂芳", "阳光花园 3-201"): "moved? 王桂芳201",
+        ("王*芳", "3-201"): "masked? 王桂芳201",
+        ("张伟", "4栋101室"): "张伟101",
+        ("张伟", "301"): "张伟301",
+        ("张伟 3-301", ""): "张伟301",
+        ("张伟 3-301", "4-101"): "several? 张伟301 张伟101",
+        ("", ""): "",
+    }
+
+    resolutions = resolve_cells([Mention(*cells) for cells in answers], Scope(town.secretary, town.gh.path), on=TODAY)
+
+    assert dict(zip(answers, map(describe, resolutions), strict=True)) == answers
 
 
 def test_the_number_of_queries_does_not_grow_with_the_mentions(town):

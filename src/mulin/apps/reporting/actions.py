@@ -6,7 +6,7 @@ Each action raises `Http404` for somebody who may not do it and `Refusal` with t
 
 from __future__ import annotations
 
-from datetime import datetime
+from datetime import date, datetime
 from uuid import UUID
 
 from django.db import transaction
@@ -18,9 +18,11 @@ from mulin.apps.reporting.policies import CARE_WORK_PERMISSION
 from mulin.apps.reporting.rules import AUTHORITIES
 from mulin.core import gate
 from mulin.core.gate import Viewer
+from mulin.core.people.matching.cells import resolve_cells
+from mulin.core.people.matching.mention import Mention
+from mulin.core.people.matching.resolver import Scope
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.places.normalization import build_name_key
 from mulin.core.records import idempotency
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.sealed_texts import store_sealed_text
@@ -52,9 +54,9 @@ def create_mandatory_report(
 
 
 def _find_only_resident_named(name: str, place: Place) -> Person | None:
-    residents = Person.objects.filter(name_key=build_name_key(name), place_path__startswith=place.path)
-    namesakes = list(residents[:2])  # two are enough to show that the name is ambiguous
-    return namesakes[0] if len(namesakes) == 1 else None
+    # A report may be about somebody who has died or moved away.
+    [resolution] = resolve_cells([Mention(name)], Scope(viewer=None, within=place.path), on=date.min)
+    return resolution.person
 
 
 def _lock_open_report(uuid: UUID, verb: str, by: Viewer) -> Report:

@@ -304,6 +304,13 @@ class StakesImport(CollectiveImport):
         if not resolution.candidates or resolution.why is MatchDoubt.PARTIAL:
             return None
 
+        # A member who is in the books under this very spelling must not get a second stake under the roll's.
+        is_spelt_as_on_roll = any(
+            person.name_key == build_name_key(row.text("name")) for person in resolution.candidates
+        )
+        if not is_spelt_as_on_roll and self.validator.list_namesakes(books, row.text("name")):
+            return None
+
         _community, home = self._locate_member(row, books)
         if home:
             row.values["door"] = home

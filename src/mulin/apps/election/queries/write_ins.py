@@ -12,6 +12,8 @@ from dataclasses import dataclass
 from django.db.models import Q
 
 from mulin.apps.election.queries.election_file import WRITE_IN_PREFIX, ElectionFile
+from mulin.core.people.matching.mention import Mention
+from mulin.core.people.matching.resolver import MatchDoubt, Scope, resolve_mention
 from mulin.core.people.models import Person
 from mulin.core.places.normalization import build_name_key
 from mulin.engines import tally
@@ -36,12 +38,14 @@ def find_write_in_person(file: ElectionFile, name: str) -> Person | None:
     """
     voters = file.row.voters.filter(Q(person__name_key=build_name_key(name)) | Q(name=name)).select_related("person")
     people = [voter.person for voter in voters[:2]]  # two rows are enough to tell that a name is not unique
-    if not people:
-        residents = Person.objects.filter(name_key=build_name_key(name), place_path__startswith=file.row.place.path)
-        people = list(residents.filter(left_on=None)[:2])
-        if not people:
-            people = list(residents[:2])
-    return people[0] if len(people) == 1 else None
+    if people:
+        return people[0] if len(people) == 1 else None
+
+    resolution = resolve_mention(Mention(name), Scope(viewer=None, within=file.row.place.path), on=file.state.day)
+    is_departed_namesake = resolution.why is MatchDoubt.LEFT and resolution.candidates[0].name_key == build_name_key(
+        name
+    )
+    return resolution.candidates[0] if is_departed_namesake else resolution.person
 
 
 def _get_bare_name(file: ElectionFile, key: str) -> str:

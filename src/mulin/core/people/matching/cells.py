@@ -17,10 +17,23 @@ from mulin.core.places.gazetteer import load_gazetteer
 
 def resolve_cells(rows: Sequence[Mention], scope: Scope, *, on: date) -> list[Resolution]:
     """Return whom each row means on a day. A row holds its cells as written; the name's is read like a typed line."""
-    lines = read_lines([row.name[:LONGEST_LINE] for row in rows], scope.within)
     located_rows = _locate_addresses(rows, scope.within)
-    mentions = [_combine_cells(row, line) for row, line in zip(located_rows, lines, strict=True)]
+    unplaced_rows = [row for row in located_rows if row.name and row.address and not row.place_paths]
+
+    # An address such as 201 is understood only beside the name.
+    texts = [row.name for row in rows] + [row.label for row in unplaced_rows]
+    lines = dict(zip(texts, read_lines([text[:LONGEST_LINE] for text in texts], scope.within), strict=True))
+    placed_rows = {row: _take_places_from_line(row, lines[row.label]) for row in unplaced_rows}
+
+    mentions = [_combine_cells(placed_rows.get(row, row), lines[row.name]) for row in located_rows]
     return resolve_mentions(mentions, scope, on=on)
+
+
+def _take_places_from_line(row: Mention, line: TypedLine) -> Mention:
+    """Return a row with the places that its name and address mean together, if every word was understood."""
+    if len(line.mentions) != 1 or line.mentions[0].remark:
+        return row
+    return replace(row, place_paths=line.mentions[0].place_paths)
 
 
 def _locate_addresses(rows: Sequence[Mention], within: str) -> Sequence[Mention]:
@@ -46,6 +59,10 @@ def _combine_cells(row: Mention, name_cell: TypedLine) -> Mention:
     mention = first_name.mention
     if other_names:
         mention = replace(mention, doubt=_("该单元格疑似包含多人，请每人填写一行。"))
+    elif mention.remark and not (mention.doubt or row.place_paths or row.identity_number):
+        # A table tells namesakes apart by a word behind the name, as in 张伟(小).
+        mention = replace(mention, doubt=_("“%(word)s”可能指另一人。") % {"word": mention.remark})
+
     if row.address:
         # An address beside the name that contradicts the column's leaves no place that fits.
         is_consistent = not mention.place_paths or any(path.startswith(mention.place_paths) for path in row.place_paths)
