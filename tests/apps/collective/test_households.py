@@ -27,7 +27,6 @@ from mulin.core.imports.lists import import_list, prepare_import_draft
 from mulin.core.imports.registry import IMPORT_TYPES
 from mulin.core.meetings import actions as meetings
 from mulin.core.people.actions import add_person
-from mulin.core.people.actions.registration import add_person
 from mulin.core.places.models import Place
 from mulin.core.refusals import Refusal
 from mulin.core.spreadsheet import read_spreadsheet

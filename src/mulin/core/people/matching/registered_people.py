@@ -1,4 +1,4 @@
-"""Registered people as `matching` compares them: under their own, merged and former names and doors.
+"""Registered people as `decision` compares them: under their own, merged and former names and doors.
 
 `Person.objects` has one row for each resident. `Person.records` has every row, so also those of guests, who are not
 residents and are not matched here, and those that were merged into another record.
@@ -12,27 +12,21 @@ from datetime import datetime
 from functools import lru_cache
 from itertools import product
 from sys import intern
-from typing import Any, NamedTuple
+from typing import Any
 
 from django.db.models import Q, QuerySet
-from django.utils.translation import gettext as _
 
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.changes import former_values
-from mulin.core.people.matching.decision import match_row_to_person
-from mulin.core.people.matching.rows import ImportedListIndex, PersonInRow, RegisteredPerson
+from mulin.core.people.matching.rows import RegisteredPerson
 from mulin.core.people.models import Person
 from mulin.core.people.models.residence import FormerValue
 from mulin.core.people.queries import Namesake, build_namesake_details
 from mulin.core.people.rules import phone as phones
-from mulin.core.places import address
-from mulin.core.places.models import Kind, Place
-from mulin.core.places.normalization import build_name_key
-from mulin.core.places.queries import find_places_matching_address, get_community_path
+from mulin.core.places.queries import get_community_path
 
-MOST_CANDIDATES = 8
 COLUMNS = (
     "pk", "name", "name_key", "place_path", "birth_year", "phone", "source_key", "source_list", "left_on", "added_at",
     "birth_date",
@@ -114,106 +108,6 @@ def select_people_ever_named(name_keys: Collection[str]) -> QuerySet[Person]:
     """Return the street's residents, also those who left, who have or had one of these normalised names."""
     renamed = FormerValue.objects.filter(field=former_values.NAME, value__in=name_keys)
     return Person.objects.filter(Q(name_key__in=name_keys) | Q(pk__in=renamed.values("person")))
-
-
-def _load_entries_by_name(name_keys: Collection[str]) -> dict[str, list[RegisteredPerson]]:
-    """Return the present, merged and former entries of everybody ever so named; an unknown name gives []."""
-    namesakes = select_people_ever_named(name_keys)
-    entries_by_name = defaultdict(list)
-    for entry in (
-        *load_registered_people(namesakes).values(),
-        *list_merged_entries(Person.records.filter(name_key__in=name_keys)),
-        *list_former_entries(namesakes),
-    ):
-        entries_by_name[entry.name].append(entry)
-    return entries_by_name
-
-
-def match_typed_people(typed_people: Sequence[PersonInRow]) -> list[tuple[Person | None, list[Person]]]:
-    """Return, for each typed or pasted person, the resident who is certainly meant, or else those who may be meant."""
-    names = {typed.name for typed in typed_people}
-    if not names:
-        return []
-
-    entries_by_name = _load_entries_by_name(names)
-    ids = {entry.pk for entries in entries_by_name.values() for entry in entries}
-    people = Person.objects.select_related("place").in_bulk(ids)
-
-    answers: list[tuple[Person | None, list[Person]]] = []
-    for typed in typed_people:
-        # The matcher was made for imported lists, whose other rows help to tell namesakes apart. A typed person has
-        # no other rows, but the worker can be asked at once, so the flag makes the matcher ask more readily.
-        no_other_rows = ImportedListIndex(is_one_typed_person=True)
-        # The result has either a matching `person`, or the candidates to `ask` about.
-        result = match_row_to_person(typed, entries_by_name[typed.name], no_other_rows)
-        if result.person is not None and _is_certain_at_counter(typed, result.person):
-            answers.append((people[result.person.pk], []))
-            continue
-
-        matches = [result.person] if result.person else result.ask[:MOST_CANDIDATES]
-        candidates = sorted((people[match.pk] for match in matches), key=lambda person: (person.place_path, person.pk))
-        answers.append((None, candidates))
-    return answers
-
-
-def find_typed_doors(typed_address: str, within: str) -> list[Place]:
-    """Return the doors of a place that an address beside a pasted name may mean."""
-    parsed = address.parse_address(typed_address)
-    if not parsed or not parsed.door:
-        return []
-    return list(find_places_matching_address(within, parsed))
-
-
-def build_pasted_person(name: str, doors: Sequence[Place], phone: str, within: str) -> PersonInRow:
-    """Return a pasted name as the matcher reads it; an address counts only if it means one door."""
-    path = doors[0].path if len(doors) == 1 else within
-    return PersonInRow(build_name_key(name), path, phone=phones.extract_phone_digits(phone))
-
-
-class FormerNamesakes(NamedTuple):
-    """What the roll knows of a pasted name that fits no present resident.
-
-    `renamed` had the name before. `absence` says why a namesake cannot be chosen: a departure, or a home in
-    another community.
-    """
-
-    renamed: tuple[Person, ...] = ()
-    absence: str = ""
-
-
-def find_former_namesakes(typed_people: Sequence[PersonInRow], viewer: Viewer, within: str) -> list[FormerNamesakes]:
-    """Return, for each pasted person, the matches that a search of a place's present names would miss."""
-    answers = []
-    for typed, (match, doubtful) in zip(typed_people, match_typed_people(typed_people), strict=True):
-        namesakes = [match] if match else doubtful
-        answers.append(_describe_former_namesakes(typed, namesakes, viewer, within))
-    return answers
-
-
-def _describe_former_namesakes(
-    typed: PersonInRow, namesakes: Sequence[Person], viewer: Viewer, within: str
-) -> FormerNamesakes:
-    """Return which namesakes now have another name, and one reason why the others cannot be chosen."""
-    living_here = [person for person in namesakes if person.place_path.startswith(within)]
-    readable = [person for person in living_here if gate.has_permission(viewer, "read", person)]
-    renamed = tuple(person for person in readable if not person.left_on and person.name_key != typed.name)
-
-    first_departed = next((person for person in readable if person.left_on), None)
-    if first_departed is not None:
-        return FormerNamesakes(renamed, absence=first_departed.departure_label)
-
-    someone_lives_elsewhere = len(living_here) < len(namesakes)
-    return FormerNamesakes(renamed, absence=_("是其他社区的居民") if someone_lives_elsewhere else "")
-
-
-def _is_certain_at_counter(typed: PersonInRow, match: RegisteredPerson) -> bool:
-    """Return whether a worker who typed a name, as at the service counter, need not be asked to confirm the match.
-
-    That is so if the resident's present door or telephone was given with the name.
-    """
-    is_same_door = typed.path == match.path and Place.objects.filter(path=typed.path, kind=Kind.DOOR).exists()
-    is_same_phone = bool(typed.phone) and typed.phone == match.phone
-    return not match.is_former_entry and (is_same_door or is_same_phone)
 
 
 def build_candidate(person: Person, viewer: Viewer) -> Namesake:
