@@ -44,14 +44,14 @@ def describe_colleague(login: Login) -> str:
     return f"{login.display_name} · {login.get_kind_display()} · {login.place}"
 
 
-def get_or_create_colleague_record(login: Login, *, place_path: str, now: datetime) -> Person:
+def get_or_create_colleague_record(login: Login, *, place_path: str, now: datetime, phone: str = "") -> Person:
     """Return the record under which a worker takes part; a new one is a guest of the community of `place_path`."""
     with transaction.atomic():
         locked_login = Login.objects.select_for_update(no_key=True).get(pk=login.pk)
         if record := locked_login.owner or locked_login.guest_record:
             return record
 
-        record = create_guest(name=locked_login.display_name, place_path=place_path, now=now)
+        record = create_guest(name=locked_login.display_name, phone=phone, place_path=place_path, now=now)
         locked_login.resident = record
         locked_login.save(update_fields=["resident"])
 

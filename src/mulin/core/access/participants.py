@@ -140,7 +140,9 @@ class ParticipantQuestions(NameQuestions):
         answer = self.form.cleaned_data.get(self._get_field_name(entry))
         for login in self._list_colleagues(entry):
             if answer == f"login:{login.uuid}":
-                return get_or_create_colleague_record(login, place_path=place_path, now=timezone.now())
+                return get_or_create_colleague_record(
+                    login, place_path=place_path, now=timezone.now(), phone=entry.phone
+                )
 
         if entry.is_unit or (self.keeps_bare_names and not _is_declared_guest(entry)):
             return None

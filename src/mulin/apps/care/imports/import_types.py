@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+from functools import partial
+
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.care.imports import columns, pairs
 from mulin.apps.care.imports.importers import CareNeedsImport, HelpersImport
+from mulin.apps.care.imports.outside_helpers import ask_about_outside_helpers
 from mulin.apps.care.imports.undo import register_undo_handlers
 from mulin.core.imports import registry
 from mulin.core.imports.hints import format_choices_hint
@@ -31,6 +34,7 @@ HELPERS = ImportType(
     HelpersImport,
     columns.HELPER_STATUSES,
     rank=50,
+    last_steps=(partial(ask_about_outside_helpers, name_code="name", door_code="door", phone_code="phone"),),
     hints=lambda: _build_care_import_column_hints(HelpersImport),
     value_labels=lambda: HelpersImport.coded,
     template_page="imports:care_form",
@@ -55,7 +59,10 @@ PAIRS = ImportType(
     pairs.PairsImport,
     columns.HOME_STATUSES,
     rank=52,
-    last_steps=(pairs.ask_about_consent,),
+    last_steps=(
+        pairs.ask_about_consent,
+        partial(ask_about_outside_helpers, name_code="helper", door_code="helper_door", phone_code="helper_phone"),
+    ),
     hints=lambda: {code: format_choices_hint(labels.values()) for code, labels in pairs.CHOICES.items()},
     value_labels=lambda: pairs.CHOICES,
 )

@@ -1,7 +1,6 @@
 """Imports for paired care: a team's list of helpers, and the signed forms of residents who need help.
 
-Everybody listed must already be a resident. Anybody else is reported, and has to be imported with the
-list of residents first.
+Whoever needs help must already be a resident. A helper may also be a guest or a colleague (`outside_helpers`).
 """
 
 from __future__ import annotations
@@ -20,6 +19,7 @@ from mulin.apps.care.actions import assessments, pair_ending
 from mulin.apps.care.actions.assessments import AssessmentInput, HelperOffer
 from mulin.apps.care.forms.assessments import CONSENT_WORDING, HALF_YEAR
 from mulin.apps.care.imports.columns import HELPERS, HOMES
+from mulin.apps.care.imports.outside_helpers import OUTSIDER_NAME, OutsideHelpers
 from mulin.apps.care.models import OPEN, Assessment, Helper, Pair
 from mulin.apps.care.rules.codes import DIALECTS, FORMER_NEEDS, NEEDS, RISKS, SLOTS, TIPS, VISIT_INTERVALS, join_codes
 from mulin.core import parsing
@@ -142,7 +142,7 @@ class _CareImport(ABC):
         for code in row.faults.keys() - {field.code for field in PEOPLE}:
             del row.faults[code]
 
-        person = self._find_row_resident(row)
+        person = self._find_row_person(row)
         # Either there is nothing to end, or the row has faults and its outcome is ignored.
         if person is None or not self._has_active_record(person):
             return "same"
@@ -159,7 +159,7 @@ class _CareImport(ABC):
         self._ending.append(person)
         return "changed"
 
-    def _find_row_resident(self, row: ImportRow) -> Person | None:
+    def _find_row_person(self, row: ImportRow) -> Person | None:
         """Return the current resident whom a row names, or raise `Wrong` if that is unknown or in doubt.
 
         Return None in two cases: the row has faults, which are then in `row.faults`; or its status says "ended" and
@@ -183,15 +183,17 @@ class _CareImport(ABC):
             return None
         if person is None:
             raise Wrong("name", _("未找到该居民。请核对姓名和门牌，或先登记居民档案。"))
+        return self._require_editable_and_unlisted(person)
 
+    def _require_editable_and_unlisted(self, person: Person) -> Person:
         self._reader.require_edit_at(person.place_path)
         if person.pk in self._taken:
             raise Wrong("name", _("与前面的行重复。"))
 
         return person
 
-    def _find_resident_or_add_fault(self, row: ImportRow) -> Person | None:
-        return row.parse_field("name", None, self._find_row_resident, row)
+    def _find_person_or_add_fault(self, row: ImportRow) -> Person | None:
+        return row.parse_field("name", None, self._find_row_person, row)
 
     def _queue_row(self, person: Person, parsed_input: Any) -> None:
         self._rows.append((person, parsed_input))
@@ -240,12 +242,20 @@ class HelpersImport(_CareImport):
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
         super().__init__(by=by, now=now, community=community)
         self._helpers = {helper.person_id: helper for helper in Helper.objects.filter(left_at=None)}
+        self._outsiders = OutsideHelpers(by=by, now=now)
+
+    def _find_row_person(self, row: ImportRow) -> Person | None:
+        if not row.text(OUTSIDER_NAME):
+            return super()._find_row_person(row)
+
+        guest = self._outsiders.get_or_plan_record(row, self._reader.get_row_community(row).path)
+        return self._require_editable_and_unlisted(guest)
 
     def _has_active_record(self, person: Person) -> bool:
         return person.pk in self._helpers
 
     def _validate_and_queue_row(self, row: ImportRow) -> str:
-        person = self._find_resident_or_add_fault(row)
+        person = self._find_person_or_add_fault(row)
         kind = self._parse_single_choice(row, "kind", row.text("kind") or "volunteer", fallback="")
         capacity = self._parse_single_choice(row, "capacity", row.text("capacity") or "1", fallback=1)
         skills, slots, dialects = (self._parse_choice_cell(row, name) for name in ("skills", "slots", "dialects"))
@@ -269,6 +279,9 @@ class HelpersImport(_CareImport):
 
     def write(self, journal: ImportJournal) -> None:
         """Enrol or update the validated helpers, and end those marked as having left."""
+        records = self._outsiders.save_new_records((person for person, _offer in self._rows), journal)
+        self._rows = [(records[person], offer) for person, offer in self._rows]
+
         journal.track_changes(
             Helper, Helper.objects.filter(person__in=self._list_affected_person_ids()).values_list("pk", flat=True)
         )
@@ -326,7 +339,7 @@ class CareNeedsImport(_CareImport):
         return person.pk in self._stored_by_person
 
     def _validate_and_queue_row(self, row: ImportRow) -> str:
-        person = self._find_resident_or_add_fault(row)
+        person = self._find_person_or_add_fault(row)
         risk = self._parse_single_choice(row, "risk", row.text("risk"), fallback=1)
         every = self._parse_single_choice(row, "every", row.text("every"), fallback=7)
         needs, tips, slots = (self._parse_choice_cell(row, name) for name in ("needs", "tips", "slots"))

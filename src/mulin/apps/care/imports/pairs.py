@@ -1,8 +1,9 @@
-"""The import of pairs that exist already (结对名单). Both people of a row must be on the roll."""
+"""The import of pairs that exist already (结对名单)."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
 from datetime import datetime
 from functools import partial
 from typing import Any
@@ -13,6 +14,7 @@ from django.utils.translation import gettext_lazy, pgettext_lazy
 from mulin.apps.care.actions import existing_pairs
 from mulin.apps.care.forms.assessments import CONSENT_WORDING
 from mulin.apps.care.imports.importers import ChoiceParser
+from mulin.apps.care.imports.outside_helpers import OUTSIDER_NAME, OutsideHelpers
 from mulin.apps.care.models import Assessment, Helper
 from mulin.apps.care.rules.codes import VISIT_INTERVALS
 from mulin.core import parsing
@@ -54,6 +56,13 @@ FIELDS = (
         gettext_lazy("帮扶人门牌"),
         (*_list_headings(_HELPER_WORDS, "门牌", "住址"), "Helper's door"),
         numbered=True,
+    ),
+    ImportField(
+        "helper_phone",
+        gettext_lazy("帮扶人电话"),
+        _list_headings(_HELPER_WORDS, "电话", "联系电话", "手机"),
+        offered=False,
+        personal=True,
     ),
     ImportField(
         "name",
@@ -107,6 +116,7 @@ class PairsImport:
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
         self._pairs = []
+        self._outsiders = OutsideHelpers(by=self._by, now=self._now)
         rows = list(read_import_rows(sheet, FIELDS, mapped))
         self._helpers = self._resolve_column(rows, "helper", "helper_door", with_guests=True)
         self._recipients = self._resolve_column(rows, "name", "door", with_guests=False)
@@ -127,7 +137,9 @@ class PairsImport:
         if resolution.is_question:
             raise Wrong(name_code, _("%(question)s请核对姓名和门牌。") % {"question": resolution.question})
 
-        person = resolution.person
+        return self._require_permitted(resolution.person, name_code)
+
+    def _require_permitted(self, person: Person | None, name_code: str) -> Person:
         if person is None or not (self._by == SYSTEM or self._by.can("care.work", person.place_path)):
             raise Wrong(name_code, _("未找到该居民。请核对姓名和门牌，或先登记居民档案。"))
         return person
@@ -135,6 +147,17 @@ class PairsImport:
     def _parse_person(self, row: ImportRow, name_code: str, resolutions: Mapping[int, Resolution]) -> Person | None:
         """Return the person whom a row names in a column; otherwise record the row's fault and return None."""
         return row.parse_field(name_code, None, self._require_person, resolutions[row.line], name_code)
+
+    def _find_outsider(self, row: ImportRow, recipient: Person) -> Person:
+        guest = self._outsiders.get_or_plan_record(row, recipient.place_path)
+        return self._require_permitted(guest, "helper")
+
+    def _parse_helper(self, row: ImportRow, recipient: Person | None) -> Person | None:
+        if not row.text(OUTSIDER_NAME):
+            return self._parse_person(row, "helper", self._helpers)
+        if recipient is None:
+            return None
+        return row.parse_field("helper", None, self._find_outsider, row, recipient)
 
     def _parse_optional(self, row: ImportRow, code: str, parse: Callable[[str], Any]) -> dict[str, Any]:
         """Return `{code: value}` for a filled cell and `{}` for an empty one, so that the pair's default applies."""
@@ -148,8 +171,8 @@ class PairsImport:
         if row.text(ENDED):
             return "same"
 
-        helper = self._parse_person(row, "helper", self._helpers)
         person = self._parse_person(row, "name", self._recipients)
+        helper = self._parse_helper(row, person)
         details = self._parse_optional(row, "since", parsing.parse_typed_date)
         for code, parser in self._choices.items():
             details |= self._parse_optional(row, code, parser.parse_choice)
@@ -178,6 +201,9 @@ class PairsImport:
 
     def write(self, journal: ImportJournal) -> None:
         """Save the validated pairs, with the helpers, assessments and consents that they need."""
+        records = self._outsiders.save_new_records((pair.helper for pair in self._pairs), journal)
+        self._pairs = [replace(pair, helper=records[pair.helper]) for pair in self._pairs]
+
         people = [person for pair in self._pairs for person in (pair.helper, pair.person)]
         # The journal must know every created row in order to undo the import, but `record_existing_pair` returns only
         # the pair. So each queryset is run before and after the write, and the rows that were not there before are new.

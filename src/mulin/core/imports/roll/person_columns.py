@@ -170,7 +170,7 @@ class PersonRowParser:
                 door = join_address_cells(row)
                 parsed_address = address.parse_address(door)
                 if parsed_address and parsed_address.unit:
-                    self.place_index.note_entrance(self._get_row_community(row), door)
+                    self.place_index.note_entrance(self.get_row_community(row), door)
 
     def parse_person(self, row: ImportRow) -> ImportedPerson | None:
         """Parse the person that a row names; on errors, record them in the row and return None."""
@@ -208,7 +208,8 @@ class PersonRowParser:
             self._homes[address_texts] = self._resolve_row_home(row)
         return self._homes[address_texts]
 
-    def _get_row_community(self, row: ImportRow) -> Place:
+    def get_row_community(self, row: ImportRow) -> Place:
+        """Return the community that a row names, or else that of the list."""
         community_name = row.text("community")
         community = self.place_index.get_community(community_name, "community") if community_name else self._community
         if community is None:
@@ -226,7 +227,7 @@ class PersonRowParser:
             message = _("房号“%(door)s”缺少楼层，不同楼层会被合为一户。请填写完整，例如 201。")
             raise Wrong("door", message % {"door": bare_door.group()})
 
-        community = self._get_row_community(row)
+        community = self.get_row_community(row)
         if row.text(PLANNED):  # the building may not exist yet, so the address cannot be looked up
             estate, building_number, building_name, unit, door_code = json.loads(row.text(PLANNED))
             planned_address = address.Address(building_number, door=door_code, unit=unit)

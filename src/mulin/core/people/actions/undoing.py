@@ -38,12 +38,12 @@ def delete_unused_people(
 
     with transaction.atomic():
         # `list` runs the query, which takes the locks.
-        list(Person.objects.select_for_update().filter(pk__in=[person.pk for person in people]))
+        list(Person.with_guests.select_for_update().filter(pk__in=[person.pk for person in people]))
         referenced = find_referenced_rows(
             people, but=(*but, "people.Departure", "people.RecordReview", "people.FormerValue")
         )
         unused = [person for person in people if person.pk not in referenced]
-        Person.objects.filter(pk__in=[person.pk for person in unused]).delete()
+        Person.with_guests.filter(pk__in=[person.pk for person in unused]).delete()
 
         household_ids = {person.household_id for person in unused if person.household_id}
         Household.objects.filter(pk__in=household_ids, people=None).delete()
