@@ -132,6 +132,5 @@ def load_current_assessments(people: Iterable[int]) -> dict[int, Assessment]:
 
 
 def list_helper_ids_to_keep(since: datetime) -> QuerySet[Any, Any]:
-    """Return the person ids of the helpers who had not retired at a moment, or whose pairs are still on file."""
-    is_needed = Q(left_at=None) | Q(left_at__gte=since) | Q(pairs__isnull=False)
-    return Helper.objects.filter(is_needed).values("person")
+    """Return the person ids of the helpers who had not retired at a moment."""
+    return Helper.objects.exclude(left_at__lt=since).values("person")

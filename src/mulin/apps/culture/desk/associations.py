@@ -11,6 +11,7 @@ from collections.abc import Iterable
 from functools import partial
 from typing import Any
 
+from django.db import transaction
 from django.http import HttpResponse
 from django.urls import reverse
 from django.utils import timezone
@@ -34,9 +35,6 @@ from mulin.core.gate import Viewer
 from mulin.core.groups.queries import list_office_holders
 from mulin.core.notifications.arrangements_desk import add_dependency_check
 from mulin.core.people.forms.person_field import resolve_person_field
-from mulin.core.people.matching.name_lists import (
-    resolve_resident_list,
-)
 from mulin.core.people.models import Person
 from mulin.core.records import money
 from mulin.core.records.models import Money
@@ -176,11 +174,17 @@ def _build_member_actions(association: Association, by: Viewer, members: list[Pe
             icon="log-out",
         ),
     }
+
+    @transaction.atomic
+    def add_listed_members(form: association_forms.AddMembersForm) -> None:
+        people = form.questions.get_or_create_people(association.group.place_path)
+        actions.add_association_members(people=people, **arguments)
+
     if by.can(RUN, association.group.place_path):
         member_actions["admit"] = build_action(
             _("新增成员"),
-            lambda form: actions.add_association_members(people=resolve_resident_list(form, "names", by), **arguments),
-            association_forms.AddMembersForm,
+            add_listed_members,
+            partial(association_forms.AddMembersForm, viewer=by),
             offered=is_open,
             note=_("只公开成员人数，不公开名单。"),
             icon="plus",

@@ -15,8 +15,10 @@ from mulin.apps.culture.actions.associations import AssociationProfile
 from mulin.apps.culture.models import Association, FilingRule
 from mulin.apps.culture.queries import associations as queries
 from mulin.apps.culture.rules import associations
+from mulin.core.access.participants import ParticipantQuestions
 from mulin.core.forms.fields import AmountField, DayField, PhoneField, TokenField, WholeNumberField
 from mulin.core.forms.public_text import PublicTextField
+from mulin.core.gate import Viewer
 from mulin.core.i18n.stored_titles import translate_stored_text
 from mulin.core.people.forms.person_field import PersonField
 from mulin.core.people.models import Person
@@ -90,6 +92,10 @@ class AddMembersForm(forms.Form):
         widget=forms.Textarea(attrs={"rows": 4}),
         help_text=_("每行一人，或用顿号分隔。同名的请加门牌，例如：王桂芳 3-201"),
     )
+
+    def __init__(self, *args: Any, viewer: Viewer, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.questions = ParticipantQuestions.for_field(self, "names", viewer)
 
 
 class RemoveMemberForm(forms.Form):
