@@ -3,14 +3,19 @@
 from __future__ import annotations
 
 from django import forms
+from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.care.forms.assessments import build_photo_field
 from mulin.apps.care.models import Contact, Emergency
 from mulin.core.forms.fields import PhoneField
 from mulin.core.people.forms import disambiguation
+from mulin.core.people.matching.cells import resolve_cells
+from mulin.core.people.matching.mention import Mention
+from mulin.core.people.matching.resolver import MatchDoubt, Scope
 from mulin.core.people.models import Person
-from mulin.core.people.queries import Namesake, list_residents_by_name
+from mulin.core.people.queries import Namesake
+from mulin.core.people.rules.presence import has_departed
 from mulin.core.places.form_mixins import CommunityChoicesMixin
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import find_place_by_address
@@ -47,6 +52,14 @@ class ContactForm(CommunityChoicesMixin):
         self.place = place
 
 
+def _list_named_residents(name: str, door: Place) -> list[Person]:
+    """Return who lives at a door under a name. Near misses are left out, as the worker may not read that roll."""
+    [resolution] = resolve_cells([Mention(name)], Scope(None, door.path), on=timezone.localdate())
+    if resolution.why not in {None, MatchDoubt.SEVERAL}:
+        return []
+    return [person for person in resolution.candidates if person.place == door and not has_departed(person)]
+
+
 class EmergencyAccessForm(CommunityChoicesMixin):
     """A form for emergency access: the address, the resident's name and the reason."""
 
@@ -67,7 +80,7 @@ class EmergencyAccessForm(CommunityChoicesMixin):
         place = find_place_by_address(cleaned_data["community"].path, cleaned_data["door"])
         residents = []
         if place and place.kind == Kind.DOOR:
-            residents = list(list_residents_by_name(cleaned_data["name"], place.path))
+            residents = _list_named_residents(cleaned_data["name"], place)
 
         namesakes = [Namesake(resident, resident.place.title, resident.birth_year, phone="") for resident in residents]
         person: Person | None
