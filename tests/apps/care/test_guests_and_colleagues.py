@@ -10,6 +10,7 @@ from datetime import timedelta
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 from django.utils import timezone
+from time_machine import TimeMachineFixture
 
 from mulin.apps.care.actions.pairing import load_pairing_proposal
 from mulin.apps.care.models import Helper, Pair, Run, Visit
@@ -203,3 +204,25 @@ def test_retention_keeps_a_guest_who_still_helps_or_has_hours(street: NewStreet)
     expiring_guests = exclude_active_guests(list_guests(), since=NOW + timedelta(days=1))
 
     assert [guest.name for guest in expiring_guests] == ["马兰"]
+
+
+def test_a_colleague_teaches_and_a_guest_earns_hours_for_a_shift(
+    street: NewStreet, time_machine: TimeMachineFixture
+) -> None:
+    when = {"day": "2026-12-29", "starts": "14:00", "ends": "15:00"}
+    form = street.open("/desk/activities/new/", "worker")
+    question = form.send(
+        kind="科普大学课程", title="手机课", spot="活动室", leader="李娜", helpers=2, then_post=[], **when
+    )
+    occasion = question.submit(**question.choose("李娜 · 工作人员")).open_first_row()
+    occasion.open("?do=help").submit(who="祝晓东 13900001111")
+
+    time_machine.move_to(NOW + timedelta(days=2))
+    street.sign_everybody_out()
+    street.open(f"{occasion.url}?do=roll", "worker").submit(rest="on", signed="on")
+
+    # The teacher's signature has confirmed the shift, so she cannot approve it too.
+    help_record = Help.objects.get(helper__name="祝晓东", state="confirmed")
+    client = street.open("/desk/hours/", "colleague").client
+    assert Page(client, f"/desk/hours/{help_record.uuid}/?do=approve", {}).status == 422
+    assert confirm_and_approve(street, help_record).minutes == 60

@@ -49,7 +49,7 @@ def _make_list_url_builder(name: str) -> Callable[[str], str]:
 
 def _list_viewer_actor_ids(viewer: Viewer) -> set[str]:
     """Return the uuids under which the viewer's steps may be stored: that of the person and that of the login."""
-    return {get_actor_ledger_id(viewer), strip_ref_prefix(viewer.ref)}
+    return {viewer.guest or get_actor_ledger_id(viewer), strip_ref_prefix(viewer.ref)}
 
 
 def _match_own_help(viewer: Viewer) -> Q:

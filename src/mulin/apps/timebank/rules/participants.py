@@ -29,5 +29,5 @@ def is_viewer_among_participants(viewer: Viewer, participants: Collection[Person
     if any(is_own_record(person, viewer) for person in participants if isinstance(person, Person)):
         return True
 
-    viewer_refs = {viewer.person, strip_ref_prefix(viewer.ref)} - {""}
+    viewer_refs = {viewer.person, viewer.guest, strip_ref_prefix(viewer.ref)} - {""}
     return bool(viewer_refs & {strip_ref_prefix(ref) for ref in participants if isinstance(ref, str)})

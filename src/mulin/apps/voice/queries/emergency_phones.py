@@ -129,7 +129,7 @@ def describe_unreported_danger(text: str, path: str) -> str:
 def _list_linked_staff(role: str, path: str, today: date) -> list[Recipient]:
     """Return the addresses of a place's holders of a role, where their login is linked to a resident's record."""
     grants = RoleGrant.objects.current(today).filter(role=role, place__path=path, login__is_active=True)
-    people = grants.filter(login__resident__isnull=False, login__resident__left_on=None)
+    people = grants.filter(login__resident__guest=False, login__resident__left_on=None)
     phones = people.values_list("login__resident__phone", flat=True)
     wishes = Wish.objects.filter(person__in=people.values("login__resident"), way__in=[Channel.EMAIL, Channel.WECHAT])
     return [
