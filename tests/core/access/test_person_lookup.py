@@ -14,16 +14,15 @@ from mulin.apps.timebank.models import Help
 from mulin.apps.voice.models import Voice
 from mulin.core.access.actions import issue_neighbour_card, revoke_card
 from mulin.core.access.models import Card
-from mulin.core.access.person_lookup import (
-    find_people_by_card_or_initials,
-    find_people_by_typed_text,
-    get_person_by_typed_text,
-)
 from mulin.core.dates import to_local_date
-from mulin.core.gate import SYSTEM
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.people.forms.person_field import PersonField, resolve_person_field
+from mulin.core.people.matching.resolver import Scope
+from mulin.core.people.matching.typed_person import resolve_typed_person
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
+from tests.core.people.test_person_field import build_sent_form
 from tests.world import NOON, World, build_world
 
 # A lookup returns the people that it found, and whether the match is certain.
@@ -39,6 +38,11 @@ def world(db: None) -> World:
 @pytest.fixture
 def worker(world: World) -> Client:
     return signed_in("gh-worker", "worker", world.gh)
+
+
+def look_up(text: str, viewer: Viewer, door: str = "") -> tuple[list[Person], bool]:
+    resolution = resolve_typed_person(text, Scope(viewer), on=NOON.date(), door=door)
+    return list(resolution.candidates), resolution.is_certain
 
 
 def create_namesake(world: World) -> Person:
@@ -61,30 +65,29 @@ def test_person_is_found_by_name_door_card_or_phone(world: World) -> None:
     card = issue_card(world.wang)
 
     for typed_text in ("王桂芳", "王桂芳 3-201", "3-201 王桂芳", card.number.lower(), "+86 138-0000-1234"):
-        assert find_people_by_typed_text(typed_text, world.worker) == ([world.wang], CERTAIN), typed_text
-        assert get_person_by_typed_text(typed_text, world.worker) == world.wang
+        assert look_up(typed_text, world.worker) == ([world.wang], CERTAIN), typed_text
 
     for typed_text in ("wgf", "桂芳", "3-201"):
-        assert find_people_by_typed_text(typed_text, world.worker) == ([world.wang], UNCERTAIN), typed_text
+        assert look_up(typed_text, world.worker) == ([world.wang], UNCERTAIN), typed_text
 
     # The name and the door do not match, so the result is not certain.
-    assert find_people_by_typed_text("王桂芳 9-909", world.worker) == ([world.wang], UNCERTAIN)
+    assert look_up("王桂芳 9-909", world.worker) == ([world.wang], UNCERTAIN)
 
     revoke_card(card, by=SYSTEM, now=NOON)
+    Card.objects.update(number="7K3Q9XHB")
     with pytest.raises(Refusal, match="停用"):
-        find_people_by_typed_text(card.number, world.worker)
+        resolve_person_field(build_sent_form(PersonField(), "7K3Q-9XHB"), "who", world.worker)
 
 
 def test_nobody_is_found_whom_the_gate_hides(world: World) -> None:
     for typed_text in ("王桂芳", "wgf", "00000001001", issue_card(world.wang).number):
-        assert find_people_by_typed_text(typed_text, world.stranger) == ([], UNCERTAIN), typed_text
+        assert look_up(typed_text, world.stranger) == ([], UNCERTAIN), typed_text
 
 
 def test_initials_are_certain_only_with_a_door_that_fits_one_person(world: World) -> None:
     namesake = create_namesake(world)
-    assert find_people_by_card_or_initials("wgf", world.worker, home=world.door) == ([world.wang], CERTAIN)
-    assert find_people_by_card_or_initials("wgf", world.worker, home=world.gh) == ([world.wang, namesake], UNCERTAIN)
-    assert find_people_by_card_or_initials("王桂芳", world.worker, home=world.gh) == ([], UNCERTAIN)
+    assert look_up("wgf", world.worker, door="3-201") == ([world.wang], CERTAIN)
+    assert look_up("wgf", world.worker) == ([world.wang, namesake], UNCERTAIN)
 
 
 def build_plan_form(**overrides: str) -> dict[str, str]:

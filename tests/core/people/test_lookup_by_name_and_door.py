@@ -5,9 +5,10 @@ from django.utils import translation
 
 from mulin.core.gate import SYSTEM
 from mulin.core.people.actions import add_person
-from mulin.core.people.queries import get_person_by_typed_name, search_people
+from mulin.core.people.matching.resolver import Scope
+from mulin.core.people.matching.typed_person import resolve_typed_person
+from mulin.core.people.queries import search_people
 from mulin.core.places.models import Kind
-from mulin.core.refusals import Refusal
 from tests.core.street_setup import NOW, build, make_place, make_viewer
 
 pytestmark = pytest.mark.django_db
@@ -57,9 +58,13 @@ WRITTEN = [
 ]
 
 
+def find_person(text, viewer):
+    return resolve_typed_person(text, Scope(viewer), on=NOW.date()).person
+
+
 def test_name_and_door_as_pages_print_them(town):
     for text, door in WRITTEN:
-        assert get_person_by_typed_name(text, town.reader) == town.people[door], text
+        assert find_person(text, town.reader) == town.people[door], text
         assert town.people[door] in search_people(text, viewer=town.reader), text
 
 
@@ -67,14 +72,13 @@ def test_name_and_door_as_pages_print_them(town):
 def test_what_tells_people_apart_in_the_refusal_can_be_typed(town, language):
     with translation.override(language):
         for person in town.people.values():
-            assert get_person_by_typed_name(f"{person.name} {person.place.title}", town.reader) == person
+            assert find_person(f"{person.name} {person.place.title}", town.reader) == person
             assert list(search_people(f"{person.name} {person.place.title}", viewer=town.reader)) == [person]
 
 
 def test_text_that_names_no_single_person_is_refused(town):
     for text in ("王桂芳", "王桂芳 201", "王桂芳 9-201", "王桂芬 3-201", "", "3-201", "，"):
-        with pytest.raises(Refusal):
-            get_person_by_typed_name(text, town.reader)
+        assert find_person(text, town.reader) is None, text
 
 
 def test_a_door_alone_lists_who_lives_there(town):

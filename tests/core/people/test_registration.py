@@ -13,6 +13,8 @@ from mulin.core.people.actions import (
     record_departure,
     update_person,
 )
+from mulin.core.people.matching.resolver import Scope
+from mulin.core.people.matching.typed_person import resolve_typed_person
 from mulin.core.people.models import Household, Person
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Changed, Refusal
@@ -59,8 +61,8 @@ def test_names_are_kept_as_they_are_written(town, name):
     add_resident(town, name)
 
     assert Person.objects.get().name == name
-    namesakes = queries.list_visible_namesakes(name, "BG/GH/", viewer=town.worker)
-    assert [row.person.name for row in namesakes] == [name]
+    namesakes = resolve_typed_person(name, Scope(town.worker), on=NOW.date()).candidates
+    assert [person.name for person in namesakes] == [name]
 
 
 @pytest.mark.parametrize("name", ["", "   ", "长" * 121, "长" * 500, "·"])
@@ -214,4 +216,4 @@ def test_search_stays_within_the_viewers_place(town):
     add_resident(town)
     assert not queries.search_people("王", viewer=town.stranger).exists()
     assert not queries.search_people("王", viewer=ANONYMOUS).exists()
-    assert queries.list_visible_namesakes("王桂芳", "BG/GH/", viewer=town.stranger) == []
+    assert resolve_typed_person("王桂芳", Scope(town.stranger), on=NOW.date()).candidates == ()

@@ -92,7 +92,9 @@ def add_group_members(
                 if person.name in guest_names:
                     continue
                 guest_names.add(person.name)
-                person = get_or_create_guest(name=person.name, phone=person.phone, place_path=group.place_path, now=now)
+                person = get_or_create_guest(
+                    name=person.name, phone=person.phone, place_path=group.place_path, by=by, now=now
+                )
             if person in people_in_group:
                 continue
 

@@ -18,7 +18,6 @@ from django.db.models import Exists, OuterRef, Q, QuerySet
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.parsing import normalize_input
-from mulin.core.people import queries
 from mulin.core.people.matching.doubles import list_records_with_name_and_phone, require_no_departed_double
 from mulin.core.people.models import Different, Person
 from mulin.core.people.rules import phone as phones
@@ -124,19 +123,6 @@ def create_guest(*, name: str, place_path: str, now: datetime, phone: str = "") 
         place_path=place.path,
         added_at=now,
     )
-
-
-def find_named_resident(typed: str, within: str) -> tuple[str, Person | None]:
-    """Parse a name, perhaps with a door, and return the name and the one matching resident, or None."""
-    # The door begins at the first digit.
-    name, door = re.fullmatch(r"(\D*)(.*)", normalize_input(typed), re.DOTALL).groups()  # type: ignore[union-attr]
-    name = name.strip(_SEPARATORS)
-    residents = list(queries.list_residents_by_name(name, within)) if name else []
-    if door:
-        residents = queries.narrow_namesakes(residents, door.strip(_SEPARATORS))
-
-    resident = residents[0] if len(residents) == 1 else None
-    return name or typed, resident
 
 
 def list_guests() -> QuerySet[Person]:

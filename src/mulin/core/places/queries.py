@@ -191,56 +191,6 @@ def has_door_with_prefix(key: str) -> bool:
     return doors.filter(name_key__startswith=key).exists()
 
 
-def find_matching_buildings(within: str, parsed_address: address.Address) -> list[Place]:
-    """Return the buildings with an address's number below a path, narrowed by its compound if it names one."""
-    numbered_buildings = Place.objects.filter(path__startswith=within, kind=Kind.BUILDING, code=parsed_address.building)
-    buildings = list(numbered_buildings.select_related("parent__parent__parent").order_by("path"))
-    if not parsed_address.compound:
-        return buildings
-
-    compound = parsed_address.compound
-    buildings = [
-        building
-        for building in buildings
-        if address.matches_ancestor_names(compound, list_ancestor_name_keys(building))
-    ]
-    # 桂花园 also fits 桂花园二期, but means the estate of exactly that name if there is one.
-    exact_matches = [
-        building for building in buildings if building.parent and compound.endswith(building.parent.name_key)
-    ]
-    return exact_matches or buildings
-
-
-def list_ancestor_name_keys(place: Place) -> list[str]:
-    """Return the normalised Chinese and English names of a place's ancestors."""
-    names = []
-    ancestor = place.parent
-    while ancestor is not None:
-        names += [ancestor.name_key, build_name_key(ancestor.name_en)]
-        ancestor = ancestor.parent
-    return names
-
-
-def find_places_matching_address(within: str, parsed_address: address.Address) -> list[Place]:
-    """Return every building or door that a parsed address may mean."""
-    buildings = find_matching_buildings(within, parsed_address)
-    if not parsed_address.door:
-        return buildings
-    doors = Place.objects.filter(build_door_code_filter(parsed_address), parent__in=buildings, kind=Kind.DOOR)
-    return list(doors.order_by("path"))
-
-
-def build_door_code_filter(parsed_address: address.Address) -> Q:
-    """Return a Q for the flats that an address may mean.
-
-    A flat's code is its `door` number, preceded by its entrance (`unit`) if it has one, and `parsed_address.code` is
-    built the same way. An address with entrance 2 and door 201 matches the codes "2-201" and "201". One without an
-    entrance matches "201", and that door at any entrance, such as "1-201".
-    """
-    has_code = Q(code=parsed_address.code) | Q(code=parsed_address.door)
-    return has_code if parsed_address.unit else has_code | Q(code__endswith=f"-{parsed_address.door}")
-
-
 def find_place_by_address(within: str, text: str) -> Place | None:
     """Return the building or door at a typed address (`3-201`, `3幢201`, `六组1号`) below a community's path.
 

@@ -18,6 +18,8 @@ from mulin.core.meetings.models import Capacity, Listed, Meeting
 from mulin.core.people.forms.disambiguation import MOST
 from mulin.core.people.matching.pieces import UNREGISTERED
 from mulin.core.people.matching.reader import TypedName
+from mulin.core.people.matching.resolver import MatchDoubt, Scope
+from mulin.core.people.matching.typed_person import resolve_typed_person
 from mulin.core.people.models import Person
 from mulin.core.places.normalization import build_name_key
 
@@ -77,13 +79,28 @@ def _match_card_holder(person: Person, meeting: Meeting, viewer: Viewer) -> Sign
     return SignInMatch(person.name, note="", person=person)
 
 
+def _list_named_residents(query: str, meeting: Meeting, viewer: Viewer, now: datetime) -> list[Person]:
+    """Return whom a text names on the meeting's day. A lone match is signed in at once, so a doubtful one is left out.
+
+    Somebody who had died or left is kept, because signing in asks about her.
+    """
+    day = to_local_date(meeting.starts_at or now)
+    resolution = resolve_typed_person(query, Scope(viewer, meeting.place_path), on=day)
+    if resolution.person:
+        return [resolution.person]
+    if resolution.why not in {MatchDoubt.LEFT, MatchDoubt.SEVERAL}:
+        return []
+    return [person for person in resolution.candidates if person.name_key == build_name_key(resolution.mention.name)]
+
+
 def find_people_to_sign_in(query: str, meeting: Meeting, viewer: Viewer, now: datetime) -> list[SignInMatch]:
     """Return the people who match a name, part of one, initials, a door or a card; entitled ones first, once each."""
     card = find_scanned_or_typed_card(query)
     if card is not None:
         return [_match_card_holder(card.person, meeting, viewer)]
 
-    residents = meetings.search_possible_attendees(query, meeting, viewer)
+    residents = _list_named_residents(query, meeting, viewer, now)
+    residents = residents or meetings.search_possible_attendees(query, meeting, viewer)
     matches = _list_matches(query, meeting, viewer, residents, to_local_date(now))
 
     name_key = build_name_key(query)

@@ -16,6 +16,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.actions.intake import ANONYMOUS, Speaker
 from mulin.apps.voice.forms import IntakeForm
 from mulin.core import gate
+from mulin.core.access.person_lookup import find_scanned_or_typed_card
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import find_unit_by_name
 from mulin.core.people.actions.registration import find_or_add_person
@@ -135,6 +136,7 @@ def _require_resident_within_reach(person: Person, viewer: Viewer, day: date) ->
 
 def _read_name_field(lookup: _NameLookup, viewer: Viewer, *, is_new_person: bool) -> tuple[str, Person | None]:
     """Return the name to find or register, and the person if a card, a door, initials or a choice already tell."""
+    find_scanned_or_typed_card(lookup.name)  # refuses a revoked card, whose number may look like a name
     community_path = get_community_path(lookup.home.path)
     mention = typed_person.read_typed_person(lookup.name, community_path).mention
     is_reference = bool(mention.card or mention.address)

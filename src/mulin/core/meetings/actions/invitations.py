@@ -19,8 +19,7 @@ from mulin.core.meetings.actions import eligibility, notifying
 from mulin.core.meetings.actions.scheduling import clean_long_text
 from mulin.core.meetings.actions.transition import meeting_transaction
 from mulin.core.meetings.models import Capacity, Invitation, Listed, Meeting
-from mulin.core.meetings.queries.name_matching import parse_unregistered_name
-from mulin.core.people.guests import get_or_create_guest
+from mulin.core.people.guests import get_or_create_guest, parse_marked_guest
 from mulin.core.people.matching.lines import resolve_lines
 from mulin.core.people.matching.resolver import Scope
 from mulin.core.people.models import Person
@@ -62,11 +61,12 @@ def _get_roll_display_name(typed_name: str, person: Person | None) -> str:
     return person.name
 
 
-def _get_or_create_roll_guest(line: NewRollLine, meeting: Meeting, now: datetime) -> Person | None:
-    name = parse_unregistered_name(line.name)  # None unless the name is followed by 不在册 or "not registered"
-    if not name:
+def _get_or_create_roll_guest(line: NewRollLine, meeting: Meeting, by: Viewer, now: datetime) -> Person | None:
+    guest = parse_marked_guest(line.name)
+    if guest is None or not guest.name:
         return None
-    return get_or_create_guest(name=name, phone=line.phone, place_path=meeting.place_path, now=now)
+    phone = line.phone or guest.phone
+    return get_or_create_guest(name=guest.name, phone=phone, place_path=meeting.place_path, by=by, now=now)
 
 
 def _is_on_meeting_roll(person: Person, meeting: Meeting, unsaved_lines: Sequence[Listed]) -> bool:
@@ -146,7 +146,7 @@ def add_to_meeting_roll(
             if line.capacity not in Capacity.values:
                 raise Refusal(_("请选择参会身份。"))
 
-            person = line.person or _get_or_create_roll_guest(line, locked.meeting, now)
+            person = line.person or _get_or_create_roll_guest(line, locked.meeting, by, now)
             if person and not line.person and _is_on_meeting_roll(person, locked.meeting, new_lines):
                 continue  # the telephone number led to somebody who is listed already
 

@@ -11,16 +11,6 @@ from mulin.core.access.actor_names import parse_ref_uuids
 from mulin.core.access.models import Login
 from mulin.core.gate import Viewer
 from mulin.core.meetings.models import Attendance, Meeting
-from mulin.core.people.matching.pieces import UNREGISTERED
-
-
-def parse_unregistered_name(typed: str) -> str | None:
-    """Return the name from a text marked "not registered" in either language, or None without the mark."""
-    for mark in (UNREGISTERED, "not registered"):
-        if mark in typed:
-            name, _mark, _rest = typed.partition(mark)
-            return name.rstrip(" （(，,“")
-    return None
 
 
 def list_meeting_sign_ins_of_logins(meeting: Meeting, refs: Collection[str]) -> set[str]:

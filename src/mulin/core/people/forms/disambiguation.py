@@ -10,7 +10,7 @@ from django.utils.crypto import salted_hmac
 from django.utils.translation import gettext as _
 
 from mulin.core.people.models import Person
-from mulin.core.people.queries import Namesake, build_namesake_details
+from mulin.core.people.queries import Namesake
 from mulin.core.people.rules.presence import build_presence_confirmation, has_departed
 from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import CONFIRMATION_PREFIX, Refusal
@@ -131,37 +131,3 @@ def add_person_choice_field(form: forms.Form, name: str, people: Sequence[Namesa
 def build_too_many_matches_refusal(typed: str) -> Refusal:
     """Return the refusal for a typed name that matches too many people to list."""
     return Refusal(_("与“%(who)s”匹配的居民较多，请输入更完整的姓名或门牌。") % {"who": typed[:_LONGEST_QUOTED_NAME]})
-
-
-def _add_hidden_field_after(form: forms.Form, name: str, answer_field: str) -> None:
-    """Add the field for the answer; hidden, so that an answer already given is sent again if the form returns."""
-    field_names = list(form.fields)
-    form.fields[answer_field] = forms.CharField(required=False, max_length=LONGEST_ANSWER, widget=forms.HiddenInput)
-    names_through_question = field_names[: field_names.index(name) + 1]
-    form.order_fields([*names_through_question, answer_field])
-
-
-def resolve_person_or_ask(form: forms.Form, name: str, candidates: Sequence[Person], *, sure: bool) -> Person:
-    """Return the person a submitted form field means, out of the candidates; if uncertain, the form asks.
-
-    `sure` says that the candidates were found by an exact match, such as a whole name or a card number, rather than by
-    a loose search. Only then is a single candidate taken without asking.
-
-    To ask, add a choice below the field and raise a `Refusal`.
-    """
-    typed = str(form.cleaned_data[name])
-    answer_field = f"{name}_is"
-    if sure and len(candidates) == 1:
-        return candidates[0]
-    if len(candidates) > MOST:
-        raise build_too_many_matches_refusal(typed)
-
-    namesakes = [build_namesake_details(person) for person in candidates]
-    _add_hidden_field_after(form, name, answer_field)
-
-    person = find_chosen_person(form.data.get(answer_field, ""), namesakes)
-    if person is not None:
-        return person
-
-    add_person_choice_field(form, answer_field, namesakes)
-    raise Refusal(_("“%(who)s”可能是以下居民，请选择。") % {"who": typed[:_LONGEST_QUOTED_NAME]})

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import replace
 from datetime import date
 
@@ -18,12 +19,15 @@ from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import require
 
 LONGEST_QUOTE = 60  # characters of a typed text that a refusal repeats
+# A revoked or mistyped card has no holder, and must not become somebody's name.
+_CARD_NUMBER = re.compile(r"(?=.*\d)(?=.*[a-z])[a-z\d]{4}-?[a-z\d]{4}", re.IGNORECASE)
 
 
 def read_typed_person(text: str, within: str = "", *, door: str = "", phone: str = "") -> TypedName:
     """Read a text, and the door and telephone typed beside it; refuse one that names several people."""
     # A scanner types the link in a card's QR code.
-    if "://" in text or search.find_card_holder(text):
+    looks_like_card = "://" in text or _CARD_NUMBER.fullmatch(text.strip())
+    if looks_like_card or search.find_card_holder(text):
         return TypedName(Mention(card=text.strip()))
 
     [line] = read_lines([f"{text} {door}".strip()], within)

@@ -8,13 +8,12 @@ from datetime import date, datetime
 
 from django.db.models import Case, IntegerField, Q, QuerySet, Value, When
 from django.http import Http404
-from django.utils.translation import gettext as _
 
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.parsing import normalize_input
 from mulin.core.people import search as people_search
+from mulin.core.people.matching.reader import read_lines
 from mulin.core.people.models import DataRequest, Merge, Person, Purpose
 from mulin.core.people.rules import consent, phone
 from mulin.core.people.rules.consent import ConsentFacts, DelegationTerms, GivenConsent
@@ -27,19 +26,13 @@ from mulin.core.places.mentions import find_searched_homes
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import (
-    find_places_matching_address,
     has_door_with_prefix,
-    list_ancestor_name_keys,
 )
 from mulin.core.records import search as search_index
-from mulin.core.refusals import Refusal
 from mulin.engines.text.initials import matches_pinyin_initials
 
 LONGEST = 200  # characters of a name and a door
 MANY = 200  # people whose names begin with the same letters
-_MAX_NAMESAKES_LISTED = 20
-_MAX_NAMESAKES_QUOTED = 6  # in an error message
-_MAX_QUOTED_LENGTH = 60  # of typed text in an error message
 _USUAL_NAME_LENGTH = 3
 _DICTATED_PUNCTUATION = " \u3000。，、；？！“”"  # what a dictation leaves around a name
 _NAME_SEPARATORS = re.compile(r"[()【】,，、;]")
@@ -115,12 +108,24 @@ def _build_special_search_filter(
         return by_initials
 
     has_several_words = len(_NAME_SEPARATORS.sub(" ", text).split()) > 1
-    if has_several_words:
-        _name, named = find_people_by_typed_name(text, viewer)
-        if named:
-            return Q(pk__in=[person.pk for person in named])
+    if has_several_words and (named_ids := _list_ids_by_name_and_home(people, text)):
+        return Q(pk__in=named_ids)
 
     return _build_name_or_home_filter(text, key, _get_single_community_path(viewer, within))
+
+
+def _list_ids_by_name_and_home(people: QuerySet[Person], text: str) -> list[int]:
+    """Return the keys of those who have the name in a text, and any address and birth year that it gives."""
+    [line] = read_lines([text[:LONGEST]])
+    if len(line.mentions) != 1 or not line.mentions[0].name:
+        return []
+
+    [mention] = line.mentions
+    namesakes = people.filter(name_key=build_name_key(mention.name))
+    if mention.birth_year:
+        namesakes = namesakes.filter(birth_year=mention.birth_year)
+    homes = namesakes.values_list("pk", "place_path")
+    return [pk for pk, path in homes if not mention.address or path.startswith(mention.place_paths)]
 
 
 def _build_name_or_home_filter(text: str, key: str, within: str) -> Q | None:
@@ -199,102 +204,10 @@ def list_residents_by_name(name: str, within: str) -> QuerySet[Person]:
     return residents.select_related("place").order_by("place_path", "pk")
 
 
-def list_visible_namesakes(name: str, within: str, *, viewer: Viewer) -> list[Namesake]:
-    """Return up to 20 visible residents of a place with this name, each with door and birth year."""
-    people = gate.filter_visible(list_residents_by_name(name, within), viewer, "search")
-    return [build_namesake_details(person) for person in people[:_MAX_NAMESAKES_LISTED]]
-
-
 def build_namesake_details(person: Person) -> Namesake:
     """Return a person with the door, birth year and masked phone that tell namesakes apart."""
     door = person.place.title if person.place.kind == Kind.DOOR else ""
     return Namesake(person, door, person.birth_year, mask_phone(person.phone))
-
-
-def get_person_by_typed_name(text: str, viewer: Viewer) -> Person:
-    """Return the one resident a typed name means (`王桂芳`, or `王桂芳 3-201`); refuse none or several."""
-    name, people = find_people_by_typed_name(text, viewer)
-    if len(people) == 1:
-        return people[0]
-    if not people:
-        if departed := list_former_residents_by_name(name, viewer):
-            raise Refusal(_("%(name)s已迁出或去世。") % {"name": departed[0].name})
-        quoted_text = text.strip()[:_MAX_QUOTED_LENGTH]
-        raise Refusal(_("未找到“%(text)s”。请核对姓名和门牌，或先新增居民。") % {"text": quoted_text})
-
-    namesakes = [build_namesake_details(person) for person in people[:_MAX_NAMESAKES_QUOTED]]
-    doors = "、".join(namesake.door or str(namesake.birth_year or "") for namesake in namesakes)
-    raise Refusal(
-        _("有多位居民名叫%(name)s：%(doors)s。请在姓名后加上门牌，如 %(name)s 3-201。") % {"name": name, "doors": doors}
-    )
-
-
-def _list_name_and_door_readings(text: str, words: list[str]) -> list[tuple[str, str]]:
-    """Return each way to read a typed text as (name, door), in the order in which they are to be tried.
-
-    For example, "王桂芳 3-201" gives ("王桂芳 3-201", ""), then ("王桂芳", "3-201"), then ("3-201", "王桂芳").
-    """
-    name_first = [(" ".join(words[:count]), " ".join(words[count:])) for count in range(len(words), 0, -1)]
-    door_first = [(back, front) for front, back in name_first if back]
-    readings = name_first + door_first
-
-    # In 王桂芳3幢201 the address parser takes the name for a compound.
-    typed_address = address.parse_address(text)
-    if typed_address and typed_address.door and typed_address.compound and len(words) == 1:
-        name = typed_address.compound
-        readings.append((name, build_name_key(text).removeprefix(name)))
-    return readings
-
-
-def find_people_by_typed_name(text: str, viewer: Viewer) -> tuple[str, list[Person]]:
-    """Return the name in a typed text, and the residents of exactly that name at the address it gives.
-
-    The name may contain blanks; the door may follow or precede it.
-    """
-    words = _NAME_SEPARATORS.sub(" ", normalize_input(text)[:LONGEST]).split()
-    readings = _list_name_and_door_readings(text, words)
-
-    name_keys = {build_name_key(name) for name, _door in readings} - {""}
-    residents = list_current_residents().filter(name_key__in=name_keys)
-    residents = residents.select_related("place__parent__parent__parent__parent")  # for `narrow_namesakes`
-    people = list(gate.filter_visible(residents, viewer, "search").order_by("place_path", "pk"))
-
-    for name, door in readings:
-        named = [person for person in people if person.name_key == build_name_key(name)]
-        if named:
-            fitting = narrow_namesakes(named, door) if door else named
-            return name, fitting
-
-    first_word = words[0] if words else ""
-    return first_word, []
-
-
-def list_former_residents_by_name(name: str, viewer: Viewer) -> list[Person]:
-    """Return up to two people with this name or card number who have moved away or died."""
-    name_or_card = Q(name_key=build_name_key(name)) | Q(pk=people_search.find_card_holder(name))
-    departed = Person.objects.filter(name_or_card, left_on__isnull=False).exclude(name_key="")
-    return list(gate.filter_visible(departed, viewer, "search").order_by("pk")[:2])
-
-
-def narrow_namesakes(people: list[Person], text: str) -> list[Person]:
-    """Narrow a list of namesakes to those who fit a typed door, building, community or birth year."""
-    key = build_name_key(text).replace("-", "")
-    typed_address = address.parse_address(text)
-    place_ids = {place.pk for place in find_places_matching_address("", typed_address)} if typed_address else set()
-
-    def fits(person: Person) -> bool:
-        place = person.place
-        # The path "BG/GH/3/201/" gives the codes bg, gh, 3 and 201, normalised in the same way as `key`.
-        codes = build_name_key(person.place_path).replace("-", "").strip("/").split("/")
-        own_code = codes[-1]
-        building_and_door = "".join(codes[-2:])  # 3201 is 3-201
-        if key in {own_code, building_and_door, str(person.birth_year)}:
-            return True
-        if typed_address is not None:
-            return place.pk in place_ids or place.parent_id in place_ids
-        return address.matches_ancestor_names(key, [place.name_key, *list_ancestor_name_keys(place)])
-
-    return [person for person in people if fits(person)]
 
 
 def list_household_members(person: Person, *, viewer: Viewer) -> list[Person]:
