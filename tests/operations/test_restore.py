@@ -15,9 +15,12 @@ from django.db import connection
 from django.utils import timezone
 
 from mulin.apps.culture import recording_storage
+from mulin.apps.culture.actions.lessons import LessonContent, create_lesson
 from mulin.apps.voice.actions import intake
-from mulin.core.people.changes.erasure import erase_person
+from mulin.core.people.actions import create_data_request, grant_erasure_request
 from mulin.core.people.models import Person
+from mulin.core.people.traces.plan import plan_trace_erasure
+from mulin.core.people.traces.removal import TraceDecisions
 from mulin.core.records import attachments
 from mulin.core.records.models import Entry
 from mulin.operations.backup import creation, manifest, restore_drill, status
@@ -33,6 +36,7 @@ LOOK = """
 from mulin.core.records.models import *
 from mulin.core.people.models import Person
 from mulin.apps.voice.models import Voice
+from mulin.apps.culture.models import Lesson
 from django.contrib.sessions.models import Session
 from mulin.core.records import checks, search
 import json
@@ -42,6 +46,7 @@ print(json.dumps({
     "findings": [str(one) for one in checks.run_integrity_checks()],
     "texts": sorted(row.text for row in Sealed.objects.all()),
     "found": {words: find_reports(words) for words in ("楼道灯", "垃圾")},
+    "teachers": list(Lesson.objects.values_list("teacher", flat=True)),
     "keys": SealKey.objects.count(),
     "people": sorted(Person.objects.values_list("name", flat=True)),
     "files": Attachment.objects.count(),
@@ -70,6 +75,13 @@ def _read_files(home: Home) -> dict[Path, bytes]:
     return {path: path.read_bytes() for path in paths}
 
 
+def _erase_with_all_traces(person: Person, town: Town) -> None:
+    clerk = town.world.clerk
+    request = create_data_request(person=person, kind="erasure", proof="known", by=clerk, now=timezone.now())
+    tokens = [choice.token for choice in plan_trace_erasure(person, clerk).choices]
+    grant_erasure_request(request=request, decisions=TraceDecisions(tokens, tokens), by=clerk, now=timezone.now())
+
+
 def run_restore(home: Home, *words: str) -> subprocess.CompletedProcess[str]:
     return home.run("restore", *words, "--to-home", str(home.folder))
 
@@ -89,6 +101,10 @@ def test_an_old_set_with_the_newest_keys_gives_back_only_what_was_not_erased(
     assert exit_code == 0
     recipient = re.findall(r"MULIN_BACKUP_RECIPIENT=(\S+)", capsys.readouterr().out)[0]
 
+    # Li is named as a lesson's teacher, which only a decision at his erasure removes.
+    lesson = LessonContent("剪纸", "先折后剪", teacher="李志强")
+    create_lesson(words=lesson, place=town.world.gh, by=town.world.worker, now=timezone.now())
+
     # An encrypted backup.
     now = timezone.now() - timedelta(hours=1)
     old_backup = creation.create_backup_set(shelf, RULE, now=now, recipient=recipient)
@@ -102,7 +118,7 @@ def test_an_old_set_with_the_newest_keys_gives_back_only_what_was_not_erased(
     # Three erasures, and a newer backup.
     intake.withdraw_voice(number=town.second, by=town.world.worker, now=timezone.now(), forget=True)
     attachments.delete_attachment(town.photo, by=town.world.worker, now=timezone.now())
-    erase_person(person=Person.objects.get(name="李志强"), by=town.world.worker, now=timezone.now())
+    _erase_with_all_traces(Person.objects.get(name="李志强"), town)
     new_backup = creation.create_backup_set(shelf, RULE, now=timezone.now(), recipient=recipient)
 
     # The old backup is restored with the newer one's keys.
@@ -124,6 +140,7 @@ def test_an_old_set_with_the_newest_keys_gives_back_only_what_was_not_erased(
         assert SECOND not in restored["texts"]
         assert restored["found"] == {"楼道灯": [town.first], "垃圾": []}
         assert restored["people"] == ["王桂芳"]
+        assert [re.sub(r"\d", "", teacher) for teacher in restored["teachers"]] == ["〔已隐去〕"]
         assert restored["files"] == restored["sessions"] == 0
         assert not [path for path in (home.folder / "files").rglob("*") if path.is_file()]
         assert [town.second, "withdrawn", None] in restored["voices"]

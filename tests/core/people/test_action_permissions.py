@@ -30,6 +30,7 @@ from mulin.core.people.declarations import personal_data
 from mulin.core.people.models import ContactRecord, DataRequest, Merge, Vacancy
 from mulin.core.people.models.residence import RecordReview
 from mulin.core.people.rules.presence import require_present
+from mulin.core.people.traces import removal
 from tests.actions.permission_lines import Step
 from tests.actions.scenarios import Scene, who_may
 
@@ -45,7 +46,9 @@ UNCHECKED = {
     departures.correct_departure: Step(actions.record_departure),
     departures.undo_departures: Step(actions.undo_departure),
     departures.record_return_of_departed_people: Step(actions.move_person),
-    erasure.erase_person: Step(actions.grant_erasure_request),
+    erasure.erase_person: Step(actions.grant_erasure_request, through=removal),
+    removal.erase_person_and_traces: Step(actions.grant_erasure_request),
+    removal.erase_person_again: "a step of `mulin restore`, which only the operator can run",
     personal_data.erase_data_request_texts: Step(actions.grant_erasure_request, through=personal_data),
 }
 

@@ -227,7 +227,7 @@ def test_erasure_needs_its_permission_and_does_what_the_preview_showed(town, wan
 
     data_request = DataRequest.objects.select_related("words").get(pk=data_request.pk)
     assert (data_request.state, data_request.person, data_request.words.text) == ("done", None, "")
-    assert {line["part"] for line in json.loads(data_request.result)} == set(previewed)
+    assert {line["part"] for line in json.loads(data_request.result)} == {*previewed, "traces"}
     assert list_entry_verbs(data_request) == ["rights.asked", "redacted", "rights.erased"]
     assert not list(checks.run_integrity_checks())
 

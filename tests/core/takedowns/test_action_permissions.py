@@ -16,7 +16,10 @@ from tests.core.takedowns.matter_setup import NAME, open_named_matter
 
 # The actions that check no permission themselves, each with the reason.
 # `tests.actions.test_every_action_has_a_line` reads this table.
-UNCHECKED = {actions.withdraw_replaced_content: "a step of a correction, which has checked its own permission"}
+UNCHECKED = {
+    actions.withdraw_replaced_content: "a step of a correction, which has checked its own permission",
+    actions.take_down_for_good: "a step of an erasure, which has checked its own permission",
+}
 
 
 @who_may(

@@ -98,4 +98,5 @@ def get_access_log_field_labels() -> dict[str, str]:
         "loans": _("借用情况"),
         "login": _("登录名和角色"),
         "request": _("资料申请记录"),
+        "mention": _("记录中提到他人的片段"),
     }

@@ -15,7 +15,7 @@ a placeholder with the take-down's number, such as 〔已隐去17〕 ("hidden, 1
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property, partial
@@ -376,6 +376,34 @@ def take_down_from_directories(
         return take_down(number=entries.thread.number, ground=ground, words=words, by=by, now=now, key=key)
 
 
+def take_down_for_good(
+    thread: Thread,
+    stored_texts: ThreadTexts,
+    build_masker: Callable[[int, dict[str, int]], Masker],
+    *,
+    by: Viewer,
+    now: datetime,
+) -> None:
+    """Mask locked texts for an erasure, and keep no copy of the words.
+
+    `build_masker` gets the take-down's number and the limits of the columns.
+    """
+    office = _find_acting_office(by, thread)
+    takedown = Takedown.objects.create(thread=thread, ground=Ground.PERSONAL_DATA, office=office, by=by.ref, at=now)
+    masker = build_masker(takedown.pk, _list_column_limits(stored_texts))
+    rewrite_result = rewrite_thread_texts(stored_texts.threads, stored_texts, lambda _thread_id: masker.mask, now=now)
+    _record_takedown(takedown, masker, rewrite_result, (), by=by, now=now)
+    _erase_hidden_words(takedown, now)
+
+
+def _erase_hidden_words(takedown: Takedown, now: datetime) -> None:
+    if takedown.words is None:
+        return
+    with write_place_register_entries(takedown.office.path, kind=KIND, title=TITLE, by=SYSTEM, now=now) as entries:
+        entries.add_entry("redacted", sealed=[str(takedown.words.uuid)])
+        erase_sealed_text(takedown.words, now=now)
+
+
 def keep_words_hidden(text: str, earlier_versions: Iterable[str]) -> str:
     """Return a corrected text with the placeholders back for words that were taken down from its earlier versions.
 
@@ -500,11 +528,8 @@ def on_text_erased(erased: Sealed) -> None:
     """
     now = erased.shredded_at
     for takedown in Takedown.objects.filter(quotes=erased, words__shredded_at=None).select_related("words", "office"):
-        if takedown.words is None or now is None:
-            continue
-        with write_place_register_entries(takedown.office.path, kind=KIND, title=TITLE, by=SYSTEM, now=now) as entries:
-            entries.add_entry("redacted", sealed=[str(takedown.words.uuid)])
-            erase_sealed_text(takedown.words, now=now)
+        if now is not None:
+            _erase_hidden_words(takedown, now)
 
 
 def request_text_review(threads: Iterable[Thread], *, now: datetime) -> None:

@@ -124,6 +124,16 @@ def _list_text_fields(model: type[Model], untouched: Collection[str]) -> list[mo
     ]
 
 
+def list_thread_column_labels() -> set[str]:
+    """Return as `app.Model.field` the columns of threads' rows that a take-down can change."""
+    untouched = registry.list_untouched_labels()
+    return {
+        f"{model._meta.label}.{field.name}"
+        for model, _path in _list_models_of_threads()
+        for field in _list_text_fields(model, untouched)
+    }
+
+
 def _filter_public_rows(rows: QuerySet[Any], path: tuple[models.Field[Any, Any], ...]) -> QuerySet[Any]:
     """Keep the rows that a passer-by may read; without a policy, those whose parent on the `path` is public."""
     if rows.model in gate.get_registered_policies():

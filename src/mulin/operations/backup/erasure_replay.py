@@ -15,8 +15,8 @@ from mulin.apps.voice.actions import intake
 from mulin.apps.voice.models import Voice
 from mulin.core.db.labels import get_model_by_stored_label, get_stored_label
 from mulin.core.gate import Grant, Viewer
-from mulin.core.people.changes.erasure import erase_person
 from mulin.core.people.models import Person
+from mulin.core.people.traces.removal import erase_person_again
 from mulin.core.records import attachments, search, vacuum
 from mulin.core.records.models import Attachment, Entry, Sealed, SealKey, Thread
 from mulin.core.records.sealed_texts import erase_sealed_text
@@ -67,7 +67,7 @@ def _erase_people(keys: KeysFile, now: datetime, wrong: list[str]) -> int:
     erased_uuids = _find_erased_uuids(Person, keys)
     for person in _fetch_rows_by_uuids(Person.with_guests.all(), erased_uuids):
         try:
-            erase_person(person=person, by=SYSTEM_VIEWER, now=now)
+            erase_person_again(person, keys.traces.get(str(person.uuid), ()), by=SYSTEM_VIEWER, now=now)
         except Refusal as refusal:
             wrong.append(
                 f"居民登记 {person.uuid}:{refusal} "

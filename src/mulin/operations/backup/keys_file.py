@@ -25,6 +25,8 @@ from django.db.models import Model
 from mulin import canon
 from mulin.core.db.labels import get_stored_label
 from mulin.core.people.facts import list_detail_facts
+from mulin.core.people.models import DataRequest
+from mulin.core.people.traces.removal import parse_removed_traces
 from mulin.core.records import appendonly
 from mulin.operations.backup import order
 from mulin.operations.backup.refusals import Unusable
@@ -47,6 +49,7 @@ class KeysFile:
     living: dict[str, set[UUID]] = field(default_factory=dict)  # by model label: the rows that still exist
     emptied: dict[str, set[UUID]] = field(default_factory=dict)  # by "model.field": the rows in which it is empty
     withdrawn: set[UUID] = field(default_factory=set)  # voices
+    traces: dict[str, list[str]] = field(default_factory=dict)  # by erased person: the columns that lost their name
 
 
 def rolled() -> list[type[Model]]:
@@ -109,7 +112,16 @@ def _build_keys_file_records(
             yield {"field": f"{label}.{column}", "emptied": _read_uuids(snapshot, query)}
 
     query = f"SELECT uuid FROM voice_voice WHERE state = '{WITHDRAWN}'"  # noqa: S608
-    yield {WITHDRAWN: _read_uuids(snapshot, query)}
+    # The traces share this line, because earlier versions refuse a line that they do not know.
+    yield {WITHDRAWN: _read_uuids(snapshot, query), "traces": _read_removed_traces(snapshot)}
+
+
+def _read_removed_traces(snapshot: Snapshot) -> dict[str, list[str]]:
+    table = DataRequest._meta.db_table
+    if table not in snapshot.tables():
+        return {}
+    query = f"SELECT result FROM {table} WHERE result <> ''"  # noqa: S608
+    return parse_removed_traces(result for (result,) in snapshot.rows(query))
 
 
 def stream_keys_file(snapshot: Snapshot, keys: dict[UUID, bytes], header: dict[str, Any]) -> Iterator[bytes]:
@@ -203,3 +215,4 @@ def _add_parsed_keys_file_record(keys_file: KeysFile, record: dict[str, Any]) ->
         keys_file.emptied[record["field"]] = {UUID(uuid) for uuid in record["emptied"]}
     else:
         keys_file.withdrawn.update(UUID(uuid) for uuid in record[WITHDRAWN])
+        keys_file.traces.update(record.get("traces", {}))

@@ -31,13 +31,14 @@ from mulin.core.people.actions.data_requests import Correction
 from mulin.core.people.actions.delegations import RIGHTS
 from mulin.core.people.desk.resident_list import list_more_resident_views, list_resident_tabs
 from mulin.core.people.desk.resident_record import build_person_action_page_header, get_person_or_404
+from mulin.core.people.forms.erasure import ErasureConfirmationForm
 from mulin.core.people.forms.residents import (
     CorrectionRequestForm,
     DataRequestForm,
-    ErasureConfirmationForm,
     RequestRefusalForm,
 )
 from mulin.core.people.models import REQUEST_STATUS, DataRequest, Person
+from mulin.core.people.traces import removal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
@@ -184,6 +185,7 @@ def _may_print_personal_data_copy(data_request: DataRequest, viewer: Viewer, now
 def _load_erasure_summary(data_request: DataRequest) -> list[data_request_documents.ErasureSummary]:
     """Return, for each store of personal data, its title, how many items an erasure deleted, and what it kept."""
     titles_by_name = {store.name: store.title for store in personal_data.list_personal_data_stores()}
+    titles_by_name[removal.PART] = _("出现姓名或电话的记录")
     store_results = json.loads(data_request.result) if data_request.result else []
 
     summary = []
@@ -282,12 +284,15 @@ def _build_data_request_actions(data_request: DataRequest, viewer: Viewer, now: 
         ),
     }
     if viewer.can("people.erase", data_request.place_path):
+        is_open_erasure = is_open and data_request.kind == Kind.ERASURE
         request_actions["erase"] = Action(
             _("删除资料"),
-            lambda _form: actions.grant_erasure_request(request=data_request, by=viewer, now=now),
-            ErasureConfirmationForm,
-            offered=is_open and data_request.kind == Kind.ERASURE,
-            intro="access/erasure_plan.html",
+            lambda form: actions.grant_erasure_request(
+                request=data_request, decisions=form.decisions, by=viewer, now=now
+            ),
+            partial(ErasureConfirmationForm, person=data_request.person if is_open_erasure else None, viewer=viewer),
+            offered=is_open_erasure,
+            intro="access/erasure_traces.html",
             note=_("删除后无法恢复。在办诉求将撤回，邻里卡立即停用，回执也无法再查询。"),
             success=_("已删除。删除结果见下方，可打印给本人。"),
         )

@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import datetime, timedelta
+from typing import Any
 
 from django.http import Http404
 from django.utils.translation import gettext as _
@@ -21,11 +22,13 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.actions.delegations import RIGHTS
 from mulin.core.people.actions.registration import update_person
-from mulin.core.people.changes.erasure import AppErasureResult, erase_person
+from mulin.core.people.changes.erasure import AppErasureResult
 from mulin.core.people.entry_text import KIND
 from mulin.core.people.models import DataRequest, Person
 from mulin.core.people.queries import load_person_consent_data
 from mulin.core.people.rules import consent
+from mulin.core.people.traces.plan import plan_trace_erasure
+from mulin.core.people.traces.removal import TraceDecisions, erase_person_and_traces, list_chosen
 from mulin.core.places.actions import get_or_create_door
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import collapse_whitespace
@@ -270,7 +273,7 @@ def refuse_data_request(*, request: DataRequest, reason: str, by: Viewer, now: d
     return current
 
 
-def _summarize_erasures(erasures: list[AppErasureResult]) -> str:
+def _summarize_erasures(erasures: list[AppErasureResult], trace_summary: dict[str, Any]) -> str:
     """Return, as JSON, how many items each store deleted ("gone") and kept; stores that held none are left out."""
     summaries = []
     for erasure in erasures:
@@ -278,24 +281,32 @@ def _summarize_erasures(erasures: list[AppErasureResult]) -> str:
         if result.gone or result.kept:
             kept_counts = [[count, reason] for count, reason in result.kept]
             summaries.append({"part": erasure.holding.name, "gone": result.gone, "kept": kept_counts})
-    return json.dumps(summaries, ensure_ascii=False)
+    return json.dumps([*summaries, trace_summary], ensure_ascii=False)
 
 
-def grant_erasure_request(*, request: DataRequest, by: Viewer, now: datetime) -> list[AppErasureResult]:
-    """Erase a person's data in every app, and record how many rows had to be kept and why."""
+def grant_erasure_request(
+    *, request: DataRequest, by: Viewer, now: datetime, decisions: TraceDecisions | None = None
+) -> list[AppErasureResult]:
+    """Erase a person's data in every app and their traces in texts, and record what had to be kept and why."""
+    require_permission_at(by, "people.erase", request.place_path)
+    # The search reads every table, so it comes before the transaction, for which other writers wait.
+    requester = Person.records.filter(data_requests=request).first()
+    plan = plan_trace_erasure(requester, by) if requester else None
+
     with _answer_open_request(request, kind=Kind.ERASURE, verb="people.erase", by=by, now=now) as (writer, current):
         person = current.person
-        if person is None:
+        if person is None or plan is None:
             raise Http404
 
-        erasures = erase_person(person=person, by=by, now=now)
+        chosen = list_chosen(plan, decisions)
+        erasures, trace_summary = erase_person_and_traces(person, plan, chosen, by=by, now=now)
         current.person = current.delegate = None
         # The erasure has also wiped this request's own text. Reload it, so that no copy stays on the loaded object.
         if current.words is not None:
             current.words.refresh_from_db()
 
         current.state = State.DONE
-        current.result = _summarize_erasures(erasures)
+        current.result = _summarize_erasures(erasures, trace_summary)
 
         erased_count = sum(erasure.done.gone for erasure in erasures)
         kept_count = sum(count for erasure in erasures for count, _reason in erasure.done.kept)

@@ -231,9 +231,3 @@ class RequestRefusalForm(forms.Form):
         help_text=_("理由将告知本人，请表述清楚"),
         widget=forms.Textarea(attrs={"rows": 3}),
     )
-
-
-class ErasureConfirmationForm(forms.Form):
-    """The confirmation that the resident was told what will be erased and what will be kept."""
-
-    heard = forms.BooleanField(label=_("已向本人宣读以上内容，本人确认删除"))

@@ -1,0 +1,139 @@
+"""Searching every text and JSON column of every model for a person's names and telephone numbers.
+
+The rows are read and matched in Python. SQL's `LIKE` sees neither spaces in a number nor escapes in JSON, and the two
+databases' regular expressions differ.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any
+
+from django.apps import apps
+from django.conf import settings
+from django.db import models
+from django.db.models import Model, Q, QuerySet
+
+from mulin.core.people.changes.former_values import NAME
+from mulin.core.people.models import Mark, Person
+from mulin.core.people.models.residence import FormerValue
+from mulin.core.people.queries.mark_kinds import SECOND_PHONE
+from mulin.core.people.rules.phone import looks_like_phone_number
+from mulin.core.people.traces import catalogue
+from mulin.core.people.traces.terms import SearchTerms, list_texts
+
+RowKey = tuple[type[Model], Any]  # a model and a primary key
+
+
+@dataclass(frozen=True)
+class Trace:
+    """One column of one row in which a name or number stands; `texts` are those of its texts that have one."""
+
+    model: type[Model]
+    pk: Any
+    column: str
+    texts: tuple[str, ...] = field(compare=False)
+
+    @property
+    def row_key(self) -> RowKey:
+        """The row's model and primary key."""
+        return self.model, self.pk
+
+    @property
+    def label(self) -> str:
+        """The column's name as `app.Model.field`."""
+        return f"{self.model._meta.label}.{self.column}"
+
+
+@dataclass(frozen=True)
+class Scan:
+    """The traces in the whole database, and the last row that was read of each table."""
+
+    traces: Sequence[Trace]
+    last_pks: Mapping[type[Model], Any]
+
+
+def load_search_terms(records: Sequence[Person]) -> SearchTerms:
+    """Collect the present and former names of one person's records, and the numbers given as their own."""
+    name_keys = {record.name_key for record in records}
+    name_keys.update(FormerValue.objects.filter(person__in=records, field=NAME).values_list("value", flat=True))
+    names = name_keys | {record.name for record in records}
+
+    phones = {record.phone for record in records}
+    phones.update(Mark.objects.filter(person__in=records, kind=SECOND_PHONE).values_list("value", flat=True))
+    for label, person_field, column in catalogue.OWN_NUMBERS:
+        rows = apps.get_model(label)._base_manager.filter(**{f"{person_field}__in": records})
+        phones.update(filter(looks_like_phone_number, rows.values_list(column, flat=True)))
+
+    return SearchTerms(names, phones, _list_longer_names(name_keys))
+
+
+def _list_longer_names(name_keys: set[str]) -> set[str]:
+    """Return the names of residents and staff that contain one of these; a guest's may be any typed words."""
+    logins = apps.get_model(settings.AUTH_USER_MODEL)._base_manager
+    names: set[str] = set()
+    for name_key in name_keys:
+        if len(name_key) > 1:
+            names.update(Person.objects.filter(name_key__contains=name_key).values_list("name_key", flat=True))
+            names.update(logins.filter(display_name__contains=name_key).values_list("display_name", flat=True))
+    return names - name_keys
+
+
+def _list_text_columns(model: type[Model]) -> list[str]:
+    return [
+        column.name
+        for column in model._meta.concrete_fields
+        if isinstance(column, models.CharField | models.TextField | models.JSONField) and not column.choices
+    ]
+
+
+def _list_searched_models() -> list[type[Model]]:
+    return [
+        model
+        for model in apps.get_models()
+        if _list_text_columns(model) and not model._meta.proxy and model._meta.label not in catalogue.DERIVED
+    ]
+
+
+def _iter_traces(rows: QuerySet[Any], terms: SearchTerms) -> Iterator[Trace]:
+    columns = _list_text_columns(rows.model)
+    for pk, *values in rows.order_by("pk").values_list("pk", *columns).iterator(chunk_size=2000):
+        row_text = "\n".join(map(str, values))
+        if not terms.occur_in(row_text) and "\\u" not in row_text:  # JSON may spell a name in escapes
+            continue
+
+        for column, value in zip(columns, values, strict=True):
+            if texts := tuple(filter(terms.occur_in, list_texts(value))):
+                yield Trace(rows.model, pk, column, texts)
+
+
+def scan_database(terms: SearchTerms) -> Scan:
+    """Search all tables, without a permission check."""
+    traces: list[Trace] = []
+    last_pks = {}
+    for model in _list_searched_models():
+        last_pk = model._base_manager.order_by("pk").values_list("pk", flat=True).last()
+        if last_pk is not None:
+            last_pks[model] = last_pk
+            traces += _iter_traces(model._base_manager.all(), terms)
+    return Scan(traces, last_pks)
+
+
+def group_pks_by_model(row_keys: Iterable[RowKey]) -> dict[type[Model], set[Any]]:
+    pks_by_model: dict[type[Model], set[Any]] = {}
+    for model, pk in row_keys:
+        pks_by_model.setdefault(model, set()).add(pk)
+    return pks_by_model
+
+
+def rescan_database(scan: Scan, terms: SearchTerms) -> list[Trace]:
+    """Search the rows that had a trace and those added since, which is quick enough while other writers wait."""
+    pks_by_model = group_pks_by_model(trace.row_key for trace in scan.traces)
+    traces: list[Trace] = []
+    for model in _list_searched_models():
+        rows = model._base_manager.all()
+        if model in scan.last_pks:
+            rows = rows.filter(Q(pk__in=pks_by_model.get(model, ())) | Q(pk__gt=scan.last_pks[model]))
+        traces += _iter_traces(rows, terms)
+    return traces
