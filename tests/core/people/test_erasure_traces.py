@@ -216,6 +216,17 @@ def test_namesakes_longer_names_and_a_shared_number_stay(world, wen):
     assert Person.objects.get(name=NAME) == namesake
 
 
+def test_field_notes_keep_a_longer_name(world, wen):
+    add_resident(world, "闻秀菊子")
+    write_note(world, "闻秀菊子搬家了")
+    write_note(world, f"闻秀菊子陪{NAME}来过")
+
+    result = open_preview(world, wen).submit(heard="on")
+
+    assert "民情日记中的提及记录 已删除 1 项" in result.text
+    assert [entry.text for entry in DiaryEntry.objects.order_by("pk")] == ["闻秀菊子搬家了", "闻秀菊子陪某人来过"]
+
+
 def test_mention_written_after_the_preview_is_asked_about_first(world, wen):
     guest = create_guest(name=NAME, phone=PHONE, place_path=world.gh.path, now=timezone.now())
     actions.update_person(person=wen, name="闻秀兰", birth_year=1950, by=SYSTEM, now=timezone.now())

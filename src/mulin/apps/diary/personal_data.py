@@ -23,6 +23,7 @@ from mulin.core.people.models import Person
 from mulin.core.people.personal_data import PersonalDataRow
 from mulin.core.people.personal_models import Link, PersonalModel, Retention
 from mulin.core.people.queries import list_residents_by_name
+from mulin.core.people.traces.scanning import filter_rows_naming, load_name_terms
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path
 from mulin.core.records import search
@@ -81,10 +82,9 @@ def select_entries_mentioning_person(person: Person) -> QuerySet[DiaryEntry]:
     if len(person.name) > 1:
         namesakes = list_residents_by_name(person.name, community_path).exclude(pk=person.pk)
         if not namesakes.exists():
-            contains_name = Q(text__contains=person.name) | Q(additions__text__contains=person.name)
-            contains_name |= Q(door__contains=person.name)
-            contains_name |= Q(things__what__contains=person.name) | Q(things__whom__contains=person.name)
-            mentions_person |= contains_name & Q(place__path__startswith=community_path)
+            local_entries = DiaryEntry.objects.filter(place__path__startswith=community_path)
+            columns = ("text", "door", "additions__text", "things__what", "things__whom")
+            mentions_person |= Q(pk__in=filter_rows_naming(local_entries, columns, person))
 
     entry_ids = DiaryEntry.objects.filter(mentions_person).values("pk")
     return DiaryEntry.objects.filter(pk__in=entry_ids).order_by("heard_at", "pk")
@@ -101,7 +101,8 @@ def redact_person_from_entry(entry: DiaryEntry, person: Person) -> None:
     entry.people.remove(person)
     entry.household = None
 
-    entry.text = entry.text.replace(person.name, REDACTED_NAME) or REDACTED_NAME  # a note of photos alone had no words
+    terms = load_name_terms(person)
+    entry.text = terms.erase(entry.text, REDACTED_NAME) or REDACTED_NAME  # a note of photos alone had no words
     is_at_own_home = entry.place_id == person.place_id
     if is_at_own_home:
         text_without_door = entry.text.replace(entry.door, "") if entry.door else entry.text
@@ -110,16 +111,16 @@ def redact_person_from_entry(entry: DiaryEntry, person: Person) -> None:
         entry.place = Place.objects.get(path=get_community_path(entry.place.path))
 
     # A typed location may name the person, as in 李建国家门口. The result is cut to fit its column.
-    entry.door = entry.door.replace(person.name, REDACTED_NAME)[:60]
+    entry.door = terms.erase(entry.door, REDACTED_NAME)[:60]
     entry.save(update_fields=["household", "text", "door", "place"])
 
     for addition in entry.additions.filter(text__contains=person.name):
-        addition.text = addition.text.replace(person.name, REDACTED_NAME)
+        addition.text = terms.erase(addition.text, REDACTED_NAME)
         addition.save(update_fields=["text"])
 
     # `things` are the issues raised in the entry: `what` each is about, and with or by `whom` it is handled.
     for issue in entry.things.filter(Q(what__contains=person.name) | Q(whom__contains=person.name)):
         # The replacement may be longer than the name, so the texts are cut to their columns.
-        issue.what = issue.what.replace(person.name, REDACTED_NAME)[:300]
-        issue.whom = issue.whom.replace(person.name, REDACTED_NAME)[:120]
+        issue.what = terms.erase(issue.what, REDACTED_NAME)[:300]
+        issue.whom = terms.erase(issue.whom, REDACTED_NAME)[:120]
         issue.save(update_fields=["what", "whom"])

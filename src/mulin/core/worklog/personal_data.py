@@ -5,8 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime
 
-from django.db.models import Q, QuerySet, Value
-from django.db.models.functions import Replace
+from django.db.models import Q, QuerySet
 from django.utils.translation import gettext_lazy
 
 from mulin.core.gate import Viewer
@@ -14,10 +13,10 @@ from mulin.core.people.data_sections import DataSection
 from mulin.core.people.models import Person
 from mulin.core.people.personal_data import PersonalDataRow
 from mulin.core.people.personal_models import PersonalModel
+from mulin.core.people.traces.scanning import filter_rows_naming, load_name_terms
 from mulin.core.worklog.models import Note, Writeup
 from mulin.core.worklog.sources import list_event_sources
 
-ERASED_NAME = "（已删除）"
 # Erased before the attendance, by which the write-ups are found.
 WORKLOG = DataSection("worklog", gettext_lazy("工作台账中的相关记录"), rank=35)
 
@@ -34,14 +33,17 @@ class NoteData(PersonalModel[Note]):
     model = Note
 
     def select(self, person: Person) -> QuerySet[Note]:
-        return Note.objects.filter(writeup__in=_list_attended_writeups(person), text__contains=person.name)
+        return filter_rows_naming(Note.objects.filter(writeup__in=_list_attended_writeups(person)), ["text"], person)
 
     def describe(self, rows: QuerySet[Note], person: Person) -> Iterator[PersonalDataRow]:
         for note in rows.select_related("writeup__thread"):
             yield PersonalDataRow(note.writeup.recorded_at, str(WORKLOG.title), note.text, note.writeup.thread.number)
 
     def erase(self, rows: QuerySet[Note], person: Person, by: Viewer, now: datetime) -> None:
-        rows.update(text=Replace("text", Value(person.name), Value(ERASED_NAME)))
+        terms = load_name_terms(person)
+        for note in rows:
+            note.text = terms.erase(note.text)
+            note.save(update_fields=["text"])
 
 
 @WORKLOG.declare
@@ -49,7 +51,7 @@ class WriteupData(PersonalModel[Writeup]):
     model = Writeup
 
     def select(self, person: Person) -> QuerySet[Writeup]:
-        return _list_attended_writeups(person).filter(agreed__contains=person.name)
+        return filter_rows_naming(_list_attended_writeups(person), ["agreed"], person)
 
     def describe(self, rows: QuerySet[Writeup], person: Person) -> Iterator[PersonalDataRow]:
         for writeup in rows.select_related("thread"):
@@ -57,4 +59,7 @@ class WriteupData(PersonalModel[Writeup]):
             yield PersonalDataRow(writeup.recorded_at, str(WORKLOG.title), " ".join(lines), writeup.thread.number)
 
     def erase(self, rows: QuerySet[Writeup], person: Person, by: Viewer, now: datetime) -> None:
-        rows.update(agreed=Replace("agreed", Value(person.name), Value(ERASED_NAME)))
+        terms = load_name_terms(person)
+        for writeup in rows:
+            writeup.agreed = terms.erase(writeup.agreed)
+            writeup.save(update_fields=["agreed"])

@@ -135,6 +135,7 @@ EDITABLE = {
 # Copies of a person's name that their own app erases, unless it gives a reason to keep the row.
 NAME_COPIES = (
     "access.Login.display_name",
+    "election.Custody.keepers",
     "election.Seat.name",
     "election.Voter.name",
     "groups.Office.holder_name",

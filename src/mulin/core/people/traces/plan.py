@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Hashable, Iterable, Mapping
 from dataclasses import dataclass, field
+from typing import Any
 
 from django.utils.crypto import salted_hmac
 
@@ -113,8 +114,8 @@ def plan_trace_erasure(person: Person, viewer: Viewer) -> TracePlan:
 
 def find_hideable_traces(traces: Collection[Trace], rows: Mapping[RowKey, TracedRow]) -> set[Trace]:
     """Return the traces that a take-down could hide."""
-    answers = signals.hideable_traces_wanted.send(Person, traces=traces, rows=rows)
-    return {trace for _receiver, hideable in answers for trace in hideable or ()}
+    answers: Iterable[tuple[Any, Any]] = signals.hideable_traces_wanted.send(Person, traces=traces, rows=rows)
+    return {trace for _receiver, hideable in answers for trace in hideable}
 
 
 def _list_guest_namesakes(plan: TracePlan, records: Collection[Person]) -> list[Person]:

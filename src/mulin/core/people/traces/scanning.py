@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any
+from typing import Any, TypeVar
 
 from django.apps import apps
 from django.conf import settings
@@ -23,6 +23,7 @@ from mulin.core.people.rules.phone import looks_like_phone_number
 from mulin.core.people.traces import catalogue
 from mulin.core.people.traces.terms import SearchTerms, list_texts
 
+AnyModel = TypeVar("AnyModel", bound=Model)
 RowKey = tuple[type[Model], Any]  # a model and a primary key
 
 
@@ -67,6 +68,24 @@ def load_search_terms(records: Sequence[Person]) -> SearchTerms:
         phones.update(filter(looks_like_phone_number, rows.values_list(column, flat=True)))
 
     return SearchTerms(names, phones, _list_longer_names(name_keys))
+
+
+def load_name_terms(person: Person) -> SearchTerms:
+    """Return the terms for a record's present name alone, for an app that finds and erases it in its own texts."""
+    return SearchTerms([person.name], (), _list_longer_names({person.name_key}))
+
+
+def filter_rows_naming(rows: QuerySet[AnyModel], columns: Sequence[str], person: Person) -> QuerySet[AnyModel]:
+    """Return the rows with a person's name in one of the columns, other than as part of somebody's longer name."""
+    contains_name = Q()
+    for column in columns:
+        contains_name |= Q(**{f"{column}__contains": person.name})
+    candidates = list(rows.filter(contains_name).values_list("pk", *columns))
+    if not candidates:
+        return rows.filter(pk__in=[])
+
+    terms = load_name_terms(person)
+    return rows.filter(pk__in={pk for pk, *texts in candidates if any(terms.find_names(text or "") for text in texts)})
 
 
 def _list_longer_names(name_keys: set[str]) -> set[str]:
