@@ -96,7 +96,8 @@ _WITHDRAWN = re.compile(
 )
 # These words leave open whether the writer comes; a negation counts only beside a word of coming, so 不吃辣 passes.
 _HESITANT = re.compile(
-    r"[不没无][一-鿿]{0,2}[来去到参报空]|未[报参]|不[行了要]|不确定|未定|暂|有事|可能|也许|大概|尽量|再说|再定|看情况|如果|要是|考虑"
+    r"[不没无][一-鿿]{0,2}[来去到参报空]|未[报参到]|未来(?![一-鿿])|不[行了要]|不确定|未定|暂|有事|可能|也许|大概|尽量|再说|再定|看情况|如果|要是|考虑"
+    r"|缺勤|[病事]假|已故|去世|迁出|搬走|(?<!\S)×$"
     r"|住院|出差|生病|在外地|回老家|(?<!\S)(?:不方便|不|否|退|删|(?i:no))(?!\S)|吗|\?"
 )
 _FILLER = re.compile(

@@ -18,6 +18,7 @@ from mulin.core.access import person_lookup
 from mulin.core.forms.fields import TokenField
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Membership
+from mulin.core.parsing.sign_up_lines import parse_party_wording
 from mulin.core.people import guests
 from mulin.core.people import queries as people
 from mulin.core.people.forms.person_field import resolve_person_or_guest
@@ -158,14 +159,18 @@ class NameResolver:
     def _split_names(self, text: str) -> list[str]:
         """Return one text for each person of a list, without using the roll, which the viewer may not search."""
         within = self.activity.place_path if self.activity else ""
-        names = [name for line in read_lines(text.splitlines(), within, knows_residents=False) for name in line.names]
+        lines = read_lines(text.splitlines(), within, knows_residents=False)
+        names = [name for line in lines for name in line.names]
+        has_excuse = any(parse_party_wording(line.wording).doubt for line in lines)
         require(len(names) <= MOST_NAMES, _("每次最多填写 %(n)s 个姓名。") % {"n": MOST_NAMES})
 
         texts = []
         for name in names:
             mention = name.mention
             message = _("%(name)s：%(doubt)s请每行只填一人的姓名。")
-            require(not mention.doubt, message % {"name": mention.label, "doubt": mention.doubt})
+            # A word such as 老伴 or 小宝 may well be all that is said of a companion.
+            is_unclear = mention.doubt and (mention.remark or has_excuse)
+            require(not is_unclear, message % {"name": mention.label, "doubt": mention.doubt})
             parts = (mention.name, mention.address, mention.phone, UNREGISTERED if name.is_unregistered else "")
             texts.append(mention.card or " ".join(filter(None, parts)))
         return texts

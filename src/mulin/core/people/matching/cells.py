@@ -9,6 +9,7 @@ from datetime import date
 from django.utils.translation import gettext as _
 
 from mulin.core.parsing.masks import is_masked
+from mulin.core.parsing.sign_up_lines import BROKEN_PHONE
 from mulin.core.people.matching.mention import Mention
 from mulin.core.people.matching.reader import LONGEST_LINE, TypedLine, read_lines
 from mulin.core.people.matching.resolver import Resolution, Scope, resolve_mentions
@@ -49,7 +50,8 @@ def _locate_addresses(rows: Sequence[Mention], within: str) -> Sequence[Mention]
 
 def _combine_cells(row: Mention, name_cell: TypedLine) -> Mention:
     """Return what the name's cell says, with the other cells added."""
-    if not name_cell.names or is_masked(row.name):
+    is_name_masked = is_masked(BROKEN_PHONE.sub("", row.name))
+    if not name_cell.names or is_name_masked:
         return row
 
     first_name, *other_names = name_cell.names
@@ -59,9 +61,6 @@ def _combine_cells(row: Mention, name_cell: TypedLine) -> Mention:
     mention = first_name.mention
     if other_names:
         mention = replace(mention, doubt=_("该单元格疑似包含多人，请每人填写一行。"))
-    elif mention.remark and not (mention.doubt or row.place_paths or row.identity_number):
-        # A table tells namesakes apart by a word behind the name, as in 张伟(小).
-        mention = replace(mention, doubt=_("“%(word)s”可能指另一人。") % {"word": mention.remark})
 
     if row.address:
         # An address beside the name that contradicts the column's leaves no place that fits.

@@ -81,7 +81,7 @@ def match_name_list(
 ) -> list[ListedName]:
     """Return whom a list's names mean in a place on a day, by default today; a repeated entry counts once."""
     too_many = _("每次最多 %(n)s 人，请分批登记。") % {"n": most}
-    lines = list(dict.fromkeys(filter(str.strip, text.splitlines())))
+    lines = [line for line in text.splitlines() if line.strip()]
     require(len(lines) <= 2 * most, too_many)  # some may be headings
 
     entries = {}

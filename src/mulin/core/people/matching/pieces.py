@@ -27,11 +27,11 @@ _PRINTED_CARD = re.compile(r"\w+://\S+|(?<![\w-])(?=\S{0,8}[A-Z])[A-Z\d]{4}-[A-Z
 # A card's number alone between separators. It may as well be a landline or a Latin name.
 _POSSIBLE_CARD = re.compile(r"(?<![^、,;]) ?(?:\d{6,9}|[A-Za-z\d]{4}[ -]?[A-Za-z\d]{4}) ?(?![^、,;])")
 _BIRTH_YEAR = re.compile(r"(?<![\d-])(?:19|20)\d\d ?年?出?生")
-_FULL_DATE = re.compile(r"(?<![\d-])(?:19|20)\d\d[-/.年]\d{1,2}[-/.月]\d{1,2}日?(?!\d)")
+_DATE = re.compile(r"(?<![\d-])(?:19|20)\d\d(?:[-/.年]\d{1,2}[-/.月]\d{1,2}日?|\.\d{1,2})(?!\d)")
 _SUBGROUP = re.compile(r"(?<!\w)第?[一二三四五六七八九十\d]{1,3}(?:党小组|小?组(?![\w-]| \d{1,3}(?![\d幢栋-])))")
 _SEX = re.compile(f"{_WORD_START}[男女]{_WORD_END}")
 _FORM_WORD = re.compile(
-    f"{_WORD_START}(?:(?:中共|预备)?党员|群众|居民|序号|姓名|签名|性别|年龄|门牌号?|住址|(?:联系)?电话|身份证号?|时间|备注|合计"
+    f"{_WORD_START}(?:(?:中共|预备)?党员|群众|居民|序号|姓名|签名|性别|年龄|门牌号?|住址|(?:联系)?电话|身份证号?|时间|备注|合计|以上"
     f"|(?:参加|参会|出席|列席)(?:人员?)?(?:名单|如下)?|名单|签到表?){_WORD_END}"
 )
 # Two or three single characters, as in 王 桂 芳; the 女 of 王 芳 女 is none of them.
@@ -39,11 +39,12 @@ _SPACED_NAME = re.compile(
     rf"{_WORD_START}(?<!\d)(?<!{_WORD_START}[一-鿿] )(?![男女])[一-鿿](?: (?![男女])[一-鿿]{_WORD_END}){{1,2}}"
     rf"(?! (?![男女])[一-鿿]{_WORD_END})"
 )
-_LATIN_NAME = re.compile(r"(?<!\w)[A-Za-z][A-Za-z.'-]*(?: [A-Za-z][A-Za-z.'-]*)+(?!\w)")
+_LATIN_NAME = re.compile(r"(?<!\w)[A-Za-z]+(?:(?:[ '-]|\. ?)[A-Za-z]+)+(?!\w)")
 _MASKED_NAME = re.compile(rf"{_WORD_START}[一-鿿]\*{{1,2}}[一-鿿]?(?!\w)")
 _DOTTED_NAME = re.compile(r"[一-鿿]+(?:[.・‧][一-鿿]+)+")
 _WHOLE_WORD = re.compile(r"(?<![\w+·•])[一-鿿]{3}(?![\w·•])")
-_AND_OTHERS = re.compile(r"(?<=[一-鿿]{2})等(?: ?\d+ ?[人位名]|人)?$")  # ends a list of names
+_AND_OTHERS = re.compile(r"(?<=[一-鿿]{2})等(?= ?\d+ ?[人位名]$)|(?<=[、 ][一-鿿]{2})等人?$|(?<=[、 ][一-鿿]{3})等人?$")
+_HOUSE_ELSEWHERE = re.compile(r"(?<=[ ,(|])[一-鿿]{2,12}\d{1,4}号(?!楼)")  # after a name: a road that the tree lacks
 _NUMBERED_WORD = re.compile(r"([一-鿿]{2})\d{1,2}")  # 代表1
 
 
@@ -98,8 +99,7 @@ class CutLine:
             return
 
         # The most distinctive forms go first, so that a telephone's digits are no door and a resident is no remark.
-        if "、" in text:
-            self._take_matches(PieceKind.IGNORED, _AND_OTHERS)
+        self._take_matches(PieceKind.IGNORED, _AND_OTHERS)
         self._take_numbers()
         self._take_known_names()
         self._take_units()
@@ -139,7 +139,7 @@ class CutLine:
                 self._take(PieceKind.CARD, *match.span())
 
         self._take_matches(PieceKind.IDENTITY_NUMBER, _IDENTITY_NUMBER)
-        self._take_matches(PieceKind.IGNORED, _FULL_DATE)
+        self._take_matches(PieceKind.IGNORED, _DATE)
         self._take_matches(PieceKind.BIRTH_YEAR, _BIRTH_YEAR)
         for match in sign_up_lines.PHONE.finditer(self._rest):
             if phones.looks_like_phone_number(match[0]):
@@ -154,8 +154,13 @@ class CutLine:
     def _take_units(self) -> None:
         for name in self.vocabulary.unit_names.find_longest_names(self._rest):
             # The unit 物业 is not cut out of the remark 已交物业费.
-            if not self._rest[: name.start][-1:].isalpha():
-                self._take(PieceKind.UNIT, name.start, name.end)
+            if self._rest[: name.start][-1:].isalpha():
+                continue
+
+            # 绿城物业代表 is the unit's seat, and 绿城物业王强 is a person.
+            ending = sign_up_lines.RUN_OF_LETTERS.match(self._rest, name.end)
+            is_title = ending and not any(map(self._looks_like_name, [ending[0], *list_word_ends(ending[0])]))
+            self._take(PieceKind.UNIT, name.start, ending.end() if ending and is_title else name.end)
 
     def _take_addresses(self) -> None:
         self._take_matches(PieceKind.SUBGROUP, _SUBGROUP)
@@ -169,6 +174,7 @@ class CutLine:
         self._take_matches(PieceKind.IGNORED, sign_up_lines.AGE)
         self._take_matches(PieceKind.IGNORED, sign_up_lines.MEASURE)
         self._take_matches(PieceKind.ADDRESS, sign_up_lines.DOOR)
+        self._take_matches(PieceKind.ADDRESS, _HOUSE_ELSEWHERE)
 
     def _is_inside_name(self, start: int, end: int) -> bool:
         """Return whether a place's name is only part of a person's, as the hamlet 东山 is of 李东山."""

@@ -84,8 +84,13 @@ class _HeadFinder:
         # Brackets hold a remark, unless they hold the only name, as in 开心果(王桂芳).
         open_names = [piece for piece in open_pieces if piece.kind == PieceKind.NAME]
         self.names = open_names or line.list_pieces(PieceKind.NAME)
-        self.others = [piece for piece in open_pieces or line.pieces if not line.text.startswith(":", piece.end)]
+        self.others = [piece for piece in open_pieces or line.pieces if not self._is_label(piece)]
         self.has_several_names = len({name.text for name in self.names}) > 1
+
+    def _is_label(self, piece: Piece) -> bool:
+        """Return whether a piece stands before a colon, unless it is all that could name somebody before a number."""
+        rest = self.line.text[piece.end :]
+        return rest.startswith(":") and (bool(self.names) or not rest[1:].lstrip()[:1].isdigit())
 
     def list_heads(self) -> list[Piece]:
         """Return the heads from the left."""
@@ -229,6 +234,7 @@ class _Passage:
             # 三组 is an address where the tree has such a group of houses.
             subgroup = self._get_text(PieceKind.SUBGROUP)
             places = self.line.vocabulary.gazetteer.find_places(subgroup) if subgroup[:1] not in {"", "第"} else []
+            places = [place for place in places if place.name.endswith("组")]
             return subgroup if places else "", tuple(place.path for place in places)
 
         texts = [addresses[0].text]
@@ -256,9 +262,16 @@ class _Passage:
 
         is_label = self.line.text.startswith(":", word.end)
         is_bracketed = any(match.start() < word.start < match.end() for match in _BRACKETS.finditer(self.line.text))
+        is_remark = is_bracketed and len(word.text) > 1  # one character tells namesakes apart, as in 张伟(小)
         # WeChat puts a nickname, such as 岁月静好, before what the writer types.
         is_nickname = not follows_name and len(word.text) > 3 and not starts_with_surname(word.text)
-        return not (is_label or is_bracketed or is_nickname or self._list_pieces(*_IDENTIFYING_KINDS))
+        return not (is_label or is_remark or is_nickname or self._has_details_of_one_person())
+
+    def _has_details_of_one_person(self) -> bool:
+        addresses = self._list_pieces(PieceKind.ADDRESS)
+        doors = {address.paths or address.text for address in addresses if re.search(r"\d{3}", address.text)}
+        numbers = self._list_pieces(PieceKind.PHONE)
+        return bool(self._list_pieces(*_IDENTIFYING_KINDS)) and len(doors) <= 1 and len(numbers) <= 1
 
     def _describe_doubt(self, remarks: Sequence[Piece], address: str) -> str:
         party = parse_party_wording(self.wording, door=address)
@@ -276,7 +289,7 @@ class _Passage:
             return False
         return len(self.name) > _LONGEST_PLAIN_NAME or bool(self.line.list_pieces(PieceKind.NAME))
 
-    def build_name(self) -> TypedName:
+    def build_name(self, label_doubt: str) -> TypedName:
         """Return what the passage says."""
         remarks = self._list_pieces(PieceKind.WORD, PieceKind.NAME, PieceKind.UNIT)
         address, paths = self._read_address()
@@ -295,7 +308,7 @@ class _Passage:
             sex=sex,
             card=self._get_text(PieceKind.CARD),
             remark=" ".join(word.text for word in remarks),
-            doubt=self._describe_doubt(remarks, address),
+            doubt="" if is_unregistered else label_doubt or self._describe_doubt(remarks, address),
         )
         return TypedName(
             mention,
@@ -320,7 +333,14 @@ def _is_heading(line: CutLine) -> bool:
     return all(piece.paths and piece.paths[0] in wide_places for piece in details)
 
 
-def _read_line(line: CutLine) -> TypedLine:
+def _find_label_doubt(text: str, earlier_doubt: str) -> str:
+    """Return the doubt that a text's last label, such as 请假:, casts on all who follow it."""
+    labels = re.findall(r"([^\W\d]\w{0,7}):", text)
+    party = parse_party_wording(re.sub(r"\d", "", labels[-1])) if labels else None
+    return party.doubt if party else earlier_doubt
+
+
+def _read_line(line: CutLine, heading_doubt: str) -> TypedLine:
     heads = _drop_repeated_head(line, _HeadFinder(line).list_heads())
     if not heads:
         if _is_heading(line):
@@ -333,13 +353,10 @@ def _read_line(line: CutLine) -> TypedLine:
     )
     boundaries = [_find_boundary(line, *pair, doors_come_first=doors_come_first) for pair in pairwise(heads)]
     spans = pairwise([0, *boundaries, len(line.text)])
-    names = [_Passage(line, head, *span).build_name() for head, span in zip(heads, spans, strict=True)]
-
-    # A label, as in 请假:张三、李四, is about all who follow it.
-    for position, head in enumerate(heads[1:], start=1):
-        labels = re.findall(r"(\w{1,8}):", line.text[: head.start])
-        if labels and (doubt := parse_party_wording(labels[-1]).doubt):
-            names[position] = replace(names[position], mention=replace(names[position].mention, doubt=doubt))
+    names = [
+        _Passage(line, head, *span).build_name(_find_label_doubt(line.text[: head.start], heading_doubt))
+        for head, span in zip(heads, spans, strict=True)
+    ]
 
     gaps = [line.text[head.end : next_head.start] for head, next_head in pairwise(heads)]
     is_enumeration = bool(gaps) and all(_SEPARATOR.search(gap) or gap.strip() in set("和与跟及") for gap in gaps)
@@ -359,4 +376,10 @@ def read_lines(lines: Sequence[str], within: str = "", *, knows_residents: bool 
         return [TypedLine(()) for _text in texts]
 
     vocabulary = Vocabulary(texts, within, knows_residents=knows_residents)
-    return [_read_line(CutLine(text, vocabulary)) for text in texts]
+    typed_lines = []
+    heading_doubt = ""
+    for text in texts:
+        typed_lines.append(_read_line(CutLine(text, vocabulary), heading_doubt))
+        if not typed_lines[-1].names:
+            heading_doubt = _find_label_doubt(text, heading_doubt)
+    return typed_lines
