@@ -9,7 +9,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from django.utils import timezone
+from django.utils import timezone, translation
 
 from mulin.core.gate import SYSTEM
 from mulin.core.imports import history
@@ -24,6 +24,7 @@ from mulin.core.places.models import Place
 from mulin.core.places.queries import find_place_by_address
 from mulin.core.spreadsheet import read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
+from tests.core.places.awkward_tree import plant_awkward_places
 
 HOMES = {
     "桂花园3幢2单元201室": "BG/GH/GHY/3/2-201/",
@@ -124,6 +125,7 @@ def test_a_later_list_adds_a_building_only_when_told_to():
     ("written", "names"),
     [
         ("人民路12号201室", ["人民路", "12号", "12号201"]),
+        ("三号路12号", ["三号路", "三号路12号"]),
         ("人民路12-1号", ["人民路", "人民路12-1号"]),
         ("人民路100弄5号", ["人民路100弄", "人民路100弄5号"]),
         ("人民路100弄5号201室", ["人民路100弄", "5号", "5号201"]),
@@ -233,3 +235,64 @@ def test_a_ditto_in_returned_rows_is_not_filled_from_a_stranger():
     plan = import_list(IMPORT_TYPES["people"], sheet, mapping, by=SYSTEM, now=timezone.now(), community=community)
 
     assert [problem.line for problem in plan.problems] == [3]
+
+
+def list_home_labels():
+    return [person.place.exported_address for person in Person.objects.select_related("place").order_by("pk")]
+
+
+def test_roads_and_house_numbers_in_columns_are_addresses():
+    labels = {
+        "人民路,18号,,,,": "人民路18号",
+        "解放路,18,,,,": "解放路18号",
+        "同上,18号之1,,,,": "解放路18-1号",
+        "解放路,18A,,,,": "解放路18A号",
+        "经三路,经三路18号,,,,": "经三路18号",
+        "南门市场街,18,,,,": "南门市场街18号",
+        "人民路,20,,,,201": "人民路20号201",
+        "解放路,20,,,2,201室": "解放路20号2单元201",
+        "人民路,30,,3,,201": "人民路30号3幢201",
+        "解放路,30,,3,,201": "解放路30号3幢201",
+        "人民路,88,桂花园,5,1,201": "桂花园5幢1单元201",
+        ",,桂花园,5,1,202": "桂花园5幢1单元202",
+    }
+    rows = [f"赵{name},{cells}\n" for name, cells in zip("子丑寅卯辰巳午未申酉戌亥", labels, strict=True)]
+    text = "姓名,街路巷,门牌号,小区,楼栋,单元,房号\n" + "".join(rows)
+    assert list(prepare_draft(text).asked_questions) == ["buildings:GH"]
+
+    plan, _source = import_residents(text)
+    assert plan.problems == []
+    assert list_home_labels() == list(labels.values())
+    assert import_residents(text)[0].same == 12
+
+    for language in ("zh-hans", "en"):
+        with translation.override(language):
+            rows = [f"{person.name},{person.place.title}\n" for person in Person.objects.all()]
+        assert import_residents("姓名,门牌\n" + "".join(rows))[0].same == 12
+
+
+def test_a_house_number_without_its_road_is_returned():
+    plan, _source = import_residents("姓名,街路巷,门牌号\n赵春兰,人民路,18\n钱夏荷,,18\n")
+
+    assert [(problem.line, problem.what) for problem in plan.problems] == [(3, "只有门牌号，请填写街路巷。")]
+
+
+def test_a_road_beside_a_registered_building_moves_nobody():
+    import_residents("姓名,门牌\n赵春兰,桂花园3幢201\n")
+
+    plan, _source = import_residents("姓名,街路巷,楼栋,房号\n赵春兰,人民路,3,201\n")
+
+    assert plan.same == 1
+
+
+def test_a_list_of_printed_labels_finds_every_door_of_an_awkward_tree():
+    plant_awkward_places(Place.objects.get(code="GH"))
+    doors = list(Place.objects.filter(kind="door").order_by("path"))
+
+    for language in ("zh-hans", "en"):
+        with translation.override(language):
+            rows = [f"居民{number},{door.title}\n" for number, door in enumerate(doors)]
+        plan, _source = import_residents("姓名,门牌\n" + "".join(rows))
+
+        assert plan.problems == []
+        assert list_homes() == [door.path for door in doors]

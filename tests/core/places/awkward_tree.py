@@ -38,6 +38,11 @@ TREE = {
 def plant_awkward_tree(world: World) -> Place:
     """Create the community 东大街社区 (`BG/DD/`) with the places of `TREE`, and return it."""
     community = _create_place(Kind.COMMUNITY, "DD", "东大街社区", world.gh.parent)
+    plant_awkward_places(community)
+    return community
+
+
+def plant_awkward_places(community: Place) -> None:
     for estate_words, buildings in TREE.items():
         estate = _plant(Kind.COMPOUND, estate_words, community) if estate_words else community
         for building_words, doors in buildings.items():
@@ -45,10 +50,9 @@ def plant_awkward_tree(world: World) -> Place:
             for door_words in doors:
                 _plant(Kind.DOOR, door_words, building)
 
-    estate = Place.objects.get(path="BG/DD/TE/")
+    estate = community.children.get(code="TE")
     estate.name_en = "Tianqin Gardens Phase 2"
     estate.save()
-    return community
 
 
 def _plant(kind: Kind, words: str, parent: Place) -> Place:

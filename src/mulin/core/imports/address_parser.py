@@ -14,14 +14,15 @@ GROUP = "组"  # a numbered group of houses, which takes the place of a building
 _HOUSE_NUMBER_WORD = "号"  # "No.", written after the number
 
 _PROVINCE = r"\D{2,3}省"  # 浙江省
-_CITY = r"\D{1,2}[^城都]市"  # 杭州市
+_CITY = r"\D{1,2}[^城都]市(?!场|口|大街)"  # 杭州市, but not the market in 南门市场街
 _DISTRICT = r"\D{1,2}[^\W小社园苑东南西北中a-zA-Z一二三四五][区县]"  # 西湖区, but not an estate such as 桂花小区
 _LEADING_REGIONS = re.compile(rf"^(?:{_PROVINCE})?(?:{_CITY})?(?:{_DISTRICT})?(?=\D{{2}})")
+_HOUSE_ON_ROAD = re.compile(r"(?:[路街道巷弄]|胡同)\d+[号之附]")
 _ROAD_BEFORE_ESTATE = re.compile(r"^.+[路街道巷]\d+号(?=\D{2})")  # the 人民路8号 of 人民路8号桂花园3幢
 
 _NAME_THEN_DOOR = re.compile(
     r"(?P<name>\D+?(?:\d+弄)?)"  # 人民路, perhaps with the number of a lane
-    r"(?P<door>\d{1,5}(?:-\d{1,3})?)"  # 12 or 12-1
+    r"(?P<door>\d{1,5}[a-z]?(?:-\d{1,3})?)"  # 12 or 12-1
     r"(?P<door_word>[号室]?)"  # "No." or "room"
 )
 # A number's last character, and the word for a building or village group after it: 3幢, 五组.
@@ -57,6 +58,9 @@ def parse_home_address(text: str, enclosing_names: Sequence[str]) -> ParsedHome 
     >>> parse_home_address("人民路12号", ["百果街道", "桂花社区"])
     ParsedHome(estate='', building_number='', building_word='', road_or_house='人民路', unit='', door='12')
     """
+    if _HOUSE_ON_ROAD.search(text):
+        text = address.normalize_house_number(text)
+
     local_text = _strip_enclosing_places(text, enclosing_names)
     return _parse_door_after_name(local_text) or _parse_numbered_address(local_text, enclosing_names)
 
@@ -91,6 +95,9 @@ def _parse_door_after_name(text: str) -> ParsedHome | None:
 
 def _is_part_of_number(text_before_digits: str) -> bool:
     """Return whether what looks like a name belongs to the numbering of the address."""
+    if address.is_road_name(text_before_digits):  # 三号路
+        return False
+
     has_numbered_building = _NUMBERED_BUILDING.search(text_before_digits) is not None  # the 五组 (group 5) of 五组12号
     is_letter_prefix = text_before_digits.isascii()  # the A of A201号
     is_ordinal_prefix = text_before_digits == "第"  # 第3号

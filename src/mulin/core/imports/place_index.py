@@ -188,6 +188,10 @@ class PlaceIndex:
 
         code = code or suggest_place_code(name, children)
         place = Place(kind=kind, code=code, path=f"{parent.path}{code}/", name=name, name_key=build_name_key(name))
+        if kind == Kind.BUILDING:  # its namesakes are not all known yet, so the preview names any estate
+            place.area_name = parent.name
+            place.needs_area = parent.kind not in COMMUNITIES
+
         children[code] = self.by_path[place.path] = place
         return place
 

@@ -11,6 +11,8 @@ from django.utils.translation import gettext_lazy
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.imports.roll.columns import PERSON_FIELDS
 from mulin.core.imports.roll.party_members import find_political_status_column, means_party_member
+from mulin.core.imports.roll.roads import merge_road_cells
+from mulin.core.imports.steps.columns import find_room_column
 from mulin.core.refusals import Refusal, require
 from mulin.core.spreadsheet.fields import guess_column_mapping
 from mulin.core.spreadsheet.import_field import ImportField
@@ -39,6 +41,7 @@ def convert_member_file_to_lines(data: bytes, group: Group) -> str:
         raise Refusal(str(error)) from error
 
     columns = guess_column_mapping((*PERSON_FIELDS, SUBGROUP), sheet.head)
+    columns |= find_room_column(sheet.head, columns)
     require("name" in columns, _("表格中未找到“姓名”列。"))
 
     status_column = find_political_status_column(sheet.head) if group.kind == GroupKind.BRANCH else None
@@ -60,7 +63,7 @@ def convert_member_file_to_lines(data: bytes, group: Group) -> str:
         if BARE_NUMBER.fullmatch(subgroup):
             subgroup = f"第{subgroup}组"
 
-        parts = (name, _format_address(cells), phone, subgroup)
+        parts = (name, _format_address(cells | merge_road_cells(cells)), phone, subgroup)
         lines.append(" ".join(part for part in parts if part))
 
     require(lines, _("表格中没有可添加的人员。"))

@@ -13,6 +13,8 @@ from mulin.core.spreadsheet.column_owners import FORMER_HOMES, RELATIVES
 from mulin.core.spreadsheet.import_field import ImportField
 
 ADDRESS_FIELDS = ("community", "compound", "building", "unit", "door")
+ROAD_FIELDS = ("road", "room")  # `roads.py` reads them into the fields above
+_ROAD = ("街路巷名", "街路巷名称", "街巷", "街巷名称", "路名", "路街巷", "道路", "道路名称", "所在道路", "road")
 DOOR = (
     "门牌", "门牌号", "门牌号码", *vocabulary.ADDRESS, *vocabulary.ROOM, "室", "号", "door", "door number",
     "address", *vocabulary.RESIDENCE,
@@ -33,6 +35,8 @@ PERSON_FIELDS: tuple[ImportField, ...] = (
     ImportField("building", _("楼栋或组"), _BUILDING, numbered=True, offered=False),
     ImportField("unit", _("单元"), ("单元", "单元号", "unit"), offered=False),
     ImportField("door", _("门牌"), DOOR, numbered=True, others=FORMER_HOMES, last_resort=("户号",)),
+    ImportField("road", _("街路巷"), _ROAD, others=FORMER_HOMES, offered=False),
+    ImportField("room", _("门牌内的房间"), (), numbered=True, offered=False),
     ImportField(
         "phone",
         _("电话"),

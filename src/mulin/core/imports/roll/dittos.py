@@ -7,7 +7,7 @@ import re
 from django.utils.translation import gettext as _
 
 from mulin.core.imports.questions import ImportDraft
-from mulin.core.imports.roll.columns import ADDRESS_FIELDS
+from mulin.core.imports.roll.columns import ADDRESS_FIELDS, ROAD_FIELDS
 
 _DITTO = re.compile(r"""[（(]?(?:[住地]址)?同上[)）]?|[〃″"“”]{1,2}""")  # 同上, （住址同上） or 〃
 
@@ -40,7 +40,7 @@ def fill_ditto_marks(draft: ImportDraft) -> None:
     A ditto below a gap is an error. So is one in a re-uploaded file of rejected rows, which were not adjacent.
     """
     filled_numbers: set[int] = set()
-    mapped_codes = [code for code in ADDRESS_FIELDS if code in draft.mapped]
+    mapped_codes = [code for code in (*ADDRESS_FIELDS, *ROAD_FIELDS) if code in draft.mapped]
     for code in mapped_codes:
         filled_numbers |= _fill_column(draft, code)
 

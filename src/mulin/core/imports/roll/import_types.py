@@ -23,6 +23,7 @@ from mulin.core.imports.roll.party_members import offer_branch_membership, regis
 from mulin.core.imports.roll.people import PeopleImport
 from mulin.core.imports.roll.personal_details import read_personal_details
 from mulin.core.imports.roll.resident_warnings import list_resident_warnings
+from mulin.core.imports.roll.roads import read_road_columns
 from mulin.core.imports.roll.undo import register_undo_handlers
 from mulin.core.people import facts
 from mulin.core.people.actions.mark_kinds import LONGEST_NAME
@@ -60,6 +61,7 @@ PEOPLE = ImportType(
     steps=(ask_about_unread_address_columns,),
     last_steps=(
         fill_ditto_marks,
+        read_road_columns,
         ask_about_rows_without_door,
         ask_about_short_addresses,
         read_personal_details,

@@ -21,7 +21,7 @@ from mulin.core.spreadsheet.column_guessing import SheetHeadings
 from mulin.core.spreadsheet.column_owners import FORMER_HOMES, ColumnOwner, is_contact_role
 from mulin.core.spreadsheet.fields import analyze_headings, guess_column_mapping
 from mulin.core.spreadsheet.import_field import EMPTY_WORDS, ImportField
-from mulin.core.spreadsheet.vocabulary import normalize_heading
+from mulin.core.spreadsheet.vocabulary import ROOM, normalize_heading
 
 NONE = "none"
 _MAX_EXAMPLE_LENGTH = 20
@@ -35,6 +35,9 @@ def ask_about_ambiguous_columns(draft: ImportDraft) -> None:
     """Settle the column of each field whose headings leave more than one possibility."""
     heads = analyze_headings(draft.sheet.head)
     guessed_columns = guess_column_mapping(draft.fields, draft.sheet.head)
+    if "road" in draft.mapped and any(draft.get_row_text(line, "road") for line in draft.sheet.lines):
+        draft.mapped.update(find_room_column(draft.sheet.head, draft.mapped))
+
     for field in draft.fields:
         if draft.mapped.get(field.code) != guessed_columns.get(field.code):
             continue
@@ -47,6 +50,14 @@ def ask_about_ambiguous_columns(draft: ImportDraft) -> None:
             lacks_address_column = field.code == "door" and _ask_about_address_column(draft, heads, field)
             if not lacks_address_column and field.code in draft.mapped:
                 _ask_which_column_holds_field(draft, field, heads.find_columns_named(field, field.keys))
+
+
+def find_room_column(head: Sequence[str], mapped: Mapping[str, int]) -> dict[str, int]:
+    """Return the mapping of 房号 where it stands beside 街路巷 and 门牌号, and so is no rival of the door's column."""
+    keys = [normalize_heading(heading) for heading in head]
+    has_house_numbers = "road" in mapped and "door" in mapped and keys[mapped["door"]].startswith(("门牌", "门楼牌"))
+    room_columns = [column for column, key in enumerate(keys) if key in {*ROOM, "室"} and column not in mapped.values()]
+    return {"room": room_columns[0]} if has_house_numbers and room_columns and "room" not in mapped else {}
 
 
 def ask_to_choose_column(
