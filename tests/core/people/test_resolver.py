@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from datetime import date
+from datetime import date, timedelta
 
 import pytest
+from django.utils import timezone
 
+from mulin.apps.care.models import Helper
 from mulin.core.access.actions import issue_neighbour_card
 from mulin.core.access.models import Card
 from mulin.core.gate import Grant, Viewer
@@ -18,6 +20,7 @@ from mulin.core.people.matching.cells import resolve_cells
 from mulin.core.people.matching.mention import Mention
 from mulin.core.people.matching.resolver import Scope, resolve_mention, resolve_mentions
 from mulin.core.people.models import Person
+from tests.core.imports.import_runner import import_rows
 from tests.core.street_setup import NOW, TODAY, build
 from tests.queries import record_statements
 
@@ -184,6 +187,15 @@ def test_the_cells_of_a_table_are_read_like_a_line(town):
     resolutions = resolve_cells([Mention(*cells) for cells in answers], Scope(town.secretary, town.gh.path), on=TODAY)
 
     assert dict(zip(answers, map(describe, resolutions), strict=True)) == answers
+
+
+def test_a_list_of_helpers_may_decorate_its_names(town):
+    trained_until = timezone.localdate() + timedelta(days=30)
+    rows = [f"{name},{trained_until}" for name in ("王桂芳（党员）", "李建国🌹", "孙秀英（小）")]
+
+    import_rows("helpers", "\n".join(["姓名,培训有效期", *rows]), community=town.gh)
+
+    assert set(Helper.objects.values_list("person__name", flat=True)) == {"王桂芳", "李建国"}
 
 
 def test_the_number_of_queries_does_not_grow_with_the_mentions(town):

@@ -11,11 +11,11 @@ from mulin.core.parsing.sign_up_remarks import EVERYDAY_SURNAMES, PLAIN_SURNAMES
 from mulin.core.people.rules.choices import Sex
 from mulin.engines.text.initials import matches_pinyin_initials
 
-_MALE_TITLES = "大爷|大叔|大伯|大哥|叔叔?|伯伯?|爷爷|阿公|先生|哥"
-_FEMALE_TITLES = "阿姨|大妈|大姐|奶奶|阿婆|女士|姐姐?|姨|婶"
+_MALE_TITLES = "大爷|大叔|大伯|大哥|叔叔|叔|伯伯|伯|爷爷|阿公|先生|哥"
+_FEMALE_TITLES = "阿姨|大妈|大姐|奶奶|阿婆|女士|姐姐|姐|姨|婶"
 _FORM_OF_ADDRESS = re.compile(
     rf"[老小阿](?P<after_prefix>.)|(?P<before_title>.)"
-    rf"(?:(?P<male>{_MALE_TITLES})|(?P<female>{_FEMALE_TITLES})|师傅|老师|医生)"
+    rf"(?:(?P<male>{_MALE_TITLES})|(?P<female>{_FEMALE_TITLES})|(?:师傅|老师|医生))"
 )
 _LONGEST_JOINED_NAME = 4
 
