@@ -191,7 +191,7 @@ def _build_voting_right_question(refusal: NoVote | AgeUnclear, person: Person, *
     return Choices(str(refusal), choices)
 
 
-def _describe_recorded_death(submission: RoomSubmission, person: Person | None) -> str:
+def _describe_recorded_departure(submission: RoomSubmission, person: Person | None) -> str:
     """Return a warning if a person who is not yet signed in had died or left by the meeting's day, or ""."""
     meeting_day = to_local_date(submission.meeting.starts_at or submission.now)
     if person is None or not has_departed(person, meeting_day):
@@ -227,7 +227,7 @@ def _require_doubts_confirmed(
         confirmations = [build_presence_confirmation(person)] if person else []
         return replace(submission, by=submission.by.with_confirmations(*confirmations))
 
-    doubts = [_describe_recorded_death(submission, person), _describe_assumed_arrival(submission)]
+    doubts = [_describe_recorded_departure(submission, person), _describe_assumed_arrival(submission)]
     if any(doubts):
         raise Choices("\n".join(filter(None, doubts)), [(key + CONFIRMED, name, _("仍然签到"))])
     return submission
@@ -406,7 +406,7 @@ def _identify_sheet_attendee(submission: RoomSubmission, name: TypedName, answer
     # The sheet shows that the person attended, so somebody unknown is signed in under the written name.
     written_name = name.mention.name
     match = _require_single_matching_attendee(matches, written_name) if matches else SignInMatch(written_name, note="")
-    if doubt := _describe_recorded_death(submission, match.person):
+    if doubt := _describe_recorded_departure(submission, match.person):
         raise Refusal(_("%(doubt)s如确已到会，请单独为其签到。") % {"doubt": doubt})
     return match
 
