@@ -37,9 +37,7 @@ from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.rules.own_record import build_own_record_filter
-from mulin.core.people.rules.presence import (
-    build_presence_filter,
-)
+from mulin.core.people.rules.presence import build_presence_filter
 from mulin.core.records import tasks
 from mulin.core.records.tasks import TaskType
 

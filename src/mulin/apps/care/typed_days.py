@@ -17,9 +17,7 @@ from mulin.apps.care.rules.participants import get_actor_uuid, is_actor_among_pe
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.events import VisitMoved, publish_event
-from mulin.core.people.rules.presence import (
-    require_not_departed,
-)
+from mulin.core.people.rules.presence import require_not_departed
 from mulin.core.records.day_corrections import (
     CorrectableDateSource,
     list_column_dates,

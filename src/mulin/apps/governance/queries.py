@@ -24,9 +24,7 @@ from mulin.core.meetings.queries.procedures import (
 )
 from mulin.core.meetings.rules import Procedure
 from mulin.core.people.models import Person
-from mulin.core.people.rules.presence import (
-    build_presence_filter,
-)
+from mulin.core.people.rules.presence import build_presence_filter
 from mulin.core.places.models import Kind, Place
 from mulin.core.practices.state import get_feature_switches
 

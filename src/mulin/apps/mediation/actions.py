@@ -28,9 +28,7 @@ from mulin.core.notifications import delivery_records, direct_recipients
 from mulin.core.notifications.models import Notification
 from mulin.core.people.guests import GuestDetails, get_or_create_guest
 from mulin.core.people.models import Person
-from mulin.core.people.rules.presence import (
-    require_present,
-)
+from mulin.core.people.rules.presence import require_present
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key

@@ -20,9 +20,7 @@ from mulin.core.groups.office_holders import ServingMember, require_supervisor_i
 from mulin.core.groups.queries import NAMES
 from mulin.core.people.life_events import fill_vacancy
 from mulin.core.people.models import Person
-from mulin.core.people.rules.presence import (
-    require_present,
-)
+from mulin.core.people.rules.presence import require_present
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key, collapse_whitespace

@@ -10,10 +10,7 @@ from django.utils.translation import gettext as _
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.people.models import Person
 from mulin.core.people.rules.ages import has_reached_age
-from mulin.core.people.rules.presence import (
-    describe_departure,
-    has_departed,
-)
+from mulin.core.people.rules.presence import describe_departure, has_departed
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.refusals import require
 

@@ -11,9 +11,7 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind, Membership, Office
 from mulin.core.i18n.language import NameTranslator
-from mulin.core.people.rules.presence import (
-    build_presence_filter,
-)
+from mulin.core.people.rules.presence import build_presence_filter
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key

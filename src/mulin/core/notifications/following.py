@@ -15,9 +15,7 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.notifications.models import RECIPIENT_NOT_DEPARTED, Follow
 from mulin.core.people.models import Person
-from mulin.core.people.rules.presence import (
-    require_not_departed,
-)
+from mulin.core.people.rules.presence import require_not_departed
 from mulin.core.records.models import Thread
 
 _FOLLOWERS = Follow.objects.values_list("person_id", flat=True)

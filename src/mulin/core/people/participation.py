@@ -10,9 +10,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.core.people.models import Person
 from mulin.core.people.rules.ages import compute_latest_birth_date
-from mulin.core.people.rules.presence import (
-    build_presence_filter,
-)
+from mulin.core.people.rules.presence import build_presence_filter
 from mulin.core.records import indicator_definitions
 from mulin.core.records.indicator_definitions import IndicatorDefinition, IndicatorLink, MonthRange, Observation
 from mulin.core.registry import Registry

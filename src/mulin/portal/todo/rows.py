@@ -20,9 +20,7 @@ from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
 from mulin.core.people.changes.departures import annotate_deaths
 from mulin.core.people.models import Person
-from mulin.core.people.rules.presence import (
-    format_name_with_departure,
-)
+from mulin.core.people.rules.presence import format_name_with_departure
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import get_community_path, list_path_prefixes
 from mulin.core.records import tasks as records_tasks

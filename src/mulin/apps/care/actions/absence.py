@@ -18,9 +18,7 @@ from mulin.apps.care.queries.stand_ins import list_stand_in_candidates
 from mulin.core import gate
 from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.people.rules.presence import (
-    require_not_departed,
-)
+from mulin.core.people.rules.presence import require_not_departed
 from mulin.core.places.permission import require_permission_at
 from mulin.core.refusals import require
 

@@ -27,9 +27,7 @@ from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.events import publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
-from mulin.core.people.rules.presence import (
-    require_not_departed,
-)
+from mulin.core.people.rules.presence import require_not_departed
 from mulin.core.places.permission import require_permission_at
 from mulin.core.refusals import require
 

@@ -20,9 +20,7 @@ from mulin.apps.care.queries.proposals import round_up_to_minutes
 from mulin.apps.care.queries.stand_ins import StandInCandidate, list_stand_in_candidates
 from mulin.core import gate
 from mulin.core.dates import to_local_date
-from mulin.core.people.rules.presence import (
-    has_departed,
-)
+from mulin.core.people.rules.presence import has_departed
 from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, get_posted_action, serve_action

@@ -7,10 +7,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.care.models import URGENT, FollowUp, Pair
-from mulin.core.people.rules.presence import (
-    describe_departure,
-    has_departed,
-)
+from mulin.core.people.rules.presence import describe_departure, has_departed
 
 register = template.Library()
 _CALL_AT_ONCE = gettext_lazy("请立即致电双方，联系不上请上门查看。如有危险，先拨打 120、119 或 110。")

@@ -31,9 +31,7 @@ from mulin.core.groups.queries import list_office_holders, may_manage_group
 from mulin.core.notifications import private_notices
 from mulin.core.people.models import Person
 from mulin.core.people.rules.consent import may_be_under_14
-from mulin.core.people.rules.presence import (
-    require_present,
-)
+from mulin.core.people.rules.presence import require_present
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key, collapse_whitespace
 from mulin.core.places.optimistic_locking import compute_row_fingerprint

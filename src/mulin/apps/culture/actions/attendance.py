@@ -24,10 +24,7 @@ from mulin.core.people import certificates
 from mulin.core.people.guests import GuestDetails
 from mulin.core.people.models import Person, Proof
 from mulin.core.people.rules.own_record import is_own_record
-from mulin.core.people.rules.presence import (
-    build_presence_filter,
-    require_present,
-)
+from mulin.core.people.rules.presence import build_presence_filter, require_present
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Changed, require

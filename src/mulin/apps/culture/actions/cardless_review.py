@@ -29,9 +29,7 @@ from mulin.core.people import availability, guests
 from mulin.core.people.actions.merging import merge_people, record_not_duplicates
 from mulin.core.people.models import Person
 from mulin.core.people.rules import phone
-from mulin.core.people.rules.presence import (
-    require_not_departed,
-)
+from mulin.core.people.rules.presence import require_not_departed
 from mulin.core.refusals import require
 
 State = SignUp.State

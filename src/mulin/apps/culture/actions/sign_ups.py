@@ -37,9 +37,7 @@ from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.notifications import private_notices
 from mulin.core.people import availability
 from mulin.core.people.models import Person
-from mulin.core.people.rules.presence import (
-    require_not_departed,
-)
+from mulin.core.people.rules.presence import require_not_departed
 from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Refusal, require
 

@@ -34,9 +34,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.forms.fields import DayField, PhoneField, WholeNumberField
 from mulin.core.people.guests import GuestDetails
 from mulin.core.people.models import Person
-from mulin.core.people.rules.presence import (
-    format_name_with_departure,
-)
+from mulin.core.people.rules.presence import format_name_with_departure
 from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import require
 

@@ -17,9 +17,7 @@ from mulin.core.dates import start_of_day
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Membership
 from mulin.core.parsing import amounts
-from mulin.core.people.rules.presence import (
-    build_presence_filter,
-)
+from mulin.core.people.rules.presence import build_presence_filter
 from mulin.core.records.models import Money
 from mulin.core.records.search import build_column_search_filter
 

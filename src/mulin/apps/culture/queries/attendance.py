@@ -14,9 +14,7 @@ from mulin.apps.culture.rules import kinds
 from mulin.core.dates import to_local_date
 from mulin.core.groups.queries import filter_memberships_on
 from mulin.core.people.models import Person, Proof
-from mulin.core.people.rules.presence import (
-    build_presence_filter,
-)
+from mulin.core.people.rules.presence import build_presence_filter
 from mulin.core.places.normalization import build_name_key
 
 # The marks of an attendance list, which are also the keys that are typed for them.

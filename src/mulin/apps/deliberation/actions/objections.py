@@ -22,9 +22,7 @@ from mulin.core.meetings.actions.scheduling import clean_long_text
 from mulin.core.meetings.actions.transition import meeting_transaction
 from mulin.core.people.models import Person
 from mulin.core.people.rules.phone import clean_phone_number
-from mulin.core.people.rules.presence import (
-    require_present,
-)
+from mulin.core.people.rules.presence import require_present
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records.calendar import load_working_calendar
 from mulin.core.records.sealed_texts import store_sealed_text

@@ -15,9 +15,7 @@ from mulin.core.gate import Viewer
 from mulin.core.groups.queries import list_units_for_place
 from mulin.core.meetings import drafts, rules
 from mulin.core.meetings.models import Meeting
-from mulin.core.people.rules.presence import (
-    format_name_with_departure,
-)
+from mulin.core.people.rules.presence import format_name_with_departure
 from mulin.core.workbench import Action
 
 

@@ -35,11 +35,7 @@ from mulin.core.people.matching.lines import resolve_lines
 from mulin.core.people.matching.reader import TypedName
 from mulin.core.people.matching.resolver import MatchDoubt, Resolution, Scope
 from mulin.core.people.models import Person
-from mulin.core.people.rules.presence import (
-    build_presence_confirmation,
-    describe_departure,
-    has_departed,
-)
+from mulin.core.people.rules.presence import build_presence_confirmation, describe_departure, has_departed
 from mulin.core.places.address import Address, parse_address
 from mulin.core.places.normalization import build_name_key
 from mulin.core.records.qr_reading import read_qr_codes

@@ -30,9 +30,7 @@ from mulin.core.access import tokens
 from mulin.core.gate import Viewer
 from mulin.core.people.life_events import fill_vacancy
 from mulin.core.people.models import Person
-from mulin.core.people.rules.presence import (
-    require_not_departed,
-)
+from mulin.core.people.rules.presence import require_not_departed
 from mulin.core.places.normalization import build_name_key
 from mulin.core.records.locking import bulk_save_locked_rows
 from mulin.core.refusals import Refusal, require

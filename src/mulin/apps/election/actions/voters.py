@@ -28,11 +28,7 @@ from mulin.core.gate import Viewer
 from mulin.core.meetings.actions.scheduling import clean_long_text
 from mulin.core.people.models import Person
 from mulin.core.people.rules.ages import has_reached_age
-from mulin.core.people.rules.presence import (
-    describe_departure,
-    has_departed,
-    require_present,
-)
+from mulin.core.people.rules.presence import describe_departure, has_departed, require_present
 from mulin.core.places.models import Kind
 from mulin.core.records.sealed_texts import store_sealed_text
 from mulin.core.refusals import Refusal, require

@@ -14,9 +14,7 @@ from mulin.apps.election.queries.election_file import ElectionFile
 from mulin.apps.election.rules import ballots, result_text, rules_text, voting
 from mulin.apps.election.rules.preparation import NOTICES, WRITTEN_ELSEWHERE
 from mulin.apps.election.rules.state import ElectionState, Vote
-from mulin.core.people.rules.presence import (
-    has_departed,
-)
+from mulin.core.people.rules.presence import has_departed
 from mulin.core.places.normalization import build_name_key
 
 STEPS = {

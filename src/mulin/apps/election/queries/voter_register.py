@@ -14,9 +14,7 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.people.rules.ages import build_under_age_filter
-from mulin.core.people.rules.presence import (
-    build_presence_filter,
-)
+from mulin.core.people.rules.presence import build_presence_filter
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.normalization import build_natural_sort_key
 from mulin.core.places.queries import list_path_prefixes

@@ -19,9 +19,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.people.changes.departures import annotate_deaths
 from mulin.core.people.models import Person
-from mulin.core.people.rules.presence import (
-    format_name_with_departure,
-)
+from mulin.core.people.rules.presence import format_name_with_departure
 from mulin.core.places.list_filters import build_exact_place_filters
 from mulin.core.web.pages import Request
 from mulin.core.workbench import (

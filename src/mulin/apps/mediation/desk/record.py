@@ -26,9 +26,7 @@ from mulin.core.i18n.language import format_short_date
 from mulin.core.meetings.views.page_context import get_managed_meeting_or_404
 from mulin.core.people.forms.person_field import resolve_person_or_guest
 from mulin.core.people.guests import GuestDetails
-from mulin.core.people.rules.presence import (
-    format_name_with_departure,
-)
+from mulin.core.people.rules.presence import format_name_with_departure
 from mulin.core.places.queries import list_permitted_places
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (

@@ -25,11 +25,7 @@ from mulin.core.people.actions.marks import confirm_resident_marks_still_true
 from mulin.core.people.changes.contacts import choose_channel
 from mulin.core.people.changes.fact_editing import get_mark_code
 from mulin.core.people.models import Mark, Person
-from mulin.core.people.rules.presence import (
-    describe_departure,
-    has_departed,
-    require_present,
-)
+from mulin.core.people.rules.presence import describe_departure, has_departed, require_present
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
 from mulin.core.refusals import require

@@ -28,10 +28,7 @@ from mulin.apps.sharing.rules.lending_terms import LendingTerms, get_requested_l
 from mulin.core.dates import end_of_day, start_of_day, to_deadline_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
-from mulin.core.people.rules.presence import (
-    describe_departure,
-    has_departed,
-)
+from mulin.core.people.rules.presence import describe_departure, has_departed
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.open_days import OpenDays
 from mulin.core.records import attachments

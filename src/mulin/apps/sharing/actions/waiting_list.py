@@ -29,9 +29,7 @@ from mulin.core.events import BringingCalledOff, BringingWanted, publish_event
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.notifications import arrangement_checks
 from mulin.core.people.models import Person
-from mulin.core.people.rules.presence import (
-    require_not_departed,
-)
+from mulin.core.people.rules.presence import require_not_departed
 from mulin.core.places.open_days import is_permanently_closed
 from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import require

@@ -39,10 +39,7 @@ from mulin.core.groups.models import EscalationLevel
 from mulin.core.groups.queries import get_community_committee, get_unit_of_last_resort
 from mulin.core.i18n import language
 from mulin.core.notifications.actions import cancel_notifications_about
-from mulin.core.people.rules.presence import (
-    has_departed,
-    require_present,
-)
+from mulin.core.people.rules.presence import has_departed, require_present
 from mulin.core.records import attachments, idempotency
 from mulin.core.records import search as search_index
 from mulin.core.records.audio import ValidatedRecording

@@ -11,9 +11,7 @@ from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries.conflicts_of_interest import map_voices_to_people
 from mulin.apps.voice.queries.voices import find_person_refusing_calls
 from mulin.core.people.models import Person
-from mulin.core.people.rules.presence import (
-    has_departed,
-)
+from mulin.core.people.rules.presence import has_departed
 
 
 def find_departed_speaker(voice: Voice) -> Person | None:

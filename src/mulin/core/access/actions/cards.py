@@ -16,9 +16,7 @@ from mulin.core.access.models import Card, Login
 from mulin.core.access.refusals import BadPin, CardLocked, ShownOnce, WrongCard
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
-from mulin.core.people.rules.presence import (
-    require_not_departed,
-)
+from mulin.core.people.rules.presence import require_not_departed
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records.idempotency import claim_form_token
 from mulin.core.refusals import Refusal

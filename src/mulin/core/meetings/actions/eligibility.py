@@ -17,11 +17,7 @@ from mulin.core.meetings.models import Attendance, Capacity, Listed
 from mulin.core.meetings.rules.procedure import ELIGIBLE, Procedure
 from mulin.core.people.models import Merge, Person
 from mulin.core.people.rules.ages import has_reached_age
-from mulin.core.people.rules.presence import (
-    describe_departure,
-    has_departed,
-    require_present,
-)
+from mulin.core.people.rules.presence import describe_departure, has_departed, require_present
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.refusals import Refusal, require
 from mulin.core.registry import Registry

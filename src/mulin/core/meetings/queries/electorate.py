@@ -9,9 +9,7 @@ from django.db.models import Count, Q, QuerySet
 from mulin.core.meetings.rules.statutory import ADULT
 from mulin.core.people.models import Person
 from mulin.core.people.rules.ages import build_under_age_filter
-from mulin.core.people.rules.presence import (
-    build_presence_filter,
-)
+from mulin.core.people.rules.presence import build_presence_filter
 from mulin.core.places.models import Kind
 
 

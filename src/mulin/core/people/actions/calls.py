@@ -11,9 +11,7 @@ from django.http import Http404
 from mulin.core.gate import Viewer
 from mulin.core.people.changes.contacts import CALL_SOURCE, CONTACT_PERMISSION, Channel, Finding, replace_contacts
 from mulin.core.people.models import ContactRecord, Person
-from mulin.core.people.rules.presence import (
-    require_not_departed,
-)
+from mulin.core.people.rules.presence import require_not_departed
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
 

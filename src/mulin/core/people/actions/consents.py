@@ -16,9 +16,7 @@ from mulin.core.gate import Viewer
 from mulin.core.people.models import Consent, Person, Purpose
 from mulin.core.people.queries import has_consented, load_person_consent_data
 from mulin.core.people.rules import consent
-from mulin.core.people.rules.presence import (
-    require_present,
-)
+from mulin.core.people.rules.presence import require_present
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.refusals import Refusal
 

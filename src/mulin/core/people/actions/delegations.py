@@ -14,9 +14,7 @@ from mulin.core.gate import Viewer
 from mulin.core.people.declarations.life_events import build_delegate_vacancy_key
 from mulin.core.people.life_events import fill_vacancy
 from mulin.core.people.models import Delegation, Person, Purpose
-from mulin.core.people.rules.presence import (
-    require_present,
-)
+from mulin.core.people.rules.presence import require_present
 from mulin.core.places.permission import require_permission_at
 from mulin.core.refusals import Refusal
 

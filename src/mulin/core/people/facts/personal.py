@@ -36,10 +36,7 @@ from mulin.core.people.models import SENSITIVE, Consent, Departure, IdentityNumb
 from mulin.core.people.queries.sensitive_reads import split_into_batches
 from mulin.core.people.rules import phone
 from mulin.core.people.rules.choices import ETHNICITIES, OTHER_ETHNICITIES, HukouArea, HukouKind, Relation, Sex
-from mulin.core.people.rules.presence import (
-    build_presence_filter,
-    has_departed,
-)
+from mulin.core.people.rules.presence import build_presence_filter, has_departed
 from mulin.core.places.models import Kind
 from mulin.core.places.normalization import clean_typed_name
 from mulin.core.spreadsheet import vocabulary

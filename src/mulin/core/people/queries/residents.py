@@ -18,9 +18,7 @@ from mulin.core.people.models import DataRequest, Merge, Person, Purpose
 from mulin.core.people.rules import consent, phone
 from mulin.core.people.rules.consent import ConsentFacts, DelegationTerms, GivenConsent
 from mulin.core.people.rules.phone import mask_phone
-from mulin.core.people.rules.presence import (
-    build_presence_filter,
-)
+from mulin.core.people.rules.presence import build_presence_filter
 from mulin.core.places import address
 from mulin.core.places.mentions import find_searched_homes
 from mulin.core.places.models import Kind, Place
