@@ -165,6 +165,7 @@ page("care:stand_in", pair_arguments_for("active"), sign_in=as_worker, desk=True
 page("care:follow_up", lambda: {"uuid": FollowUp.objects.earliest("pk").uuid}, sign_in=as_worker, desk=True)
 page("care:wrong_person", lambda: {"uuid": Visit.objects.earliest("pk").uuid}, sign_in=as_worker, desk=True)
 page("care:helpers", sign_in=as_worker, desk=True)
+page("care:helpers", query="?do=new", sign_in=as_worker, desk=True)
 page("care:visits", sign_in=as_worker, desk=True)
 page("care:pair", pair_arguments_for("active"), query="?do=plan", sign_in=as_worker, desk=True)
 page("care:run", run_arguments_for("proposed"), query="?do=adopt", sign_in=as_worker, desk=True)

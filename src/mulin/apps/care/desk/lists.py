@@ -15,6 +15,7 @@ from django.utils.translation import gettext_lazy, gettext_noop
 
 from mulin.apps.care.actions import visits
 from mulin.apps.care.desk.action_subjects import build_care_overview_link, build_phone_cell, build_row_access_logger
+from mulin.apps.care.desk.new_helper import build_new_helper_action
 from mulin.apps.care.desk.past_visits import build_past_visits_action
 from mulin.apps.care.models import Helper, Pair, Visit
 from mulin.apps.care.queries import pairs
@@ -67,7 +68,7 @@ def build_place_filters(viewer: Viewer, column: str) -> list[ChoiceFilter]:
     return [build_place_filter(communities, column)] if len(communities) > 1 else []
 
 
-@declare_page_access(verb=pairs.CARE_PERMISSION)
+@declare_page_access(verb=pairs.CARE_PERMISSION, post=True)
 def list_helpers(request: Request) -> HttpResponse:
     """List the current helpers for staff."""
     viewer = request.viewer
@@ -119,7 +120,8 @@ def list_helpers(request: Request) -> HttpResponse:
             Link(_("导入名单"), reverse("imports:helpers"), "upload"),
             Link(_("导入结对"), reverse("imports:pairs"), "upload"),
         ],
-        primary=Link(_("从居民档案登记"), reverse("people:list"), "plus"),
+        actions={"new": build_new_helper_action(viewer)},
+        primary="new",
     )
     return serve_list(request, listing)
 
