@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from datetime import timedelta
 
+import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 from django.utils import timezone
@@ -27,6 +28,7 @@ from mulin.core.people.actions import add_person
 from mulin.core.people.actions.merging import merge_people, unmerge_people
 from mulin.core.people.guests import create_guest, exclude_active_guests, list_guests
 from mulin.core.people.models import Merge, Person
+from mulin.core.refusals import Refusal
 from tests.apps.care.test_entered_afterwards import confirm_and_approve, confirm_visit, enter_pair, enter_visits
 from tests.browsing import Page
 from tests.new_street import NOW, NewStreet, finish_import, list_verify_findings, undo_import
@@ -43,10 +45,9 @@ def enter_hours(street: NewStreet, helpers: str, day: str = "2026-12-19") -> Pag
 
 
 def enlist_guest(street: NewStreet, name: str) -> Helper:
-    guest = create_guest(name=name, place_path="BG/GH/", now=timezone.now())
-    form = street.open(reverse("people:person", args=[guest.uuid])).follow("结对帮扶").follow_main_button()
+    form = street.open("/desk/care/helpers/").follow("登记帮扶人").submit(name=f"{name} 不在册")
     form.submit(kind="party", capacity=1, skills="company", trained_until="2027-06-01")
-    return Helper.objects.get(person=guest)
+    return Helper.objects.get(person__name=name)
 
 
 def upload_list(street: NewStreet, kind: str, *lines: str) -> Page:
@@ -64,6 +65,7 @@ def test_a_member_who_lives_elsewhere_helps_earns_and_moves_in(street: NewStreet
     confirm_and_approve(street, Help.objects.get())
 
     guest = list_guests().get()
+    assert "祝晓东帮扶钱美芳" in street.open(reverse("people:person", args=[guest.uuid])).follow("结对帮扶").text
     for text in ("祝晓东", Holder.objects.get().number):
         card = street.open(f"/desk/hours/card/?q={text}")
         assert "1 小时 30 分" in card.text
@@ -105,7 +107,15 @@ def test_a_colleague_cannot_vouch_for_her_own_hours_under_any_record(street: New
     assert list(Help.objects.values_list("state", "minutes")) == [("credited", 120)] * 2
 
     login = Login.objects.get(username="colleague")
-    assert build_login_viewer(login, today=NOW.date()).person == "", "she has none of a resident's rights"
+    colleague = build_login_viewer(login, today=NOW.date())
+    assert colleague.person == "", "she has none of a resident's rights"
+
+    resident = add_person(name="李娜", place=street.people["贺敏"].place, by=SYSTEM, now=timezone.now())
+    own_record = list_guests().get(name="李小娜")
+    with pytest.raises(Refusal, match="请交由同事办理"):
+        merge_people(keep=resident, other=own_record, by=colleague, now=timezone.now())
+    merge_people(keep=resident, other=own_record, by=SYSTEM, now=timezone.now())
+    assert Login.objects.get(pk=login.pk).owner == resident
     assert list_verify_findings() == []
 
 

@@ -37,7 +37,7 @@ from mulin.core.records import attachments
 from mulin.core.records.entry_text import describe_entry
 from mulin.core.records.models import Attachment, Entry
 from mulin.core.records.writing import parse_entry_rows
-from mulin.core.refusals import Refusal
+from mulin.core.refusals import Refusal, require
 
 ERASED_NAME = "（已删除）"
 _DEPARTURE = DepartureHooks(
@@ -67,6 +67,13 @@ def _disable_duplicate_resident_login(work: MergeContext) -> None:
     if Login.objects.filter(person=work.kept).exists():
         duplicate_login = Login.objects.filter(person=work.other, kind=Login.Kind.RESIDENT, is_active=True)
         work.update_rows(duplicate_login, is_active=False)
+
+
+def _settle_logins_of_merge(work: MergeContext) -> None:
+    # Her login follows her guest record, so a worker could otherwise make herself any resident.
+    becomes_resident = str(work.other.uuid) == work.by.guest and not work.kept.guest
+    require(not becomes_resident, _("此事与您本人有关，请交由同事办理。"))
+    _disable_duplicate_resident_login(work)
 
 
 def _erase_resident_login(login: Login) -> None:
@@ -112,7 +119,7 @@ class LoginData(PersonalModel[Login]):
     kept_because = gettext_lazy("工作账号由单位管理，仅解除其与居民档案的关联")
     kept_when = ~Q(kind=Login.Kind.RESIDENT)
     holds_record_when = kept_when & Q(is_active=True)
-    on_merge = MergeRules(settle=_disable_duplicate_resident_login)
+    on_merge = MergeRules(settle=_settle_logins_of_merge)
     on_departure = _DEPARTURE
 
     def describe(self, rows: QuerySet[Login], person: Person) -> Iterator[PersonalDataRow]:
