@@ -1,6 +1,6 @@
 import pytest
 
-from mulin.core.places.address import Address, extract_leading_address, normalize_address_number, parse_address
+from mulin.core.places.address import Address, normalize_address_number, parse_address
 
 
 @pytest.mark.parametrize(
@@ -142,8 +142,3 @@ def test_two_numbers_never_become_one_door(text):
 )
 def test_each_number_is_read_as_building_entrance_or_door(text, expected):
     assert parse_address(text) == expected
-
-
-def test_a_note_does_not_begin_with_half_of_two_doors():
-    assert extract_leading_address("3组1、2号 漏水") == ""
-    assert extract_leading_address("3组12号、水管漏") == "3组12号"

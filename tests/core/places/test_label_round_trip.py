@@ -89,11 +89,14 @@ def test_typed_houses_on_roads_are_doors(community: Place) -> None:
     names = {
         "经三路20号": "经三路20号",
         "人民路十八号": "人民路18号",
+        "人民路22号201室": "人民路22号201",
         "人民路 18": "人民路18号",
         "人民路18号附2号": "人民路18-2号",
         "中山路25弄4号": "中山路25弄4号",
         "Building 1-101, 天勤家园": "天勤家园1幢101",
     }
+    _create_place(Kind.BUILDING, "RM22", "人民路22号", community)
+
     for text, name in names.items():
         assert get_or_create_door(community=community, text=text, by=SYSTEM, now=timezone.now()).title == name
 
@@ -105,6 +108,7 @@ def test_no_door_is_guessed(community: Place) -> None:
         "1幢1101": "有多个地点相符",
         "东大街18号": "未找到“东大街”",
         "东人民路18号": "未找到“东人民路”",
+        "人民路22号201室": "“人民路22号”尚未登记为楼栋",
         "人民路18、20号": "无法识别",
         "天勤家园5幢101": "“天勤家园”没有 5 幢",
         "阳光花园18幢101": "“阳光花园”没有 18 幢",

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from mulin.core.places.mentions import find_places_in_lines
+from mulin.core.places.mentions import find_leading_door, find_places_in_lines
 from tests.core.places.awkward_tree import plant_awkward_tree
 from tests.world import build_world
 
@@ -52,3 +52,23 @@ def test_each_line_gives_its_places_in_two_queries(django_assert_num_queries) ->
         line: [(line[span.start : span.end], " ".join(span.paths).replace("BG/DD/", "")) for span in spans]
         for line, spans in zip(LINES, spans_by_line, strict=True)
     } == LINES
+
+
+def test_a_note_begins_with_one_certain_door_or_none() -> None:
+    community = plant_awkward_tree(build_world())
+    doors = {
+        "18-101王奶奶水管漏": "18-101",
+        "十八幢一零一室，水管漏": "十八幢一零一室",
+        "人民路18号 水管漏": "人民路18号",
+        "李庄6组1号、水管漏": "李庄6组1号",
+        "李庄6组1、2号 漏水": None,
+        "1幢1101 漏水": None,
+        "20号去看王奶奶": None,
+        "三楼的灯不亮": None,
+        "王奶奶说18-101漏水": None,
+        "": None,
+    }
+
+    for note, door in doors.items():
+        span = find_leading_door(note, community.path)
+        assert (span and span.text) == door, note

@@ -24,7 +24,7 @@ def town():
 
 def test_the_tree_has_paths(town):
     assert (town.door.path, town.door.name, town.door.kind) == ("BG/GH/3/201/", "3幢201", Kind.DOOR)
-    assert [stored_place.code for stored_place in queries.list_place_ancestors(town.door)] == ["BG", "GH", "3"]
+    assert queries.list_path_prefixes(town.door.path)[:-1] == ["BG/", "BG/GH/", "BG/GH/3/"]
     assert queries.find_community_of_path(town.door.path) == town.gh
     assert [stored_place.code for stored_place in queries.list_communities()] == ["GH", "YX"]
     assert queries.find_subdistrict() == town.street

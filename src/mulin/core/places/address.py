@@ -18,7 +18,6 @@ from mulin.core.parsing import convert_chinese_numerals, normalize_input
 from mulin.core.places.normalization import build_name_key
 
 LONGEST = 120  # characters of a written door, the names of community and compound before it
-_MAX_LEADING_LENGTH = 30  # characters of a note's first phrase that may be an address
 _SPOKEN = "零〇幺一二三四五六七八九十百两"  # the characters of a number as it is said
 # Nothing between two numbers is dropped. A blank, dot or slash (3 201, 3/201) becomes ~, which the grammar takes only
 # where one door is meant; a comma or bracket there (1、2号) makes two doors.
@@ -383,36 +382,6 @@ def matches_ancestor_names(written: str, names: Iterable[str]) -> bool:
     has_only_kind_words = not _PLACE_KIND_WORD.sub("", leftover)  # 桂花北院小区 leaves 小区
     # People shorten names, and write 北院 for 桂花北院.
     return has_only_kind_words or any(leftover in name for name in known_names)
-
-
-def extract_leading_address(text: str) -> str:
-    """Return the address with which a note begins, as written or dictated, or "" if there is none.
-
-    >>> extract_leading_address("3-201 王奶奶 水管漏")
-    '3-201'
-    >>> extract_leading_address("三幢二零一室，水管漏")
-    '三幢二零一室'
-    >>> extract_leading_address("3-201王奶奶水管漏")
-    '3-201'
-    >>> extract_leading_address("三楼的灯不亮"), extract_leading_address("")
-    ('', '')
-    """
-    note = text.lstrip()[:LONGEST]
-    first_phrase, *_rest = re.split(r"[\s,，、。;；:：]", note, maxsplit=1)
-    first_phrase = first_phrase[:_MAX_LEADING_LENGTH]
-
-    for end in range(len(first_phrase), 2, -1):  # the longest opening first, down to three characters as in 3-1
-        opening = first_phrase[:end]
-        if re.match(r"\d|[-/、]\d+[号室]", note[end:]):  # the number goes on, as in 3组1、2号
-            continue
-        if "." in opening:  # 3.5米 is no door
-            continue
-
-        parsed_address = parse_address(opening)
-        if parsed_address and parsed_address.door:
-            return opening
-
-    return ""
 
 
 def translate_address_name(name: str) -> str:

@@ -230,6 +230,8 @@ class Gazetteer:
         values = {"n": parsed_address.building, "where": parsed_address.compound[-_MAX_QUOTED_LENGTH:]}
         if address.is_road_name(parsed_address.compound) and not parsed_address.door:
             return _("未找到“%(where)s”。请核对路名，或先在“楼栋房屋”中将这条路新增为楼栋。") % values
+        if address.is_road_name(parsed_address.compound):
+            return _("“%(where)s%(n)s号”尚未登记为楼栋。请核对，或先在“楼栋房屋”中新增。") % values
         if parsed_address.compound and self.list_numbered_buildings(parsed_address.building):
             return _("无法识别门牌：“%(where)s”没有 %(n)s 幢（组）。请核对，或去掉门牌前的地名。") % values
         return ""

@@ -20,7 +20,11 @@ _NUMBER_START = re.compile(
     rf"|[{_SPOKEN}](?=[{_SPOKEN}]{{0,2}}(?:[幢栋棟座组队排]|号楼|村民|小组))"
 )
 # An address does not end inside a number, nor with one that counts something else, as in 3幢 78岁.
-_NO_END = re.compile(r"(?i)(?<=[\da-z])[\da-z]|(?<=\d)(?:-\d|[岁人位个名年月日点]|小时|[幢栋棟组]|单元|号楼)|(?<=号)楼")
+_NO_END = re.compile(
+    r"(?i)(?<=[\da-z])[\da-z]|(?<=号)楼"
+    r"|(?<=\d)(?:-\d|[岁人位个名年月日点]|小时|[幢栋棟组]|单元|号楼)"
+    r"|(?<=\d)[/、]\d+(?:号(?!楼)|室)"  # 3组1、2号 are two doors
+)
 _SAYS_BUILDING = re.compile(r"(?i)[幢栋棟组队]|号楼|#|building|bldg|block|group")
 _NUMBERED_BUILDING = re.compile(rf"(?i)第?[\da-z{_SPOKEN}]{{1,4}} ?(?:[幢栋棟组队]|号楼)")
 _DASHED_DOOR = re.compile(r"[1-9]\d?(?:-\d{1,2})?-\d{3,4}室?")
@@ -186,6 +190,17 @@ def find_places_in_line(line: str, gazetteer: Gazetteer) -> list[PlaceSpan]:
 def find_buildings_in_line(line: str, gazetteer: Gazetteer) -> list[PlaceSpan]:
     """Return the buildings in a line; each span ends with its building, before any entrance or door."""
     return list(_BuildingScanner(line, gazetteer).list_addresses())
+
+
+def find_leading_door(note: str, within: str) -> PlaceSpan | None:
+    """Return the one registered door with which a note begins (`3-201 王奶奶 水管漏`), or None."""
+    (spans,) = find_places_in_lines([note.lstrip()[: address.LONGEST]], within)
+    span = next((span for span in spans if span.start == 0), None)
+    if span is None or len(span.buildings) != 1 or [place.kind for place in span.places] != [Kind.DOOR]:
+        return None
+
+    is_day_or_amount = re.fullmatch(r"\d+ ?号|[\d.]+|\d+ \d+", span.text)  # a note may begin with 18号, the 18th
+    return None if is_day_or_amount else span
 
 
 def find_searched_homes(text: str, within: str = "") -> list[Place]:

@@ -155,12 +155,6 @@ def coarsen_place_to_building(place: Place) -> Place:
     return place.parent if place.kind == Kind.DOOR and place.parent else place
 
 
-def list_place_ancestors(place: Place) -> list[Place]:
-    """Return a place's ancestors, from the sub-district down to its parent."""
-    *ancestor_paths, _own_path = list_path_prefixes(place.path)
-    return list(Place.objects.filter(path__in=ancestor_paths).order_by("path"))
-
-
 def format_full_address(place: Place) -> str:
     """Return a place's label after its community and estate, for a reader who may be anywhere."""
     if place.path == get_community_path(place.path):

@@ -43,7 +43,7 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Household, Person
 from mulin.core.people.queries import list_current_residents
-from mulin.core.places.address import extract_leading_address
+from mulin.core.places.mentions import find_leading_door
 from mulin.core.places.models import Place
 from mulin.core.places.queries import find_place_by_address
 from mulin.core.records import attachments, idempotency, search
@@ -167,10 +167,9 @@ def _resolve_diary_entry_address(community: Place, door: str, text: str) -> tupl
     if typed_door:
         return typed_door, find_place_by_address(community.path, typed_door) or community
 
-    leading_address = extract_leading_address(text)
-    place = find_place_by_address(community.path, leading_address) if leading_address else None
-    if place:
-        return leading_address, place
+    leading_door = find_leading_door(text, community.path)
+    if leading_door:
+        return leading_door.text[:_MAX_DOOR_LENGTH], leading_door.places[0]
     return "", community
 
 

@@ -39,7 +39,8 @@ from mulin.core.dates import to_local_date, to_local_time
 from mulin.core.i18n.language import format_short_date
 from mulin.core.people.models import Person
 from mulin.core.places.actions import get_or_create_door
-from mulin.core.places.address import extract_leading_address
+from mulin.core.places.address import parse_address
+from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path
 from mulin.core.records import audio
@@ -86,7 +87,9 @@ def _parse_uuid_or_404(typed: str) -> str:
 
 def _build_voice_form_initial(entry: DiaryEntry, likely_person_uuids: list[str]) -> dict[str, str]:
     only_likely_uuid = likely_person_uuids[0] if len(likely_person_uuids) == 1 else ""
-    address_field = "door" if extract_leading_address(entry.door) else "where"  # 北门车棚 is a location, not a door
+    typed_address = parse_address(entry.door)
+    is_at_door = entry.place.kind == PlaceKind.DOOR or bool(typed_address and typed_address.door)
+    address_field = "door" if is_at_door else "where"  # 北门车棚 is a location, not a door
     return {"words": entry.text, "person": only_likely_uuid, address_field: entry.door}
 
 

@@ -81,9 +81,7 @@ def _build_building_and_overdue_filters(request: Request, rows: QuerySet[Any]) -
     """Return the building and overdue filters; a requested building stays valid even without open matters."""
     is_offered = Q(pk__in=rows.order_by().values("place")) | Q(path__in=request.GET.getlist("building"))
     houses = Place.objects.filter(is_offered, request.viewer.build_scope_filter(COMMUNITY, "path"), kind=Kind.BUILDING)
-    building_choices = [
-        (house.path, f"{house.parent} {house}") for house in houses.select_related("parent").order_by("path")
-    ]
+    building_choices = [(house.path, house.title_with_area) for house in houses.order_by("path")]
     state_choices = [("late", STATE_NAMES["late"])]
     return [
         ChoiceFilter("building", _("楼栋"), building_choices, "place__path"),

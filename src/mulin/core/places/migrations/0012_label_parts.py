@@ -8,16 +8,20 @@ class Migration(migrations.Migration):
 
     operations = [
         migrations.AddField(
-            "place",
-            "area_name",
-            models.CharField(blank=True, db_default="", default="", max_length=80, verbose_name="所在小区"),
+            model_name="place",
+            name="area_name",
+            field=models.CharField(blank=True, db_default="", default="", max_length=80, verbose_name="所在小区"),
         ),
         migrations.AddField(
-            "place",
-            "area_name_en",
-            models.CharField(blank=True, db_default="", default="", max_length=120, verbose_name="所在小区的英文名"),
+            model_name="place",
+            name="area_name_en",
+            field=models.CharField(
+                blank=True, db_default="", default="", max_length=120, verbose_name="所在小区的英文名"
+            ),
         ),
         migrations.AddField(
-            "place", "needs_area", models.BooleanField(db_default=False, default=False, verbose_name="须注明小区")
+            model_name="place",
+            name="needs_area",
+            field=models.BooleanField(db_default=False, default=False, verbose_name="须注明小区"),
         ),
     ]
