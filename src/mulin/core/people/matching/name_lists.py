@@ -12,15 +12,18 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
-from mulin.core.people.forms.disambiguation import MOST, describe_person_among_namesakes
+from mulin.core.people.forms.disambiguation import (
+    MOST,
+    find_chosen_person,
+    list_person_choices,
+)
 from mulin.core.people.guests import LONGEST_NAME
 from mulin.core.people.matching.lines import resolve_lines
 from mulin.core.people.matching.reader import TypedName
 from mulin.core.people.matching.resolver import Resolution, Scope
 from mulin.core.people.models import Person
 from mulin.core.people.queries import build_namesake_details
-from mulin.core.people.rules.presence import build_presence_confirmation, has_departed
-from mulin.core.refusals import CONFIRMATION_PREFIX, Refusal, require, require_max_length
+from mulin.core.refusals import Refusal, require, require_max_length
 
 MAX_NAMES = 500
 MAX_ROLL_NAMES = 2000  # of a meeting's roll or a sheet of signatures
@@ -96,14 +99,12 @@ def match_name_list(
 
 def build_candidate_choice(person: Person) -> tuple[str, str]:
     """Return a candidate's form value and text; to choose somebody who is shown as gone is also to confirm her."""
-    value = build_presence_confirmation(person) if has_departed(person) else str(person.uuid)
-    return value, describe_person_among_namesakes(build_namesake_details(person))
+    return list_person_choices([build_namesake_details(person)])[0]
 
 
 def find_chosen_candidate(answer: str, candidates: Sequence[Person]) -> Person | None:
     """Return the candidate whom a form value selects, or None."""
-    uuid = answer.removeprefix(CONFIRMATION_PREFIX)
-    return next((person for person in candidates if str(person.uuid) == uuid), None)
+    return find_chosen_person(answer, [build_namesake_details(person) for person in candidates])
 
 
 class NameQuestions:

@@ -98,9 +98,8 @@ class _HeadFinder:
         people = [*self.names, *filter(self._is_word_a_person, words)]
         if not people:
             # The name is then the word that is most like one, or else the first.
-            people = [word for word in words if sign_up_lines.looks_like_full_name(word.text)][:1] or _join_words(
-                self.line, words
-            )
+            likely_names = [word for word in words if sign_up_lines.looks_like_full_name(word.text)]
+            people = likely_names[:1] or _join_words(self.line, words)
 
         units_and_cards = [piece for piece in self.others if piece.kind in (PieceKind.UNIT, PieceKind.CARD)]
         heads = people + [piece for piece in units_and_cards if self._stands_for_itself(piece, people)]
@@ -126,9 +125,11 @@ class _HeadFinder:
         """
         signs = self._get_neighbouring_signs(piece)
         listing_signs = set("、+&;" if self.names else "、+&;,")
-        if not self.has_several_names:
+        if self.names and not self.has_several_names:
             for address in self.line.list_pieces(PieceKind.ADDRESS):
-                listing_signs -= self._get_neighbouring_signs(address)
+                listing_signs -= self._get_neighbouring_signs(address) & self._get_neighbouring_signs(self.names[0])
+        if piece.kind == PieceKind.WORD:
+            signs = {sign for sign in signs if not sign.isdigit()}  # its own door or telephone may follow
         return bool(signs) and signs <= listing_signs
 
     def _get_neighbouring_signs(self, piece: Piece) -> set[str]:
