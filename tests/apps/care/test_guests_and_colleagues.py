@@ -62,9 +62,12 @@ def test_a_member_who_lives_elsewhere_helps_earns_and_moves_in(street: NewStreet
 
     enter_visits(street, {"person": "钱美芳", "helper": "祝晓东", "day": "2026-12-27", "clock": "14:00", "minutes": 90})
     confirm_visit(street, "colleague", Visit.objects.get())
+    create_guest(name="马兰", place_path="BG/GH/", now=NOW)
+    correction = street.open(f"/desk/hours/{Help.objects.get().uuid}/").follow("更正人员")
+    assert "马兰尚未登记帮扶需求" in correction.send(served="马兰").text
     confirm_and_approve(street, Help.objects.get())
 
-    guest = list_guests().get()
+    guest = list_guests().get(name="祝晓东")
     assert "祝晓东帮扶钱美芳" in street.open(reverse("people:person", args=[guest.uuid])).follow("结对帮扶").text
     for text in ("祝晓东", Holder.objects.get().number):
         card = street.open(f"/desk/hours/card/?q={text}")

@@ -90,7 +90,7 @@ def on_timebank_hours_corrected(event: HelpMoved) -> None:
     elif visit.began_at:
         require(event.served, _("该记录为上门走访，请填写走访对象。"))
         helper = Person.with_guests.get(uuid=event.helper)
-        resident = Person.objects.get(uuid=event.served)
+        resident = Person.with_guests.get(uuid=event.served)
         right_pair = _get_or_create_pair(visit, helper, resident, event.at)
         require_no_overlapping_visit(visit, right_pair.helper_id, visit.began_at, visit.ended_at)
         _reassign_past_visit(visit, right_pair, event.recorder, event.at)
