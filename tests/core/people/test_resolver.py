@@ -45,7 +45,7 @@ def town():
     add("张伟", "3-301", birth_year=1960)
     add("张伟", "4-101", birth_year=1990, phone="+86 13800000002")
     add("陈静", "3-401")
-    for departed in (add("陈静", "4-401"), add("赵德发", "4-201")):
+    for departed in (add("陈静", "4-401"), add("赵德发", "4-201"), add("吴无门", "4-501", phone="13800000005")):
         record_departure(person=departed, on=date(2026, 11, 10), died=True, **acting)
     update_person(person=add("贺敏", "3-102"), name="贺明", place=town.at("3-601"), **acting)
     merge_people(keep=add("孙秀英", "4-301"), other=add("孙秀瑛", "4-302"), **acting)
@@ -78,6 +78,7 @@ ANSWERS = {
     mention("王桂芳", "3-201", remark="建国"): "wording? 王桂芳201",
     mention("王桂芳", doubt="可能是代他人报名。"): "wording? 王桂芳201",
     mention("吴无门", "3-301"): "吴无门GH",
+    mention("吴无门", "4-501", phone="13900000000"): "several? 吴无门501 吴无门GH",
     mention("张伟"): "several? 张伟301 张伟101",
     mention("张伟", "4"): "张伟101",
     mention("张伟", birth_year=1960): "张伟301",
@@ -97,6 +98,7 @@ ANSWERS = {
     mention("王叔叔", "3-201", phone="13800000001"): "partial? 王桂芳201 李建国201",
     mention("wgf"): "partial? 王桂芳201",
     mention("wgf", "3-201"): "王桂芳201",
+    mention("W", "3-201"): "partial? 王桂芳201 吴无门GH 李建国201",
     mention("桂芳"): "partial? 王桂芳201",
     mention("岁月静好王桂芳"): "partial? 王桂芳201",
     mention("王*芳"): "masked? 王桂芳201",

@@ -46,7 +46,9 @@ def judge_referenced_people(
         if isinstance(verdict, Fit):
             verdict = _find_doubt_from_others(row, mention, person, people) or verdict
         if verdict:
-            namesakes.append(JudgedCandidate(agreement.weight, person, verdict))
+            # Her own door still counts when an unknown telephone weighs against it.
+            weight = agreement.weight + _is_at_written_door(mention, person)
+            namesakes.append(JudgedCandidate(weight, person, verdict))
 
     # Like a resident, a guest is known by her bare name as long as nobody else has it.
     is_bare_name = not (mention.address or row.phone or row.year or documents.doubt)
@@ -181,9 +183,9 @@ def _identify_without_full_name(
     if not row.name:
         return _find_only_person([person for person in phone_owners if not person.left])
     if partial_names.may_be_initials(row.name):
-        # Letters may also be the beginning of a name in Latin script, as Ann is of Anna.
+        # Fewer letters than the name has characters may be a nickname, or begin a name, as Ann does Anna.
         person = _find_only_person(at_door)
-        return person if person and not person.name.isascii() else None
+        return person if person and len(row.name) == len(person.name) else None
 
     person = _find_only_person([*at_door, *phone_owners])
     if person is None or person not in at_door or person not in phone_owners:
