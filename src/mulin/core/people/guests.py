@@ -148,7 +148,7 @@ def list_guests_with_namesakes() -> QuerySet[Person]:
 def _select_possible_doubles(guest_id: int | OuterRef) -> QuerySet[Person]:
     """Return the present residents, and those who have died or left and had a guest's telephone."""
     digits = phones.build_phone_digits_expression("phone")
-    guest_digits = Person.records.filter(pk=guest_id).exclude(phone="").values_list(digits)
+    guest_digits = Person.records.filter(Q(pk=guest_id)).exclude(phone="").values_list(digits)
     return Person.objects.alias(digits=digits).filter(build_presence_filter() | Q(digits__in=guest_digits))
 
 

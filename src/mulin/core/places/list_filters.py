@@ -6,6 +6,7 @@ from collections.abc import Iterable, Sequence
 from typing import Any
 
 from django.db.models import Q, QuerySet
+from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
@@ -16,7 +17,7 @@ from mulin.core.records.search.columns import build_column_search_filter
 from mulin.core.workbench.filters import ChoiceFilter, SearchFilter, build_any_choice_filter
 
 
-def build_door_search(label: str, lookups: Sequence[str], *, doors: Sequence[str]) -> SearchFilter:
+def build_door_search(label: str | Promise, lookups: Sequence[str], *, doors: Sequence[str]) -> SearchFilter:
     """Return a search of `lookups` and of addresses; `doors` are relations to a place, or "" for the row."""
     prefixes = [f"{relation}__" if relation else "" for relation in doors]
     columns = [*lookups, *(prefix + column for prefix in prefixes for column in ("name", "area_name"))]
