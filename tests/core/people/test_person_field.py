@@ -189,3 +189,14 @@ def test_the_counter_knows_the_day_and_keeps_the_person_concerned(world: World) 
     Page(worker, "/desk/say/").press("保存", name="王桂芳🌹", door="3-201", words="灯不亮", heard_on=str(DAY_BEFORE))
     Page(worker, "/desk/say/").press("保存", for_whom="李志强", door="3-202", words="水压小")
     assert [voice.speaker for voice in Voice.objects.order_by("pk")] == [world.wang, world.li]
+
+
+def test_namesakes_of_two_communities_are_offered_with_their_community(world: World) -> None:
+    for community in (world.gh, world.yx):
+        add_person(name="马兰", place=community, by=SYSTEM, now=timezone.now())
+
+    form = build_sent_form(PersonField(), "马兰")
+    with pytest.raises(Refusal, match="多位同名"):
+        resolve_person_field(form, "who", world.clerk)
+
+    assert set(list_choices(form)) == {"马兰 · 门牌不详 · 桂花新村社区", "马兰 · 门牌不详 · 银杏里社区"}

@@ -19,6 +19,7 @@ from mulin.core.access.models import Login
 from mulin.core.access.person_lookup import AnybodyField
 from mulin.core.gate import Viewer
 from mulin.core.people import guests
+from mulin.core.people.forms.disambiguation import list_person_choices
 from mulin.core.people.forms.person_field import resolve_person_or_guest
 from mulin.core.people.guests import GuestDetails
 from mulin.core.people.matching.name_lists import (
@@ -27,10 +28,10 @@ from mulin.core.people.matching.name_lists import (
     SKIP,
     ListedName,
     NameQuestions,
-    build_candidate_choice,
     match_name_list,
 )
 from mulin.core.people.models import Person
+from mulin.core.people.queries import build_namesake_details
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import catch_refusal, require
@@ -122,7 +123,7 @@ class ParticipantQuestions(NameQuestions):
         if self.keeps_bare_names and not colleagues:
             return field
 
-        choices = [build_candidate_choice(person) for person in entry.candidates]
+        choices = list_person_choices([build_namesake_details(person) for person in entry.candidates])
         choices += [(f"login:{login.uuid}", describe_colleague(login)) for login in colleagues]
         if not choices and not entry.question:
             field.help_text = _("未找到此人，请核对姓名。")

@@ -13,6 +13,7 @@ from mulin.core.people.models import Person
 from mulin.core.people.queries import Namesake
 from mulin.core.people.rules.presence import build_presence_confirmation, has_departed
 from mulin.core.places.normalization import build_name_key
+from mulin.core.places.queries import get_community_path, get_community_title
 from mulin.core.refusals import CONFIRMATION_PREFIX, Refusal
 
 MOST = 8  # candidates offered: as many as can be taken in at a glance
@@ -86,8 +87,15 @@ class _PersonChoiceWidget(forms.RadioSelect):
 
 
 def list_person_choices(people: Sequence[Namesake]) -> list[tuple[str, str]]:
-    """Return each candidate's form value and label."""
-    return [(_get_choice_value(namesake), describe_person_among_namesakes(namesake)) for namesake in people]
+    """Return each candidate's form value and label, with the community if they are of several."""
+    communities = {get_community_path(namesake.person.place_path) for namesake in people if not namesake.is_elsewhere}
+    choices = []
+    for namesake in people:
+        label = describe_person_among_namesakes(namesake)
+        if len(communities) > 1 and not namesake.is_elsewhere:
+            label += f" · {get_community_title(namesake.person.place_path)}"
+        choices.append((_get_choice_value(namesake), label))
+    return choices
 
 
 def show_choices(form: forms.BaseForm, name: str, label: str, choices: Sequence[tuple[str, str]]) -> None:

@@ -127,7 +127,7 @@ class NameQuestions:
         return f"{self.prefix}-{digest[:12]}"
 
     def _build_field(self, entry: ListedName) -> forms.ChoiceField:
-        choices = [build_candidate_choice(person) for person in entry.candidates]
+        choices = list_person_choices([build_namesake_details(person) for person in entry.candidates])
         if choices:
             label = _("请选择“%(name)s”对应的居民")
             if not self.residents_only:
