@@ -16,6 +16,7 @@ from mulin.core.people.models import Person
 from mulin.core.people.traces.plan import plan_trace_erasure
 from mulin.core.people.traces.removal import TraceDecisions
 from mulin.core.people.traces.wording import describe_choice, list_trace_lines
+from mulin.core.places.queries import is_community_alone
 
 
 class ErasureConfirmationForm(forms.Form):
@@ -59,5 +60,6 @@ class ErasureConfirmationForm(forms.Form):
             "erased": list_trace_lines(plan, dict.fromkeys(plan.list_erased_traces(), "")),
             "kept": list_trace_lines(plan, plan.keeping_reasons),
             "boxes": boxes,
+            "may_be_elsewhere": not is_community_alone() and not all(map(plan.may_describe, plan.scan.traces)),
             "shown": " ".join(choice.token for choice in plan.choices),
         }
