@@ -84,6 +84,15 @@ def test_member_list(street: NewStreet, names: dict[Person, str]) -> None:
     assert count_stored_answers(street.branch.memberships.all(), names) == STORED_ANSWERS
 
 
+@pytest.mark.usefixtures("names")
+def test_member_list_of_an_earlier_day_asks_about_those_who_have_died_since(street: NewStreet) -> None:
+    preview = street.open_branch().follow("添加成员").submit(text="王桂芳\r\n雷振声\r\n方寿康\r\n", since="2026-06-01")
+
+    assert len(preview.main.xpath('.//input[@type="radio"][@value="skip"]')) == 2
+    assert "请选择“雷振声”" in preview.text
+    assert "请选择“方寿康”" in preview.text
+
+
 def test_work_log_which_also_takes_a_unit(street: NewStreet, names: dict[Person, str]) -> None:
     skip_questions(street.write_up(names=f"{TEXT}\n绿城物业"))
 
@@ -193,5 +202,4 @@ def test_form_filler(street: NewStreet, viewer: Viewer, names: dict[Person, str]
             answers[line] = "+" if match.reason == "absent" else "?"
         else:
             answers[line] = names[match.person]
-    # A form's list has no day, so it may also mean the namesake who has died since.
-    assert answers == SINGLE_ANSWERS | {"雷振声": "?"}
+    assert answers == SINGLE_ANSWERS

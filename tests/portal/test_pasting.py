@@ -134,7 +134,7 @@ def list_remove_fields(preview: Preview) -> list[str]:
         ("何秀英 5-302 张小宝", "请选择"),
         ("何秀英 5-302 和马兰一起", "请选择"),
         ("何秀英的妈妈", "请选择"),
-        ("何秀英 高明", "请选择"),
+        ("何秀英 高明", "全部加入：何秀英、高明"),
         ("何秀英、高明", "全部加入：何秀英、高明"),
         # A form of address with the resident's surname, such as Auntie He, needs both her door and her telephone.
         ("何阿姨 5幢302 13900000001", "居民：何秀英"),
@@ -148,7 +148,7 @@ def list_remove_fields(preview: Preview) -> list[str]:
         # An unknown name is a guest (来宾), and of two with a blank between, one may be the writer.
         ("高明亮", "来宾：高明亮"),
         ("马兰 9-909", "来宾：马兰 9-909"),
-        ("马兰 李四", "请选择"),
+        ("马兰 李四", "全部加入：马兰、李四"),
         ("马兰、李四", "全部加入：马兰、李四"),
         # A first line that names a social worker (社工) is taken for the organiser's, and left out.
         ("社工小白", "不加入"),

@@ -80,7 +80,7 @@ anna berg | Anna_Berg | Anna_Berg
 邹银娣 东山六组12号 | 邹银娣 | 邹银娣 DS/6/12
 熊桂香 13900000001 | 熊桂香 | 熊桂香 13900000001, 熊桂香 5/201
 孟庆祥139 0000 0002 | 孟庆祥 | 孟庆祥 13900000002
-秦玉珠 手机：+86 13900000003 | 秦玉珠 | 秦玉珠 13900000003
+秦玉珠 电话：+86 13900000003 | 秦玉珠 | 秦玉珠 13900000003
 邱德胜 5-20213900000004 | 邱德胜 | 邱德胜 5/202 13900000004
 侯莲芳 5-203 139****0005 | 侯莲芳 | 侯莲芳 5/203 13900000005
 61→尹秀珍→女→5幢204→13900000006 | 尹秀珍 | 尹秀珍 5/204 13900000006 女
@@ -88,7 +88,7 @@ anna berg | Anna_Berg | Anna_Berg
 闫忠义 1948年生 | 闫忠义 | 闫忠义 1948, 闫忠义 5/206 1975
 黎阿姨 5-207 13900000007 | 黎惠芬 | 黎惠芬 5/207 13900000007 女
 陶正清（绿城物业） | 陶正清 | 陶正清
-郝冬梅、顾天佑 | 郝冬梅 顾天佑 | 郝冬梅, 顾天佑
+郝冬梅 顾天佑 | 郝冬梅 顾天佑 | 郝冬梅, 顾天佑
 龚丽萍和邵振东 | 龚丽萍 邵振东 | 龚丽萍, 邵振东
 覃凤仙 5-301，孔繁荣 5-302 | 覃凤仙 孔繁荣 | 覃凤仙 5/301, 孔繁荣 5/302, 孔繁荣 5/301
 5-303乔玉山；5-304赖美华 | 乔玉山 赖美华 | 乔玉山 5/303, 赖美华 5/304
@@ -124,8 +124,19 @@ John Smith | +John_Smith |
 江丽华 | ? | 江丽华 moved
 雷振声 | 雷振声 | 雷振声, 雷振声 5/410 died
 """
-AREAS = {"TQ": "天勤家园", "LT": "林语堂", "DS": "东山"}  # an estate may be named like a person
-BUILDINGS = {"5": "5幢", "9": "9幢", "TQ/1": "1幢", "LT/1": "1幢", "DS/6": "6组", "RM": "人民路", "JF": "解放路"}
+# An estate may be named like a person, or like a door.
+AREAS = {"TQ": "天勤家园", "LT": "林语堂", "DS": "东山", "YS": "云水间", "YH": "滨江1号"}
+BUILDINGS = {
+    "5": "5幢",
+    "9": "9幢",
+    "TQ/1": "1幢",
+    "LT/1": "1幢",
+    "DS/6": "6组",
+    "RM": "人民路",
+    "JF": "解放路",
+    "YS/2": "2幢",
+    "YH/2": "2幢",
+}
 DEPARTURE_DAY = date(2026, 12, 1)
 
 
@@ -145,7 +156,11 @@ def _parse_row(text: str) -> Row:
     return Row(line.replace("→", "\t"), _split_words(answers), resident_words)
 
 
-ROWS = [_parse_row(text) for text in TABLE.strip().splitlines()]
+def parse_table(table: str) -> list[Row]:
+    return [_parse_row(text) for text in table.strip().splitlines()]
+
+
+ROWS = parse_table(TABLE)
 
 
 def _get_or_create_door(path: str, places: dict[str, Place]) -> Place:
@@ -172,7 +187,7 @@ def _create_resident(name: str, details: list[str], places: dict[str, Place]) ->
     )
 
 
-def plant_roll(community: Place) -> dict[str, Person]:
+def plant_roll(community: Place, rows: list[Row] = ROWS) -> dict[str, Person]:
     """Create the table's places and residents, and the unit 绿城物业; return the first resident of each name."""
     system: dict[str, Any] = {"by": SYSTEM, "now": timezone.now()}
     create_group(key="GH:property", kind="property", name="绿城物业", place=community, **system)
@@ -184,7 +199,7 @@ def plant_roll(community: Place) -> dict[str, Person]:
         places[path] = _create_place(Kind.BUILDING, code, name, places[area_code])
 
     residents = []
-    for row in ROWS:
+    for row in rows:
         for name, *details in row.residents:
             residents.append(_create_resident(name, details, places))
             if {"died", "moved"}.intersection(details):

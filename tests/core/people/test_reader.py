@@ -4,13 +4,15 @@ from __future__ import annotations
 
 from datetime import date
 
+import pytest
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
 
 from mulin.core.people.matching.lines import resolve_lines
 from mulin.core.people.matching.reader import TypedName, read_lines
 from mulin.core.people.matching.resolver import Scope
-from tests.core.people.hundred_lines import ROWS, plant_roll
+from tests.core.people import awkward_lines
+from tests.core.people.hundred_lines import ROWS, Row, plant_roll
 from tests.new_street import NewStreet
 from tests.new_street import street as street  # noqa: PLC0414 - a fixture
 
@@ -59,6 +61,13 @@ READINGS = {
     "贺敏（小）": ["贺敏?"],
     "贺敏 3-102、逄博": ["贺敏 3-102", "逄博?"],
     "贺敏、逄博 13700000001": ["贺敏", "逄博?"],
+    "贺敏 3-102，逄博": ["贺敏 3-102", "逄博?"],
+    "贺敏 3-102，上午": ["贺敏 3-102"],
+    "贺敏，3-102，满族": ["贺敏 3-102"],
+    "贺敏，3-102，常住": ["贺敏 3-102"],
+    "贺敏，3-102，学生": ["贺敏 3-102"],
+    "贺敏，3-102，农民，健康": ["贺敏 3-102"],
+    "贺敏，3-102，逄博": ["贺敏 3-102", "逄博?"],
     "贺敏 三组": ["贺敏"],
     "贺敏 六组": ["贺敏 六组"],
     "贺敏 女 汉族 1950.03 初中 3幢102 1985年7月入党": ["贺敏 3幢102"],
@@ -88,19 +97,20 @@ def test_a_line_is_cut_into_its_names(street: NewStreet) -> None:
     assert dict(zip(READINGS, readings, strict=True)) == READINGS
 
 
-def test_a_hundred_lines_get_their_answers_in_a_few_queries(street: NewStreet) -> None:
-    names = {person: name for name, person in plant_roll(street.community).items()}
+@pytest.mark.parametrize(("rows", "count"), [(ROWS, 100), (awkward_lines.ROWS, 84)])
+def test_lines_get_their_answers_in_a_few_queries(street: NewStreet, rows: list[Row], count: int) -> None:
+    names = {person: name for name, person in plant_roll(street.community, rows).items()}
 
     with CaptureQueriesContext(connection) as queries:
-        lines = resolve_lines([row.line for row in ROWS], Scope(None, street.community.path), on=date(2026, 12, 27))
+        lines = resolve_lines([row.line for row in rows], Scope(None, street.community.path), on=date(2026, 12, 27))
 
     answers = {
         row.line: [
             "?" if answer.is_question else names.get(answer.person, f"+{answer.mention.name}")
             for answer in line.resolutions
         ]
-        for row, line in zip(ROWS, lines, strict=True)
+        for row, line in zip(rows, lines, strict=True)
     }
-    assert answers == {row.line: row.answers for row in ROWS}
-    assert len(answers) == 100
+    assert answers == {row.line: row.answers for row in rows}
+    assert len(answers) == count
     assert len(queries) <= 20

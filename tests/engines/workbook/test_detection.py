@@ -487,3 +487,16 @@ def test_a_notice_has_nothing_to_fill() -> None:
     ):
         with pytest.raises(BadWorkbookError, match="no-table"):
             read_form(form_file)
+
+
+@pytest.mark.parametrize(
+    "lines",
+    [
+        ["#序号|姓名|性别", "#1|秦玉珠电话：13900000003|", "#2|王芳|", "#3|以下空白|"],
+        ["#姓名|性别|年龄", "#秦玉珠 电话：13900000003||", "#王芳||", "#联系电话：13900000004||"],
+        ["#姓名|性别|年龄", "#王芳||", "#秦玉珠（电话：13900000003）||", "贺敏 电话：13900000004"],
+        ["姓名|性别|年龄", "王芳|女|", "秦玉珠 电话：13900000003||", "填表人 电话：13900000004"],
+    ],
+)
+def test_a_name_with_a_labelled_telephone_is_no_footer(lines: list[str]) -> None:
+    assert [row.number for row in read_layout(draw_workbook(*lines)).rows] == [2, 3]

@@ -9,7 +9,12 @@ from dataclasses import dataclass, replace
 from django.utils.translation import gettext as _
 
 from mulin.core.parsing import numerals, phones
-from mulin.core.parsing.sign_up_remarks import EVERYDAY_SURNAMES, PLAIN_SURNAMES, may_be_personal_name
+from mulin.core.parsing.sign_up_remarks import (
+    EVERYDAY_SURNAMES,
+    PLAIN_SURNAMES,
+    PRIVATE_CHARACTERS,
+    may_be_personal_name,
+)
 from mulin.core.parsing.text import normalize_input
 
 LONGEST_LINE = 200
@@ -104,7 +109,8 @@ _FILLER = re.compile(
     r"(?<!\S)我[也要]?(?:报名|参加|[去来]?(?!\S))|报名|(?:准时)?参加|已报名?|已[缴交付]费?|收到|谢谢|本人|联系电话|电话|手机号?|姓名"
     r"|门牌号?|房号|[住地]址|人数|\[[^\]]{1,4}\]|[\u115f\u1160]"  # the last two make a nickname look empty
 )
-RUN_OF_LETTERS = re.compile(r"[^\W\d_]+(?:[·•][^\W\d_]+)*")
+_LETTER = rf"(?:[^\W\d_]|[{PRIVATE_CHARACTERS}])"
+RUN_OF_LETTERS = re.compile(f"{_LETTER}+(?:[·•]{_LETTER}+)*")
 _SPACED_NAME = re.compile(
     r"(?<!\S)([一-鿿]) ([一-鿿])(?: ([一-鿿]))?(?![一-鿿])"
 )  # "王 桂 芳"; each character is a group

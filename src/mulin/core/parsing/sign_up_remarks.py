@@ -8,6 +8,10 @@ from __future__ import annotations
 
 import re
 
+# For character classes. Registry systems keep a rare character of a name in Unicode's private use area.
+PRIVATE_CHARACTERS = r"\ue000-\uf8fe"
+HANZI = rf"\u3400-\u9fff\U00020000-\U0003ffff{PRIVATE_CHARACTERS}"
+
 # These family names begin few ordinary words, so whatever follows one is taken for a given name.
 PLAIN_SURNAMES = (
     "王李张刘陈杨赵吴徐孙朱胡郭何林罗郑梁谢宋唐许韩邓冯曹彭肖董潘袁蔡蒋杜叶程魏苏吕丁卢姚沈钟姜崔谭陆范汪廖韦贾傅邹熊孟秦"
@@ -28,10 +32,11 @@ _GIVEN_NAME_ENDINGS = (
     "民林生龙海山江福贵祥德忠成良根发富财宝金才荣兴旺顺康庆喜寿松柏森东亮光文武志义仁礼智信新建立胜利永安清泉河洪源浩宇轩然"
     "博睿泽豪俊凯磊鑫毅锋健彬阳洋晨辰旭昊航翔帆瑞恒远达权全友元雄兵虎彪坤炳昌盛培贤学铭哲川栋威聪乐雨星"
 )
-_NAME_WITH_PLAIN_SURNAME = re.compile(f"(?:欧阳|司马|上官|诸葛|[{PLAIN_SURNAMES}])[一-鿿]{{1,2}}")
+_NAME_WITH_PLAIN_SURNAME = re.compile(f"(?:欧阳|司马|上官|诸葛|[{PLAIN_SURNAMES}])[{HANZI}]{{1,2}}")
 _NAME_WITH_TYPICAL_ENDING = re.compile(
-    f"(?:[{EVERYDAY_SURNAMES}][一-鿿]?|[{_RARE_SURNAMES}][一-鿿])[{_GIVEN_NAME_ENDINGS}]"
+    f"(?:[{EVERYDAY_SURNAMES}][{HANZI}]?|[{_RARE_SURNAMES}][{HANZI}])[{_GIVEN_NAME_ENDINGS}]"
 )
+_SHORT_WORD = re.compile(f"[{HANZI}]{{2,4}}")
 # After a name, words that add people.
 _ACCOMPANYING_WORDS = re.compile(
     r"^[和跟与及同带携陪领送加]"  # "and" or "with" at the start: 和老伴
@@ -59,6 +64,31 @@ def may_be_personal_name(word: str) -> bool:
     if _NAME_WITH_PLAIN_SURNAME.fullmatch(word) or _NAME_WITH_TYPICAL_ENDING.fullmatch(word):
         return True
     return "·" in word or "•" in word  # as in 阿依古丽·买买提
+
+
+def _is_everyday_character(character: str) -> bool:
+    """Return whether a character is among the 3,755 of the first level of GB 2312."""
+    return b"\xb0" <= character.encode("gb2312", errors="ignore") < b"\xd8"
+
+
+def may_be_rare_name(word: str, *, stands_apart: bool = False) -> bool:
+    """Return whether a word is enough like a name to ask about it; less is enough if signs set it apart.
+
+    >>> [may_be_rare_name(word) for word in ("蒯越", "牛博", "扎西顿珠", "上午")]
+    [True, True, False, False]
+    >>> [may_be_rare_name(word, stands_apart=True) for word in ("扎西顿珠", "上午")]
+    [True, False]
+    """
+    if not _SHORT_WORD.fullmatch(word):
+        return False
+    if not _is_everyday_character(word[0]):
+        return True
+
+    begins_like_name = word[0] in _RARE_SURNAMES and word[0] not in _GIVEN_NAME_ENDINGS  # 平安 is a good wish
+    ends_like_name = word[-1] in _GIVEN_NAME_ENDINGS or not _is_everyday_character(word[-1])
+    if stands_apart:
+        return begins_like_name or ends_like_name
+    return begins_like_name and ends_like_name
 
 
 def mentions_outsider(word: str) -> bool:

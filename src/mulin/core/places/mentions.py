@@ -61,7 +61,7 @@ def _fold_width(line: str) -> str:
 class _LineScanner:
     """The search of one line for addresses."""
 
-    area_gap = re.compile(r"(?:小区|居委会|村?委会)?[的里]?[ ,-]{0,2}")  # between an area and what lies in it
+    area_gap = re.compile(r"(?:小区|居委会|村?委会|村)?[的里]?[ ,-]{0,2}")  # between an area and what lies in it
 
     def __init__(self, line: str, gazetteer: Gazetteer) -> None:
         self.line = line

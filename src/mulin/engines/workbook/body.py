@@ -25,6 +25,9 @@ _FOOTER_TEXT = re.compile(
     r"|.{0,8}(?:负责人|填[表报]人|制表人?|审核人?|经办人|领导|书记|主任|电话|日期|时间|单位|签字|签名|意见)(?:\(.*\))?:"
     r"|.*\((?:盖章|公章|签字|签章)\)|(?:单位|社区)?(?:负责人|填[表报]人|制表人|审核人)$"
 )
+# Entries that read like a signature line: any label with a value, and a name with a telephone, "秦玉珠 电话:138…".
+_LABELLED_VALUE = re.compile(r"[^:]{4,}:\+?\w")
+_NAME_WITH_PHONE = re.compile(r"([\w·]{2,8})[\s,，(（]+(?:联系)?电话[:：]\s*\+?\d")
 # A cell that says that its row is an example: "示例", "张三(例)".
 _EXAMPLE_MARKER = re.compile(
     r"\(?(?:填[写表报])?(?:[示样范举]?例|例如|例子|如|样表|样本)\d?[:)]?|.*\([示样范]?例\)|[示样范]?例:.*|.*(?:[此本]行.*[示样]例|[示样]例.*删).*"
@@ -150,8 +153,10 @@ class _RowClassifier:
     def is_footer_row(self, row: int, content: dict[int, Value]) -> bool:
         """Return whether a row's content is a note, signature line or banner, and not an entry."""
         first_text = _read_first_text(content)
-        if _FOOTER_TEXT.match(first_text) or self.is_banner(row, content):
+        if self.is_banner(row, content):
             return True
+        if _FOOTER_TEXT.match(first_text):
+            return not self._is_entry_with_label(row, content)
         if self._has_sign_of_entry(row, content):
             return False
 
@@ -162,11 +167,22 @@ class _RowClassifier:
         # In a table without borders it may be an incomplete entry, so only a single long text counts as a note.
         return len(content) == 1 and len(first_text) > _MAX_HEADING_LENGTH
 
+    def _is_entry_with_label(self, row: int, content: dict[int, Value]) -> bool:
+        """Return whether a row that begins like a signature line is one of the table's entries."""
+        if self._has_serial_number(row):
+            return bool(_LABELLED_VALUE.match(_read_first_text(content)))
+
+        name = _NAME_WITH_PHONE.match(str(next(iter(content.values()))).strip())
+        if name is None or _FOOTER_TEXT.match(f"{name[1]}:") or not self.read_content(row - 1):
+            return False
+        return not self.is_ruled_table or self.grid.is_ruled(row, self.columns)
+
     def _has_sign_of_entry(self, row: int, content: dict[int, Value]) -> bool:
         """Return whether a row is more than half filled, has borders, or has a serial number."""
         is_mostly_filled = 2 * len(content) > len(self.columns)
-        if is_mostly_filled or self.grid.is_ruled(row, self.columns):
-            return True
+        return is_mostly_filled or self.grid.is_ruled(row, self.columns) or self._has_serial_number(row)
+
+    def _has_serial_number(self, row: int) -> bool:
         return any(str(self.grid.read_row(row).get(column, "")).isdigit() for column in self.serials)
 
     def is_new_table(self, row: int) -> bool:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Any, cast
 
 from django import forms
@@ -9,7 +10,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core.access.participants import ParticipantQuestions
-from mulin.core.forms.fields import DayField
+from mulin.core.forms.fields import DayField, read_sent_day
 from mulin.core.gate import Viewer
 from mulin.core.groups.member_actions import MembershipDetails, NewMember, compute_membership_version
 from mulin.core.groups.models import Group, GroupKind, Membership
@@ -17,11 +18,19 @@ from mulin.core.people.forms.disambiguation import describe_person_among_namesak
 from mulin.core.people.guests import GuestDetails
 from mulin.core.people.matching.name_lists import ListedName, match_name_list
 from mulin.core.people.queries import build_namesake_details
+from mulin.core.people.rules.presence import describe_departure, has_departed
 from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import catch_refusal, require
 from mulin.core.workbench.pasting import PasteForm
 
 USUAL = "usual"  # the choice for a member who attends as usual
+
+
+def _ask_if_departed(entry: ListedName) -> ListedName:
+    """Ask about somebody who has left since the day of joining, because her membership would have no end."""
+    if entry.is_certain and entry.candidates and has_departed(entry.candidates[0]):
+        return replace(entry, is_certain=False, question=describe_departure(entry.candidates[0]))
+    return entry
 
 
 class AddMembersForm(PasteForm):
@@ -45,9 +54,12 @@ class AddMembersForm(PasteForm):
         # A list that cannot be parsed gives no entries here; the action shows the refusal.
         with catch_refusal() as self.name_matching:
             within = get_community_path(group.place_path)
-            entries = match_name_list(self.pasted, viewer, within=within, preferred=self.members, with_guests=True)
+            day = read_sent_day(self["since"])
+            entries = match_name_list(
+                self.pasted, viewer, within=within, preferred=self.members, on=day, with_guests=True
+            )
         # A unit's name is the list's heading, and no member.
-        entries = [entry for entry in entries if not entry.is_unit]
+        entries = [_ask_if_departed(entry) for entry in entries if not entry.is_unit]
         self.questions = ParticipantQuestions(self, entries, viewer, keeps_bare_names=True)
 
     def require_names(self) -> None:

@@ -91,6 +91,21 @@ def _build_row_match(opened: OpenForm, row: Row, name: str, resolution: Resoluti
     )
 
 
+def _resolve_rows(opened: OpenForm, rows: list[Mention]) -> list[Resolution]:
+    """Return whom each row means on the form's day."""
+    scope = Scope(opened.viewer, opened.place.path)
+    if opened.setup.update_rows:
+        # Such a list is of an unknown earlier day, and a dead person's row must not pass to her namesake.
+        return resolve_cells(rows, scope, on=date.min)
+
+    resolutions = dict(zip(rows, resolve_cells(rows, scope, on=opened.day), strict=True))
+    # A departure alone needs no question, because the row is marked and left unfilled.
+    departed_rows = [row for row, resolution in resolutions.items() if resolution.why is MatchDoubt.LEFT]
+    if departed_rows:
+        resolutions.update(zip(departed_rows, resolve_cells(departed_rows, scope, on=date.min), strict=True))
+    return [resolutions[row] for row in rows]
+
+
 def match_rows_to_residents(opened: OpenForm) -> list[RowMatch]:
     """Match each row of a sheet to a resident, applying the worker's answers to ambiguous rows."""
     rows = opened.layout.rows if opened.layout else ()
@@ -105,8 +120,7 @@ def match_rows_to_residents(opened: OpenForm) -> list[RowMatch]:
         )
         for row in rows
     ]
-    # A form's list may be years old, so it can mean anybody who was ever here. Who has left since is marked below.
-    resolutions = resolve_cells(written_rows, Scope(opened.viewer, opened.place.path), on=date.min)
+    resolutions = _resolve_rows(opened, written_rows)
 
     matches = []
     for row, written_row, resolution in zip(rows, written_rows, resolutions, strict=True):

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from enum import Enum, auto
 
 from mulin.core.parsing import phones, sign_up_lines
-from mulin.core.parsing.sign_up_remarks import may_be_personal_name
+from mulin.core.parsing.sign_up_remarks import HANZI, may_be_personal_name
 from mulin.core.people.matching.partial_names import find_addressed_surname
 from mulin.core.people.matching.vocabulary import Vocabulary, list_possible_name_spans, list_word_ends
 from mulin.core.people.rules.choices import Sex
@@ -18,6 +18,8 @@ from mulin.core.places.normalization import clean_typed_name
 UNREGISTERED = "不在册"  # typed after a name: this person is not the resident of that name
 SEXES = {"男": Sex.MALE.value, "女": Sex.FEMALE.value}
 
+_LONGEST_BUILDING = 12  # characters
+_NAME_REACH = 20  # characters by which a name may go on
 _TAKEN = "|"  # stands for each character of a piece, so that the rest of the line keeps its positions
 _WORD_START = r"(?<![^\W\d_])"
 _WORD_END = r"(?![^\W\d_])"
@@ -36,15 +38,20 @@ _FORM_WORD = re.compile(
 )
 # Two or three single characters, as in 王 桂 芳; the 女 of 王 芳 女 is none of them.
 _SPACED_NAME = re.compile(
-    rf"{_WORD_START}(?<!\d)(?<!{_WORD_START}[一-鿿] )(?![男女])[一-鿿](?: (?![男女])[一-鿿]{_WORD_END}){{1,2}}"
-    rf"(?! (?![男女])[一-鿿]{_WORD_END})"
+    rf"{_WORD_START}(?<!\d)(?<!{_WORD_START}[{HANZI}] )(?![男女])[{HANZI}]"
+    rf"(?: (?![男女])[{HANZI}]{_WORD_END}){{1,2}}"
+    rf"(?! (?![男女])[{HANZI}]{_WORD_END})"
 )
+_SPACED_DOT = re.compile(f"(?<=[{HANZI}]) ?· ?(?=[{HANZI}])")
+# What a spreadsheet makes of a long number: 1.39E+10, or the .0 after a telephone.
+_SPREADSHEET_NUMBER = re.compile(r"(?<![\d.])\d\.\d+E\+\d\d|(?<=\d{11})\.0+(?!\d)")
 _LATIN_NAME = re.compile(r"(?<!\w)[A-Za-z]+(?:(?:[ '-]|\. ?)[A-Za-z]+)+(?!\w)")
 _MASKED_NAME = re.compile(rf"{_WORD_START}[一-鿿]\*{{1,2}}[一-鿿]?(?!\w)")
-_DOTTED_NAME = re.compile(r"[一-鿿]+(?:[.・‧][一-鿿]+)+")
+_DOTTED_NAME = re.compile(r"(?<![一-鿿])[一-鿿]+(?:[.・‧][一-鿿]+)+")
 _WHOLE_WORD = re.compile(r"(?<![\w+·•])[一-鿿]{3}(?![\w·•])")
 _AND_OTHERS = re.compile(r"(?<=[一-鿿]{2})等(?= ?\d+ ?[人位名]$)|(?<=[、 ][一-鿿]{2})等人?$|(?<=[、 ][一-鿿]{3})等人?$")
 _HOUSE_ELSEWHERE = re.compile(r"(?<=[ ,(|])[一-鿿]{2,12}\d{1,4}号(?!楼)")  # after a name: a road that the tree lacks
+_TWO_NAMES = re.compile("(.{2,4})([和与跟及])(.{2,4})")
 _NUMBERED_WORD = re.compile(r"([一-鿿]{2})\d{1,2}")  # 代表1
 
 
@@ -77,12 +84,12 @@ class Piece:
 
 
 def join_spaced_names(line: str) -> str:
-    """Remove the blanks with which a short name was padded.
+    """Remove the blanks with which a short name, or the dot in a long one, was padded.
 
     >>> join_spaced_names("王 桂 芳、李 明 男")
     '王桂芳、李明 男'
     """
-    return _SPACED_NAME.sub(lambda match: match[0].replace(" ", ""), line)
+    return _SPACED_NAME.sub(lambda match: match[0].replace(" ", ""), _SPACED_DOT.sub("·", line))
 
 
 class CutLine:
@@ -138,6 +145,7 @@ class CutLine:
             if find_card_holder(match[0]):
                 self._take(PieceKind.CARD, *match.span())
 
+        self._take_matches(PieceKind.IGNORED, _SPREADSHEET_NUMBER)
         self._take_matches(PieceKind.IDENTITY_NUMBER, _IDENTITY_NUMBER)
         self._take_matches(PieceKind.IGNORED, _DATE)
         self._take_matches(PieceKind.BIRTH_YEAR, _BIRTH_YEAR)
@@ -148,8 +156,23 @@ class CutLine:
 
     def _take_known_names(self) -> None:
         for start, end in list_possible_name_spans(self._rest):
-            if self.vocabulary.list_bearers(self._rest[start:end]):
+            if self.vocabulary.list_bearers(self._rest[start:end]) and not self._begins_address(start, end):
                 self._take(PieceKind.NAME, start, end)
+
+        for word in sign_up_lines.RUN_OF_LETTERS.finditer(self._rest):
+            pair = _TWO_NAMES.fullmatch(self._rest, *word.span())
+            if pair and self.vocabulary.list_bearers(pair[1]) and self.vocabulary.list_bearers(pair[3]):
+                self._take(PieceKind.NAME, *pair.span(1))
+                self._take(PieceKind.IGNORED, *pair.span(2))
+                self._take(PieceKind.NAME, *pair.span(3))
+
+    def _begins_address(self, start: int, end: int) -> bool:
+        """Return whether a resident's name is also an estate's, and a building of that estate follows."""
+        if not self.vocabulary.is_area_name(self._rest[start:end]):
+            return False
+
+        spans = find_places_in_line(self._rest[start : end + _LONGEST_BUILDING], self.vocabulary.gazetteer)
+        return any(span.start == 0 and span.buildings for span in spans)
 
     def _take_units(self) -> None:
         for name in self.vocabulary.unit_names.find_longest_names(self._rest):
@@ -178,12 +201,13 @@ class CutLine:
 
     def _is_inside_name(self, start: int, end: int) -> bool:
         """Return whether a place's name is only part of a person's, as the hamlet 东山 is of 李东山."""
+        nearby_words = sign_up_lines.RUN_OF_LETTERS.finditer(self._rest, max(start - _NAME_REACH, 0), end + _NAME_REACH)
         return any(
             word.start() <= start
             and end <= word.end()
             and word.span() != (start, end)
             and may_be_personal_name(word[0])
-            for word in sign_up_lines.RUN_OF_LETTERS.finditer(self._rest)
+            for word in nearby_words
         )
 
     def _take_joined_names(self) -> None:

@@ -16,7 +16,7 @@ from django.utils.translation import gettext as _
 from mulin.core.parsing import sign_up_lines
 from mulin.core.parsing.sign_up_lines import parse_party_wording, starts_with_surname
 from mulin.core.parsing.sign_up_lists import strip_list_numbers
-from mulin.core.parsing.sign_up_remarks import mentions_company, mentions_outsider
+from mulin.core.parsing.sign_up_remarks import may_be_rare_name, mentions_company, mentions_outsider
 from mulin.core.people.matching.mention import Mention
 from mulin.core.people.matching.partial_names import find_addressed_sex, find_addressed_surname
 from mulin.core.people.matching.pieces import SEXES, CutLine, Piece, PieceKind, join_spaced_names
@@ -26,6 +26,7 @@ from mulin.core.refusals import require_max_length
 LONGEST_LINE = 4000
 _LONGEST_PLAIN_NAME = 4  # Chinese characters
 _BRACKETS = re.compile(r"[(\[【][^()\[\]【】]*[)\]】]")
+_DECORATION = re.compile(rf"{_BRACKETS.pattern}|[\u2600-\u27bf\U0001f000-\U0001faff]")  # a remark or an emoji
 _SEPARATOR = re.compile(r"[、,;/+&。]")
 _LABEL = re.compile(r"\w{1,8}: ?$")  # directly before a name
 _YEAR = re.compile(r"(?:19|20)\d\d")
@@ -46,13 +47,11 @@ class TypedName:
 class TypedLine:
     """Everybody whom a line names, which is nobody for a heading.
 
-    `wording` is the line without its names, addresses and numbers. `is_enumeration` says that a sign or "and" stands
-    between all its names, and not only a blank.
+    `wording` is the line without its names, addresses and numbers.
     """
 
     names: tuple[TypedName, ...]
     wording: str = ""
-    is_enumeration: bool = False
 
     @property
     def mentions(self) -> list[Mention]:
@@ -78,6 +77,7 @@ class _HeadFinder:
 
     def __init__(self, line: CutLine) -> None:
         self.line = line
+        self.plain_text = _DECORATION.sub(lambda match: " " * len(match[0]), line.text)
         bracketed = {position for match in _BRACKETS.finditer(line.text) for position in range(*match.span())}
         open_pieces = [piece for piece in line.pieces if piece.start not in bracketed]
 
@@ -86,9 +86,13 @@ class _HeadFinder:
         self.names = open_names or line.list_pieces(PieceKind.NAME)
         self.others = [piece for piece in open_pieces or line.pieces if not self._is_label(piece)]
         self.has_several_names = len({name.text for name in self.names}) > 1
+        self.field_signs = self._find_field_signs()
 
     def _is_label(self, piece: Piece) -> bool:
         """Return whether a piece stands before a colon, unless it is all that could name somebody before a number."""
+        if self.names and may_be_rare_name(piece.text):
+            return False
+
         rest = self.line.text[piece.end :]
         return rest.startswith(":") and (bool(self.names) or not rest[1:].lstrip()[:1].isdigit())
 
@@ -107,33 +111,41 @@ class _HeadFinder:
         return sorted(heads, key=lambda piece: piece.start)
 
     def _list_nameless_heads(self, people: Sequence[Piece]) -> list[Piece]:
-        """Return the telephones of a line without names, and the offices that are listed as places, like 百果街道."""
+        """Return the telephones of a line without names, and the places that are listed like people.
+
+        Such a place is an office, like 百果街道, or perhaps somebody who has the name of a hamlet.
+        """
         if not people:
             has_unit_or_card = any(piece.kind in (PieceKind.UNIT, PieceKind.CARD) for piece in self.others)
             return [] if has_unit_or_card else self.line.list_pieces(PieceKind.PHONE)
 
-        return [
-            replace(area, kind=PieceKind.UNIT)
-            for area in self.line.list_pieces(PieceKind.ADDRESS)
-            if self._is_enumerated(area) and self.line.vocabulary.is_short_unit_name(area.text)
-        ]
+        heads = []
+        for area in filter(self._is_enumerated, self.line.list_pieces(PieceKind.ADDRESS)):
+            if self.line.vocabulary.is_short_unit_name(area.text):
+                heads.append(replace(area, kind=PieceKind.UNIT))
+            elif self.has_several_names and self.line.vocabulary.is_area_name(area.text):
+                heads.append(replace(area, kind=PieceKind.WORD))
+        return heads
+
+    def _find_field_signs(self) -> set[str]:
+        """Return the signs that the writer puts between all her fields, as in 3-201+张三+上午; they list nobody."""
+        if not self.names or self.has_several_names:
+            return set()
+
+        addresses = self.line.list_pieces(PieceKind.ADDRESS)
+        address_signs = {sign for address in addresses for sign in self._get_neighbouring_signs(address)}
+        return address_signs & self._get_neighbouring_signs(self.names[0])
 
     def _is_enumerated(self, piece: Piece) -> bool:
-        """Return whether a piece stands alone between signs that list people.
-
-        Some writers put such a sign between all their fields, as in 3-201+张三+上午, where it lists nobody.
-        """
+        """Return whether a piece stands alone between signs that list people."""
         signs = self._get_neighbouring_signs(piece)
-        listing_signs = set("、+&;" if self.names else "、+&;,")
-        if self.names and not self.has_several_names:
-            for address in self.line.list_pieces(PieceKind.ADDRESS):
-                listing_signs -= self._get_neighbouring_signs(address) & self._get_neighbouring_signs(self.names[0])
+        listing_signs = set("、+&;" if self.names else "、+&;,") - self.field_signs
         if piece.kind == PieceKind.WORD:
             signs = {sign for sign in signs if not sign.isdigit()}  # its own door or telephone may follow
         return bool(signs) and signs <= listing_signs
 
     def _get_neighbouring_signs(self, piece: Piece) -> set[str]:
-        text = self.line.text
+        text = self.plain_text
         return {*text[: piece.start].rstrip()[-1:], *text[piece.end :].lstrip()[:1]}
 
     def _is_word_a_person(self, word: Piece) -> bool:
@@ -145,7 +157,15 @@ class _HeadFinder:
         wording = parse_party_wording(word.text)
         if len(word.text) == 1 or wording.doubt or wording.for_another:
             return False
-        return self.has_several_names or self._follows_bare_name(word)
+        return self.has_several_names or self._follows_bare_name(word) or self._is_like_second_name(word)
+
+    def _is_like_second_name(self, word: Piece) -> bool:
+        """Return whether a word is too like a name to pass for a remark, even beside a name with a door."""
+        if not self.names or word.text in self.names[0].text:
+            return False
+
+        stands_apart = any(map(_SEPARATOR.match, self._get_neighbouring_signs(word) - self.field_signs))
+        return may_be_rare_name(word.text, stands_apart=stands_apart)
 
     def _follows_bare_name(self, word: Piece) -> bool:
         """Return whether a line reads like two names, as 贺敏 逄博 does; beside a door, the word is a remark."""
@@ -290,8 +310,8 @@ class _Passage:
             return False
         return len(self.name) > _LONGEST_PLAIN_NAME or bool(self.line.list_pieces(PieceKind.NAME))
 
-    def build_name(self, label_doubt: str) -> TypedName:
-        """Return what the passage says."""
+    def build_name(self, line_doubt: str) -> TypedName:
+        """Return what the passage says; `line_doubt` is what the rest of the line casts on it."""
         remarks = self._list_pieces(PieceKind.WORD, PieceKind.NAME, PieceKind.UNIT)
         address, paths = self._read_address()
         birth_year = self._get_text(PieceKind.BIRTH_YEAR)[:4]
@@ -309,7 +329,7 @@ class _Passage:
             sex=sex,
             card=self._get_text(PieceKind.CARD),
             remark=" ".join(word.text for word in remarks),
-            doubt="" if is_unregistered else label_doubt or self._describe_doubt(remarks, address),
+            doubt="" if is_unregistered else line_doubt or self._describe_doubt(remarks, address),
         )
         return TypedName(
             mention,
@@ -341,6 +361,22 @@ def _find_label_doubt(text: str, earlier_doubt: str) -> str:
     return party.doubt if party else earlier_doubt
 
 
+def _may_describe_neighbour(line: CutLine, head: Piece, heads: Sequence[Piece]) -> bool:
+    """Return whether what looks like a name may be another person's estate, or her nickname in the chat."""
+    if len(heads) == 1 or head.kind != PieceKind.NAME:
+        return False
+    if line.vocabulary.is_area_name(head.text):
+        return True
+    if len(heads) > 2 or line.vocabulary.list_bearers(head.text):
+        return False
+
+    # As in 张小宝 10-102 陶根发: an unknown name, a resident and one door, with only blanks between them.
+    gap = line.text[heads[0].end : heads[1].start]
+    is_listed = _SEPARATOR.search(gap) or gap.strip() in set("和与跟及")
+    has_resident = any(line.vocabulary.list_bearers(neighbour.text) for neighbour in heads)
+    return has_resident and not is_listed and len(line.list_pieces(PieceKind.ADDRESS)) == 1
+
+
 def _read_line(line: CutLine, heading_doubt: str) -> TypedLine:
     heads = _drop_repeated_head(line, _HeadFinder(line).list_heads())
     if not heads:
@@ -354,14 +390,19 @@ def _read_line(line: CutLine, heading_doubt: str) -> TypedLine:
     )
     boundaries = [_find_boundary(line, *pair, doors_come_first=doors_come_first) for pair in pairwise(heads)]
     spans = pairwise([0, *boundaries, len(line.text)])
-    names = [
-        _Passage(line, head, *span).build_name(_find_label_doubt(line.text[: head.start], heading_doubt))
-        for head, span in zip(heads, spans, strict=True)
-    ]
 
-    gaps = [line.text[head.end : next_head.start] for head, next_head in pairwise(heads)]
-    is_enumeration = bool(gaps) and all(_SEPARATOR.search(gap) or gap.strip() in set("和与跟及") for gap in gaps)
-    return TypedLine(tuple(names), line.get_wording(), is_enumeration)
+    names = []
+    label_doubt = heading_doubt
+    previous_start = 0
+    for head, span in zip(heads, spans, strict=True):
+        label_doubt = _find_label_doubt(line.text[previous_start : head.start], label_doubt)
+        previous_start = head.start
+
+        doubt = label_doubt
+        if not doubt and _may_describe_neighbour(line, head, heads):
+            doubt = _("请确认“%(word)s”是否为姓名。") % {"word": head.text}
+        names.append(_Passage(line, head, *span).build_name(doubt))
+    return TypedLine(tuple(names), line.get_wording())
 
 
 def read_lines(lines: Sequence[str], within: str = "", *, knows_residents: bool = True) -> list[TypedLine]:

@@ -50,23 +50,20 @@ def _build_party(line: ResolvedLine) -> SignUpParty:
         words=tuple(word for resolution in line.resolutions for word in _list_naming_words(resolution)),
         phone=next((extract_phone_digits(mention.phone) for mention in mentions if mention.phone), ""),
         names=names if len(names) > 1 else (),
-        size=max(party.size, len(names)) if line.typed.is_enumeration else party.size,
+        size=max(party.size, len(names)),
     )
 
 
 def _match_several_names(line: ResolvedLine, party: SignUpParty) -> LineMatch:
     candidates = tuple(dict.fromkeys(person for answer in line.resolutions for person in answer.candidates[:MOST]))
-    several_names = _("包含多个姓名。")
     if questions := dict.fromkeys(answer.question for answer in line.resolutions if answer.is_question):
-        return LineMatch(party, question=" ".join([several_names, *questions]), candidates=candidates)
+        return LineMatch(party, question=" ".join([_("包含多个姓名。"), *questions]), candidates=candidates)
 
     everybody = tuple(
         answer.person or GuestDetails(answer.mention.name, extract_phone_digits(answer.mention.phone) or party.phone)
         for answer in line.resolutions
     )
-    # WeChat puts the writer's own name and a blank before what she types, and she need not be coming.
-    question = "" if line.typed.is_enumeration else several_names
-    return LineMatch(party, question=question, candidates=candidates, everybody=everybody)
+    return LineMatch(party, candidates=candidates, everybody=everybody)
 
 
 def _match_line(line: ResolvedLine) -> LineMatch:

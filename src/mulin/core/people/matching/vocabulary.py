@@ -87,6 +87,10 @@ class Vocabulary:
         """Return the present and former residents who have a name."""
         return self._bearers.get(build_name_key(name), [])
 
+    def is_area_name(self, word: str) -> bool:
+        """Return whether a word is the whole name of an estate or another area."""
+        return any(area.end - area.start == len(word) for area in self.gazetteer.area_names.find_longest_names(word))
+
     def is_short_unit_name(self, word: str) -> bool:
         """Return whether a word is part of a unit's name, as 物业 is of 绿城物业公司."""
         return len(word) > 1 and not word.isascii() and any(word in key for key in self._unit_keys)
