@@ -128,7 +128,7 @@ _NAME_SEPARATOR = re.compile(r"[、,/&+]|(?<=[一-鿿]{2}) ?[和与跟及] ?(?=[
 class SignUpParty:
     """The people signed up by one line; `words` are names and nicknames, and `doubt` is why to ask a worker.
 
-    `names` are those of the words that look like whole names, if there are several.
+    `names` are those of the words that the reader has taken for names, if there are several.
     """
 
     words: tuple[str, ...]
@@ -272,11 +272,6 @@ def _remove_stray_numbers(text: str, door: str) -> str:
     return re.sub(r"(?<!\d)1[3-9]\d$", "", text)
 
 
-def _list_possible_names(words: Sequence[str]) -> tuple[str, ...]:
-    """Return the words that could be names, including ordinary words that begin with a surname, such as 方便."""
-    return tuple(word for word in words if _FULL_NAME.fullmatch(word) or may_be_personal_name(word))
-
-
 def normalize_sign_up_line(line: str) -> str:
     """Normalise a line's characters and dashes, and part a door from a mobile number that is written on to it."""
     text = _MISTYPED_DASH.sub("-", normalize_input(line.replace("➕", "+")))
@@ -312,18 +307,15 @@ def parse_party_wording(text: str, door: str = "") -> SignUpParty:
     # What is left are names and remarks. A list of names, such as 王桂芳、李志强, signs up at least that many people.
     words, lists_several_names = _split_name_words(text)
     if lists_several_names:
-        # This is stricter than `_list_possible_names`, so that a word such as 方便 (convenient) adds nobody.
+        # A word that only begins with a surname, such as 方便 (convenient), adds nobody.
         likely_names = [word for word in words if may_be_personal_name(word)]
         size = max(size, len(likely_names))
 
-    possible_names = _list_possible_names(words)
-    several_names = possible_names if len(possible_names) > 1 else ()
     return SignUpParty(
         words=words,
         door=door,
         size=size,
         for_another=bool(_FOR_ANOTHER.search(" ".join(words))),
         doubt=_describe_doubt(text, withdrawal_match),
-        names=several_names,
         withdrawn=bool(withdrawal_match),
     )
