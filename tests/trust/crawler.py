@@ -59,6 +59,7 @@ class Field:
     value: str = ""
     options: list[str] = field(default_factory=list)
     names_person: bool = False
+    is_required: bool = False
 
 
 @dataclass
@@ -123,7 +124,9 @@ def _read_fields(form: lxml.html.HtmlElement) -> dict[str, Field]:
             continue
 
         kind = element.get("type", "text") if element.tag == "input" else element.tag
-        form_field = fields.setdefault(name, Field(name, kind, names_person="data-person" in element.attrib))
+        form_field = fields.setdefault(name, Field(name, kind))
+        form_field.names_person = "data-person" in element.attrib
+        form_field.is_required = "required" in element.attrib
         if kind in {"radio", "checkbox", "button"}:
             form_field.options.append(element.get("value", "on"))
         elif kind == "textarea":
