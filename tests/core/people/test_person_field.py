@@ -185,6 +185,7 @@ def test_a_dead_landlord_is_asked_about_once(world: World) -> None:
 def test_the_counter_knows_the_day_and_keeps_the_person_concerned(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
     assert "已去世" in Page(worker, "/desk/say/", build_intake_fields(world)).text
+    assert "李志强 ·" in Page(worker, "/desk/say/", build_intake_fields(world, name="老李", door="3-202")).text
 
     Page(worker, "/desk/say/").press("保存", name="王桂芳🌹", door="3-201", words="灯不亮", heard_on=str(DAY_BEFORE))
     Page(worker, "/desk/say/").press("保存", for_whom="李志强", door="3-202", words="水压小")

@@ -295,6 +295,8 @@ def appoint_unless_terms_overlap(
             now=now,
         )
 
+        require_present(person, on=starts_on, by=by)
+
         # This also catches a form that was submitted twice. The refusal rolls the new row back.
         same_offices = Office.objects.filter(group=locked_group, title=new_office.title)
         overlapping_terms = same_offices.filter(starts_on__lt=ends_on or date.max).exclude(ends_on__lte=starts_on)

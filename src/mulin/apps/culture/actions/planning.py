@@ -34,6 +34,7 @@ from mulin.core.meetings.actions.scheduling import clean_long_text, clean_requir
 from mulin.core.people.guests import GuestDetails
 from mulin.core.people.life_events import fill_vacancy
 from mulin.core.people.models import Person
+from mulin.core.people.rules.presence import require_present
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path
 from mulin.core.records import idempotency, money
@@ -185,6 +186,7 @@ def announce_activity(
             holder=group.name if group else "",
         )
         activity.leader = get_or_create_participant(leader, place.path, now, by) if leader else None
+        require_present(activity.leader, on=to_local_date(when[0].starts), by=by)
         activity.save()
 
         closes = format_chain_timestamp(activity.closes_at) if activity.closes_at else ""
@@ -229,6 +231,9 @@ def update_activity(
         former_leader = activity.leader
         words.copy_to_activity(activity)
         activity.leader = get_or_create_participant(leader, activity.place_path, now, by) if leader else None
+        if activity.leader != former_leader:
+            require_present(activity.leader, on=to_local_date(now), by=by)
+
         fills_vacancy = False
         if leader is not None:
             fills_vacancy = fill_vacancy(format_leader_vacancy_key(activity))

@@ -28,6 +28,7 @@ from mulin.core.events import FormRoundExtended, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people.facts.dwellings import DOOR_USE
 from mulin.core.people.rules.marks import find_forbidden_topic_in_text
+from mulin.core.people.rules.presence import require_not_departed
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.normalization import build_natural_sort_key
 from mulin.core.places.permission import require_permission_at
@@ -217,7 +218,9 @@ def add_stop(*, round_: Round, target: Target, by: Viewer) -> Stop:
         )
         if stop := matching_stops.first():
             return stop
+
         stop = _build_stop(locked_round, target)
+        require_not_departed(stop.person)
         stop.save()
     return stop
 

@@ -22,11 +22,13 @@ from mulin.apps.voice.models import Evaluation, Voice
 from mulin.apps.voice.queries.conflicts_of_interest import is_viewer_in_responsible_unit
 from mulin.apps.voice.rules.matter import JUDGING
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications.actions import Addressee
 from mulin.core.people import queries as people
 from mulin.core.people.models import Person, Purpose
+from mulin.core.people.rules.presence import require_present
 from mulin.core.places.models import Kind
 from mulin.core.places.queries import find_community_of_path, get_community_path
 from mulin.core.records.writing import RegisterWriter, write_to_register
@@ -132,6 +134,7 @@ def reassign_voice_speaker(
             raise Refusal(_("来电人要求保密，该诉求不能关联到居民档案。"))
         if voice.speaker_id == person.pk:
             raise Refusal(_("该诉求的反映人已是此人。"))
+        require_present(person, on=to_local_date(voice.heard_at), by=by)
 
         previous_speaker = str(voice.speaker.uuid) if voice.speaker else ""
         _move_voice_to_corrected_address(voice, person)

@@ -22,8 +22,8 @@ from mulin.core.groups.queries import find_unit_by_name
 from mulin.core.people.actions.registration import find_or_add_person
 from mulin.core.people.forms import disambiguation
 from mulin.core.people.matching import typed_person
-from mulin.core.people.matching.partial_names import may_be_initials
-from mulin.core.people.matching.resolver import Scope, resolve_mention
+from mulin.core.people.matching.partial_names import fits_partial_name, may_be_initials
+from mulin.core.people.matching.resolver import Resolution, Scope, resolve_mention
 from mulin.core.people.models import Person
 from mulin.core.people.queries import Namesake, build_namesake_details
 from mulin.core.people.rules.presence import has_departed
@@ -140,28 +140,39 @@ def _read_name_field(lookup: _NameLookup, viewer: Viewer, *, is_new_person: bool
     community_path = get_community_path(lookup.home.path)
     mention = typed_person.read_typed_person(lookup.name, community_path).mention
     is_reference = bool(mention.card or mention.address)
-    is_initials = may_be_initials(mention.name)
-    if is_initials and not is_reference and lookup.home.kind == Kind.DOOR:
+    if not is_reference and lookup.home.kind == Kind.DOOR:
         mention = replace(mention, address=lookup.home.title, place_paths=(lookup.home.path,))
 
     resolution = resolve_mention(mention, Scope(viewer, "" if mention.card else community_path), on=lookup.day)
     if is_reference and (is_new_person or not resolution.candidates):
         require(not mention.card, typed_person.describe_missing_person(lookup.name, mention))
         raise Refusal(_("未找到居民“%(typed)s”。此处请只填姓名，门牌请填在“门牌”栏。") % {"typed": lookup.name})
-    if is_new_person or not resolution.candidates:
+
+    people = resolution.candidates if is_reference else _list_fitting_people(resolution, lookup.home)
+    if is_new_person or not people:
         return lookup.name, None
 
-    candidates = [build_namesake_details(person) for person in resolution.candidates]
-    has_known_name = any(person.name_key == build_name_key(mention.name) for person in resolution.candidates)
-    if is_reference or (mention.doubt if has_known_name else is_initials):
+    candidates = [build_namesake_details(person) for person in people]
+    has_known_name = people[0].name_key == build_name_key(mention.name)
+    if is_reference or mention.doubt or not has_known_name:
         if len(candidates) > disambiguation.MOST:
             raise disambiguation.build_too_many_matches_refusal(lookup.name)
         return lookup.name, resolution.person or _require_pick_among(candidates, lookup)
 
     # A name alone may be a newcomer's, so the door and the telephone beside it have to agree.
-    if has_known_name:
-        return mention.name, disambiguation.find_chosen_person(lookup.answer, candidates)
-    return lookup.name, None
+    return mention.name, disambiguation.find_chosen_person(lookup.answer, candidates)
+
+
+def _list_fitting_people(resolution: Resolution, home: Place) -> Sequence[Person]:
+    """Return the candidates with the typed name or initials, or else those at the door whom a 王阿姨 may mean."""
+    name_key = build_name_key(resolution.mention.name)
+    if namesakes := [person for person in resolution.candidates if person.name_key == name_key]:
+        return namesakes
+
+    people = [person for person in resolution.candidates if fits_partial_name(name_key, person.name_key)]
+    if may_be_initials(name_key):
+        return people
+    return [person for person in people if home.kind == Kind.DOOR and person.place_id == home.pk]
 
 
 def _require_pick_among(candidates: Sequence[Namesake], lookup: _NameLookup) -> Person:
@@ -169,5 +180,7 @@ def _require_pick_among(candidates: Sequence[Namesake], lookup: _NameLookup) -> 
     picked = disambiguation.find_chosen_person(lookup.answer, candidates)
     if picked is None:
         disambiguation.add_person_choice_field(lookup.form, lookup.question, candidates, other=lookup.none_of_them)
+        if candidates[0].person.name_key not in build_name_key(lookup.name):  # no namesakes, as for initials
+            lookup.form[lookup.question].label = _("请选择居民")
         raise Unclear
     return picked

@@ -17,9 +17,11 @@ from mulin.core.access.actions.access_thread import (
 )
 from mulin.core.access.models import Login
 from mulin.core.access.refusals import BadLogin
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.people.models import Person
+from mulin.core.people.rules.presence import require_present
 from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records.idempotency import claim_form_token, store_form_token_result
@@ -123,6 +125,7 @@ def link_login_to_resident(login: Login, *, person: Person | None, by: Viewer, n
     is_changing_own_link = linked_resident is not None and by.ref == f"login:{login.uuid}"
     if is_changing_own_link:
         raise BadLogin(_("此事与您本人有关，请交由同事办理。"))
+    require_present(person, on=to_local_date(now), by=by)
 
     with open_access_register_transaction(login.home, by=by, now=now) as entries:
         workers = Login.objects.filter(kind=Login.Kind.STAFF, is_active=True)

@@ -47,7 +47,7 @@ def _find_registered_owner(door: Place, name: str, phone: str) -> Person | None:
 
 
 def _get_or_create_owner(
-    dwelling: Dwelling, owner: Person | GuestDetails, typed_phone: str, by: Viewer, now: datetime
+    dwelling: Dwelling, owner: Person | GuestDetails, typed_phone: str, *, by: Viewer, now: datetime, by_hand: bool
 ) -> Person | None:
     if isinstance(owner, Person):
         require_present(owner, on=to_local_date(now), by=by)
@@ -61,9 +61,13 @@ def _get_or_create_owner(
 
     person = dwelling.owner
     if person is None or person.name_key != build_name_key(owner.name):
-        person = _find_registered_owner(dwelling.door, owner.name, phone)
+        # A form has asked already, and its user has said that the owner is nobody on record.
+        person = None if by_hand else _find_registered_owner(dwelling.door, owner.name, phone)
     if person is None:
-        return guests.get_or_create_guest(name=owner.name, phone=phone, place_path=dwelling.door.path, by=by, now=now)
+        asked_viewer = by if by_hand else gate.ANONYMOUS  # an import cannot answer a question
+        return guests.get_or_create_guest(
+            name=owner.name, phone=phone, place_path=dwelling.door.path, by=asked_viewer, now=now
+        )
     return _update_owner_phone(person, phone)
 
 
@@ -99,8 +103,7 @@ def update_dwelling(
         if use is not None:
             dwelling.use = use
         if owner is not None:
-            asked_viewer = by if by_hand else gate.ANONYMOUS  # an import cannot answer a question
-            dwelling.owner = _get_or_create_owner(dwelling, owner, owner_phone, asked_viewer, now)
+            dwelling.owner = _get_or_create_owner(dwelling, owner, owner_phone, by=by, now=now, by_hand=by_hand)
         dwelling.corrected_by_hand = by_hand
         dwelling.save()
     return dwelling
