@@ -7,13 +7,18 @@ import pytest
 from mulin.apps.care.models import Assessment, Helper
 from mulin.apps.care.table import export_helper_rows
 from mulin.core.gate import Viewer
+from mulin.core.groups.models import Group
 from mulin.core.imports.lists import import_list
 from mulin.core.imports.plan import ImportPlan
 from mulin.core.imports.registry import IMPORT_TYPES
+from mulin.core.people.matching.lines import resolve_lines
+from mulin.core.people.matching.scope import Scope
 from mulin.core.people.models import Consent
 from mulin.core.spreadsheet import read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
+from mulin.portal.members.files import convert_member_file_to_lines
 from tests.apps.care.town import add_neighbour
+from tests.core.imports.import_runner import import_rows
 from tests.world import NOON, World, build_world
 
 pytestmark = pytest.mark.django_db
@@ -85,6 +90,31 @@ def test_signed_forms_become_assessments_with_her_consent(world: World) -> None:
 
     second_plan = import_text("homes", FORMS, world.worker)
     assert second_plan.same == 1
+
+
+def test_a_remark_beside_a_name_does_not_hide_the_resident(world: World) -> None:
+    import_text("helpers", ROLL.replace("李志强", "李志强（楼长）"), world.worker)
+    import_text("homes", FORMS.replace("王桂芳", "王桂芳🌹"), world.worker)
+
+    assert Helper.objects.get().person == world.li
+    assert Assessment.objects.get().person == world.wang
+
+
+def test_road_columns_tell_namesakes_apart_in_care_and_member_files(world: World) -> None:
+    roll = "姓名,社区,街路巷,门牌号,出生年份\n甄一心,GH,人民路,18号,1950\n甄一心,GH,青果巷,18号,1940\n"
+    helpers = "姓名,社区,街路巷,门牌号,培训管到哪天\n甄一心,GH,人民路,18,2026-12-31\n"
+    forms = FORMS.replace("姓名", "姓名,街路巷,门牌号").replace("王桂芳", "甄一心,青果巷,18号")
+    assert import_rows("people", roll, {"buildings:GH": "create"}) == (2, 0, 0)
+
+    assert import_text("helpers", helpers, world.worker).problems == []
+    assert import_text("homes", forms, world.worker).problems == []
+    member_lines = convert_member_file_to_lines(roll.encode(), Group()).splitlines()
+    members = resolve_lines(member_lines, Scope(world.worker), on=NOON.date())
+
+    assert Helper.objects.get().person.birth_year == 1950
+    assert Assessment.objects.get().person.birth_year == 1940
+    assert member_lines == ["甄一心 人民路18号", "甄一心 青果巷18号"]
+    assert [line.resolutions[0].person.birth_year for line in members] == [1950, 1940]
 
 
 def test_errors_are_reported_by_line_and_nothing_is_stored(world: World) -> None:

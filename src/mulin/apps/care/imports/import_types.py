@@ -14,6 +14,7 @@ from mulin.apps.care.imports.undo import register_undo_handlers
 from mulin.core.imports import registry
 from mulin.core.imports.hints import format_choices_hint
 from mulin.core.imports.registry import Hints, ImportType
+from mulin.core.imports.roll.name_cells import read_names_out_of_cells
 from mulin.core.imports.roll.roads import read_road_columns
 
 MULTIPLE_CHOICE_FIELDS = {"skills", "dialects", "slots", "needs", "tips"}
@@ -35,7 +36,10 @@ HELPERS = ImportType(
     HelpersImport,
     columns.HELPER_STATUSES,
     rank=50,
-    last_steps=(partial(ask_about_outside_helpers, name_code="name", door_code="door", phone_code="phone"),),
+    last_steps=(
+        partial(ask_about_outside_helpers, name_code="name", door_code="door", phone_code="phone"),
+        read_names_out_of_cells,
+    ),
     steps=(read_road_columns,),
     hints=lambda: _build_care_import_column_hints(HelpersImport),
     value_labels=lambda: HelpersImport.coded,
@@ -49,6 +53,7 @@ HOMES = ImportType(
     CareNeedsImport,
     columns.HOME_STATUSES,
     rank=51,
+    last_steps=(read_names_out_of_cells,),
     steps=(read_road_columns,),
     hints=lambda: _build_care_import_column_hints(CareNeedsImport),
     value_labels=lambda: CareNeedsImport.coded,

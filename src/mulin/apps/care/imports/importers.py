@@ -26,20 +26,12 @@ from mulin.core import parsing
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.imports.journal import ImportJournal
-from mulin.core.imports.plan import (
-    ImportPlan,
-    ImportRow,
-    ProgressCallback,
-    Wrong,
-    read_import_rows,
-    validate_import_rows,
-)
+from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
 from mulin.core.imports.roll.columns import PEOPLE
 from mulin.core.imports.roll.person_columns import PersonRowParser
 from mulin.core.imports.roll.resident_index import ResidentIndex
 from mulin.core.imports.steps.states import ENDED
 from mulin.core.parsing import convert_chinese_numerals, normalize_input
-from mulin.core.people.matching.cells import read_plain_names
 from mulin.core.people.matching.evidence import MatchDoubt
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
@@ -136,7 +128,6 @@ class _CareImport(ABC):
         self._taken = set()
         self._ending = []
         self._residents = ResidentIndex(self._reader.scan_whole_list(sheet, mapped))
-        self._plain_names = read_plain_names([row.text("name") for row in read_import_rows(sheet, self.fields, mapped)])
         return validate_import_rows(sheet, self.fields, mapped, self._plan_care_row_import, progress)
 
     def _plan_care_row_import(self, row: ImportRow) -> str:
@@ -179,9 +170,7 @@ class _CareImport(ABC):
             return None
 
         is_marked_ended = bool(row.text(ENDED))
-        plain_name = self._plain_names.get(row.text("name"), parsed_person.name)
-        listed_person = parsed_person.normalized._replace(name=build_name_key(plain_name))
-        match = self._residents.match_row(listed_person, has_left=is_marked_ended)
+        match = self._residents.match_row(parsed_person.normalized, has_left=is_marked_ended)
         doubtful_candidates = match.ask
         if doubtful_candidates:
             question = self._residents.format_match_question(match, parsed_person.name, self._reader)

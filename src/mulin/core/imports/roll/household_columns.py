@@ -109,7 +109,8 @@ def _read_head_names(draft: ImportDraft, column: int) -> None:
     for lines in _group_lines_by_door(draft):
         heads = {line.cells[column].text for line in lines}
         names = {draft.get_row_text(line, "name") for line in lines}
-        if len(heads) > 1 and heads.issubset(names):
+        name_cells = {draft.get_raw_text(line, "name") for line in lines}
+        if len(heads) > 1 and (heads.issubset(names) or heads.issubset(name_cells)):
             draft.mark_columns_read(column)
             for line in lines:
                 draft.set_text(line.number, HEAD, line.cells[column].text)

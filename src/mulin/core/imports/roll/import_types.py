@@ -19,6 +19,7 @@ from mulin.core.imports.roll.dittos import fill_ditto_marks
 from mulin.core.imports.roll.dwelling_columns import read_rows_of_empty_flats
 from mulin.core.imports.roll.grids import read_management_grid_column
 from mulin.core.imports.roll.home_tree import plan_places_for_new_addresses
+from mulin.core.imports.roll.name_cells import read_names_out_of_cells, read_owners_like_names
 from mulin.core.imports.roll.party_members import offer_branch_membership, register_membership_undo
 from mulin.core.imports.roll.people import PeopleImport
 from mulin.core.imports.roll.personal_details import read_personal_details
@@ -62,9 +63,11 @@ PEOPLE = ImportType(
     last_steps=(
         fill_ditto_marks,
         read_road_columns,
+        read_names_out_of_cells,
         ask_about_rows_without_door,
         ask_about_short_addresses,
         read_personal_details,
+        read_owners_like_names,
         read_rows_of_empty_flats,
         read_management_grid_column,
         offer_branch_membership,

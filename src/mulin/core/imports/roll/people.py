@@ -20,7 +20,7 @@ from mulin.core.imports.roll.dwellings import DwellingChanges
 from mulin.core.imports.roll.households import HouseholdAssignments
 from mulin.core.imports.roll.identity_number_matching import match_resident_by_identity_number
 from mulin.core.imports.roll.party_members import BranchMemberships
-from mulin.core.imports.roll.person_columns import ImportedPerson, PersonRowParser
+from mulin.core.imports.roll.person_columns import ImportedPerson, PersonRowParser, build_row_name_key
 from mulin.core.imports.roll.resident_changes import PendingResident, ResidentChanges
 from mulin.core.imports.roll.resident_details import StoredDetails
 from mulin.core.imports.roll.resident_index import ResidentIndex
@@ -29,7 +29,6 @@ from mulin.core.imports.steps.states import ENDED
 from mulin.core.people.matching.evidence import MatchDoubt, MatchResult
 from mulin.core.people.matching.rows import EMPTY_LIST_INDEX, ImportedListIndex, PersonInRow, RegisteredPerson
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import get_community_path
 from mulin.core.spreadsheet import Sheet
 from mulin.core.spreadsheet.fields import Mapped
@@ -98,7 +97,7 @@ class _RowPlanner:
         self._stored_details = StoredDetails(sheet, by=by, now=now)
         id_number_holders = {pk for person_ids in self._stored_details.holders.values() for pk in person_ids}
         self._index = ResidentIndex(list_index)
-        names = {build_name_key(line.cells[mapped["name"]].text) for line in sheet.lines}
+        names = {build_row_name_key(sheet, mapped, line) for line in sheet.lines}
         candidate_ids = id_number_holders.union(self._index.find_ids_by_name(names))
         self._stored_details.load_people(candidate_ids)
 

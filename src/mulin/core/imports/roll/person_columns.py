@@ -150,7 +150,7 @@ class PersonRowParser:
                 paths_by_community_text[community_text] = place.path if place else community_text
             community_path = paths_by_community_text[community_text]
 
-            name = build_name_key(step_texts.get("name", line.cells[mapped["name"]].text))
+            name = build_row_name_key(sheet, mapped, line)
             names.append(f"{community_path}{name}")
             if "source_key" in mapped:
                 number = collapse_whitespace(line.cells[mapped["source_key"]].text).removesuffix(".0")
@@ -174,7 +174,7 @@ class PersonRowParser:
 
     def parse_person(self, row: ImportRow) -> ImportedPerson | None:
         """Parse the person that a row names; on errors, record them in the row and return None."""
-        name = row.parse_field("name", "", _parse_person_name, row.text("name"))
+        name = row.parse_field("name", "", parse_person_name, row.text("name"))
         phone = row.parse_field("phone", "", phones.parse_imported_phone, row.text("phone"))
         stated_year = row.parse_field("birth_year", None, _parse_birth_year, row.text("birth_year"), self._now)
         # "id_card" is the identity number as typed. `NUMBER` is the one that an earlier step has validated, which it
@@ -243,16 +243,22 @@ class PersonRowParser:
         return home
 
 
+def build_row_name_key(sheet: Sheet, mapped: Mapped, line: SheetRow) -> str:
+    """Return a line's normalised name, as the import's steps have left it."""
+    step_texts = sheet.texts.get(line.number, {})
+    return build_name_key(step_texts.get("name", line.cells[mapped["name"]].text))
+
+
 def _build_row_for_scan(sheet: Sheet, mapped: Mapped, line: SheetRow) -> ImportRow:
-    """Build a row from a line's cells and from the address that the import's steps gave it."""
+    """Build a row from a line's cells and from the name and address that the import's steps gave it."""
     cell_texts = {
         field.code: field.normalize_cell(line.cells[mapped[field.code]]).text
         for field in PEOPLE
         if field.code in mapped
     }
     step_texts = sheet.texts.get(line.number, {})
-    address_texts = {code: text for code, text in step_texts.items() if code in {*ADDRESS_FIELDS, PLANNED}}
-    return ImportRow(cell_texts | address_texts)
+    identifying_texts = {code: text for code, text in step_texts.items() if code in {"name", *ADDRESS_FIELDS, PLANNED}}
+    return ImportRow(cell_texts | identifying_texts)
 
 
 def _get_birth_date(row: ImportRow) -> date | None:
@@ -262,7 +268,8 @@ def _get_birth_date(row: ImportRow) -> date | None:
     return extract_birth_date(row.text(NUMBER)) if row.text(NUMBER) else None
 
 
-def _parse_person_name(text: str) -> str:
+def parse_person_name(text: str) -> str:
+    """Return a cell as a name to store; refuse several names, a damaged one, and what is no name."""
     if _SEVERAL_NAMES.fullmatch(text) or _TWO_NAMES.fullmatch(text):
         raise Wrong("name", _("该单元格疑似包含多人，请每人填写一行。"))
     if "?" in text or "？" in text:

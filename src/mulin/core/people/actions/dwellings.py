@@ -15,6 +15,10 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people import guests
 from mulin.core.people.guests import GuestDetails
+from mulin.core.people.matching.decision import match_row_to_person
+from mulin.core.people.matching.mention import Mention
+from mulin.core.people.matching.registered_people import COLUMNS, build_registered_person
+from mulin.core.people.matching.rows import PersonInRow
 from mulin.core.people.models import Person
 from mulin.core.people.models.residence import Dwelling
 from mulin.core.people.rules import phone as phones
@@ -29,21 +33,26 @@ from mulin.core.refusals import require
 
 
 def _find_registered_owner(door: Place, name: str, phone: str) -> Person | None:
-    """Return the one person of this name who lives or lived at the door, has this telephone, or owns a flat nearby."""
-    namesakes = Person.with_guests.filter(
-        name_key=build_name_key(name), place_path__below=get_community_path(door.path)
-    ).annotate(is_owner=Exists(Dwelling.objects.filter(owner=OuterRef("pk"))))
-    digits = phones.extract_phone_digits(phone)
+    """Return whom a list certainly means, of those who live or lived at the door, have the telephone or own a flat.
 
-    def is_meant(person: Any) -> bool:
-        if digits and phones.extract_phone_digits(person.phone) == digits:
-            return True
-        if person.place_id == door.pk:
-            return True
-        return bool(person.is_owner) and not digits
+    The candidates are loaded here, in one query for a door, because an earlier door may have added the owner.
+    """
+    row = PersonInRow(build_name_key(name), get_community_path(door.path), phone=phones.extract_phone_digits(phone))
+    namesakes = Person.with_guests.filter(name_key=row.name, place_path__below=row.path)
+    owns_flat = Exists(Dwelling.objects.filter(owner=OuterRef("pk")))
 
-    matches = list(filter(is_meant, namesakes))
-    return matches[0] if len(matches) == 1 else None
+    candidates = []
+    for is_owner, *values in namesakes.values_list(owns_flat, *COLUMNS):
+        entry = build_registered_person(values)._replace(left=False)  # a flat stays hers when she moves away
+        has_phone = bool(row.phone) and entry.phone == row.phone
+        if entry.path == door.path or has_phone or (is_owner and not row.phone):
+            candidates.append(entry)
+
+    # The flat speaks for whoever lives in it, but not against an owner who lives elsewhere.
+    place_paths = (door.path,) if any(entry.path == door.path for entry in candidates) else ()
+    mention = Mention(name, place_paths=place_paths, phone=phone)
+    match = match_row_to_person(row._replace(reference=mention), candidates)
+    return Person.with_guests.get(pk=match.person.pk) if match.person else None
 
 
 def _get_or_create_owner(

@@ -30,14 +30,10 @@ def resolve_cells(rows: Sequence[Mention], scope: Scope, *, on: date) -> list[Re
     return resolve_mentions(mentions, scope, on=on)
 
 
-def read_plain_names(cells: Sequence[str]) -> dict[str, str]:
-    """Return the name in each cell that says nothing else about who is meant, such as 王桂芳🌹 or 王桂芳(党员)."""
-    names_by_cell = {}
-    for cell, line in zip(cells, read_lines([cell[:LONGEST_LINE] for cell in cells]), strict=True):
-        mention = _combine_cells(Mention(cell), line)
-        if mention.name and mention == Mention(mention.name):
-            names_by_cell[cell] = mention.name
-    return names_by_cell
+def read_name_cells(cells: Sequence[str], within: str) -> dict[str, Mention]:
+    """Return what each cell of a column of names says, without looking up whom it means."""
+    lines = read_lines([cell[:LONGEST_LINE] for cell in cells], within)
+    return {cell: _combine_cells(Mention(cell), line) for cell, line in zip(cells, lines, strict=True)}
 
 
 def _take_places_from_line(row: Mention, line: TypedLine) -> Mention:
