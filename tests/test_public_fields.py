@@ -19,7 +19,6 @@ SAYS_PUBLIC = re.compile(r"（公开|(将|会|对外|对读者)公开|公开台�
 EXCEPTIONS = {
     "承租方": "a party to a contract is named on purpose",
     "代交人（公开）": "so is whoever pays for it",
-    "负责人": "an association's leader is named on purpose",
     "职务": "the title of an office",
     "批准单位和文号（公开）": "an authority and a document's number",
     "异议内容和理由": "only the answer to it is public",

@@ -95,7 +95,7 @@ def _find_class_in_node(node: ast.expr, names: dict[str, Any]) -> type | None:
 
 def _find_attribute_class(owner: type | None, name: str) -> type | None:
     """The class behind an attribute. A manager or a method of a queryset keeps its model."""
-    if owner is None:
+    if owner is None or owner is Model:
         return None
     if issubclass(owner, Model):
         with suppress(FieldDoesNotExist):

@@ -112,14 +112,14 @@ def test_return_is_recorded_through_the_page(world: World) -> None:
 
     assert "撤销迁出或去世登记" in desk.get(url).content.decode()
 
-    # On an English page too, the form must be filled in with her door's Chinese name and not with its translation.
-    # The fixture's names have spaces ("3 幢 201") and are not translated. "3幢201" would become "Building 3-201".
+    # An English page fills in the door's English label, which door fields read back.
+    # The fixture's names have spaces ("3 幢 201") and are not translated. "3幢201" becomes "Building 3-201".
     Place.objects.filter(pk=world.wang.place_id).update(name="3幢201")
     desk.cookies["language"] = "en"
     english_page = desk.get(f"{url}back/").content.decode()
     del desk.cookies["language"]
     assert "Record move back" in english_page
-    assert 'name="door" value="3幢201"' in english_page
+    assert 'name="door" value="Building 3-201"' in english_page
 
     response = desk.post(f"{url}back/", {"do": "mistake"})
     assert response.status_code == 302

@@ -121,7 +121,9 @@ class _TypedPerson:
         """Add the answer's field, hidden, so that it is sent again if the form returns for another reason."""
         answer_field = f"{self.field_name}_is"
         field_names = list(self.form.fields)
-        self.form.fields[answer_field] = forms.CharField(required=False, widget=forms.HiddenInput)
+        self.form.fields[answer_field] = forms.CharField(
+            required=False, max_length=disambiguation.LONGEST_ANSWER, widget=forms.HiddenInput
+        )
         self.form.order_fields([*field_names[: field_names.index(self.field_name) + 1], answer_field])
 
     def ask(self, *further_choices: tuple[str, str]) -> NoReturn:
