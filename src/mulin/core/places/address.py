@@ -86,16 +86,6 @@ class Address:
         """Return the door's code among the doors of its building."""
         return f"{self.unit}-{self.door}" if self.unit else self.door
 
-    def reinterpret_as_named_building(self, building: str) -> Address:
-        """Return the address as one in a `building` that has a name and no number, such as 敬老楼.
-
-        The parser takes that name for a compound, and so takes the first number for the building's.
-        """
-        first_number = self.building
-        if self.door:  # 敬老楼2-202 is entrance 2, door 202
-            return Address(building, unit=first_number, door=self.door)
-        return Address(building, door=first_number)  # 敬老楼202 is door 202
-
 
 class _WrittenParts(NamedTuple):
     """The parts of an address as they were written, each "" if absent. The comments follow 桂花苑3栋2单元201室."""

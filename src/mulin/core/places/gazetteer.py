@@ -55,6 +55,11 @@ def _build_area_key(text: str) -> str:
     return _BRACKETS_AND_COMMAS.sub("", build_name_key(text)).strip("-")
 
 
+def _begins_with_number(text: str) -> bool:
+    parsed_address = address.parse_address(text)
+    return parsed_address is not None and not parsed_address.compound
+
+
 def _match_door(building: Place, door: Place) -> AddressMatch:
     unit, _dash, number = door.code.rpartition("-")
     return AddressMatch(building, Address(building.code, door=number, unit=unit), (door,))
@@ -170,7 +175,7 @@ class Gazetteer:
         """Return the one place that a whole text means, or None; a door of two possible buildings is not guessed."""
         places = self.find_areas(text)
         if not places:
-            matches = self.match_address(text)
+            matches = self.match_address(text) or self._match_door_with_own_name(text)
             places = list(matches[0].places) if len(matches) == 1 else []
         return places[0] if len(places) == 1 else None
 
@@ -213,7 +218,7 @@ class Gazetteer:
 
     def require_match(self, text: str) -> AddressMatch:
         """Return the match in the one building that a text means, or raise a refusal that says what is wrong."""
-        matches = self.match_address(text)
+        matches = self.match_address(text) or self._match_door_with_own_name(text)
         if len(matches) == 1:
             return matches[0]
         if matches:
@@ -300,6 +305,8 @@ class Gazetteer:
             # No estate tells these apart, so their names must: 3幢 beside 3排.
             named = [building for name in self.building_names.find_leading_names(text) for building in name.bearers]
             buildings = [building for building in buildings if building in named] or buildings
+            if _begins_with_number(text):  # 4-101 is in 4幢, not in the 东4幢 beside it
+                buildings = [building for building in buildings if _begins_with_number(building.name)] or buildings
 
         if parsed_address.door:
             self._fetch_doors(buildings)
@@ -360,6 +367,24 @@ class Gazetteer:
             if matches and (len(buildings) == 1 or not address.parse_door_in_building(rest, buildings[0].name)):
                 return matches
         return []
+
+    def _match_door_with_own_name(self, text: str) -> list[AddressMatch]:
+        """Match the one door whose name does not begin with its building's, such as 门卫室; this takes a query."""
+        if not self._fetches_doors or len(text) > address.LONGEST:
+            return []
+
+        key = build_name_key(normalize_input(text), address.LONGEST)
+        possible_names = [key[start:] for start in range(len(key))]
+        matches = []
+        for door in Place.objects.filter(kind=Kind.DOOR, name_key__in=possible_names):
+            building = self.places_by_path.get(get_parent_path(door.path))
+            if building is None or door.name_key.startswith(building.name_key):
+                continue
+
+            area_text = key.removesuffix(door.name_key).removesuffix(building.name_key)
+            if self.narrow_to_area([building], area_text):
+                matches.append(_match_door(building, door))
+        return matches if len(matches) == 1 else []
 
     def _match_building_name(self, area_text: str, text: str) -> list[AddressMatch]:
         """Match a road, or a building that has a name, with the door that follows it."""
