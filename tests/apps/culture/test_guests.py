@@ -280,3 +280,16 @@ def test_a_guest_is_forgotten_two_years_after_her_last_activity(world):
     assert deleted_later["people.guests"] == 1
     assert not Person.records.filter(name="马兰").exists()
     assert list(SignUp.objects.values_list("person", "name")) == [(None, "")] * 2
+
+
+def test_only_readers_of_the_roll_are_told_who_has_no_record(world, desk):
+    course = Class(world.gh, day=-3, leader=world.li, dates=3)
+    (code,) = course.sign_up([world.wang, "马兰"])
+    leader = sign_in_with_card(world.li)
+    page = f"/activities/{course.number}/"
+
+    for url in (f"{page}?code={code}", f"/desk{page}1/", f"/desk{page}1/?do=roll", f"/desk{page}sign-ups/?code={code}"):
+        assert "无居民档案" in desk.get(url).text
+        leaders_page = leader.get(url).text
+        assert "马兰" in leaders_page
+        assert "无居民档案" not in leaders_page

@@ -20,7 +20,7 @@ from mulin.apps.care.models import Assessment, Pair, Visit
 from mulin.apps.care.queries.due import select_paused_assessments
 from mulin.apps.care.rules.codes import DANGER, NEEDS, NOT_MET, OUTCOMES
 from mulin.apps.care.rules.due import compute_next_visit_due
-from mulin.apps.care.rules.participants import get_actor_uuid
+from mulin.apps.care.rules.participants import get_actor_uuid, is_actor_among_people
 from mulin.core.dates import to_local_date
 from mulin.core.events import HelpConfirmed, publish_event
 from mulin.core.gate import Viewer
@@ -196,7 +196,7 @@ def _validate_paper_visit_report(visit: Visit, slip: VisitSlip, by: Viewer, now:
 
     was_paired = visit.pair.ended_at is None or slip.began < visit.pair.ended_at
     require(was_paired, _("%(name)s：当时结对已结束，请核对回条上的时间。") % message_values)
-    require(get_actor_uuid(by) != str(visit.pair.helper.person.uuid), _("您本人的走访须由他人登记。"))
+    require(not is_actor_among_people(by, visit.pair.helper.person), _("您本人的走访须由他人登记。"))
 
 
 def _copy_paper_report_to_visit(visit: Visit, slip: VisitSlip, recorder: str, now: datetime) -> None:

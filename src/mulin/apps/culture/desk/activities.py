@@ -11,6 +11,7 @@ from datetime import datetime
 from functools import partial
 from typing import Any, NamedTuple
 
+from django.db import transaction
 from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.http import Http404, HttpResponse
 from django.urls import reverse
@@ -207,6 +208,7 @@ def create_activity(request: Request) -> HttpResponse:
     elif not _may_create_activity(request):
         raise Http404
 
+    @transaction.atomic  # naming a colleague creates her record
     def save_new_activity(form: forms.NewActivityForm) -> str:
         activity = planning.announce_activity(by=viewer, now=now, **form.arguments())
         next_page = "group-post" if form.cleaned_data.get("then_post") else "culture:keep"

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
+from django.db import transaction
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
@@ -122,6 +123,7 @@ class ActivityDesk:
         details = self.file
         viewer = self.request.viewer
 
+        @transaction.atomic  # naming a colleague creates her record
         def submit_and_redirect(bound_form: ActivityActionForm) -> str:
             arguments = {"number": details.row.number, "by": viewer, "now": details.now}
             arguments |= bound_form.build_action_arguments()

@@ -5,6 +5,7 @@ from __future__ import annotations
 from functools import partial
 from typing import Any
 
+from django.db import transaction
 from django.http import Http404
 from django.urls import reverse
 from django.utils.translation import gettext as _
@@ -52,10 +53,12 @@ def build_sign_up_actions(request: Request, details: ActivityDetails, *, is_orga
     # The forms take the activity's details as `file`, and whether the viewer runs the activity as `runs`.
     form_options: dict[str, Any] = {"file": details, "viewer": request.viewer, "runs": is_organiser}
 
+    @transaction.atomic  # naming a colleague creates her record
     def sign_up_to_attend(form: SignUpForm) -> str:
         code = sign_ups.sign_up_party(**(arguments | form.build_action_arguments()))
         return f"{request.path}?code={code}"
 
+    @transaction.atomic
     def sign_up_to_help(form: ShiftSignUpForm) -> str:
         codes = sign_ups.sign_up_helpers(**(arguments | form.build_action_arguments()))
 
