@@ -238,7 +238,7 @@ def _build_stakes(stage: DemoContext, village: Place) -> list[Stake]:
     households = {path: f"{number:04}" for number, path in enumerate(doors, start=1)}
 
     stakes = []
-    for person in residents.only("uuid", "name", "birth_year", "place_path").order_by("pk"):
+    for person in residents.only("uuid", "name", "birth_year", "place_path", "left_on").order_by("pk"):
         birth_year = person.birth_year or 0
         if birth_year >= reform_day.year:
             continue

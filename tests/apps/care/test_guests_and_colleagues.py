@@ -227,6 +227,9 @@ def test_a_colleague_teaches_and_a_guest_earns_hours_for_a_shift(
     question = form.send(
         kind="科普大学课程", title="手机课", spot="活动室", leader="李娜", helpers=2, then_post=[], **when
     )
+    assert question.send(day="2020-01-01", **question.choose("李娜 · 工作人员")).status == 422
+    assert list_guest_names() == []
+
     occasion = question.submit(**question.choose("李娜 · 工作人员")).open_first_row()
     occasion.open("?do=help").submit(who="祝晓东 13900001111")
 
@@ -239,3 +242,33 @@ def test_a_colleague_teaches_and_a_guest_earns_hours_for_a_shift(
     client = street.open("/desk/hours/", "colleague").client
     assert Page(client, f"/desk/hours/{help_record.uuid}/?do=approve", {}).status == 422
     assert confirm_and_approve(street, help_record).minutes == 60
+
+
+def test_a_colleague_cannot_enter_the_slip_of_her_own_visit(
+    street: NewStreet, time_machine: TimeMachineFixture
+) -> None:
+    question = enter_pair(street, helper="李娜")
+    question.submit(**question.choose("李娜 · 工作人员"))
+    Pair.objects.update(next_due=NOW.date())
+    week = street.open("/desk/care/week/")
+    week.submit(**week.choose("已约定"))
+
+    time_machine.move_to(Visit.objects.get().starts_at + timedelta(days=1))
+    street.sign_everybody_out()
+    slips = street.open("/desk/care/slips/", "colleague")
+    (outcome_field,) = slips.main.xpath(".//select/@name")
+
+    assert "您本人的走访须由他人登记" in slips.send(**{outcome_field: "都好"}).text
+
+
+def test_a_helper_who_moved_away_helps_on_as_a_guest(street: NewStreet) -> None:
+    street.open(f"/desk/people/{street.people['贺敏'].uuid}/left/").submit(on="2026-12-01")
+    question = enter_hours(street, "贺敏")
+    assert "请在姓名后加“不在册”，按来宾登记" in question.send(**question.choose("贺敏 · 3幢102")).text
+
+    enter_hours(street, "贺敏 不在册")
+    assert confirm_and_approve(street, Help.objects.get()).minutes == 120
+
+    question = enter_pair(street, helper="贺敏")
+    question.submit(**question.choose("贺敏 · 来宾"))
+    assert Pair.objects.get().helper.person == list_guests().get()

@@ -24,9 +24,10 @@ from mulin.core.access.models import Look
 from mulin.core.notifications.actions import set_notification_preference
 from mulin.core.notifications.models import Notification
 from mulin.core.people import personal_data
+from mulin.core.people.actions import add_person, record_departure
 from mulin.core.records import checks
 from mulin.core.records.models import Thread
-from mulin.core.refusals import Refusal
+from mulin.core.refusals import Refusal, Unconfirmed
 from tests.apps.collective.village import Village, as_system, day
 from tests.browsers import signed_in
 from tests.core.street_setup import make_viewer
@@ -224,3 +225,16 @@ def test_muting_a_member_does_not_hide_a_changed_bank_account(village):
     set_notification_preference(**muted, **as_secretary)  # this reroutes the messages that are waiting
 
     assert "尾号 1234" in Notification.objects.get(person=member, done_at=None).text
+
+
+def test_admission_after_a_death_is_asked_about(village):
+    person = add_person(name="荷五", place=village.people["荷大"].place, **as_system(ago=9))
+    record_departure(person=person, died=True, **as_system(ago=5))
+    person.refresh_from_db()
+    stake = Stake(person=person, name=person.name, shares=100, starts_on=day(), why="补登")
+
+    with pytest.raises(Unconfirmed, match="已去世"):
+        members.admit_members(books=village.books, rows=[stake], **as_system())
+
+    stake.starts_on = day(ago=6)
+    members.admit_members(books=village.books, rows=[stake], **as_system())

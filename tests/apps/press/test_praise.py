@@ -15,10 +15,12 @@ from mulin.apps.press.queries.articles import list_published_articles
 from mulin.apps.press.rules.blocks import Paragraph
 from mulin.apps.voice.actions import intake
 from mulin.apps.voice.actions.intake import Speaker
+from mulin.core.gate import SYSTEM
 from mulin.core.people import personal_data
+from mulin.core.people.actions import record_departure
 from mulin.core.people.actions.consents import record_consent, withdraw_consent
 from mulin.core.records import checks, tasks
-from mulin.core.refusals import Refusal
+from mulin.core.refusals import Refusal, Unconfirmed
 from tests.world import NOON, World
 
 PRAISE_CONTENT = ArticleContent("李志强扫了一冬的雪", (Paragraph("李志强天不亮就下楼扫雪。"),), section="善举")
@@ -122,3 +124,11 @@ def test_a_confidential_request_is_not_made_into_an_article(world: World) -> Non
         praise.create_praise_article(voice=number, person=world.li, said=PRAISE_CONTENT, by=world.worker, now=NOON)
 
     assert not Article.objects.exists()
+
+
+def test_praise_of_somebody_who_has_died_is_asked_about(world: World, voice: str) -> None:
+    record_departure(person=world.li, died=True, by=SYSTEM, now=NOON)
+    world.li.refresh_from_db()
+
+    with pytest.raises(Unconfirmed, match="已去世"):
+        praise.create_praise_article(voice=voice, person=world.li, said=PRAISE_CONTENT, by=world.worker, now=NOON)

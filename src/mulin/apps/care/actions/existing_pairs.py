@@ -68,8 +68,7 @@ def validate_existing_pair(pair: ExistingPair, by: Viewer, today: date, *, added
     `added_load` counts the helper's other households in the same list.
     """
     require(pair.helper != pair.person, _("帮扶人和帮扶对象不能是同一个人。"))
-    for person in (pair.helper, pair.person):
-        require_not_departed(person)
+    require_not_departed(pair.person, helper=pair.helper)
     require(pair.since is None or _EARLIEST_PAIRING <= pair.since <= today, _("请核对结对日期。"))
     require(not Ban.objects.filter(helper__person=pair.helper, person=pair.person).exists(), _("两人已设置回避。"))
     _forbid_agreeing_for_partner(pair, by)

@@ -57,7 +57,7 @@ def _validate_past_visit(visit: PastVisit, by: Viewer, now: datetime) -> None:
     require(visit.began_at + length <= now, _("补记的时间不能晚于当前时间，请核对日期和时间。"))
     require(visit.began_at >= now - MAX_AGE, _("该日期已超过一年，请核对年份。"))
 
-    require_not_departed(visit.person, visit.helper, before=to_local_date(visit.began_at))
+    require_not_departed(visit.person, helper=visit.helper, before=to_local_date(visit.began_at))
 
 
 def _get_or_create_pair(visit: PastVisit, visitor: Person, by: Viewer, now: datetime) -> Pair:

@@ -48,7 +48,7 @@ def build_new_helper_action(viewer: Viewer) -> Action:
 
         person = resolve_participant_field(form, "name", viewer, place_path=place_path)
         require_permission_at(viewer, CARE_PERMISSION, person.place_path)
-        require_not_departed(person)
+        require_not_departed(helper=person)
         return reverse("care:person", args=[person.uuid], query={"do": "enlist"})
 
     return Action(

@@ -28,6 +28,7 @@ from mulin.core.notifications import actions as notifications
 from mulin.core.notifications import direct_recipients, kinds
 from mulin.core.parsing import amounts
 from mulin.core.people.models import Person
+from mulin.core.people.rules.presence import require_present
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import Refusal, require
@@ -214,6 +215,8 @@ def admit_members(*, books: Books, rows: Sequence[Stake], by: Viewer, now: datet
         for stake in rows:
             _require_actor_not_member(stake, by)
             validator.validate_new_stake(books, stake)
+            if stake.kind == Stake.Kind.MEMBER:
+                require_present(stake.person, on=stake.starts_on, by=by)
 
         _choose_household_payees(books, rows)
         Stake.objects.bulk_create(rows, batch_size=500)

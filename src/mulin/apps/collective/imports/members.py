@@ -28,6 +28,7 @@ from mulin.core.people.matching.cells import resolve_cells
 from mulin.core.people.matching.mention import Mention
 from mulin.core.people.matching.resolver import MatchDoubt, Resolution, Scope
 from mulin.core.people.models import Person
+from mulin.core.people.rules.presence import build_presence_confirmation
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key, collapse_whitespace
@@ -406,5 +407,7 @@ class StakesImport(CollectiveImport):
     def write(self, journal: ImportJournal) -> None:
         """Save the validated members and their stakes."""
         for books, stakes in self.rows.items():
-            members.admit_members(books=books, rows=stakes, by=self.by, now=self.now)
+            # Shares outlast a move or a death, and the list of members marks those who have left.
+            confirmations = [build_presence_confirmation(stake.person) for stake in stakes if stake.person]
+            members.admit_members(books=books, rows=stakes, by=self.by.with_confirmations(*confirmations), now=self.now)
             journal.track_created(stakes)

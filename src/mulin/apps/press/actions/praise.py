@@ -24,9 +24,11 @@ from mulin.apps.press.actions.articles import (
 from mulin.apps.press.actions.redaction import redact_newspaper_issues
 from mulin.apps.press.models import Article, Kind, Praise, State
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people.actions.consents import record_consent, withdraw_consent
 from mulin.core.people.models import Person, Purpose
+from mulin.core.people.rules.presence import require_present
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path
 from mulin.core.records import idempotency
@@ -73,6 +75,7 @@ def create_praise_article(
             require(not earlier_praise.declined, _("已征求%(name)s的意见，本人不同意刊登。") % placeholders)
             raise Refusal(_("已根据该表扬为%(name)s撰写过文章：%(number)s。") % placeholders)
 
+        require_present(person, on=to_local_date(now), by=by)
         article = create_article(said=replace(said, kind=Kind.PRAISE), place=place, by=by, now=now)
         Praise.objects.create(article=article, person=person, voice=voice)
         idempotency.store_form_token_result(key, str(article.uuid))

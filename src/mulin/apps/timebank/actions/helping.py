@@ -123,7 +123,7 @@ def _validate_help_plan(plan: HelpPlan, now: datetime) -> None:
     require(plan.service in Service.values, _("请选择服务内容。"))
     is_helping_oneself = plan.recipient is not None and plan.recipient.pk == plan.helper.pk
     require(not is_helping_oneself, _("志愿者和服务对象是同一个人，不能计入时长。"))
-    require_not_departed(plan.helper, plan.recipient)
+    require_not_departed(plan.recipient, helper=plan.helper)
     require(plan.starts < plan.ends, _("结束时间不能早于开始时间。"))
     require(plan.ends - plan.starts <= MAX_HELP_DURATION, _("单次预约最长 12 小时，请分次预约。"))
     require(plan.starts >= now, _("开始时间已过。已完成的服务请使用“补记时长”。"))

@@ -19,8 +19,10 @@ from mulin.apps.timebank.models import Help, Service
 from mulin.apps.timebank.models.helps import ENTERED_AFTERWARDS
 from mulin.apps.timebank.rules.participants import get_actor_ledger_id
 from mulin.core import events
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
+from mulin.core.people.rules.presence import require_not_departed
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
 from mulin.core.refusals import Refusal, require
@@ -78,6 +80,7 @@ def _create_unbooked_helps(past: PastHelp, by: Viewer, now: datetime, occasion: 
         for helper in dict.fromkeys(past.helpers)
     ]
     for help_session in helps:
+        require_not_departed(helper=help_session.helper, before=to_local_date(past.began))
         validate_help_times(help_session, past.began, past.ended, now)
     return Help.objects.bulk_create(helps)
 

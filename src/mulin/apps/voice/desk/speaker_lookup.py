@@ -19,6 +19,7 @@ from mulin.core import gate
 from mulin.core.access.person_lookup import find_scanned_or_typed_card
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import find_unit_by_name
+from mulin.core.parsing.sign_up_lines import parse_party_wording
 from mulin.core.people.actions.registration import find_or_add_person
 from mulin.core.people.forms import disambiguation
 from mulin.core.people.matching import typed_person
@@ -30,7 +31,7 @@ from mulin.core.people.rules.presence import has_departed
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import get_community_path
-from mulin.core.refusals import FieldRefusal, Refusal, require
+from mulin.core.refusals import CONFIRMATION_PREFIX, FieldRefusal, Refusal, Unconfirmed, require
 from mulin.core.web.submit import refusal_as_form_error
 
 
@@ -150,6 +151,7 @@ def _read_name_field(lookup: _NameLookup, viewer: Viewer, *, is_new_person: bool
 
     people = resolution.candidates if is_reference else _list_fitting_people(resolution, lookup.home)
     if is_new_person or not people:
+        _ask_if_description(lookup.name, viewer)
         return lookup.name, None
 
     candidates = [build_namesake_details(person) for person in people]
@@ -161,6 +163,18 @@ def _read_name_field(lookup: _NameLookup, viewer: Viewer, *, is_new_person: bool
 
     # A name alone may be a newcomer's, so the door and the telephone beside it have to agree.
     return mention.name, disambiguation.find_chosen_person(lookup.answer, candidates)
+
+
+def _describes_relative(name: str) -> bool:
+    return "的" in name and parse_party_wording(name).for_another
+
+
+def _ask_if_description(name: str, viewer: Viewer) -> None:
+    """Ask before words such as 贺敏的女儿 become a new resident's name."""
+    confirmation = f"{CONFIRMATION_PREFIX}name:{build_name_key(name)}"
+    if _describes_relative(name) and confirmation not in viewer.confirmations:
+        message = _("“%(name)s”不像姓名，继续登记将以此新建居民档案。不知道姓名的可以不填。")
+        raise Unconfirmed(message % {"name": name}, (confirmation,))
 
 
 def _list_fitting_people(resolution: Resolution, home: Place) -> Sequence[Person]:
@@ -180,7 +194,8 @@ def _require_pick_among(candidates: Sequence[Namesake], lookup: _NameLookup) -> 
     picked = disambiguation.find_chosen_person(lookup.answer, candidates)
     if picked is None:
         disambiguation.add_person_choice_field(lookup.form, lookup.question, candidates, other=lookup.none_of_them)
-        if candidates[0].person.name_key not in build_name_key(lookup.name):  # no namesakes, as for initials
+        is_name_typed = candidates[0].person.name_key in build_name_key(lookup.name)  # and not only initials
+        if not is_name_typed or _describes_relative(lookup.name):
             lookup.form[lookup.question].label = _("请选择居民")
         raise Unclear
     return picked

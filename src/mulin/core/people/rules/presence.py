@@ -79,10 +79,11 @@ def require_present(*people: Person | None, on: date, by: Viewer) -> None:
         raise Unconfirmed(message, tuple(sentences_by_confirmation))
 
 
-def require_not_departed(*people: Person | None, before: date | None = None) -> None:
+def require_not_departed(*people: Person | None, helper: Person | None = None, before: date | None = None) -> None:
     """Refuse to arrange anything for somebody who has died or moved away.
 
     `before` is the day of past help, which earns hours and so cannot be confirmed: only an earlier departure counts.
+    A `helper` who has only moved is pointed to a guest's record, because her own ends her pairs and her card.
     """
     if before is None:
         last_day = None
@@ -91,6 +92,10 @@ def require_not_departed(*people: Person | None, before: date | None = None) -> 
         last_day = before - timedelta(days=1)
         message = _("%(departure)s此后的服务不能登记，请核对日期。")
 
-    for person in people:
+    if helper is not None and has_departed(helper, last_day) and helper.departure_died is False:
+        advice = _("%(departure)s如迁出后仍来服务，请在姓名后加“不在册”，按来宾登记。")
+        raise Refusal(advice % {"departure": describe_departure(helper)})
+
+    for person in (helper, *people):
         if person is not None and has_departed(person, last_day):
             raise Refusal(message % {"departure": describe_departure(person)})
