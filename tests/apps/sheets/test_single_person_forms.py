@@ -43,7 +43,7 @@ def test_namesakes_are_asked_about_and_the_agents_fields_stay_empty(worker, roll
     assert "请先选择居民" in page
 
     response = worker.post("person", name="沈桂英")
-    assert "可能是以下居民" in read_text(response)
+    assert "有多位同名居民" in read_text(response)
 
     page = worker.do("person", name="沈桂英", name_is=roll["shen91"].uuid)
     assert "民族：1 行在档案中未登记" in page
