@@ -35,6 +35,7 @@ def test_public_pages_never_use_the_words_of_the_staff(world: World, client: Cli
         if is_public and takes_no_arguments and not page.name.startswith("gallery"):
             urls.add(page.url())
     urls |= {reverse("voice:thread", args=[number]), reverse("voice:rates")}
+    urls.remove(reverse("voice:job_code"))  # for units, whose SMS says 派单码
 
     responses = {url: client.get(url) for url in urls}
     pages = {url: response.text for url, response in responses.items() if response.status_code == 200}
