@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from mulin.core.imports.place_index import PlaceIndex
 from mulin.core.places.models import Kind
 from mulin.core.places.queries import find_place_by_address, resolve_address
 from tests.world import _create_place, build_world
@@ -28,6 +29,7 @@ def test_door_with_own_name_and_building_beside_its_annex_are_read(db):
     }
     for text, path in expected_paths.items():
         assert find_place_by_address("BG/NY/", text).path == path
+        assert PlaceIndex().resolve_address(community, text, "door").path == path
         house, parsed_address = resolve_address("BG/NY/", text)
         assert f"{house.path}{parsed_address.code}/" == path
 

@@ -227,7 +227,7 @@ class PlaceIndex:
         return ResolvedHome(house, parsed_address)
 
     def _match_address(self, community: Place, text: str) -> list[AddressMatch]:
-        return self._get_gazetteer(community.path).match_address(text)
+        return self._get_gazetteer(community.path).match_label(text)
 
     def _get_gazetteer(self, community_path: str) -> Gazetteer:
         """Return the gazetteer of a community's registered places, built when it is first needed."""

@@ -110,6 +110,7 @@ class Gazetteer:
         self._roads: list[Place] = []
         self._area_keys: dict[str, list[str]] = {}
         self._doors: dict[str, _BuildingDoors] = defaultdict(_BuildingDoors)
+        self._doors_by_name: dict[str, list[Place]] = defaultdict(list)  # empty if doors are fetched
         self._fetches_doors = fetches_doors
 
         for place in places:
@@ -121,6 +122,7 @@ class Gazetteer:
             self._english_door_names.add_names([place.name_en], place)
             if not self._fetches_doors:
                 self._doors[get_parent_path(place.path)].add_door(place)
+                self._doors_by_name[place.name_key].append(place)
             return
 
         self.places_by_path[place.path] = place
@@ -175,7 +177,7 @@ class Gazetteer:
         """Return the one place that a whole text means, or None; a door of two possible buildings is not guessed."""
         places = self.find_areas(text)
         if not places:
-            matches = self.match_address(text) or self._match_door_with_own_name(text)
+            matches = self.match_label(text)
             places = list(matches[0].places) if len(matches) == 1 else []
         return places[0] if len(places) == 1 else None
 
@@ -216,9 +218,13 @@ class Gazetteer:
         parsed_address = address.parse_address(plain_text)
         return self._match_number(parsed_address, plain_text) if parsed_address else []
 
+    def match_label(self, text: str) -> list[AddressMatch]:
+        """Match a text that is known to name a home, and so may also be a door's own name."""
+        return self.match_address(text) or self._match_door_with_own_name(text)
+
     def require_match(self, text: str) -> AddressMatch:
         """Return the match in the one building that a text means, or raise a refusal that says what is wrong."""
-        matches = self.match_address(text) or self._match_door_with_own_name(text)
+        matches = self.match_label(text)
         if len(matches) == 1:
             return matches[0]
         if matches:
@@ -369,14 +375,14 @@ class Gazetteer:
         return []
 
     def _match_door_with_own_name(self, text: str) -> list[AddressMatch]:
-        """Match the one door whose name does not begin with its building's, such as 门卫室; this takes a query."""
-        if not self._fetches_doors or len(text) > address.LONGEST:
+        """Match the one door whose name does not begin with its building's, such as 门卫室."""
+        if len(text) > address.LONGEST:
             return []
 
         key = build_name_key(normalize_input(text), address.LONGEST)
         possible_names = [key[start:] for start in range(len(key))]
         matches = []
-        for door in Place.objects.filter(kind=Kind.DOOR, name_key__in=possible_names):
+        for door in self._list_doors_named(possible_names):
             building = self.places_by_path.get(get_parent_path(door.path))
             if building is None or door.name_key.startswith(building.name_key):
                 continue
@@ -385,6 +391,11 @@ class Gazetteer:
             if self.narrow_to_area([building], area_text):
                 matches.append(_match_door(building, door))
         return matches if len(matches) == 1 else []
+
+    def _list_doors_named(self, name_keys: Sequence[str]) -> Iterable[Place]:
+        if self._fetches_doors:
+            return Place.objects.filter(kind=Kind.DOOR, name_key__in=name_keys)
+        return [door for key in name_keys for door in self._doors_by_name.get(key, [])]
 
     def _match_building_name(self, area_text: str, text: str) -> list[AddressMatch]:
         """Match a road, or a building that has a name, with the door that follows it."""
