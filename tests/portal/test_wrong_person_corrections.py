@@ -70,7 +70,7 @@ def test_correcting_a_help_asks_which_of_two_namesakes(world: World, namesake: P
     fields = {"helper": "王桂芳", "served": "李志强", "do": "people"}
     page = worker.post(f"/desk/hours/{session.uuid}/", fields).content.decode()
 
-    assert page.count('type="radio" name="helper_is"') == 2
+    assert page.count('type="radio" name="helper_is"') == 3  # either of them, or a guest of that name
 
     response = worker.post(f"/desk/hours/{session.uuid}/", {**fields, "helper_is": str(namesake.uuid)})
     assert response.status_code == 302
