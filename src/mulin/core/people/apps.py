@@ -1,5 +1,6 @@
 """The `AppConfig` of `core.people`."""
 
+import warnings
 from importlib import import_module
 
 from django.apps import AppConfig
@@ -24,7 +25,10 @@ class PeopleConfig(AppConfig):
         # A declaration registers itself when its module is imported.
         for module in ("personal_data", "residence", "sensitive"):
             import_module(f"{self.name}.declarations.{module}")
-        autodiscover_modules("personal_data", "life_events")
+        with warnings.catch_warnings():  # the search also finds a former path, which nobody has asked for
+            warnings.filterwarnings("ignore", "mulin.core.imports.life_events was renamed", DeprecationWarning)
+            autodiscover_modules("personal_data", "life_events")
+
         checks.register_checks()
         contacts.register_contact_record()
         retention.register_retention()
