@@ -73,7 +73,7 @@ def test_people_come_in_with_their_doors_and_households(town):
 
     people = {person.name: person for person in Person.objects.select_related("place", "household__door")}
     assert {name: person.place_path for name, person in people.items()} == {
-        "王桂芳": "BG/GH/3/201/", "𠮷田👵": "BG/GH/4/2-101/", "阿依古丽·买买提": "BG/YX/6/1/",
+        "王桂芳": "BG/GH/3/201/", "𠮷田": "BG/GH/4/2-101/", "阿依古丽·买买提": "BG/YX/6/1/",
     }  # fmt: skip
     assert people["王桂芳"].phone == "13800001234"
     assert all(person.household.door == person.place for person in people.values())
