@@ -33,6 +33,13 @@ def drop_unknown_time(at: datetime) -> date:
     return day if at == start_of_day(day) else at
 
 
+def to_act_moment(day: date | None, now: datetime) -> datetime:
+    """Return the moment of an act for which at most a day was entered: now for today, else that day's midnight."""
+    if day is None or day == to_local_date(now):
+        return now
+    return start_of_day(day)
+
+
 def start_of_day(day: date) -> datetime:
     """Return the local midnight at which a day begins."""
     return datetime.combine(day, time(), tzinfo=ZONE)
