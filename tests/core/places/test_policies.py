@@ -14,7 +14,7 @@ secretary of the other community. STEWARDS are the administrators of the sub-dis
 """
 
 from mulin.core.places import queries
-from mulin.core.places.models import Facility, Grid, Place, WayEdit
+from mulin.core.places.models import Facility, Grid, Place, PlaceChange, WayEdit
 from mulin.core.places.permission import require_permission_at
 from tests.access.tables import access_table
 
@@ -82,3 +82,14 @@ def test_facility_and_way(town):
 )
 def test_grid(town):
     return {"grid": town.make(Grid)}
+
+
+@access_table(
+    PlaceChange,
+    """
+    visible: list read | may: read
+        any     secretary office STEWARDS
+    """,
+)
+def test_place_change(town):
+    return {"change": town.make(PlaceChange)}

@@ -6,18 +6,19 @@ import re
 from collections import defaultdict
 from collections.abc import Iterable
 from dataclasses import dataclass
+from itertools import product
 from sys import intern
 
 from django.utils.translation import gettext as _
 
 from mulin.core.imports.plan import Wrong
 from mulin.core.places import address
-from mulin.core.places.codes import suggest_place_code
+from mulin.core.places.codes import choose_free_code, suggest_place_code
 from mulin.core.places.gazetteer import AddressMatch, Gazetteer, describe_several_matches
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.paths import get_parent_path
-from mulin.core.places.queries import COMMUNITIES, get_community_path, list_path_prefixes
+from mulin.core.places.queries import COMMUNITIES, describe_ended_place, get_community_path, list_path_prefixes
 
 _COMMITTEE_ENDING = re.compile(r"(?:[居村]民委员会|[居村]委会?|党群服务中心|工作站)$")
 
@@ -48,6 +49,7 @@ class PlaceIndex:
     def __init__(self, *, doors: bool = True, buildings: bool = False) -> None:
         self.by_path: dict[str, Place] = {}
         self._named: dict[str, list[Place]] = defaultdict(list)  # by name, code and path; no buildings or doors
+        self._formerly_named: dict[str, list[Place]] = defaultdict(list)
         self._places_by_community: dict[str, list[Place]] = defaultdict(list)
         self._gazetteers: dict[str, Gazetteer] = {}  # by community
         # By door path: the entrances that a list names for a door stored without one.
@@ -64,12 +66,17 @@ class PlaceIndex:
     def add_place(self, place: Place) -> None:
         """Add a place to the index."""
         self.by_path[place.path] = place
+        if place.ended_on:
+            return
+
         community_path = get_community_path(place.path)
         self._places_by_community[community_path].append(place)
         self._gazetteers.pop(community_path, None)
         if not place.is_house:
             for key in {place.name_key, build_name_key(place.code), build_name_key(place.path)}:
                 self._named[key].append(place)
+            for key in set(map(build_name_key, place.list_former_names())):
+                self._formerly_named[key].append(place)
 
     def find_place_by_name(self, text: str, kinds: tuple[str, ...] = ()) -> Place | None:
         """Find a place by code, path, name or its committee's name; return None if none or several match."""
@@ -88,10 +95,10 @@ class PlaceIndex:
         """Return the places of `kinds` (any, if empty) named `key`, or else named `key` plus a usual ending.
 
         For example, 桂花新村 finds a compound of exactly that name. If there is none, or `kinds` excludes compounds, it
-        finds the community 桂花新村社区.
+        finds the community 桂花新村社区. Former names come after all of today's.
         """
-        for ending in ("", "社区", "村", "街道"):
-            places = [place for place in self._named.get(f"{key}{ending}", []) if not kinds or place.kind in kinds]
+        for names, ending in product((self._named, self._formerly_named), ("", "社区", "村", "街道")):
+            places = [place for place in names.get(f"{key}{ending}", []) if not kinds or place.kind in kinds]
             # Where a community is installed alone, the street above it has the same name. The community is meant.
             kinds_besides_community = {place.kind for place in places} - set(COMMUNITIES)
             is_community_and_its_street = len(places) == 2 and kinds_besides_community == {Kind.STREET}
@@ -124,7 +131,7 @@ class PlaceIndex:
         matches = self._match_address(community, text)
         if len(matches) == 1 and matches[0].address.unit:
             for door in matches[0].doors:
-                if door.code != matches[0].address.code:
+                if door.number != matches[0].address.code:
                     self._entrances[door.path].add(matches[0].address.unit)
 
     def resolve_address(self, community: Place, text: str, field: str) -> ResolvedHome:
@@ -178,15 +185,16 @@ class PlaceIndex:
 
     def _get_or_plan_unsaved_place(self, parent: Place, kind: Kind, name: str, code: str) -> Place:
         children = self._get_children(parent)
-        for child in children.values():
+        standing_children = [child for child in children.values() if child.ended_on is None]
+        for child in standing_children:
             is_same_level = (child.kind == Kind.BUILDING) == (kind == Kind.BUILDING)  # both buildings, or neither
             if is_same_level and child.name_key == build_name_key(name):
                 return child
 
-        if code in children:
+        if code in children and any(child.number == code for child in standing_children):
             raise Wrong("door", _("同一上级下已有代号 %(code)s，请更换。") % {"code": code})
 
-        code = code or suggest_place_code(name, children)
+        code = choose_free_code(code, children) if code else suggest_place_code(name, children)
         place = Place(kind=kind, code=code, path=f"{parent.path}{code}/", name=name, name_key=build_name_key(name))
         if kind == Kind.BUILDING:  # its namesakes are not all known yet, so the preview names any estate
             place.area_name = parent.name
@@ -217,14 +225,19 @@ class PlaceIndex:
         if len(doors) > 1:
             message = _("%(house)s有多个 %(n)s，请注明单元。")
             raise Wrong(field, message % {"house": house.title, "n": parsed_address.door})
-        if doors and doors[0].code == parsed_address.code:
+        if doors and doors[0].number == parsed_address.code:
             return ResolvedHome(doors[0])
 
         # "2-301" may mean a door stored as plain 301, but not if the imported list also has 1-301, as they cannot both
         # be that door. `note_entrance` has collected the list's entrances beforehand.
         if doors and len(self._entrances[doors[0].path]) < 2:
             return ResolvedHome(doors[0], entrance=parsed_address.unit)
-        return ResolvedHome(house, parsed_address)
+
+        home = ResolvedHome(house, parsed_address)
+        stored_door = self.by_path.get(home.path)
+        if stored_door and stored_door.ended_on:
+            raise Wrong(field, describe_ended_place(stored_door))
+        return home
 
     def _match_address(self, community: Place, text: str) -> list[AddressMatch]:
         return self._get_gazetteer(community.path).match_label(text)

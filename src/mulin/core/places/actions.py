@@ -1,26 +1,31 @@
 """Actions that change the tree of places.
 
-None of these writes a register entry: a place is reference data with no thread of its own; what
-happens at a place is recorded under the register numbers that carry its code.
+Only a new name writes a register entry: a place is reference data, and what happens at a place is recorded under the
+register numbers that carry its code. Ending, moving and merging touch every app, and are in `portal.places`.
 """
 
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from datetime import datetime
 
 from django.db import IntegrityError, transaction
 from django.utils.translation import gettext as _
 
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.parsing import normalize_input
 from mulin.core.places import address, geometry, queries, walking_network
-from mulin.core.places.door_names import derive_door_name
+from mulin.core.places.change_log import log_place_change
+from mulin.core.places.codes import choose_free_code, strip_code_suffix
+from mulin.core.places.door_names import derive_door_name, parse_door_number
 from mulin.core.places.gazetteer import list_doors_at_address
-from mulin.core.places.models import LEVEL, Kind, Place
+from mulin.core.places.models import LEVEL, Kind, Place, PlaceChange
 from mulin.core.places.normalization import build_name_key, clean_typed_name, collapse_whitespace
 from mulin.core.places.optimistic_locking import compute_row_fingerprint
 from mulin.core.places.permission import require_permission_at
+from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Changed, Refusal
 
 NUMBERING_CODE = re.compile(r"[A-Z]{2,8}")  # streets and communities: their code begins register numbers
@@ -47,7 +52,9 @@ def clean_place_name(name: str, longest: int = LONGEST_NAME) -> str:
 
 def clean_place_code(kind: str, code: str) -> str:
     """Normalise and validate a place's code: 45幢 becomes 45, and 3单元201室 becomes 3-201."""
-    clean_code = normalize_input(code).upper()
+    typed_code = normalize_input(code).upper()
+    clean_code = typed_code if kind in TOP_KINDS else strip_code_suffix(typed_code)
+    suffix = typed_code.removeprefix(clean_code)  # an exported list has it
     if kind in {Kind.BUILDING, Kind.DOOR}:
         parts = _NUMBER_AFFIXES.sub("", clean_code.replace("单元", "-")).split("-")
         if all(parts):
@@ -56,10 +63,10 @@ def clean_place_code(kind: str, code: str) -> str:
     if kind in {Kind.STREET, *queries.COMMUNITIES}:
         if not NUMBERING_CODE.fullmatch(clean_code):
             raise Refusal(_("街道和社区的代号用作编号前缀，须为 2 至 8 个大写字母，如 GH。"))
-    elif not CODE.fullmatch(clean_code) or len(clean_code) > LONGEST_CODE:
+    elif not CODE.fullmatch(clean_code) or len(clean_code + suffix) > LONGEST_CODE:
         raise Refusal(_("代号只能包含数字和大写字母，最多 20 位，如 3 或 3A。"))
 
-    return clean_code
+    return clean_code + suffix
 
 
 def validate_place_level(parent_kind: str | None, kind: str) -> None:
@@ -116,6 +123,25 @@ def add_place(
     return _create_place(parent, kind, code, name, name_en=name_en, phone=phone, point=(lat_e7, lon_e7), shape=shape)
 
 
+def require_standing_place(place: Place) -> None:
+    """Refuse a place that was ended, moved or merged."""
+    if place.ended_on:
+        raise Refusal(queries.describe_ended_place(place))
+
+
+def _reuse_freed_code(parent: Place, code: str, name: str) -> str:
+    """Return a new place's code, with a suffix if a sibling has that code but has ended or was renumbered."""
+    holder = parent.children.filter(code=code).first()
+    if holder is None or holder.kind in TOP_KINDS:
+        return code
+
+    siblings = list(parent.children.defer("shape"))
+    standing_siblings = [sibling for sibling in siblings if sibling.ended_on is None]
+    if any(sibling.number == code or sibling.name == name for sibling in standing_siblings):
+        return code
+    return choose_free_code(code, {sibling.code for sibling in siblings})
+
+
 def _create_place(
     parent: Place | None,
     kind: str,
@@ -130,7 +156,10 @@ def _create_place(
     clean_name = clean_place_name(name)
     clean_code = clean_place_code(kind, code)
     if parent and kind == Kind.DOOR:
-        clean_name = derive_door_name(clean_name, clean_code, parent.name, parent.code)
+        clean_name = derive_door_name(clean_name, clean_code, parent.name, parent.number)
+    if parent:
+        require_standing_place(parent)
+        clean_code = _reuse_freed_code(parent, clean_code, clean_name)
 
     lat_e7, lon_e7 = point
     validate_coordinates(lat_e7, lon_e7)
@@ -192,6 +221,9 @@ def get_or_create_door(*, community: Place, text: str, by: Viewer, now: datetime
         if doors:
             return doors[0]
 
+        for ended_door in building.children.filter(code=parsed_address.code):
+            require_standing_place(ended_door)
+
         name = format_door_name(building.name, parsed_address.unit, parsed_address.door)
         return _create_place(building, Kind.DOOR, parsed_address.code, name)
 
@@ -235,25 +267,29 @@ def rename_place(
     name_en: str | None = None,
     phone: str | None = None,
     estate: str | None = None,
+    former_names: Sequence[str] | None = None,
     based_on: str = "",
 ) -> Place:
-    """Rename a place and update the other given fields, with no register entry.
+    """Rename or renumber a place, and update the other given fields.
 
-    The code stays, because register numbers begin with it. A building's doors are renamed with it. `estate` is a
-    compound's type of housing, such as "old" or "resettled"; it is ignored for other places.
+    The code stays, because register numbers begin with it. The old name joins the former names, and a building's doors
+    are renamed with it. `estate` is a compound's type of housing, such as "old"; it is ignored for other places.
     """
     require_permission_at(by, "places.edit", place.path)
     clean_name = clean_place_name(name)
 
-    with transaction.atomic():
+    with write_to_register(by=by, now=now):
         locked_place = _lock_place_for_edit(place, based_on)
         is_whole_site = _is_whole_site(locked_place)  # asked now, as it compares the names before the change
         if locked_place.kind == Kind.DOOR and locked_place.parent:
-            clean_name = derive_door_name(
-                clean_name, locked_place.code, locked_place.parent.name, locked_place.parent.code
-            )
+            clean_name = _renumber_door(locked_place, locked_place.parent, clean_name)
         elif locked_place.kind == Kind.BUILDING and clean_name != locked_place.name:
             _rename_doors(locked_place, clean_name)
+
+        if former_names is not None:
+            locked_place.former_names = "\n".join(dict.fromkeys(map(clean_place_name, former_names)))
+        if clean_name != locked_place.name:
+            _record_renaming(locked_place, clean_name, by, now)
 
         locked_place.name = clean_name
         locked_place.name_key = build_name_key(clean_name, LONGEST_NAME)
@@ -264,7 +300,9 @@ def rename_place(
         if estate is not None and locked_place.kind == Kind.COMPOUND:
             locked_place.estate = estate
 
-        locked_place.save(update_fields=["name", "name_key", "name_en", "phone", "estate"])
+        locked_place.save(
+            update_fields=["name", "name_key", "name_en", "phone", "estate", "former_names", "new_number"]
+        )
         if is_whole_site:
             # A community that runs Mulin by itself has two top places: itself, and a sub-district of the same name.
             # Users see them as one, so both are updated.
@@ -282,6 +320,30 @@ def rename_place(
             transaction.on_commit(queries.clear_community_cache)
 
     return locked_place
+
+
+def _renumber_door(door: Place, building: Place, typed_name: str) -> str:
+    """Return a door's new name, and give the door, unsaved, the number in it if that is another than before."""
+    typed_number = parse_door_number(typed_name, building.name)
+    name = derive_door_name(typed_name, typed_number or door.number, building.name, building.number)
+    number = parse_door_number(name, building.name)
+    if number and number != parse_door_number(door.name, building.name):
+        door.new_number = number[:LONGEST_CODE]
+    return name
+
+
+def _record_renaming(place: Place, name: str, by: Viewer, now: datetime) -> None:
+    """Log a place's new name, and add the old one to its former names, unsaved."""
+    former_names = place.list_former_names()
+    takes_back_last_renaming = former_names[-1:] == [name]
+    if not takes_back_last_renaming:
+        former_names.append(place.name)
+    place.former_names = "\n".join(former for former in dict.fromkeys(former_names) if former != name)
+
+    change = PlaceChange.objects.create(
+        kind=PlaceChange.Kind.RENAMED, place=place, on=to_local_date(now), before=place.name, after=name, at=now
+    )
+    log_place_change(change, by, now)
 
 
 def _is_whole_site(place: Place) -> bool:
@@ -304,7 +366,7 @@ def _list_top_place_names() -> list[str]:
 def _rename_doors(building: Place, name: str) -> None:
     doors = list(building.children.filter(kind=Kind.DOOR))
     for door in doors:
-        door.name = derive_door_name(door.name, door.code, name, building.code, former=building.name)
+        door.name = derive_door_name(door.name, door.number, name, building.number, former=building.name)
         door.name_key = build_name_key(door.name, LONGEST_NAME)
     Place.objects.bulk_update(doors, ["name", "name_key"], batch_size=200)
 

@@ -14,7 +14,7 @@ def _relabel_places(*, using: str, apps: Apps | None = None, **_signal: Any) -> 
     if apps is None:  # a flush, which leaves no places
         return
     try:
-        apps.get_model("places", "Place")._meta.get_field("needs_area")
+        apps.get_model("places", "Place")._meta.get_field("ended_on")
     except (LookupError, FieldDoesNotExist):  # migrated to an earlier state
         return
     Place.objects.using(using).relabel()
@@ -28,9 +28,10 @@ class PlacesConfig(AppConfig):
     verbose_name = "地方"
 
     def ready(self) -> None:
-        """Register the access policies; after migrations, seed the everyday needs and update the labels."""
-        from mulin.core.places import needs, policies
+        """Register policies and entry texts; after migrations, seed the everyday needs and update the labels."""
+        from mulin.core.places import change_log, needs, policies
 
         policies.register_policies()
+        change_log.register_entry_texts()
         post_migrate.connect(_relabel_places, sender=self)
         post_migrate.connect(needs.seed_default_needs, sender=self)

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections import Counter
 from dataclasses import dataclass
 
-from django.db.models import Count, Q, QuerySet
-from django.db.models.functions import Length
+from django.db.models import Count, IntegerField, Q, QuerySet
+from django.db.models.functions import Coalesce, Length
 from django.http import HttpResponse
 from django.urls import reverse
 from django.utils.translation import gettext as _
@@ -26,11 +26,11 @@ from mulin.core.workbench import Cell, Column, Export, Link, Listing, ListTab, S
 
 @dataclass(frozen=True)
 class BuildingRow:
-    """A building with its numbers of doors, occupied doors and residents."""
+    """A building with its numbers of doors, households and residents."""
 
     place: Place
     doors: int
-    occupied: int
+    households: int
     residents: int
 
 
@@ -50,21 +50,29 @@ def _count_residents(buildings: list[Place]) -> list[BuildingRow]:
     places = Place.objects.filter(Q(parent__in=buildings) | Q(pk__in=[building.pk for building in buildings]))
 
     door_counts = Counter[int | None]()
-    occupied_counts = Counter[int | None]()
+    household_counts = Counter[int | None]()
     resident_counts = Counter[int | None]()
 
-    rows = places.annotate(n=Count("people", filter=is_resident)).values_list("pk", "parent", "kind", "n")
-    for place_id, parent_id, kind, resident_count in rows:
+    # As on the building's page, two households behind one door are two, and people without a household are one.
+    counted_places = places.annotate(
+        residents=Count("people", filter=is_resident),
+        families=Count(
+            Coalesce("people__household", 0, output_field=IntegerField()),
+            filter=is_resident & Q(people__isnull=False),
+            distinct=True,
+        ),
+    )
+    rows = counted_places.values_list("pk", "parent", "kind", "residents", "families")
+    for place_id, parent_id, kind, resident_count, household_count in rows:
         if kind == Kind.DOOR:
             door_counts[parent_id] += 1
             resident_counts[parent_id] += resident_count
-            if resident_count > 0:
-                occupied_counts[parent_id] += 1
+            household_counts[parent_id] += household_count
         else:  # residents who are recorded at the building itself
             resident_counts[place_id] += resident_count
 
     return [
-        BuildingRow(building, door_counts[building.pk], occupied_counts[building.pk], resident_counts[building.pk])
+        BuildingRow(building, door_counts[building.pk], household_counts[building.pk], resident_counts[building.pk])
         for building in buildings
     ]
 
@@ -111,7 +119,7 @@ def list_buildings(request: Request) -> HttpResponse:
             Column(gettext_lazy("所在"), "place__parent__title", sort="parent__name"),
             grids.build_column(lambda row: row.place.path),
             Column(gettext_lazy("已登记门牌"), "doors", numeric=True),
-            Column(gettext_lazy("已登记住户"), "occupied", numeric=True),
+            Column(gettext_lazy("已登记住户"), "households", numeric=True),
             Column(gettext_lazy("人数"), "residents", numeric=True),
         ],
         links=links,

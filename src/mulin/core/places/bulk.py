@@ -101,5 +101,5 @@ def _clean_new_place(place: Place, by: Viewer) -> None:
     place.name = clean_place_name(place.name)
     place.code = clean_place_code(place.kind, place.code)
     if place.parent and place.kind == Kind.DOOR:
-        place.name = derive_door_name(place.name, place.code, place.parent.name, place.parent.code)
+        place.name = derive_door_name(place.name, place.code, place.parent.name, place.parent.number)
     place.name_key = build_name_key(place.name, LONGEST_NAME)

@@ -1,11 +1,11 @@
-"""Suggesting the code of a place from its name."""
+"""Suggesting the code of a place, from its name or from a number that another place once had."""
 
 from __future__ import annotations
 
 import re
 from bisect import bisect_right
 from collections.abc import Container
-from itertools import product
+from itertools import count, product
 from string import ascii_uppercase
 
 # GB 2312 orders its 3,755 common characters by pinyin; these are the first of each initial, and the last of all.
@@ -15,6 +15,24 @@ _INITIALS = "ABCDEFGHJKLMNOPQRSTWXYZ"
 # The kind of place that ends a name, if two characters remain: 桂花社区, 荷塘村. 新村 is part of the name.
 _KIND_SUFFIX = re.compile("(?<=..)(?:社区|小区|街道|(?<!新)村)$")
 LONGEST = 4
+_REUSE_SUFFIX = re.compile(r"~[1-9]\d?$")
+
+
+def strip_code_suffix(code: str) -> str:
+    """Return a code without the suffix that `choose_free_code` may have added."""
+    return _REUSE_SUFFIX.sub("", code)
+
+
+def choose_free_code(code: str, taken: Container[str]) -> str:
+    """Return a code, with a suffix if a sibling has it: a place keeps its code when it gives up its number.
+
+    >>> choose_free_code("3", {"1"}), choose_free_code("3", {"3"}), choose_free_code("3~2", {"3", "3~2"})
+    ('3', '3~2', '3~3')
+    """
+    bare_code = strip_code_suffix(code)
+    if bare_code not in taken:
+        return bare_code
+    return next(suffixed for turn in count(2) if (suffixed := f"{bare_code}~{turn}") not in taken)
 
 
 def _find_pinyin_initial(sign: str) -> str:

@@ -21,6 +21,7 @@ from mulin.core import gate
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.exports.list_download import build_spreadsheet_response
 from mulin.core.gate import Viewer
+from mulin.core.i18n.language import is_english_active
 from mulin.core.places import actions, geometry, queries
 from mulin.core.places.building_list import list_place_tabs
 from mulin.core.places.forms import NewPlaceForm, PlaceForm
@@ -144,12 +145,11 @@ def show_place(request: Request, uuid: UUID) -> HttpResponse:
     if place.kind in RESIDENT_PAGE_NAMES and not requested_action:
         return redirect(record.url)
 
-    note = "" if place.kind == Kind.DOOR else _("名称、电话和位置将公开显示。")
     edit_action = Action(
         _("编辑名称和位置"),
         lambda form: _save_place_form(form.cleaned_data, place, viewer),
         partial(PlaceForm, initial=_build_place_form_initial(place)),
-        note=note,
+        note=_describe_edit(place),
         button=_("保存"),
         icon="pencil-line",
         edits=True,  # the form opens with the stored values, and only the fields that the user changes are applied
@@ -159,9 +159,20 @@ def show_place(request: Request, uuid: UUID) -> HttpResponse:
     return serve_record(request, record, {"edit": edit_action}, next_step=add_link, links=links)
 
 
+def _describe_edit(place: Place) -> str:
+    """Return what saving a place's form touches."""
+    sentences = [_("更名或重新编号后，原名称记为曾用名；如有其他地点改用该名称，以现名称为准。")]
+    if place.kind == Kind.BUILDING:
+        sentences.append(_("本楼的门牌（%(n)s 个）随之更名。") % {"n": place.children.filter(ended_on=None).count()})
+    if place.kind != Kind.DOOR:
+        sentences.append(_("名称、电话和位置将公开显示。"))
+    return (" " if is_english_active() else "").join(sentences)
+
+
 def _build_place_form_initial(place: Place) -> dict[str, Any]:
     initial = {
         "name": place.name,
+        "former_names": place.former_names,
         "name_en": place.name_en,
         "phone": place.phone,
         "lat": geometry.format_degrees(place.lat_e7),
@@ -180,6 +191,7 @@ def _save_place_form(cleaned_data: dict[str, Any], place: Place, viewer: Viewer)
         renamed_place = actions.rename_place(
             place=place,
             name=cleaned_data["name"],
+            former_names=cleaned_data["former_names"],
             name_en=cleaned_data["name_en"],
             phone=cleaned_data["phone"],
             estate=cleaned_data.get("estate"),

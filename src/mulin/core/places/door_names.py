@@ -55,6 +55,17 @@ def _join_building_and_door(building: str, door_part: str) -> str:
     return f"{building[:room_for_building]}{separator}{door_part}"[:LONGEST]
 
 
+def parse_door_number(name: str, building: str) -> str:
+    """Return the number, with its entrance, in the name of a building's door; "" if the name has none.
+
+    >>> [parse_door_number(name, "敬老楼") for name in ("敬老楼2单元201室", "7-201", "敬老楼门卫室")]
+    ['2-201', '201', '']
+    """
+    door_part = _strip_building_name(name, building)
+    parsed_address = address.parse_door_in_building(door_part, building) if door_part else address.parse_address(name)
+    return parsed_address.code if parsed_address and parsed_address.door else ""
+
+
 def derive_door_name(name: str, code: str, building: str, building_code: str, *, former: str = "") -> str:
     """Return a door's name with its building's name in front; `former` is the building's previous name.
 
@@ -71,9 +82,10 @@ def derive_door_name(name: str, code: str, building: str, building_code: str, *,
     elif _names_building(name, building):
         return name
     elif _is_address_of_door(name, code, building_code):
-        if name.isascii():  # 7-201 names the building by its number, which never changes
+        keeps_number = address.parse_building_number(building) in {"", building_code}
+        if name.isascii() and keeps_number:  # 7-201 names the building by its number alone
             return name
-        door_part = _UP_TO_BUILDING_WORD.sub("", name)
+        door_part = code if name.isascii() else _UP_TO_BUILDING_WORD.sub("", name)
     else:
         door_part = name
 

@@ -42,6 +42,13 @@ class PlaceForm(PointForm):
 
     name = forms.CharField(label=_("名称"), max_length=80)
     name_en = forms.CharField(label=_("英文名"), required=False, max_length=120)
+    former_names = forms.CharField(
+        label=_("曾用名"),
+        required=False,
+        max_length=2000,
+        widget=forms.Textarea(attrs={"rows": 2}),
+        help_text=_("每行一个。填写或导入门牌时仍可识别；写错的请删去"),
+    )
     phone = PhoneField()
     shape = forms.CharField(
         label=_("边界"),
@@ -52,12 +59,18 @@ class PlaceForm(PointForm):
     )
     based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
     estate = forms.ChoiceField(label=_("小区类别"), required=False, choices=[("", _("其他住宅")), *Estate.choices])
-    field_order = ["name", "name_en", "estate", "phone", "lat", "lon", "shape", "based_on"]
+    field_order = ["name", "former_names", "name_en", "estate", "phone", "lat", "lon", "shape", "based_on"]
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         if "estate" not in self.initial:  # the view gives it only for a compound (小区)
             del self.fields["estate"]
+
+    def clean_former_names(self) -> list[str] | None:
+        """Return the former names, or None for a form that was sent without the field."""
+        if "former_names" not in self.data:
+            return None
+        return [line for line in self.cleaned_data["former_names"].splitlines() if line.strip()]
 
 
 class NewPlaceForm(forms.Form):

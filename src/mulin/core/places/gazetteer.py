@@ -61,8 +61,8 @@ def _begins_with_number(text: str) -> bool:
 
 
 def _match_door(building: Place, door: Place) -> AddressMatch:
-    unit, _dash, number = door.code.rpartition("-")
-    return AddressMatch(building, Address(building.code, door=number, unit=unit), (door,))
+    unit, _dash, number = door.number.rpartition("-")
+    return AddressMatch(building, Address(building.number, door=number, unit=unit), (door,))
 
 
 class _BuildingDoors:
@@ -71,11 +71,15 @@ class _BuildingDoors:
     def __init__(self) -> None:
         self._by_name: dict[str, list[Place]] = defaultdict(list)
         self._by_number: dict[str, list[Place]] = defaultdict(list)  # 201, whatever the entrance
+        self._by_former_number: dict[str, list[Place]] = defaultdict(list)
 
     def add_door(self, door: Place) -> None:
         for key in {door.name_key, build_name_key(address.translate_address_name(door.name))}:
             self._by_name[key].append(door)
-        self._by_number[door.code.rpartition("-")[-1]].append(door)
+        self._by_number[door.number.rpartition("-")[-1]].append(door)
+        if door.former_names or door.new_number:
+            for number in door.list_former_numbers():
+                self._by_former_number[number].append(door)
 
     def find_named_door(self, text: str) -> Place | None:
         """Return the one door with whose name a text ends, or None."""
@@ -84,18 +88,23 @@ class _BuildingDoors:
         return doors[0] if len(doors) == 1 else None
 
     def list_numbered_doors(self, parsed_address: Address, *, has_entrances: bool) -> list[Place]:
-        """List the door with an address's code, or else those that fit because only one of the two has an entrance."""
+        """List the doors that have an address's number today, or else those that had it before."""
+        doors = self._list_doors_by_todays_number(parsed_address, has_entrances=has_entrances)
+        return doors or self._by_former_number.get(parsed_address.code, [])
+
+    def _list_doors_by_todays_number(self, parsed_address: Address, *, has_entrances: bool) -> list[Place]:
+        """List the door with an address's number, or else those that fit as only one of the two has an entrance."""
         doors = self._by_number.get(parsed_address.code.rpartition("-")[-1], [])
-        exact_doors = [door for door in doors if door.code == parsed_address.code]
+        exact_doors = [door for door in doors if door.number == parsed_address.code]
         if exact_doors or not has_entrances:
             return exact_doors
         if "-" in parsed_address.code:
-            return [door for door in doors if door.code == parsed_address.door]
+            return [door for door in doors if door.number == parsed_address.door]
         return doors
 
 
 class Gazetteer:
-    """An index of places by name and number.
+    """An index of today's places by name and number; a former one counts where no place has it today.
 
     With `fetches_doors`, a building's doors are loaded when they are first needed; otherwise it sends no query.
     """
@@ -106,7 +115,7 @@ class Gazetteer:
         self.places_by_path: dict[str, Place] = {}  # without doors
         self._english_door_names = NameFinder[Place]()
         self._buildings_by_number: dict[str, list[Place]] = defaultdict(list)
-        self._buildings_by_code: dict[str, list[Place]] = defaultdict(list)
+        self._buildings_by_former_number: dict[str, list[Place]] = defaultdict(list)
         self._roads: list[Place] = []
         self._area_keys: dict[str, list[str]] = {}
         self._doors: dict[str, _BuildingDoors] = defaultdict(_BuildingDoors)
@@ -114,7 +123,27 @@ class Gazetteer:
         self._fetches_doors = fetches_doors
 
         for place in places:
-            self.add_place(place)
+            if place.ended_on is None:
+                self.add_place(place)
+        self._add_former_names()
+
+    def _add_former_names(self) -> None:
+        """Index the former names that no place of the same community has today."""
+        renamed_places = [place for place in self.places_by_path.values() if place.former_names]
+        if not renamed_places:
+            return
+
+        todays_names = {(get_community_path(path), place.name_key) for path, place in self.places_by_path.items()}
+        for place in renamed_places:
+            community_path = get_community_path(place.path)
+            names = place.list_former_names()
+            free_names = [name for name in names if (community_path, build_name_key(name)) not in todays_names]
+            if place.kind == Kind.BUILDING:  # one with a number is found by that, however it is written
+                unnumbered_names = [name for name in free_names if not address.parse_building_number(name)]
+                self.building_names.add_names(unnumbered_names, place)
+            else:
+                self.area_names.add_names(free_names, place)
+                self._area_keys[place.path] += map(_build_area_key, free_names)
 
     def add_place(self, place: Place) -> None:
         """Add a place to the index."""
@@ -132,11 +161,12 @@ class Gazetteer:
             return
 
         self.building_names.add_names([place.name, place.name_en, address.translate_address_name(place.name)], place)
-        self._buildings_by_code[place.code].append(place)
+        for number in place.list_former_numbers():
+            self._buildings_by_former_number[number].append(place)
         if address.is_road_name(place.name):
             self._roads.append(place)
         else:
-            self._buildings_by_number[address.parse_building_number(place.name) or place.code].append(place)
+            self._buildings_by_number[place.number].append(place)
 
     def prefetch_doors(self, texts: Iterable[str]) -> None:
         """Load, in one query, the doors of every building that these texts could name."""
@@ -150,7 +180,8 @@ class Gazetteer:
                 *re.findall(r"\d+|[一二三四五六七八九十]", plain_text),
             }:
                 number = address.normalize_address_number(written_number)
-                buildings.update(self._buildings_by_number.get(number, []), self._buildings_by_code.get(number, []))
+                buildings.update(self._buildings_by_number.get(number, []))
+                buildings.update(self._buildings_by_former_number.get(number, []))
             if _HOUSE_NUMBER.search(plain_text):
                 buildings.update(self._roads)
         self._fetch_doors(buildings)
@@ -164,7 +195,7 @@ class Gazetteer:
             return
 
         self._doors.update({path: _BuildingDoors() for path in new_buildings})
-        for door in Place.objects.filter(parent__in=list(new_buildings.values())).order_by("path"):
+        for door in Place.objects.standing().filter(parent__in=list(new_buildings.values())).order_by("path"):
             building = new_buildings[get_parent_path(door.path)]
             door.parent = building
             self._doors[building.path].add_door(door)
@@ -261,9 +292,9 @@ class Gazetteer:
         return self._match_door_name(area_text, text) or matches or self._match_building_name(area_text, text)
 
     def list_numbered_buildings(self, number: str, area_text: str = "") -> list[Place]:
-        """List an area's buildings whose name has this number, or else whose code it is."""
+        """List an area's buildings that have this number today, or else those that had it before."""
         buildings = self.narrow_to_area(self._buildings_by_number.get(number, []), area_text)
-        return buildings or self.narrow_to_area(self._buildings_by_code.get(number, []), area_text)
+        return buildings or self.narrow_to_area(self._buildings_by_former_number.get(number, []), area_text)
 
     def narrow_to_area(self, places: Iterable[Place], area_text: str) -> list[Place]:
         """Return those of the places that lie in the area written before them; all of them if none was."""
@@ -326,7 +357,7 @@ class Gazetteer:
         doors = self._doors[building.path]
         has_entrances = address.has_numbered_entrances(building.name)
         numbered_doors = doors.list_numbered_doors(parsed_address, has_entrances=has_entrances)
-        named_door = doors.find_named_door(text)  # a door keeps its code when it is renumbered
+        named_door = doors.find_named_door(text)  # its name may have another number than its code
         if named_door and not named_door.name.isascii() and numbered_doors != [named_door]:
             return _match_door(building, named_door)
         return AddressMatch(building, parsed_address, tuple(numbered_doors))
@@ -394,7 +425,7 @@ class Gazetteer:
 
     def _list_doors_named(self, name_keys: Sequence[str]) -> Iterable[Place]:
         if self._fetches_doors:
-            return Place.objects.filter(kind=Kind.DOOR, name_key__in=name_keys)
+            return Place.objects.standing().filter(kind=Kind.DOOR, name_key__in=name_keys)
         return [door for key in name_keys for door in self._doors_by_name.get(key, [])]
 
     def _match_building_name(self, area_text: str, text: str) -> list[AddressMatch]:
@@ -412,7 +443,7 @@ class Gazetteer:
 def list_doors_at_address(building: Place, parsed_address: Address) -> list[Place]:
     """List the doors that an address may mean in a building, as they are stored now."""
     doors = _BuildingDoors()
-    for door in building.children.order_by("path"):
+    for door in building.children.filter(ended_on=None).order_by("path"):
         doors.add_door(door)
     return doors.list_numbered_doors(parsed_address, has_entrances=address.has_numbered_entrances(building.name))
 

@@ -84,8 +84,8 @@ def _describe_building_ranges(places: list[Place]) -> Iterator[str]:
     """Yield the names of a compound's buildings, with three or more consecutive ones as a range."""
     runs: list[list[Place]] = []
     for place in places:
-        last_code = runs[-1][-1].code if runs else ""
-        if last_code.isdecimal() and place.code == str(int(last_code) + 1):
+        last_number = runs[-1][-1].number if runs else ""
+        if last_number.isdecimal() and place.number == str(int(last_number) + 1):
             runs[-1].append(place)
         else:
             runs.append([place])

@@ -6,7 +6,7 @@ from django.db.models import QuerySet
 
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.places.models import Facility, Grid, Kind, Place, WayEdit
+from mulin.core.places.models import Facility, Grid, Kind, Place, PlaceChange, WayEdit
 
 
 class PlacePolicy:
@@ -25,6 +25,7 @@ class PlacePolicy:
 
 def register_policies() -> None:
     gate.register(Place, PlacePolicy())
+    gate.register(PlaceChange, gate.PermissionPolicy("places.edit", "place__path"))
     gate.register(Grid, gate.PublicPolicy("places.edit"))
     gate.register(Facility, gate.PublicPolicy("map.edit"))
     gate.register(WayEdit, gate.PublicPolicy("map.edit"))

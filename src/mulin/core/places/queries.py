@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import sys
+from collections.abc import Collection
+from itertools import product
 from typing import NamedTuple
 
 from django.core.cache import cache
@@ -148,6 +150,21 @@ def get_community_or_404(code: str) -> CommunitySummary:
             return community
         cache.delete(COMMUNITY_CACHE_KEY)  # it may be new
     raise Http404
+
+
+def describe_ended_place(place: Place) -> str:
+    """Return the message for somebody who tries to use a place that was ended, moved or merged."""
+    return _("%(place)s已停用。请核对；如属误登记，可在该地点的“变更登记”中撤销。") % {"place": place.title}
+
+
+def list_plate_paths(door_paths: Collection[str]) -> set[str]:
+    """Return the ends of some doors' paths, such as `3/201/`, in each number that they and their buildings have had."""
+    plate_paths = set()
+    for door in Place.objects.filter(path__in=door_paths).select_related("parent"):
+        building = coarsen_place_to_building(door)
+        numbers = [{place.number, *place.list_former_numbers()} for place in (building, door)]
+        plate_paths |= {f"{house}/{flat}/" for house, flat in product(*numbers)}
+    return plate_paths
 
 
 def coarsen_place_to_building(place: Place) -> Place:

@@ -38,8 +38,10 @@ def delete_unused_places(
                 if not may_delete_door:
                     require_permission_at(by, "places.edit", place.path)
 
-            # A place's link to a grid is deleted with it, so it is no reason to keep the place.
-            users_by_place_id |= find_referenced_rows(level_places, but=[*but, "places.GridPlace"])
+            # A place's link to a grid and its changes are deleted with it, so they are no reason to keep the place.
+            users_by_place_id |= find_referenced_rows(
+                level_places, but=[*but, "places.GridPlace", "places.PlaceChange"]
+            )
             users_by_place_id |= _find_places_referenced_by_path(level_places, but)
             unused_ids = [place.pk for place in level_places if place.pk not in users_by_place_id]
             Place.objects.filter(pk__in=unused_ids).delete()

@@ -162,7 +162,7 @@ def match_map_buildings(map_buildings: Iterable[MapBuilding]) -> list[tuple[Plac
 
     buildings = Place.objects.filter(kind=Kind.BUILDING).select_related("parent").order_by("path")
     key_by_building = {
-        building: (build_estate_key(building.parent.name), building.code.upper())
+        building: (build_estate_key(building.parent.name), building.number)
         for building in buildings
         if building.parent and GROUP not in building.name  # a villagers' group (组) is stored as a building too
     }

@@ -50,7 +50,7 @@ def _name_in_building(home: Place, building: Place) -> str:
     if home.kind != Kind.DOOR:
         return home.own_title
     if not home.own_title.startswith(building.own_title):
-        return home.code
+        return home.number
     return home.own_title.removeprefix(building.own_title).lstrip("-, ")
 
 

@@ -29,6 +29,7 @@ from mulin.apps.voice.rules.state import RoundState
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Kind
+from mulin.core.places.queries import list_plate_paths
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.models import Thread
 from mulin.core.records.transaction import FoldedTransaction, action_transaction
@@ -53,7 +54,7 @@ def forbid_publishing_speaker_addresses(payload: Mapping[str, Any], voices: Quer
             door_paths.add(home_path)
         addresses += f"{address}\n"
 
-    mentioned_door = find_mentioned_speaker_door(doors, door_paths)
+    mentioned_door = find_mentioned_speaker_door(doors, list_plate_paths(door_paths))
     if mentioned_door or set(doors) & set(find_door_numbers(addresses)):
         raise Refusal(_("此处内容将公开，不能包含反映人的门牌，写到楼栋即可。上门人员可另行查看详细位置。"))
 

@@ -373,5 +373,8 @@ def get_public_place_name(voice: Voice) -> str:
         return coarsen_place_to_building(voice.spot).title
 
     # `voice.place` is where the speaker lives. It is the problem's place only if the typed location names that door.
-    is_problem_at_home = any(door.matches_path(voice.place_path) for door in find_door_numbers(voice.where))
-    return coarsen_place_to_building(voice.place).title if is_problem_at_home else ""
+    for door in find_door_numbers(voice.where):
+        building = coarsen_place_to_building(voice.place)
+        if voice.place.kind == Kind.DOOR and door.matches_path(f"{building.number}/{voice.place.number}/"):
+            return building.title
+    return ""

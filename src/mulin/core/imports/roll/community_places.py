@@ -27,7 +27,7 @@ class CommunityPlaces:
         places_below = [
             place
             for place in place_index.by_path.values()
-            if get_community_path(place.path) == community.path and place.path != community.path
+            if get_community_path(place.path) == community.path and place.path != community.path and not place.ended_on
         ]
         estate_names_by_path = {place.path: place.name for place in places_below if place.kind != Kind.BUILDING}
 
@@ -37,7 +37,8 @@ class CommunityPlaces:
         for place in places_below:
             if place.kind == Kind.BUILDING:
                 estate = estate_names_by_path.get(get_parent_path(place.path), "")
-                self.building_names[BuildingKey(estate, place.code)] = place.name
+                self.building_names.setdefault(BuildingKey(estate, place.code), place.name)  # today's number wins
+                self.building_names[BuildingKey(estate, place.number)] = place.name
                 self.building_names[BuildingKey(estate, place.name_key)] = place.name
 
     def build_question(self, key: str, text: str, choices: list[tuple[str, str]], *, default: str) -> ImportQuestion:

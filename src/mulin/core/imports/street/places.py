@@ -30,7 +30,7 @@ from mulin.core.places.coordinates import CoordinateSystem
 from mulin.core.places.door_names import derive_door_name
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.normalization import build_name_key, collapse_whitespace
-from mulin.core.places.queries import COMMUNITIES
+from mulin.core.places.queries import COMMUNITIES, describe_ended_place
 from mulin.core.spreadsheet import Sheet
 from mulin.core.spreadsheet.fields import Mapped
 
@@ -59,8 +59,8 @@ def _is_place_code_match_accidental(stored_place: Place, name: str) -> bool:
     A row with a stored place's code normally renames that place. But if the code is a bare number of up to four
     digits, it may be a mere row number, and then the two names decide:
 
-    - A building's or door's code is its number, so a name with only other numbers in it is another place. With the
-      code 3, 5幢 is another building, while 3号楼 and 桂花楼 are new names.
+    - A name with only other numbers than a building's or door's own is another place. For the stored 3幢, 5幢 is
+      another building, while 3号楼 and 桂花楼 are new names.
     - For any other place, a name that contains the old one or is contained in it, such as 桂花苑小区 for 桂花苑, is
       a new name. An unrelated name is another place.
     """
@@ -74,8 +74,8 @@ def _is_place_code_match_accidental(stored_place: Place, name: str) -> bool:
         return False
 
     if stored_place.kind in {Kind.BUILDING, Kind.DOOR}:
-        numbers_in_name = [int(number) for number in re.findall(r"\d{1,9}", new_key)]
-        return bool(numbers_in_name) and int(stored_place.code) not in numbers_in_name
+        numbers_in_name = [str(int(number)) for number in re.findall(r"\d{1,9}", new_key)]
+        return bool(numbers_in_name) and stored_place.number not in numbers_in_name
 
     are_names_related = old_key in new_key or new_key in old_key
     return not are_names_related
@@ -172,6 +172,10 @@ class PlacesImport:
             message = _("代号 %(code)s 已被%(name)s使用。如已更名，请在“楼栋房屋”中修改；如为另一地点，请更换代号。")
             raise Wrong("code", message % {"code": code, "name": stored_place.title})
 
+        for known_place in (stored_place, parent):
+            if known_place and known_place.ended_on:
+                raise Wrong("code", describe_ended_place(known_place))
+
         # A number that is already stored is accepted as it is, even if it would not pass as a new one.
         stored_phones = [stored_place.phone] if stored_place else []
         typed_phone = row.parse_field("phone", "", phones.clean_phone_number, row.text("phone"), stored_phones)
@@ -181,7 +185,7 @@ class PlacesImport:
         # A door's name is stored with its building's name in front: 201室 in 7幢 becomes 7幢201室.
         keeps_stored_name = stored_place is not None and stored_place.name == name
         if parent and kind == Kind.DOOR and not keeps_stored_name:
-            name = derive_door_name(name, code, parent.name, parent.code)
+            name = derive_door_name(name, code, parent.name, parent.number)
 
         typed_name_en = collapse_whitespace(row.text("name_en"))[:_MAX_ENGLISH_NAME_LENGTH]
         if stored_place:  # an empty cell keeps what is stored

@@ -152,7 +152,9 @@ def _count_building_residents_by_badge(
 
 def _build_floor_plan_context(building: Place, cells: list[DoorCell]) -> dict[str, Any]:
     """Arrange the door cells by wing and floor; a wing's `units` are its entrances (单元), each with its width."""
-    by_code = {cell.door.code: cell for cell in cells}
+    by_code = {cell.door.number: cell for cell in cells}
+    if len(by_code) < len(cells):  # two doors have one number, as in the middle of a renumbering
+        by_code = {cell.door.code: cell for cell in cells}
     wings, unplaced_codes = arrange_doors_by_floor(by_code, has_floors=address.has_numbered_entrances(building.name))
 
     def find_cell_and_flat_number(code: str) -> tuple[DoorCell | None, str]:
@@ -171,6 +173,10 @@ def _build_floor_plan_context(building: Place, cells: list[DoorCell]) -> dict[st
             }
         )
     return {"wings": wing_contexts, "other_doors": [by_code[code] for code in unplaced_codes]}
+
+
+def _count_households(cell: DoorCell) -> int:
+    return len({person.household_id for person in cell.people if person.place_id == cell.door.pk})
 
 
 def list_place_action_links(place: Place, viewer: Viewer) -> tuple[Link | str, list[Link]]:
@@ -202,12 +208,11 @@ def show_building(request: Request, uuid: UUID) -> HttpResponse:
 
     # The legend and the share of visited flats are always about visits, even when the chart is coloured by mark.
     tone_counts = Counter(cell.tone for cell in cells_by_last_visit)
-    occupied = [cell for cell in cells_by_last_visit if cell.people]
-    visited = sum(tone_counts[tone] for tone in _RECENTLY_VISITED_TONES)
-    visited_percent = 100 * visited // len(occupied) if occupied else 0
-    households = {(cell.door.pk, person.household_id) for cell in occupied for person in cell.people}
+    households = sum(map(_count_households, cells_by_last_visit))
+    visited = sum(_count_households(cell) for cell in cells_by_last_visit if cell.tone in _RECENTLY_VISITED_TONES)
+    visited_percent = 100 * visited // households if households else 0
 
-    # Someone with two homes in the building is listed at both doors, but counted once.
+    # Someone with two homes is listed at both doors, but counted once, where they are registered.
     people_by_pk = {person.pk: person for household in residents_by_door.values() for person in household}
     people = list(people_by_pk.values())
     badges = list_resident_badges(people, viewer, now)
@@ -229,8 +234,8 @@ def show_building(request: Request, uuid: UUID) -> HttpResponse:
         "without_age_url": reverse("people:list", query={"building": building.path, "age": "unknown"}),
         "grid": grid_link,
         "doors": len(cells),
-        "households": len(households),
-        "residents": len(people),
+        "households": households,
+        "residents": len(registered_here),
         "without_door": residents_by_door.get(building.pk, []),
         "legend": [(tone, label, tone_counts[tone]) for tone, label in TONES.items() if tone_counts[tone]],
         "open_cases": sum(cell.has_open_case for cell in cells),

@@ -1,5 +1,6 @@
 """Models of places: the tree, grids, the path network and facilities."""
 
+from mulin.core.places.models.changes import PlaceChange
 from mulin.core.places.models.facilities import Facility, FormerHours, Need, StepFree
 from mulin.core.places.models.grids import Grid, GridPlace
 from mulin.core.places.models.tree import LEVEL, Estate, Kind, Place, list_title_columns
@@ -17,6 +18,7 @@ __all__ = [
     "MapVersion",
     "Need",
     "Place",
+    "PlaceChange",
     "StepFree",
     "Survey",
     "WayEdit",

@@ -5,6 +5,7 @@ from __future__ import annotations
 import uuid
 from collections import defaultdict
 from collections.abc import Iterable, Sequence
+from datetime import date
 from typing import Any
 
 from django.db import models
@@ -13,6 +14,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core.db.choices import CurrentChoices
 from mulin.core.i18n.language import choose_localized_name, is_english_active
 from mulin.core.places import address
+from mulin.core.places.codes import strip_code_suffix
 from mulin.core.places.naming import LabelParts, NamedBuilding, compute_label_parts, join_place_names
 from mulin.core.places.paths import get_community_path
 
@@ -56,6 +58,14 @@ def list_title_columns(relation: str = "") -> list[str]:
 class PlaceQuerySet(models.QuerySet["Place"]):
     """Places, whose labels stay right when they are created in bulk."""
 
+    def standing(self) -> PlaceQuerySet:
+        """Filter to the places of today, leaving out those that were ended, moved or merged."""
+        return self.filter(ended_on=None)
+
+    def standing_on(self, day: date) -> PlaceQuerySet:
+        """Filter to the places as they were at the end of a day."""
+        return self.exclude(began_on__gt=day).exclude(ended_on__lte=day)
+
     def bulk_create(self, objs: Iterable[Place], *args: Any, **kwargs: Any) -> list[Place]:
         """Create places with their labels, and relabel their namesakes."""
         places = list(objs)
@@ -90,7 +100,7 @@ class PlaceQuerySet(models.QuerySet["Place"]):
     def relabel(self, within: str = "") -> dict[str, LabelParts]:
         """Update the outdated labels of a community, or of all; return the parts of each building by path."""
         columns = ("path", "code", "name", "name_en", "parent__name", "parent__name_en")
-        buildings = self.filter(kind=Kind.BUILDING, path__startswith=within).exclude(parent=None)
+        buildings = self.standing().filter(kind=Kind.BUILDING, path__startswith=within).exclude(parent=None)
         rows = list(buildings.values("pk", *columns, *LabelParts._fields))
         parts_by_path = compute_label_parts([NamedBuilding._make(row[column] for column in columns) for row in rows])
 
@@ -107,6 +117,9 @@ class PlaceQuerySet(models.QuerySet["Place"]):
 
 class Place(models.Model):
     """A node of the place tree; `path` joins the codes from the street down (`BG/GH/3/201/`) for prefix queries.
+
+    A place's code and path never change. One that moves or is merged ends, and goes on as its `successor`; its row
+    stays for what happened there. `began_on` is set only on a place that a move created.
 
     Coordinates are WGS-84 in units of 1e-7 degree; `shape` is GeoJSON text.
     """
@@ -130,6 +143,13 @@ class Place(models.Model):
     area_name = models.CharField("所在小区", max_length=80, blank=True, default="", db_default="")
     area_name_en = models.CharField("所在小区的英文名", max_length=120, blank=True, default="", db_default="")
     needs_area = models.BooleanField("须注明小区", default=False, db_default=False)
+    former_names = models.TextField("曾用名", blank=True, default="", db_default="")  # one a line, the latest last
+    new_number = models.CharField("重新编排的门牌号", max_length=20, blank=True, default="", db_default="")
+    began_on = models.DateField("划入日期", null=True, blank=True)
+    ended_on = models.DateField("停用日期", null=True, blank=True)
+    successor = models.ForeignKey(
+        "self", on_delete=models.PROTECT, null=True, blank=True, related_name="predecessors", verbose_name="现地点"
+    )
 
     objects = PlaceQuerySet.as_manager()
 
@@ -152,6 +172,26 @@ class Place(models.Model):
         super().save(**kwargs)
         if may_be_renamed and not is_new_area:
             places.relabel_around([self])
+
+    @property
+    def number(self) -> str:
+        """Return the number on the plate of a building or door, which after a renumbering is not its code."""
+        number = address.parse_building_number(self.name) if self.kind == Kind.BUILDING else self.new_number
+        return number or strip_code_suffix(self.code)
+
+    def list_former_names(self) -> list[str]:
+        """List the names that the place had before, the latest last."""
+        return self.former_names.splitlines()
+
+    def list_former_numbers(self) -> set[str]:
+        """List the numbers in a building's or door's former names, and its code, which was its first number."""
+        numbers = {strip_code_suffix(self.code)}
+        for name in self.list_former_names():
+            if self.kind == Kind.BUILDING:
+                numbers.add(address.parse_building_number(name))
+            elif parsed_address := address.parse_address(name):
+                numbers.add(parsed_address.code)
+        return numbers - {""}
 
     @property
     def title(self) -> str:
