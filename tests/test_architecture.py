@@ -70,7 +70,7 @@ NO_POLICY = {
     "worklog.Writeup": "read with its meeting or activity, whose policy covers it",
     "worklog.Note": "read with its write-up",
     "worklog.TemporaryFile": "only its owner's form or job reads it, by token",
-    "people.FormerValue": "only matching and the resident's own copy read it",
+    "people.Edit": "read with its changes, which have a policy",
     "people.Merge": "read with the two records, whose policy covers it",
     "people.Departure": "never shown; it says how to undo a departure",
     "people.Different": "read with the two records, whose policy covers it",

@@ -26,7 +26,6 @@ PRIVATE = {
     "notifications.Notification": ["text"],
     "notifications.Wish": ["address"],
     "people.Consent": ["wording"],
-    "people.FormerValue": ["value"],
     "people.Household": ["label"],
     "people.Mark": ["value"],
     "people.Person": ["name", "phone", "hukou_address", "ethnicity"],
@@ -111,6 +110,9 @@ OPEN = {
     "nearby.HomeService.source": "offered to everybody",
     "people.IdentityNumber.ciphertext": "encrypted; no page shows it",
     "people.Mark.kind": "a code",
+    "people.Change.old": "not plain text; `tests/core/people/test_journal_pages.py` checks who reads it",
+    "people.Change.new": "not plain text; `tests/core/people/test_journal_pages.py` checks who reads it",
+    "people.Change.undo_values": "what an undo puts back; no page reads it",
     **dict.fromkeys(
         [f"people.Handover.{name}" for name in ("recipient", "purpose", "columns")],
         "about a form, and shown to everybody who stands in it",

@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
-import pytest
+from datetime import timedelta
 
-from mulin.core.people.models import Dwelling, FormerValue, Household, MarkKind, Person
+import pytest
+from django.utils import timezone
+
+from mulin.core.people.models import Change, Dwelling, Household, MarkKind, Person
 from mulin.core.places.models import Place
+from mulin.core.records import retention
 from tests.new_street import finish_import, undo_import
 from tests.new_street import street as street  # noqa: PLC0414 - a fixture
 from tests.roll_pages import (
@@ -185,9 +189,12 @@ def test_an_older_list_does_not_undo_a_newer_one(street):
     import_list(street, OLD_ROW)
 
     assert get_person("甄一心").phone == "13800000002"
-    # The old number is recognised by a keyed hash in `FormerValue`. The number itself must not be kept.
-    former_values = list(FormerValue.objects.values())
-    assert "13800000001" not in str(former_values)
+    # The old number is recognised by a keyed hash. The number itself is kept only for a month's undo.
+    category = retention.find_retention_category("people.replaced_phones")
+    assert retention.delete_expired_batch(category, now=timezone.now() + timedelta(days=32)) == 1
+    import_list(street, OLD_ROW)
+    assert get_person("甄一心").phone == "13800000002"
+    assert "13800000001" not in str(list(Change.objects.values()))
 
 
 def test_an_older_list_keeps_the_use_that_a_worker_entered(street):

@@ -90,7 +90,7 @@ def create_record_rows(create, person, neighbour) -> None:
     create("people.DataRequest", person=person, words=seal(f"{person.name}的申请"))
     create("people.DataRequest", person=neighbour, delegate=person)
     create("people.Dwelling", owner=person, door=person.place)
-    create("people.FormerValue", person=person, field="name", value="王桂方")
+    create("people.Change", person=person, field="name", old="王桂方", new=person.name, old_key="王桂方")
     create("people.Mark", person=person, kind="alone", ends_on=LAST_MONTH.date())
     create("people.RecordReview", person=person, reason="claimed")
     create("people.Different", one=person, other=neighbour)

@@ -41,9 +41,13 @@ def add_resident(town, name="王桂芳", at=None, **options):
 
 
 def dump_tables() -> dict[str, list[Any]]:
-    """Every row of every table but the register."""
+    """Every row of every table but the register, and but what the journal keeps of acts that were undone."""
     models = [model for model in apps.get_models(include_auto_created=True) if model._meta.label not in REGISTER_MODELS]
-    return {model._meta.label: list(model._base_manager.order_by("pk").values()) for model in models}
+    tables = {model._meta.label: list(model._base_manager.order_by("pk").values()) for model in models}
+    tables["people.Change"] = [row for row in tables["people.Change"] if row["undone_id"] is None]
+    standing_edit_ids = {row["edit_id"] for row in tables["people.Change"]}
+    tables["people.Edit"] = [row for row in tables["people.Edit"] if row["id"] in standing_edit_ids]
+    return tables
 
 
 def merge_records(keep, other, by=SYSTEM, **options):

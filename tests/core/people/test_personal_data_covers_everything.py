@@ -23,6 +23,7 @@ NOBODY = {
     "records.Appraisal": "register numbers of archives; who listed them is a reference to a login",
     "records.ArchivesDue": "names of classes of archives",
     "records.RetentionRule": "settings; who set them is a reference to a login",
+    "people.Edit": "who of the staff wrote the roll and when, but not about whom",
     "people.MarkKind": "what is kept and why, public; who proposed and approved it are references to logins",
     "places.Place": "streets, houses and doors; who lives there is said by people.Person",
     "places.Grid": "a name, a public telephone and a reference to a login",

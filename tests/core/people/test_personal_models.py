@@ -75,7 +75,12 @@ def test_a_person_with_a_row_in_every_model_is_merged_dies_and_is_restored(wang)
     tables_before = dump_tables()
 
     merged = actions.merge_people(keep=duplicate, other=wang, by=SYSTEM, now=NOW)
-    assert list_links_to(wang) == {"people.Merge.other", "people.Different.one", "imports.Changed.person"}
+    assert list_links_to(wang) == {
+        "people.Merge.other",
+        "people.Different.one",
+        "people.Change.person",
+        "imports.Changed.person",
+    }
     assert list_running_links(merged) == ENDED_BY_DEATH
 
     actions.record_departure(person=merged, died=True, by=SYSTEM, now=later(minutes=1))
@@ -93,7 +98,7 @@ def test_a_person_with_a_row_in_every_model_is_merged_dies_and_is_restored(wang)
     actions.unmerge_people(merge=Merge.objects.get(), by=SYSTEM, now=later(minutes=3), report=warnings.append)
     assert warnings == []
     # What was written since the merge stays with the kept record.
-    assert list_links_to(duplicate) == {"notifications.Notification.person"}
+    assert list_links_to(duplicate) == {"notifications.Notification.person", "people.Change.person"}
 
     tables_after = dump_tables()
     changed_tables = {

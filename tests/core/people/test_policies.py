@@ -18,10 +18,12 @@ from uuid import uuid4
 
 from mulin.core.people import queries
 from mulin.core.people.models import (
+    Change,
     Consent,
     ContactRecord,
     DataRequest,
     Delegation,
+    Edit,
     Household,
     IdentityNumber,
     Mark,
@@ -160,6 +162,22 @@ def test_mark_and_identity_number(town):
         "her mark": town.make(Mark, person=town.resident, kind="alone"),
         "her number": town.make(IdentityNumber, person=town.resident),
     }
+
+
+@access_table(
+    Change,
+    """
+    visible: list read | may: read
+        her telephone   STAFF STEWARDS
+        any other       STAFF
+    may: people.edit
+        any             STAFF
+    """,
+)
+def test_change(town):
+    fields = {"her telephone": "phone", "her tag": "mark.alone", "her number": "id_number", "her people": "ethnicity"}
+    edit = Edit.objects.create(source=Edit.Source.FORM, at=NOW)
+    return {name: town.make(Change, person=town.resident, edit=edit, field=field) for name, field in fields.items()}
 
 
 @access_table(

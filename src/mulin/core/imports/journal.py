@@ -35,6 +35,10 @@ OWN_PATHS: dict[type[Model], Any] = {
     Dwelling: "door__path",
     Household: "door__path",
 }
+_UNTRACKED_COLUMNS: dict[type[Model], tuple[str, ...]] = {
+    Place: LabelParts._fields,  # a label changes when a namesake is added elsewhere, which must not prevent an undo
+    Person: ("arrival", "arrived_on"),  # the checksums of earlier imports do not cover them
+}
 Values = dict[str, Any]
 
 
@@ -57,8 +61,7 @@ class WrittenRow:
 
 def list_tracked_columns(model: type[Model]) -> list[str]:
     """List the model columns that the journal tracks: all but the primary key, the uuid and derived ones."""
-    # A place's label changes when a namesake is added elsewhere, which must not keep an import from being undone.
-    untracked = {"uuid", *LabelParts._fields} if model is Place else {"uuid"}
+    untracked = {"uuid", *_UNTRACKED_COLUMNS.get(model, ())}
     fields = model._meta.concrete_fields
     return [field.attname for field in fields if not field.primary_key and field.name not in untracked]
 

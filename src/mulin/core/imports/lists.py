@@ -23,6 +23,8 @@ from mulin.core.imports.steps.commas import ask_about_extra_commas
 from mulin.core.imports.steps.merged_cells import resolve_quantities_in_merged_cells
 from mulin.core.imports.steps.status_questions import ask_about_status_words
 from mulin.core.imports.steps.totals import ask_about_wrong_totals, separate_total_rows
+from mulin.core.people.journal import record_edit
+from mulin.core.people.models import Edit
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
 from mulin.core.spreadsheet import Sheet
@@ -126,7 +128,8 @@ def import_list(
         plan.problems = sorted([*wrong, *plan.problems], key=lambda problem: problem.line)
         if leave_out or not plan.problems:
             journal = ImportJournal()
-            importer.write(journal)
+            with record_edit(Edit.Source.IMPORT, by=by, now=now):
+                importer.write(journal)
             if source is not None:
                 history.record_import_batch(source, plan, journal)
 

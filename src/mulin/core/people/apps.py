@@ -23,7 +23,7 @@ class PeopleConfig(AppConfig):
 
         policies.register_policies()
         # A declaration registers itself when its module is imported.
-        for module in ("personal_data", "residence", "sensitive"):
+        for module in ("personal_data", "residence", "sensitive", "journal"):
             import_module(f"{self.name}.declarations.{module}")
         with warnings.catch_warnings():  # the search also finds a former path, which nobody has asked for
             warnings.filterwarnings("ignore", "mulin.core.imports.life_events was renamed", DeprecationWarning)

@@ -13,8 +13,10 @@ from django.db.models import Q, QuerySet
 
 from mulin.core import gate
 from mulin.core.gate import Viewer
+from mulin.core.people import facts
 from mulin.core.people.models import (
     SENSITIVE,
+    Change,
     Consent,
     DataRequest,
     Delegation,
@@ -186,7 +188,37 @@ class RecordReviewPolicy:
         return viewer.can("people.edit", row.person.place_path) and viewer.can(SENSITIVE, row.person.place_path)
 
 
+def list_sensitive_fields() -> list[str]:
+    """List the values of `Change.field` that need the sensitive data permission, as those of all tags do."""
+    return [Change.ID_NUMBER, *(fact.column for fact in facts.list_detail_facts() if fact.verb == SENSITIVE)]
+
+
+def build_sensitive_change_filter() -> Q:
+    return Q(field__startswith=Change.MARK_PREFIX) | Q(field__in=list_sensitive_fields())
+
+
+class ChangePolicy:
+    """Access to the changes of a record: the staff of its place who may see the fact that was changed."""
+
+    def visible(self, rows: QuerySet[Change], viewer: Viewer, purpose: str) -> QuerySet[Change]:
+        """Filter changes to those of residents whom the viewer may read, and to facts that the viewer may see."""
+        readable_rows = rows.filter(viewer.build_scope_filter("people.read", "person__place_path"))
+        in_sensitive_scope = viewer.build_scope_filter(SENSITIVE, "person__place_path")
+        if not in_sensitive_scope:  # an empty Q: the permission holds at every place
+            return readable_rows
+        return readable_rows.filter(~build_sensitive_change_filter() | in_sensitive_scope)
+
+    def may(self, viewer: Viewer, verb: str, row: Change) -> bool:
+        """Allow reading a visible change; undoing it or correcting its day also needs people.edit."""
+        path = row.person.place_path
+        is_sensitive = bool(row.mark_kind) or row.field in list_sensitive_fields()
+        if is_sensitive and not viewer.can(SENSITIVE, path):
+            return False
+        return viewer.can("people.read" if verb == "read" else "people.edit", path)
+
+
 def register_policies() -> None:
+    gate.register(Change, ChangePolicy())
     gate.register(RecordReview, RecordReviewPolicy())
     gate.register(Dwelling, HouseholdPolicy())
     gate.register(Vacancy, VacancyPolicy())

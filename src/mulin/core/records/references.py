@@ -10,7 +10,7 @@ from django.db.models import ForeignObjectRel, Model
 def find_referenced_rows(rows: Sequence[Model], *, but: Collection[str] = ()) -> dict[int, str]:
     """Return, by primary key, the rows that a foreign key points to, with the first referring model's label.
 
-    `but` names models that do not count.
+    `but` names models that do not count. Nor does a model with `is_history`, which only says what once was.
     """
     if not rows:
         return {}
@@ -24,7 +24,7 @@ def find_referenced_rows(rows: Sequence[Model], *, but: Collection[str] = ()) ->
 
         model = relation.field.model
         name = relation.field.name
-        if model._meta.label in but:
+        if model._meta.label in but or getattr(model, "is_history", False):
             continue
         referenced_keys = model._base_manager.filter(**{f"{name}__in": keys}).values_list(name, flat=True)
         for key in referenced_keys.distinct():

@@ -12,7 +12,7 @@ from mulin.core.imports.roll.dwelling_columns import DWELLING_TEXTS
 from mulin.core.imports.roll.fact_columns import get_viewer_for_resident_lookups
 from mulin.core.people.changes import former_values
 from mulin.core.people.matching.registered_people import select_people_ever_named
-from mulin.core.people.models.residence import Dwelling, FormerValue
+from mulin.core.people.models.residence import Dwelling
 from mulin.core.people.queries.sensitive_reads import split_into_batches
 from mulin.core.places.normalization import build_name_key
 from mulin.core.spreadsheet import Sheet
@@ -27,9 +27,10 @@ def _names_changed_people(draft: ImportDraft) -> bool:
     """Return whether the list names anybody in whose record a value has ever been replaced."""
     names = sorted({build_name_key(draft.get_row_text(line, "name")) for line in draft.sheet.lines})
     scope = get_viewer_for_resident_lookups(draft.by).build_scope_filter("people.read", "person__place_path")
-    changes = FormerValue.objects.filter(scope)
+    changes = former_values.select_replacing_changes().filter(scope)
     return any(
-        changes.filter(person__in=select_people_ever_named(batch)).exists() for batch in split_into_batches(names)
+        changes.filter(record__in=select_people_ever_named(batch).values("pk")).exists()
+        for batch in split_into_batches(names)
     )
 
 
@@ -59,14 +60,15 @@ class NewerCorrections:
     def __init__(self, sheet: Sheet, person_ids: Iterable[int]) -> None:
         answers = sheet.answers or {}
         self.takes_list = answers.get(QUESTION) == TAKE_LIST
-        self._history: dict[int, list[FormerValue]] = defaultdict(list)
+        self._history: dict[int, list[former_values.FormerValue]] = defaultdict(list)
         self._kept: list[str] = []
         self._handed_over: list[str] = []
         if self.takes_list:
             return
 
         for batch in split_into_batches(sorted(person_ids)):
-            for former_value in FormerValue.objects.filter(person__in=batch).order_by("pk"):
+            changes = former_values.select_replacing_changes().filter(record__in=batch)
+            for former_value in former_values.list_former_values(changes):
                 self._history[former_value.person_id].append(former_value)
 
     def keeps_stored_value(self, person_id: int, field: str, listed: object, subject: str, label: object) -> bool:

@@ -18,6 +18,7 @@ from mulin.core.imports.roll.household_columns import HEAD, NUMBER
 from mulin.core.people.changes import former_values, reviews
 from mulin.core.people.changes.households import build_household
 from mulin.core.people.facts.households import get_member_sort_key
+from mulin.core.people.journal import get_open_edit
 from mulin.core.people.matching.rows import RegisteredPerson
 from mulin.core.people.models import Household, Person
 from mulin.core.people.queries import list_current_residents
@@ -214,6 +215,7 @@ def _save_household_numbers(doors: Collection[_Door], journal: ImportJournal, ne
     journal.track_changes(
         Household, [household.pk for household in renumbered if household.pk in lasting_household_ids]
     )
+    get_open_edit().watch(person.pk for door in doors if door.renumbered for person in door.household_of)
     Household.objects.bulk_update(renumbered, ["number"], batch_size=BATCH)
 
 
@@ -228,6 +230,7 @@ def _save_moves(doors: Collection[_Door], journal: ImportJournal, new_ids: Colle
                 moved_people.append(person)
 
     journal.track_changes(Person, [person.pk for person in moved_people if person.pk not in new_ids])
+    get_open_edit().watch(person.pk for person in moved_people)
     Person.objects.bulk_update(moved_people, ["household"], batch_size=BATCH)
     # With no `reasons`, this opens no review of the households that people have left. It only closes lapsed ones.
     reviews.review_households(former_household_ids, now, reasons=())

@@ -18,7 +18,6 @@ from mulin.core.people.matching.cells import read_name_cells
 from mulin.core.people.matching.mention import Mention
 from mulin.core.people.matching.scope import Scope
 from mulin.core.people.models import Person
-from mulin.core.people.models.residence import FormerValue
 from mulin.core.people.queries.sensitive_reads import split_into_batches
 from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Refusal
@@ -51,8 +50,8 @@ def _exclude_stored_names(cells: Sequence[str]) -> list[str]:
     """Return the cells that are no resident's present or former name just as they stand."""
     keys = [build_name_key(cell) for cell in cells]
     records = Person.records.filter(guest=False, name_key__in=keys)
-    former_names = FormerValue.objects.filter(field=former_values.NAME, value__in=keys)
-    stored_keys = {*records.values_list("name_key", flat=True), *former_names.values_list("value", flat=True)}
+    renamings = former_values.select_replacing_changes().filter(field=former_values.NAME, old_key__in=keys)
+    stored_keys = {*records.values_list("name_key", flat=True), *renamings.values_list("old_key", flat=True)}
     return [cell for cell, key in zip(cells, keys, strict=True) if key not in stored_keys]
 
 

@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 
-from django.db import transaction
-
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.imports.journal import ImportJournal
@@ -22,8 +21,10 @@ from mulin.core.imports.roll.resident_details import DetailChanges, attach_ident
 from mulin.core.people.actions import ImportedPerson as PersonToRegister
 from mulin.core.people.actions import bulk_register_people, record_departure
 from mulin.core.people.actions.imported_facts import save_imported_id_numbers_and_marks
+from mulin.core.people.journal import record_edit
+from mulin.core.people.journal.order import find_last_arrival_day
 from mulin.core.people.matching.rows import RegisteredPerson
-from mulin.core.people.models import Mark, Person
+from mulin.core.people.models import Edit, Mark, Person
 from mulin.core.places.bulk import bulk_create_doors, bulk_create_places
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path
@@ -70,9 +71,10 @@ class ResidentChanges:
 
     def write(self, journal: ImportJournal) -> None:
         """Save the validated residents, all or none."""
-        with transaction.atomic(savepoint=False):
+        with record_edit(Edit.Source.IMPORT, by=self._by, now=self._now) as edit:
             updated_ids = [resident.record.pk for resident in self.residents if resident.record]
             journal.track_changes(Person, [*self.departures, *updated_ids])
+            edit.watch([*self.departures, *updated_ids])
             self._record_departures()
 
             homes = [*(resident.home for resident in self.residents), *self.dwellings.homes]
@@ -94,6 +96,10 @@ class ResidentChanges:
     def _record_departures(self) -> None:
         for pk, person in Person.objects.in_bulk(self.departures).items():
             departure = self.departures[pk]
+            arrived_on = find_last_arrival_day(person)
+            if arrived_on and departure.day < arrived_on:  # the list's day is that of an earlier absence, or wrong
+                departure = replace(departure, day=to_local_date(self._now), day_unknown=True)
+
             record_departure(
                 person=person,
                 on=departure.day,

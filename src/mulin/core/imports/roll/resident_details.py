@@ -212,9 +212,7 @@ class StoredDetails:
     def _is_outdated_detail(
         self, person: Person, person_name: str, name: str, value: str | date, corrections: NewerCorrections
     ) -> bool:
-        # The history of former values keeps the date and the year of birth under one field, `BIRTH`.
-        history_field = former_values.BIRTH if name == "birth_date" else name
-        return corrections.keeps_stored_value(person.pk, history_field, value, person_name, self._facts[name].label)
+        return corrections.keeps_stored_value(person.pk, name, value, person_name, self._facts[name].label)
 
     def _validate_detail(
         self, row: ImportRow, name: str, value: str | date, encoded_values: dict[str, str | date]

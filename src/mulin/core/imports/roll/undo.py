@@ -18,7 +18,8 @@ from mulin.core.people.actions.imported_facts import (
     restore_resident_mark_before_import,
 )
 from mulin.core.people.actions.undoing import delete_unused_people, restore_person_fields
-from mulin.core.people.models import Household, Mark, Person
+from mulin.core.people.journal import record_edit
+from mulin.core.people.models import Edit, Household, Mark, Person
 from mulin.core.people.models.residence import Dwelling
 from mulin.core.places.imported_grids import remove_imported_grids, restore_previous_grid_of_place
 from mulin.core.places.permission import require_permission_at
@@ -59,9 +60,10 @@ def _revert_dwelling(row: Dwelling, old: Values, by: Viewer, now: datetime) -> N
     restore_dwelling(dwelling=row, values=old, by=by, now=now)
 
 
-def _revert_household_number(row: Household, old: Values, by: Viewer, _now: datetime) -> None:
+def _revert_household_number(row: Household, old: Values, by: Viewer, now: datetime) -> None:
     require_permission_at(by, "people.edit", row.door.path)
-    Household.objects.filter(pk=row.pk).update(**old)
+    with record_edit(Edit.Source.UNDO, row.people.filter(left_on=None), by=by, now=now):
+        Household.objects.filter(pk=row.pk).update(**old)
 
 
 def register_undo_handlers() -> None:

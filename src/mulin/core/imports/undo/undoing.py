@@ -27,7 +27,8 @@ from mulin.core.imports.journal import Values, compute_row_checksum, list_tracke
 from mulin.core.imports.models import Changed, Import, Made
 from mulin.core.imports.undo.handlers import describe_row_in_use, get_undo_handler
 from mulin.core.imports.undo.undo_values import get_undo_period_days
-from mulin.core.people.models import Person
+from mulin.core.people.journal import record_edit
+from mulin.core.people.models import Edit, Person
 from mulin.core.records import vacuum
 from mulin.core.refusals import Refusal
 
@@ -92,7 +93,8 @@ def undo_next_batch(source: Import, *, by: Viewer, now: datetime) -> bool:
 
         changes = list(locked_import.changes.filter(why="").order_by("-pk")[:CHUNK])
         if changes:
-            _revert_changed_rows(changes, by, now)
+            with record_edit(Edit.Source.UNDO, by=by, now=now):
+                _revert_changed_rows(changes, by, now)
             return True
 
         created_batch = locked_import.made.filter(tried=False).order_by("-pk").first()

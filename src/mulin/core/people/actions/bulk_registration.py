@@ -7,17 +7,14 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
 
-from django.db import transaction
-
 from mulin.core.events import PeopleMoved, publish_event
 from mulin.core.gate import Viewer
-from mulin.core.people import facts, search
+from mulin.core.people import facts, journal, search
 from mulin.core.people.actions.registration import LONGEST_NAME, clean_birth_year
-from mulin.core.people.changes import departures, former_values, reviews
+from mulin.core.people.changes import departures, reviews
 from mulin.core.people.changes.households import get_or_create_default_households
 from mulin.core.people.changes.relocation import require_residential_place
-from mulin.core.people.models import Departure, Household, Person
-from mulin.core.people.models.residence import FormerValue
+from mulin.core.people.models import Departure, Edit, Household, Person
 from mulin.core.people.queries import list_current_residents
 from mulin.core.people.rules import phone as phones
 from mulin.core.places.actions import clean_place_name
@@ -65,7 +62,7 @@ def bulk_register_people(*, listed: Sequence[ImportedPerson], by: Viewer, now: d
     for path in {listed_person.place.path for listed_person in listed}:
         require_permission_at(by, "people.edit", path)
 
-    with transaction.atomic():
+    with journal.record_edit(Edit.Source.IMPORT, by=by, now=now) as edit:
         households = get_or_create_default_households(listed_person.place for listed_person in listed)
         for listed_person in listed:
             require_residential_place(listed_person.place)
@@ -77,6 +74,8 @@ def bulk_register_people(*, listed: Sequence[ImportedPerson], by: Viewer, now: d
             if listed_person.registered_pk is not None
         }
         new_people = _create_listed_people(new_rows, households, now)
+        edit.note_registered(new_people)
+        edit.watch(known_rows)
         _update_listed_people(known_rows, households, by, now)
         reviews.review_households_of_newcomers((person.household_id for person in new_people), now)
     return new_people
@@ -111,7 +110,6 @@ def _update_listed_people(
     person_ids = list(listed)
     old_household_ids: dict[Person, int | None] = {}  # of those who move
     returned = []
-    replaced_values = []
     for start in range(0, len(person_ids), BATCH):
         for person in Person.objects.select_for_update(no_key=True).filter(pk__in=person_ids[start : start + BATCH]):
             require_permission_at(by, "people.edit", person.place_path)
@@ -120,13 +118,10 @@ def _update_listed_people(
             if person.left_on:
                 returned.append(person)
 
-            before = former_values.read_tracked_values(person)
             _copy_row_to_person(person, listed[person.pk], households, now)
             search.index_person(person)
             person.save(update_fields=[*UPDATED_FIELDS, *facts.list_detail_columns()])
-            replaced_values += former_values.build_former_values(person, before, now=now, by_hand=False)
 
-    FormerValue.objects.bulk_create(replaced_values, batch_size=BATCH)
     for start in range(0, len(returned), BATCH):
         departures.record_return_of_departed_people(returned[start : start + BATCH], by=by, now=now)
 

@@ -20,11 +20,12 @@ from django.utils.translation import gettext_lazy
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
+from mulin.core.people import journal
 from mulin.core.people.actions.delegations import RIGHTS
 from mulin.core.people.actions.registration import update_person
 from mulin.core.people.changes.erasure import AppErasureResult
 from mulin.core.people.entry_text import KIND
-from mulin.core.people.models import DataRequest, Person
+from mulin.core.people.models import DataRequest, Edit, Person
 from mulin.core.people.queries import load_person_consent_data
 from mulin.core.people.rules import consent
 from mulin.core.people.traces.plan import plan_trace_erasure
@@ -257,7 +258,8 @@ def _apply_correction(person: Person, correction: Correction, *, by: Viewer, now
     else:
         return
 
-    update_person(person=person, name=name, birth_year=birth_year, phone=phone, place=place, by=by, now=now)
+    with journal.record_edit(Edit.Source.REQUEST, by=by, now=now):
+        update_person(person=person, name=name, birth_year=birth_year, phone=phone, place=place, by=by, now=now)
 
 
 def refuse_data_request(*, request: DataRequest, reason: str, by: Viewer, now: datetime) -> DataRequest:

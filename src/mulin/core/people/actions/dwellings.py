@@ -13,13 +13,13 @@ from django.utils.translation import gettext as _
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.people import guests
+from mulin.core.people import guests, journal
 from mulin.core.people.guests import GuestDetails
 from mulin.core.people.matching.decision import match_row_to_person
 from mulin.core.people.matching.mention import Mention
 from mulin.core.people.matching.registered_people import COLUMNS, build_registered_person
 from mulin.core.people.matching.rows import PersonInRow
-from mulin.core.people.models import Person
+from mulin.core.people.models import Edit, Person
 from mulin.core.people.models.residence import Dwelling
 from mulin.core.people.rules import phone as phones
 from mulin.core.people.rules.choices import DoorUse
@@ -61,7 +61,7 @@ def _get_or_create_owner(
     if isinstance(owner, Person):
         require_present(owner, on=to_local_date(now), by=by)
         may_edit = gate.has_permission(by, "people.edit", owner)
-        return _update_owner_phone(owner, phones.clean_phone_number(typed_phone)) if may_edit else owner
+        return _update_owner_phone(owner, phones.clean_phone_number(typed_phone), by, now) if may_edit else owner
 
     phone = phones.clean_phone_number(owner.phone)
     if not owner.name:
@@ -77,14 +77,15 @@ def _get_or_create_owner(
         return guests.get_or_create_guest(
             name=owner.name, phone=phone, place_path=dwelling.door.path, by=asked_viewer, now=now
         )
-    return _update_owner_phone(person, phone)
+    return _update_owner_phone(person, phone, by, now)
 
 
-def _update_owner_phone(person: Person, phone: str) -> Person:
+def _update_owner_phone(person: Person, phone: str, by: Viewer, now: datetime) -> Person:
     # A resident's own number is changed only on the resident's record.
     if phone and (person.guest or not person.phone):
-        person.phone = phone
-        person.save(update_fields=["phone"])
+        with journal.record_edit(Edit.Source.FORM, [person], by=by, now=now):
+            person.phone = phone
+            person.save(update_fields=["phone"])
     return person
 
 

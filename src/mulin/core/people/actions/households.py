@@ -3,25 +3,27 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
-from datetime import datetime
+from datetime import date, datetime
 
 from django.db import transaction
 from django.utils.translation import gettext as _
 
 from mulin.core import gate
 from mulin.core.gate import Viewer
+from mulin.core.people import journal
 from mulin.core.people.actions.marks import set_resident_column
 from mulin.core.people.actions.personal_details import update_personal_details
-from mulin.core.people.changes import former_values, reviews
+from mulin.core.people.changes import reviews
 from mulin.core.people.changes.households import (
+    close_emptied_household,
     create_household,
-    delete_unused_households,
     get_or_create_household,
     list_households_at_door,
+    require_single_head,
 )
 from mulin.core.people.changes.relocation import relocate_people
 from mulin.core.people.facts.catalogue import YES
-from mulin.core.people.models import Household, Person
+from mulin.core.people.models import Edit, Household, Person
 from mulin.core.people.models.residence import RecordReview
 from mulin.core.people.queries import list_current_residents, mark_kinds
 from mulin.core.people.queries.personal_details import clean_unencrypted_text
@@ -51,11 +53,6 @@ def _lock_current_residents(people: Iterable[Person], by: Viewer) -> list[Person
     return residents
 
 
-def require_single_head(relations: Iterable[str]) -> None:
-    """Refuse the relations of a household's members if several of them are its head."""
-    require(list(relations).count(Relation.HEAD) <= 1, _("每户只能有一位户主。如需另立一户，请办理分户。"))
-
-
 def move_household_members(
     *,
     people: Sequence[Person],
@@ -64,8 +61,9 @@ def move_household_members(
     relations: Mapping[int, str],
     by: Viewer,
     now: datetime,
+    on: date | None = None,
 ) -> None:
-    """Move residents together to a place, as a household of their own or into the one that they join.
+    """Move residents together to a place on a day, as a household of their own or into the one that they join.
 
     At their own door this splits or joins households. A household that moves as a whole keeps its 户号. Another
     community gets them without a door, and a task for each.
@@ -76,7 +74,7 @@ def move_household_members(
     if to.kind not in COMMUNITIES:
         require_permission_at(by, "people.edit", to.path)
 
-    with transaction.atomic():
+    with journal.record_edit(Edit.Source.MOVE, people, by=by, now=now, on=on):
         movers = _lock_current_residents(people, by)
         old_community = get_community_path(movers[0].place_path)
         old_households = {mover.household for mover in movers if mover.household}
@@ -88,13 +86,13 @@ def move_household_members(
         require_single_head(new_relations)
 
         household = joins or _get_or_create_empty_household(to)
-        relocate_people(movers, to, household, relations, now)
+        moved_people = relocate_people(movers, to, household, relations, now)
         successor = None if joins else household
         for old_household in old_households - {household}:
-            _close_emptied_household(old_household, successor)
+            close_emptied_household(old_household, successor)
 
         if to.kind in COMMUNITIES and to.path != old_community:
-            for mover in movers:
+            for mover in moved_people:
                 reviews.open_review(mover, RecordReview.Reason.ARRIVED, old_community, now)
 
 
@@ -107,19 +105,6 @@ def _get_or_create_empty_household(place: Place) -> Household | None:
     if occupied_households:
         return create_household(place)
     return get_or_create_household(place)  # a door keeps its last household when everybody has left, so reuse that
-
-
-def _close_emptied_household(household: Household, successor: Household | None) -> None:
-    """Pass the 户号 of a household that nobody lives in any more to its successor."""
-    if list_current_residents().filter(household=household).exists():
-        return
-
-    if successor:
-        Household.objects.filter(pk=successor.pk).update(number=household.number)
-    Household.objects.filter(pk=household.pk).update(number="")
-    # A door's last household stays, because a survey's sample may have been drawn from it.
-    if Household.objects.filter(door=household.door_id).exclude(pk=household.pk).exists():
-        delete_unused_households([household.pk])
 
 
 def update_household(
@@ -139,14 +124,13 @@ def update_household(
     is_number_taken = new_number and neighbours.filter(number=new_number).exists()
     require(not is_number_taken, _("该门牌下已有其他家庭使用此户号。"))
 
-    with transaction.atomic():
+    with journal.record_edit(Edit.Source.FORM, relations, by=by, now=now):
         members = _lock_current_residents(relations, by)
         if new_number != household.number:
             Household.objects.filter(pk=household.pk).update(number=new_number)
-            for member in members:
-                former_values.record_corrected_field(member.pk, former_values.HOUSEHOLD, now)
 
-        for person, relation in relations.items():
+        # The head comes last, so that the former one has stepped down.
+        for person, relation in sorted(relations.items(), key=lambda item: item[1] == Relation.HEAD):
             update_personal_details(person=person, values={"relation": relation}, by=by, now=now)
         for person, is_alone in lives_alone.items():
             value = YES if is_alone else ""

@@ -6,14 +6,12 @@ from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
 from typing import Any
 
-from django.db import IntegrityError, transaction
+from django.db import IntegrityError
 from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
-from mulin.core.people import encryption
-from mulin.core.people.changes import former_values
-from mulin.core.people.models import SENSITIVE, IdentityNumber, Mark, Person
-from mulin.core.people.models.residence import FormerValue
+from mulin.core.people import encryption, journal
+from mulin.core.people.models import SENSITIVE, Edit, IdentityNumber, Mark, Person
 from mulin.core.places.permission import require_permission_at
 from mulin.core.refusals import Refusal
 
@@ -24,18 +22,6 @@ UPDATED_FIELDS = ["value", "starts_on", "ends_on", "checked_on", "checked_by", "
 def _require_sensitive_data_permission(person_ids: Iterable[int], by: Viewer) -> None:
     for path in Person.records.filter(pk__in=set(person_ids)).values_list("place_path", flat=True).distinct():
         require_permission_at(by, SENSITIVE, path)
-
-
-def _record_replaced_mark_values(marks: Sequence[Mark], now: datetime) -> None:
-    """Remember what stored marks said, so that a still older list does not bring it back."""
-    replaced_values = []
-    for mark in Mark.objects.in_bulk([mark.pk for mark in marks if mark.pk]).values():
-        field = former_values.get_mark_field(mark.kind)
-        value = former_values.encode_former_value(field, mark.value)
-        replaced_values.append(
-            FormerValue(person_id=mark.person_id, field=field, value=value, replaced_at=now, by_hand=False)
-        )
-    FormerValue.objects.bulk_create(replaced_values, batch_size=BATCH)
 
 
 def save_imported_id_numbers_and_marks(
@@ -51,11 +37,11 @@ def save_imported_id_numbers_and_marks(
     new_marks = [mark for mark in marks if mark.pk is None]
     changed_marks = [mark for mark in marks if mark.pk]
 
-    with transaction.atomic():
+    with journal.record_edit(Edit.Source.IMPORT, by=by, now=now) as edit:
+        edit.watch([*numbers, *(mark.person_id for mark in marks)])
         IdentityNumber.objects.filter(person__in=list(numbers)).delete()  # old ones whose encryption key is lost
         IdentityNumber.objects.bulk_create(identity_numbers, batch_size=BATCH)
 
-        _record_replaced_mark_values(marks, now)
         Mark.objects.bulk_update(changed_marks, UPDATED_FIELDS, batch_size=BATCH)
         Mark.objects.bulk_create(new_marks, batch_size=BATCH)
     return [*identity_numbers, *new_marks]
@@ -69,7 +55,11 @@ def delete_imported_id_numbers_and_marks(
 ) -> None:
     """Delete the identity numbers, or the marks, that an import created."""
     _require_sensitive_data_permission((row.person_id for row in rows), by)
-    if rows:
+    if not rows:
+        return
+
+    with journal.record_edit(Edit.Source.UNDO, by=by, now=now) as edit:
+        edit.watch(row.person_id for row in rows)
         model = type(rows[0])
         model.objects.filter(pk__in=[row.pk for row in rows]).delete()
 
@@ -78,7 +68,8 @@ def restore_resident_mark_before_import(*, mark: Mark, values: Mapping[str, Any]
     """Restore the fields of a resident's mark to the values they had before an import changed them."""
     _require_sensitive_data_permission([mark.person_id], by)
     try:
-        with transaction.atomic():
+        with journal.record_edit(Edit.Source.UNDO, by=by, now=now) as edit:
+            edit.watch([mark.person_id])
             Mark.objects.filter(pk=mark.pk).update(**values)
     except IntegrityError as error:
         raise Refusal(_("此后又登记了同一标签")) from error

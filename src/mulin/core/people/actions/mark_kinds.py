@@ -10,7 +10,8 @@ from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
 from mulin.core.people import facts
-from mulin.core.people.models import APPROVE, SENSITIVE, Mark, MarkKind
+from mulin.core.people.changes.former_values import get_mark_field
+from mulin.core.people.models import APPROVE, SENSITIVE, Change, Mark, MarkKind
 from mulin.core.people.queries.mark_kinds import PURPOSES, find_offered_column_name
 from mulin.core.people.queries.personal_details import clean_unencrypted_text
 from mulin.core.people.rules.marks import require_mark_not_duplicating_field, require_no_forbidden_topic
@@ -137,7 +138,7 @@ def approve_resident_mark_kind(*, kind: MarkKind, by: Viewer, now: datetime) -> 
 
 
 def retire_resident_mark_kind(*, kind: MarkKind, by: Viewer, now: datetime) -> int:
-    """Decline, withdraw or retire a kind of mark, delete its marks and return how many."""
+    """Decline, withdraw or retire a kind of mark, delete its marks with their history and return how many."""
     with transaction.atomic():
         current = _lock_resident_mark_kind(kind)
         is_own_proposal = not current.approved_by and current.proposed_by == by.ref
@@ -146,5 +147,6 @@ def retire_resident_mark_kind(*, kind: MarkKind, by: Viewer, now: datetime) -> i
 
         current.retired_at = now
         current.save(update_fields=["retired_at"])
+        Change.objects.filter(field=get_mark_field(current.code)).delete()
         deleted_count, _counts_by_model = Mark.objects.filter(kind=current.code).delete()
         return deleted_count

@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import date, datetime, timedelta
 
-from django.db import transaction
 from django.db.models import Q
 from django.utils.translation import gettext as _
 
 from mulin.core.dates import add_months, to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.people.changes import former_values, reviews
-from mulin.core.people.models import SENSITIVE, Mark, MarkKind, Person
+from mulin.core.people import journal
+from mulin.core.people.changes import reviews
+from mulin.core.people.models import SENSITIVE, Edit, Mark, MarkKind, Person
 from mulin.core.people.queries import mark_kinds
 from mulin.core.people.queries.mark_kinds import get_resident_mark_kinds_by_code, list_mark_kinds_for_places
 from mulin.core.people.queries.personal_details import clean_unencrypted_text
@@ -72,8 +72,7 @@ def _get_kind_in_use(code: str, person: Person) -> MarkKind:
     raise Refusal(_("本社区未启用该标签。"))
 
 
-def _record_mark_correction(mark: Mark, now: datetime) -> None:
-    former_values.record_corrected_field(mark.person_id, former_values.get_mark_field(mark.kind), now)
+def _close_lapsed_reviews(mark: Mark, now: datetime) -> None:
     # A household gets a review (a task for a worker) when its members do not fit the mark "lives alone", and no other
     # mark can cause one. This closes the reviews that no longer apply; with no `reasons`, it opens none.
     if mark.kind == mark_kinds.ALONE:
@@ -91,7 +90,7 @@ def add_resident_mark(
     ends_on: date | None = None,
 ) -> Mark:
     """Add a mark to a resident's record; its kind must be in use where the person lives."""
-    with transaction.atomic():
+    with journal.record_edit(Edit.Source.FORM, [person], by=by, now=now):
         resident = Person.records.select_for_update(no_key=True).get(pk=person.pk)
         today = to_local_date(now)
         require_permission_at(by, SENSITIVE, resident.place_path)
@@ -110,7 +109,7 @@ def add_resident_mark(
 
         set_resident_mark_reviewed(mark, mark_kind, by, today)
         mark.save()
-        _record_mark_correction(mark, now)
+        _close_lapsed_reviews(mark, now)
     return mark
 
 
@@ -118,7 +117,7 @@ def update_resident_mark(
     *, mark: Mark, value: str, starts_on: date | None, ends_on: date | None, by: Viewer, now: datetime
 ) -> Mark:
     """Update the detail and dates of a resident's mark, which may end or reopen it; counts as a review."""
-    with transaction.atomic():
+    with journal.record_edit(Edit.Source.FORM, [mark.person], by=by, now=now):
         current = _lock_person_and_reload_mark(mark, by)
         kind = get_resident_mark_kinds_by_code()[mark.kind]
         today = to_local_date(now)
@@ -131,7 +130,7 @@ def update_resident_mark(
 
         set_resident_mark_reviewed(current, kind, by, today)
         current.save()
-        _record_mark_correction(current, now)
+        _close_lapsed_reviews(current, now)
     return current
 
 
@@ -147,15 +146,15 @@ def confirm_resident_marks_still_true(*, marks: Sequence[Mark], by: Viewer, now:
 
 def delete_resident_mark(*, mark: Mark, by: Viewer, now: datetime) -> None:
     """Delete a mark that was put on a resident's record by mistake."""
-    with transaction.atomic():
+    with journal.record_edit(Edit.Source.FORM, [mark.person], by=by, now=now):
         _lock_person_and_reload_mark(mark, by).delete()
-        _record_mark_correction(mark, now)
+        _close_lapsed_reviews(mark, now)
 
 
 def set_resident_column(*, person: Person, kind: str, value: str, by: Viewer, now: datetime) -> None:
     """Set or empty a resident's value in a column; for a yes/no mark, any value gives it and an empty one ends it."""
     today = to_local_date(now)
-    with transaction.atomic():
+    with journal.record_edit(Edit.Source.FORM, [person], by=by, now=now):
         resident = Person.records.select_for_update(no_key=True).get(pk=person.pk)
         require_permission_at(by, SENSITIVE, resident.place_path)
 

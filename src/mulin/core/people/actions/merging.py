@@ -7,19 +7,21 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator
 from contextlib import contextmanager
-from datetime import datetime
+from datetime import date, datetime
 
 from django.db import transaction
 from django.http import Http404
 from django.utils.translation import gettext as _
 
+from mulin.core.dates import to_local_date
 from mulin.core.events import PeopleMoved, PersonLeft, PersonStayed, publish_event
 from mulin.core.gate import Viewer
-from mulin.core.people import facts, merging, search
+from mulin.core.people import facts, journal, merging, search
 from mulin.core.people.changes import departures, reviews
+from mulin.core.people.changes.households import is_second_head
 from mulin.core.people.entry_text import LIST_KIND, LIST_TITLE
 from mulin.core.people.merging import MergeContext
-from mulin.core.people.models import Departure, Different, Merge, Person
+from mulin.core.people.models import Departure, Different, Edit, Merge, Person
 from mulin.core.people.rules.presence import has_departed
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.place_entries import PlaceEntryWriter, write_place_register_entries
@@ -65,6 +67,8 @@ def _store_merge(context: MergeContext, taken: Collection[str], *, two_homes: bo
     merging.apply_merge_rules(context)
     _copy_values_to_kept_record(context, taken)
     context.update_rows(Person.records.filter(pk=context.other.pk), merged_into=context.kept)
+    if is_second_head(Person.records.get(pk=context.kept.pk)):
+        context.update_rows(Person.records.filter(pk=context.kept.pk), relation="")
     Merge.objects.create(
         other=context.other,
         kept=context.kept,
@@ -133,8 +137,12 @@ def merge_people(
         two_homes = False
     require(keep.pk != other.pk, _("不能与同一份档案合并。"))
 
-    with transaction.atomic(), _open_community_register_writer(keep, by, now) as writer:
+    with (
+        _open_community_register_writer(keep, by, now) as writer,
+        journal.record_edit(Edit.Source.MERGE, by=by, now=now) as edit,
+    ):
         kept_person, absorbed = _lock_both_people(keep, other, by)
+        edit.watch([kept_person.pk])
         if kept_person.merged_into_id or absorbed.merged_into_id:
             raise Refusal(_("其中一份档案已与其他档案合并，请刷新页面。"))
 
@@ -162,8 +170,15 @@ def _copy_values_to_kept_record(context: MergeContext, taken: Collection[str]) -
     if kept_person.birth_year == absorbed.birth_year and only_one_has_full_date:
         context.update_rows(kept_row, birth_date=kept_person.birth_date or absorbed.birth_date)
 
+    if not absorbed.guest and _get_first_known_day(absorbed) < _get_first_known_day(kept_person):
+        context.update_rows(kept_row, arrival=absorbed.arrival, arrived_on=absorbed.arrived_on)
+
     if not kept_person.source_key and absorbed.source_key:
         context.update_rows(kept_row, source_key=absorbed.source_key, source_list=absorbed.source_list)
+
+
+def _get_first_known_day(person: Person) -> date:
+    return person.arrived_on or to_local_date(person.added_at)
 
 
 def _apply_person_departure(person: Person, died: bool, by: Viewer, now: datetime) -> None:  # noqa: FBT001
@@ -202,8 +217,12 @@ def unmerge_people(*, merge: Merge, by: Viewer, now: datetime, report: Callable[
     Data added since the merge stays with the kept record. `report` is called with a sentence for each
     thing that could not be restored.
     """
-    with transaction.atomic(), _open_community_register_writer(merge.kept, by, now) as writer:
+    with (
+        _open_community_register_writer(merge.kept, by, now) as writer,
+        journal.record_edit(Edit.Source.UNDO, by=by, now=now) as edit,
+    ):
         kept_person, absorbed = _lock_both_people(merge.kept, merge.other, by)
+        edit.watch([kept_person.pk])
         current_merge = Merge.objects.filter(pk=merge.pk).first()
         if current_merge is None:
             raise Http404

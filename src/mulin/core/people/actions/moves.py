@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable
 from datetime import date, datetime
 
-from django.db import transaction
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
@@ -13,11 +12,14 @@ from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.events import PeopleMoved, PersonLeft, PersonStayed, publish_event
 from mulin.core.gate import Viewer
+from mulin.core.i18n.language import format_short_date
+from mulin.core.people import journal
 from mulin.core.people.actions.registration import lock_unchanged_person
 from mulin.core.people.changes import departures, reviews
-from mulin.core.people.changes.households import get_or_create_household
+from mulin.core.people.changes.households import get_or_create_household, step_down_as_second_head
 from mulin.core.people.changes.relocation import relocate_people, require_residential_place
-from mulin.core.people.models import Departure, Person, Vacancy
+from mulin.core.people.journal.order import find_last_arrival_day
+from mulin.core.people.models import Departure, Edit, Person, Vacancy
 from mulin.core.people.models.residence import RecordReview
 from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at
@@ -26,8 +28,10 @@ from mulin.core.records.day_corrections import record_date_correction
 from mulin.core.refusals import Refusal, require
 
 
-def move_person(*, person: Person, to: Place, by: Viewer, now: datetime, based_on: str = "") -> Person:
-    """Move a person to another address, keeping the same record; a person who had left counts as returned.
+def move_person(
+    *, person: Person, to: Place, by: Viewer, now: datetime, on: date | None = None, based_on: str = ""
+) -> Person:
+    """Move a person to another address on a day, keeping the same record; a person who had left counts as returned.
 
     `to` may be a whole community or village, if the door is not known. An editor at the old address may hand the
     person to any community in this way; that community's own worker then gets a task to set the door.
@@ -36,9 +40,13 @@ def move_person(*, person: Person, to: Place, by: Viewer, now: datetime, based_o
     if not is_to_whole_community:
         require_permission_at(by, "people.edit", to.path)
 
-    with transaction.atomic():
+    source = Edit.Source.RETURN if person.left_on else Edit.Source.MOVE
+    with journal.record_edit(source, [person], by=by, now=now, on=on):
         resident = lock_unchanged_person(person, based_on)
         require_permission_at(by, "people.edit", resident.place_path)
+        if on and (left_on := resident.known_left_on):
+            require(on >= left_on, _("迁回日期不能早于迁出日期（%(day)s）。") % {"day": format_short_date(left_on)})
+
         require_residential_place(to)
         old_community = get_community_path(resident.place_path)
         is_same_address = resident.place_id == to.pk  # as when somebody who had left returns to their old home
@@ -50,11 +58,11 @@ def move_person(*, person: Person, to: Place, by: Viewer, now: datetime, based_o
         resident.save(update_fields=["left_on", "left_noted_at"])
         departures.record_return_of_departed_people([resident], by=by, now=now)
 
-        relocate_people([resident], to, household, relations={}, now=now)
+        has_moved = bool(relocate_people([resident], to, household, relations={}, now=now))
         # `relocate_people` announces only a change of address, but the apps must also learn of a return.
-        if is_same_address:
+        if is_same_address or not has_moved:
             publish_event(PeopleMoved((str(resident.uuid),), now))
-        if is_to_whole_community and to.path != old_community:
+        if has_moved and is_to_whole_community and to.path != old_community:
             reviews.open_review(resident, RecordReview.Reason.ARRIVED, old_community, now)
     return resident
 
@@ -68,7 +76,7 @@ def undo_departure(
     """
     require_permission_at(by, "people.edit", person.place_path)
 
-    with transaction.atomic():
+    with journal.record_edit(Edit.Source.UNDO, [person], by=by, now=now):
         resident = lock_unchanged_person(person, based_on="")
         require(resident.left_on is not None, _("该居民当前登记为在住。"))
 
@@ -77,6 +85,7 @@ def undo_departure(
         resident.left_noted_at = None
         resident.save(update_fields=["left_on", "left_noted_at"])
 
+        step_down_as_second_head(resident)
         warnings = departures.undo_departures(Departure.objects.filter(person=resident), by=by, now=now)
         reviews.review_households_of_newcomers([resident.household_id], now)
         if noted_at is not None:
@@ -109,8 +118,12 @@ def record_departure(
     if day.year < 1900:
         raise Refusal(_("迁出日期过早，请核对年份。"))
 
-    with transaction.atomic():
+    with journal.record_edit(Edit.Source.DEPARTURE, [person], by=by, now=now):
         resident = lock_unchanged_person(person, based_on)
+        if (arrived_on := find_last_arrival_day(resident)) and day < arrived_on:
+            message = _("迁出或去世日期不能早于迁入、出生或迁回日期（%(day)s）。")
+            raise Refusal(message % {"day": format_short_date(arrived_on)})
+
         is_correction = resident.left_on is not None
         # This records nothing if no day was known before, as for a first departure, or if the day is the same.
         record_date_correction(

@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Mapping
 from datetime import date, datetime
 
-from django.db import transaction
 from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
 from mulin.core.parsing.identity_numbers import extract_birth_date, parse_identity_number
-from mulin.core.people import encryption, facts
-from mulin.core.people.changes import former_values, reviews
-from mulin.core.people.models import SENSITIVE, IdentityNumber, Person
+from mulin.core.people import encryption, facts, journal
+from mulin.core.people.changes import reviews
+from mulin.core.people.changes.households import require_no_other_head
+from mulin.core.people.models import SENSITIVE, Edit, IdentityNumber, Person
 from mulin.core.people.queries.identity_numbers import find_people_by_identity_numbers
 from mulin.core.people.queries.personal_details import (
     clean_birth_date,
@@ -95,10 +95,11 @@ def update_personal_details(
     values: Mapping[str, str | date | None],
     by: Viewer,
     now: datetime,
+    on: date | None = None,
     based_on: str = "",
     despite_number: bool = False,
 ) -> Person:
-    """Update the personal detail fields named in `values`.
+    """Update the personal detail fields named in `values`; those that change in life hold from the day `on`.
 
     `Person.save` sets `birth_year` from a birth date, and leaves it as it is if the date is emptied. A new birth date
     or sex that contradicts the identity number is accepted only with `despite_number`. `based_on` is the version of
@@ -108,7 +109,7 @@ def update_personal_details(
     if values.get("hukou_kind") in HukouArea.values:
         values = {**values, "hukou_kind": "", "hukou_area": values["hukou_kind"]}
 
-    with transaction.atomic():
+    with journal.record_edit(Edit.Source.FORM, [person], by=by, now=now, on=on):
         resident = _lock_person(person, by, "people.edit")
         detail_facts = facts.list_detail_facts()
         for fact in detail_facts:
@@ -117,18 +118,19 @@ def update_personal_details(
         if based_on and compute_personal_details_version(resident) != based_on:
             raise Changed(_("该档案已被他人修改。您填写的内容已保留，请核对最新内容后重新保存。"))
 
-        before = former_values.read_tracked_values(resident)
         changed = _apply_detail_values(resident, values, now)
         # Every detail is cleaned, which refuses an invalid choice in any of them. Only the changed ones are saved.
         for fact in detail_facts:
             setattr(resident, fact.column, clean_detail(fact, getattr(resident, fact.column)))
+
+        if "relation" in changed:
+            require_no_other_head(resident)
 
         stored_number = IdentityNumber.objects.filter(person=resident).first()
         if stored_number and not despite_number:
             _require_agreement_with_number(resident, changed, stored_number)
 
         resident.save(update_fields=changed)
-        former_values.record_corrections(resident, before, now)
         if "relation" in changed:
             # With no reasons, no review is opened; those that have lapsed are closed.
             reviews.review_households([resident.household_id], now, reasons=())
@@ -150,7 +152,7 @@ def set_identity_number(*, person: Person, number: str, by: Viewer, now: datetim
 
     Where the two disagree, `right` says which is right: `NUMBER` or `RECORD`. Returns the columns that were set.
     """
-    with transaction.atomic():
+    with journal.record_edit(Edit.Source.FORM, [person], by=by, now=now):
         resident = _lock_person(person, by, SENSITIVE)
         clean_number = parse_identity_number(number)
         born = clean_birth_date(extract_birth_date(clean_number), now)
@@ -184,6 +186,6 @@ def set_identity_number(*, person: Person, number: str, by: Viewer, now: datetim
 
 def remove_identity_number(*, person: Person, by: Viewer, now: datetime) -> None:
     """Delete a person's identity number, also from records merged into theirs; birth date and sex stay."""
-    with transaction.atomic():
+    with journal.record_edit(Edit.Source.FORM, [person], by=by, now=now):
         resident = _lock_person(person, by, SENSITIVE)
         IdentityNumber.objects.filter(person__in=[resident, *Person.records.filter(merged_into=resident)]).delete()

@@ -12,8 +12,8 @@ from django.utils.translation import gettext as _
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.people import search
-from mulin.core.people.changes import former_values, reviews
+from mulin.core.people import journal, search
+from mulin.core.people.changes import reviews
 from mulin.core.people.changes.households import get_or_create_household
 from mulin.core.people.changes.relocation import relocate_people, require_residential_place
 from mulin.core.people.forms.disambiguation import MOST
@@ -21,10 +21,11 @@ from mulin.core.people.matching.doubles import list_records_with_name_and_phone,
 from mulin.core.people.matching.mention import Mention
 from mulin.core.people.matching.registered_people import build_candidate
 from mulin.core.people.matching.resolver import Scope, resolve_mention
-from mulin.core.people.models import Household, Person
+from mulin.core.people.models import Edit, Household, Person
 from mulin.core.people.queries import Namesake
 from mulin.core.people.queries.personal_details import OLDEST
 from mulin.core.people.rules import phone as phones
+from mulin.core.people.rules.choices import Arrival
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key, collapse_whitespace
@@ -32,7 +33,7 @@ from mulin.core.places.optimistic_locking import compute_row_fingerprint
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import get_community_path
 from mulin.core.records import idempotency
-from mulin.core.refusals import Changed, Refusal
+from mulin.core.refusals import Changed, Refusal, require
 
 LONGEST_NAME = 120
 _LONGEST_SOURCE_KEY = 80
@@ -56,6 +57,20 @@ def clean_birth_year(year: int | None, now: datetime) -> int | None:
     return year
 
 
+def clean_arrival_day(arrival: str, day: date | None, birth_year: int | None, now: datetime) -> date | None:
+    """Return the day of a resident's arrival, which is today unless given; None if the kind of arrival is unknown."""
+    require(arrival in {"", *Arrival.values}, _("请从列表中选择。"))
+    if not arrival:
+        return None
+
+    arrival_day = day or to_local_date(now)
+    journal.require_past_day(arrival_day, now)
+    if birth_year is not None:
+        fits_birth = arrival_day.year == birth_year if arrival == Arrival.BORN else arrival_day.year >= birth_year
+        require(fits_birth, _("迁入或出生日期与出生年份不符，请核对。"))
+    return arrival_day
+
+
 def add_person(
     *,
     name: str,
@@ -66,9 +81,14 @@ def add_person(
     birth_year: int | None = None,
     household: Household | None = None,
     source_key: str = "",
+    arrival: str = "",
+    arrived_on: date | None = None,
     key: str = "",
 ) -> Person:
-    """Register a person at a door, or in a community if no door is known; a repeated `key` adds nobody."""
+    """Register a person at a door, or in a community if no door is known; a repeated `key` adds nobody.
+
+    `arrival` says whether the person was born here or moved in, on the day `arrived_on` or else today.
+    """
     require_permission_at(by, "people.edit", place.path)
     require_residential_place(place)
     clean_name = clean_place_name(name, LONGEST_NAME)
@@ -76,8 +96,9 @@ def add_person(
     year = clean_birth_year(birth_year, now)
     if household is not None and household.door_id != place.pk:
         raise Refusal(_("该户不在此门牌下。"))
+    arrival_day = clean_arrival_day(arrival, arrived_on, year, now)
 
-    with transaction.atomic():
+    with journal.record_edit(Edit.Source.REGISTRATION, by=by, now=now) as edit:
         earlier_uuid = idempotency.claim_form_token(key, now=now)
         if earlier_uuid is not None:
             return Person.objects.select_related("place").get(uuid=earlier_uuid)
@@ -93,7 +114,10 @@ def add_person(
             birth_year=year,
             source_key=collapse_whitespace(source_key)[:_LONGEST_SOURCE_KEY],
             added_at=now,
+            arrival=arrival,
+            arrived_on=arrival_day,
         )
+        edit.note_registered([person])
         search.index_person(person)
         reviews.review_households_of_newcomers([person.household_id], now)
         idempotency.store_form_token_result(key, str(person.uuid))
@@ -112,6 +136,8 @@ def find_or_add_person(
     key: str = "",
     birth_date: date | None = None,
     on: date | None = None,
+    arrival: str = "",
+    arrived_on: date | None = None,
     choose_household: Callable[[], Household | None] = lambda: None,
 ) -> FindOrAddResult:
     """Find the resident whom a name, door, birth and telephone describe, or register a new one.
@@ -134,7 +160,7 @@ def find_or_add_person(
             scope = Scope(None, get_community_path(place.path), is_registering=True)
             resolution = resolve_mention(mention, scope, on=on or to_local_date(now))
             if resolution.person:
-                _fill_missing_phone(resolution.person, clean_phone)
+                _fill_missing_phone(resolution.person, clean_phone, by, now)
                 return FindOrAddResult(resolution.person)
             if resolution.candidates:
                 by_door = sorted(resolution.candidates[:MOST], key=lambda person: (person.place_path, person.pk))
@@ -147,6 +173,8 @@ def find_or_add_person(
             phone=clean_phone,
             birth_year=year,
             household=choose_household(),
+            arrival=arrival,
+            arrived_on=arrived_on,
             by=by,
             now=now,
             key=key,
@@ -154,10 +182,11 @@ def find_or_add_person(
     return FindOrAddResult(person, added=True)
 
 
-def _fill_missing_phone(person: Person, number: str) -> None:
+def _fill_missing_phone(person: Person, number: str, by: Viewer, now: datetime) -> None:
     if number and not person.phone:
-        person.phone = number
-        person.save(update_fields=["phone"])
+        with journal.record_edit(Edit.Source.FORM, [person], by=by, now=now):
+            person.phone = number
+            person.save(update_fields=["phone"])
 
 
 def compute_person_version(person: Person) -> str:
@@ -182,19 +211,19 @@ def update_person(
     phone: str | None = None,
     birth_year: int | None = None,
     place: Place | None = None,
+    on: date | None = None,
     based_on: str = "",
 ) -> Person:
-    """Update a person's name and birth year and, if given, telephone and address."""
+    """Update a person's name and birth year and, if given, the telephone and address that they have since `on`."""
     clean_name = clean_place_name(name, LONGEST_NAME)
     year = clean_birth_year(birth_year, now)
     clean_phone = None if phone is None else phones.clean_phone_number(phone)
 
-    with transaction.atomic():
+    with journal.record_edit(Edit.Source.FORM, [person], by=by, now=now, on=on):
         current = lock_unchanged_person(person, based_on)
         if by.ref != gate.SYSTEM.ref:
             gate.require_permission(by, "people.edit", current)
 
-        before = former_values.read_tracked_values(current)
         current.name = clean_name
         current.name_key = build_name_key(clean_name)
         current.birth_year = year
@@ -203,7 +232,6 @@ def update_person(
         if clean_phone is not None:
             current.phone = clean_phone
         current.save()
-        former_values.record_corrections(current, before, now)
 
         if place is not None and place.pk != current.place_id:
             require_permission_at(by, "people.edit", place.path)

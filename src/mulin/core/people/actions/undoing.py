@@ -10,11 +10,11 @@ from django.db import transaction
 from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
-from mulin.core.people import search
+from mulin.core.people import journal, search
 from mulin.core.people.actions.moves import undo_departure
 from mulin.core.people.changes import departures, reviews
 from mulin.core.people.changes.households import delete_unused_households, get_or_create_household
-from mulin.core.people.models import Household, Person
+from mulin.core.people.models import Edit, Household, Person
 from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records.references import find_referenced_rows
@@ -39,9 +39,7 @@ def delete_unused_people(
     with transaction.atomic():
         # `list` runs the query, which takes the locks.
         list(Person.with_guests.select_for_update().filter(pk__in=[person.pk for person in people]))
-        referenced = find_referenced_rows(
-            people, but=(*but, "people.Departure", "people.RecordReview", "people.FormerValue")
-        )
+        referenced = find_referenced_rows(people, but=(*but, "people.Departure", "people.RecordReview"))
         unused = [person for person in people if person.pk not in referenced]
         Person.with_guests.filter(pk__in=[person.pk for person in unused]).delete()
 
@@ -55,7 +53,7 @@ def delete_unused_people(
 def restore_person_fields(*, person: Person, values: Mapping[str, Any], by: Viewer, now: datetime) -> None:
     """Restore a person's fields to earlier values; undoing a departure also restores what it ended."""
     require_permission_at(by, "people.edit", person.place_path)
-    with transaction.atomic():
+    with journal.record_edit(Edit.Source.UNDO, [person], by=by, now=now):
         clears_departure = "left_on" in values and values["left_on"] is None
         if person.left_on and clears_departure:
             undo_departure(person=person, by=by, now=now)

@@ -11,7 +11,6 @@ from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
 from mulin.core.people.actions.dwellings import update_dwelling
-from mulin.core.people.actions.households import require_single_head
 from mulin.core.people.actions.marks import set_resident_column
 from mulin.core.people.actions.personal_details import (
     remove_identity_number,
@@ -24,8 +23,6 @@ from mulin.core.people.facts import NO, YES, Fact, FactType, Value
 from mulin.core.people.facts.dwellings import DOOR_USE
 from mulin.core.people.facts.marks import PREFIX
 from mulin.core.people.models import IdentityNumber, Person
-from mulin.core.people.queries import list_current_residents
-from mulin.core.people.rules.choices import Relation
 from mulin.core.people.rules.phone import mask_phone, split_off_phone
 from mulin.core.refusals import require
 from mulin.core.workbench.action_pages import Text
@@ -101,12 +98,9 @@ def find_fact_change_time(person: Person, fact: Fact) -> datetime | None:
     if fact.key == ID_NUMBER:
         return IdentityNumber.objects.filter(person=person).values_list("recorded_at", flat=True).first()
 
-    changed_field = fact.column or fact.key
-    if fact.column == "birth_date":
-        changed_field = former_values.BIRTH  # changes of the date and of the year are recorded under one name
-
-    changes = person.former_values.filter(field=changed_field).order_by("-replaced_at")
-    return changes.values_list("replaced_at", flat=True).first()
+    fields = former_values.list_outdating_fields(fact.column or fact.key)
+    changes = person.changes.standing().filter(field__in=fields).order_by("-edit__at")
+    return changes.values_list("edit__at", flat=True).first()
 
 
 def write_fact(person: Person, fact: Fact, text: str, viewer: Viewer, now: datetime) -> None:
@@ -128,10 +122,6 @@ def write_fact(person: Person, fact: Fact, text: str, viewer: Viewer, now: datet
 
 
 def _write_detail(person: Person, fact: Fact, text: str, viewer: Viewer, now: datetime) -> None:
-    if fact.column == "relation" and text == Relation.HEAD and person.household_id:
-        other_members = list_current_residents().filter(household=person.household_id).exclude(pk=person.pk)
-        require_single_head([text, *other_members.values_list("relation", flat=True)])
-
     value: str | date | None = text
     if fact.type is FactType.DAY:
         value = date.fromisoformat(text) if text else None

@@ -1,80 +1,79 @@
-"""The former values of residents' records, which keep an older list from undoing a newer correction."""
+"""The values that the journal knows to have been replaced, which keep an older list from undoing a newer correction."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from datetime import datetime
+from collections.abc import Collection, Sequence
+from typing import NamedTuple
 
+from django.db.models import QuerySet
+from django.db.models.functions import Coalesce
 from django.utils.crypto import salted_hmac
 
-from mulin.core.people import facts
-from mulin.core.people.models import Person
-from mulin.core.people.models.residence import FormerValue
-from mulin.core.people.rules.phone import extract_phone_digits
+from mulin.core.people.models import Change, Edit
 
 NAME = "name"
-HOME = "place_path"
+HOME = Change.PLACE
 YEAR = "birth_year"
-BIRTH = "birth"  # the date, or the year if no date is known; so a corrected year also outdates a listed date
-HOUSEHOLD = "household"
+BIRTH = "birth_date"
+HOUSEHOLD = Change.HOUSEHOLD
 # Kept readable, because a resident is still found by them. Of a removed telephone number nothing readable may stay.
 READABLE_FIELDS = (NAME, HOME, YEAR)
+# A corrected year also outdates a listed date, and a corrected 户号 a listed household.
+_OUTDATING_FIELDS = {BIRTH: (BIRTH, YEAR), HOUSEHOLD: (HOUSEHOLD, Change.HOUSEHOLD_NUMBER)}
+_HASHED_NAMES = {BIRTH: "birth"}  # as in the hashes that earlier versions stored
+
+
+class FormerValue(NamedTuple):
+    """A replaced value as `encode_former_value` gives it; a home is its place's path."""
+
+    person_id: int
+    field: str
+    key: str
+    by_hand: bool
 
 
 def get_mark_field(kind: str) -> str:
     """Return the field name under which changes to a kind of mark are recorded."""
-    return f"mark.{kind}"
+    return f"{Change.MARK_PREFIX}{kind}"
+
+
+def list_outdating_fields(field: str) -> tuple[str, ...]:
+    """List the fields whose change makes an earlier statement about a field outdated."""
+    return _OUTDATING_FIELDS.get(field, (field,))
 
 
 def encode_former_value(field: str, value: object) -> str:
-    """Return a value as `FormerValue` stores it."""
+    """Return a value as `Change.old_key` stores it: readable, or as a keyed hash."""
     text = str(value or "")
     if field in READABLE_FIELDS or not text:
         return text
-    return salted_hmac("people.former_values", f"{field} {text}", algorithm="sha256").hexdigest()[:16]
+    message = f"{_HASHED_NAMES.get(field, field)} {text}"
+    return salted_hmac("people.former_values", message, algorithm="sha256").hexdigest()[:16]
 
 
-def read_tracked_values(person: Person) -> dict[str, object]:
-    """Return the values of a record whose replacement is remembered; call it before changing the person."""
-    details = {column: getattr(person, column) for column in facts.list_detail_columns() if column != "birth_date"}
-    return {
-        NAME: person.name_key,
-        HOME: person.place_path,
-        "phone": extract_phone_digits(person.phone),
-        YEAR: person.birth_year,
-        BIRTH: person.birth_date or person.birth_year,
-        **details,
-    }
+def select_replacing_changes() -> QuerySet[Change]:
+    """Return the changes that replaced a value, each with the `record` that its person has since any merge."""
+    changes = Change.objects.standing().filter(old_key__isnull=False)
+    return changes.annotate(record=Coalesce("person__merged_into", "person"))
 
 
-def build_former_values(
-    person: Person, before: Mapping[str, object], *, now: datetime, by_hand: bool
-) -> list[FormerValue]:
-    """Build a row for each value that differs from `before`; a gap that an import filled needs none."""
-    after = read_tracked_values(person)
+def select_renamed_ids(name_keys: Collection[str]) -> QuerySet[Change, dict[str, int]]:
+    """Return the keys of the people who had one of these normalised names before."""
+    return select_replacing_changes().filter(field=NAME, old_key__in=name_keys).values("record")
+
+
+def list_former_values(changes: QuerySet[Change]) -> list[FormerValue]:
+    """List the values that some of `select_replacing_changes` replaced, oldest first."""
+    rows = changes.order_by("pk").values_list("record", "field", "old_key", "old_place__path", "edit__source")
     return [
-        FormerValue(
-            person=person, field=field, value=encode_former_value(field, value), replaced_at=now, by_hand=by_hand
-        )
-        for field, value in before.items()
-        if value != after[field] and (value or by_hand)
+        FormerValue(person_id, field, old_path or old_key, by_hand=source != Edit.Source.IMPORT)
+        for person_id, field, old_key, old_path, source in rows
     ]
-
-
-def record_corrections(person: Person, before: Mapping[str, object], now: datetime) -> None:
-    """Remember which values of a record a worker has changed since `read_tracked_values`."""
-    FormerValue.objects.bulk_create(build_former_values(person, before, now=now, by_hand=True))
-
-
-def record_corrected_field(person_id: int, field: str, now: datetime) -> None:
-    """Remember that a worker has changed something that is no column of the record, such as a mark."""
-    FormerValue.objects.filter(person=person_id, field=field).delete()
-    FormerValue.objects.create(person_id=person_id, field=field, replaced_at=now, by_hand=True)
 
 
 def is_outdated_value(history: Sequence[FormerValue], field: str, value: object) -> bool:
     """Return whether a listed value that differs from the record's is probably older; `history` is oldest first."""
-    changes = [row for row in history if row.field == field]
+    changes = [row for row in history if row.field in list_outdating_fields(field)]
     if not changes:
         return False
-    return changes[-1].by_hand or encode_former_value(field, value) in {row.value for row in changes}
+    return changes[-1].by_hand or encode_former_value(field, value) in {row.key for row in changes}

@@ -10,13 +10,18 @@ from typing import Any, cast
 from django.db import transaction
 from django.db.models import Exists, OuterRef
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
 
 from mulin.core.people.facts.households import get_member_sort_key
 from mulin.core.people.models import Household, Person
 from mulin.core.people.queries import list_current_residents
 from mulin.core.people.queries.sensitive_reads import split_into_batches
+from mulin.core.people.rules.choices import Relation
 from mulin.core.places.models import Kind, Place
 from mulin.core.records.references import find_referenced_rows
+from mulin.core.refusals import require
+
+_ONE_HEAD_ONLY = gettext_lazy("每户只能有一位户主。如需另立一户，请办理分户。")
 
 
 def list_households_at_door(door: Place) -> dict[Household, list[Person]]:
@@ -26,6 +31,34 @@ def list_households_at_door(door: Place) -> dict[Household, list[Person]]:
     for person in sorted(people, key=get_member_sort_key):
         members[cast("Household", person.household)].append(person)
     return {household: members[household] for household in sorted(members, key=lambda household: household.pk)}
+
+
+def require_single_head(relations: Iterable[str]) -> None:
+    """Refuse the relations of a household's members if several of them are its head."""
+    require(list(relations).count(Relation.HEAD) <= 1, str(_ONE_HEAD_ONLY))
+
+
+def _list_relations_of_housemates(person: Person) -> list[str]:
+    housemates = list_current_residents().filter(household=person.household_id).exclude(pk=person.pk)
+    return list(housemates.values_list("relation", flat=True))
+
+
+def is_second_head(person: Person) -> bool:
+    """Return whether a resident is the head of a household that has another."""
+    is_head = person.relation == Relation.HEAD and person.household_id is not None and person.left_on is None
+    return is_head and Relation.HEAD in _list_relations_of_housemates(person)
+
+
+def require_no_other_head(person: Person) -> None:
+    """Refuse a resident as the head of a household that has another."""
+    require(not is_second_head(person), str(_ONE_HEAD_ONLY))
+
+
+def step_down_as_second_head(person: Person) -> None:
+    """Forget that a resident was a head, if the household that they join or return to has one."""
+    if is_second_head(person):
+        person.relation = ""
+        person.save(update_fields=["relation"])
 
 
 def build_household(door: Place, taken_labels: Collection[str], number: str = "") -> Household:
@@ -98,6 +131,19 @@ def delete_unused_households(household_ids: Iterable[int | None]) -> None:
     households = list(Household.objects.filter(pk__in=[pk for pk in household_ids if pk]))
     in_use = find_referenced_rows(households)
     Household.objects.filter(pk__in=[household.pk for household in households if household.pk not in in_use]).delete()
+
+
+def close_emptied_household(household: Household, successor: Household | None) -> None:
+    """Pass the 户号 of a household that nobody lives in any more to its successor."""
+    if list_current_residents().filter(household=household).exists():
+        return
+
+    if successor:
+        Household.objects.filter(pk=successor.pk).update(number=household.number)
+    Household.objects.filter(pk=household.pk).update(number="")
+    # A door's last household stays, because a survey's sample may have been drawn from it.
+    if Household.objects.filter(door=household.door_id).exclude(pk=household.pk).exists():
+        delete_unused_households([household.pk])
 
 
 def describe_household(household: Household, members: Sequence[Person]) -> str:

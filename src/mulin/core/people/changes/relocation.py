@@ -1,4 +1,4 @@
-"""What follows when residents change their door or household. The caller holds a transaction and the locks."""
+"""What follows when residents change their door or household. The caller holds `journal.record_edit`."""
 
 from __future__ import annotations
 
@@ -8,7 +8,9 @@ from datetime import datetime
 from django.utils.translation import gettext as _
 
 from mulin.core.events import PeopleMoved, publish_event
-from mulin.core.people.changes import former_values, reviews
+from mulin.core.people import journal
+from mulin.core.people.changes import reviews
+from mulin.core.people.changes.households import step_down_as_second_head
 from mulin.core.people.models import Household, Person
 from mulin.core.people.models.residence import RecordReview
 from mulin.core.people.queries import list_current_residents
@@ -57,28 +59,33 @@ def do_relations_still_hold(people: Sequence[Person], household: Household | Non
     return _is_whole_household(people)
 
 
-def _save_person_at_new_home(
-    person: Person, place: Place, household: Household | None, *, relation: str, now: datetime
-) -> None:
-    """Save a resident's place, household and relation, and record the values that they replace."""
-    before = former_values.read_tracked_values(person)
+def _save_person_at_new_home(person: Person, place: Place, household: Household | None, relation: str) -> None:
     person.place = place
     person.place_path = place.path
     person.household = household
     person.relation = relation
     person.save(update_fields=["place", "place_path", "household", "relation"])
-    former_values.record_corrections(person, before, now)
-    former_values.record_corrected_field(person.pk, former_values.HOUSEHOLD, now)
 
 
 def relocate_people(
     people: Sequence[Person], place: Place, household: Household | None, relations: Mapping[int, str], now: datetime
-) -> None:
-    """Save residents at a place and in a household, with their new relations by primary key.
+) -> list[Person]:
+    """Save residents at a place and in a household, with their new relations by primary key; return who was saved.
 
     A relation that is not given is forgotten unless it still holds. The households left and joined are reviewed.
+    Whoever has moved again since the day of this move stays, and gets it in the journal only.
     """
     require_residential_place(place)
+    edit = journal.get_open_edit()
+    movers = [person for person in people if not edit.insert_overtaken_move(person, place, household)]
+    if movers:
+        _move_people(movers, place, household, relations, now)
+    return movers
+
+
+def _move_people(
+    people: Sequence[Person], place: Place, household: Household | None, relations: Mapping[int, str], now: datetime
+) -> None:
     keeps_relations = do_relations_still_hold(people, household)
     is_split_up = not _is_whole_household(people)
     old_household_ids = {person.household_id for person in people}
@@ -87,7 +94,10 @@ def relocate_people(
     for person in people:
         old_relation = person.relation if keeps_relations else ""
         relation = relations.get(person.pk, old_relation)
-        _save_person_at_new_home(person, place, household, relation=relation, now=now)
+        _save_person_at_new_home(person, place, household, relation)
+    for person in people:
+        if person.pk not in relations:
+            step_down_as_second_head(person)
 
     # A review is an open question to staff about a resident's household or whereabouts. The move makes the old ones
     # out of date, and those that the households need now are opened below.

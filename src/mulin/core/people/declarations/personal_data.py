@@ -69,6 +69,7 @@ def _list_person_data(person: Person) -> Iterator[PersonalDataRow]:
         (_("户号"), person.household.number if person.household else ""),
         (_("房屋使用"), _describe_door_use(person)),
         (_("原名单编号"), person.source_key),
+        (_("迁入或出生日期"), person.arrived_on.isoformat() if person.arrived_on else ""),
         (departure_label, departure_day),
     ]
 

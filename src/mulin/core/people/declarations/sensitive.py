@@ -10,11 +10,14 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core.dates import to_local_date
+from mulin.core.gate import Viewer
 from mulin.core.people import encryption
 from mulin.core.people.changes.data_handovers import describe_handover, list_data_handovers
+from mulin.core.people.changes.former_values import get_mark_field
 from mulin.core.people.data_sections import DataSection
+from mulin.core.people.journal.differences import read_mark_id
 from mulin.core.people.merging import MergeContext, MergeRules
-from mulin.core.people.models import HandoverSubject, IdentityNumber, Mark, Person
+from mulin.core.people.models import Change, HandoverSubject, IdentityNumber, Mark, Person
 from mulin.core.people.personal_data import PersonalDataRow
 from mulin.core.people.personal_models import Link, PersonalModel, Retention
 from mulin.core.people.queries.mark_kinds import get_resident_mark_kinds_by_code
@@ -83,6 +86,14 @@ class MarkData(PersonalModel[Mark]):
         ),
     )
     on_merge = MergeRules(settle=_merge_marks)
+
+    def remove(self, rows: QuerySet[Mark], by: Viewer, now: datetime) -> None:
+        """Delete tags with their history, which is kept no longer than they are."""
+        for mark in rows:
+            is_of_person = Q(person=mark.person_id) | Q(person__merged_into=mark.person_id)
+            changes = Change.objects.filter(is_of_person, field=get_mark_field(mark.kind))
+            changes.filter(pk__in=[change.pk for change in changes if read_mark_id(change) == mark.pk]).delete()
+        rows.delete()
 
     def describe(self, rows: QuerySet[Mark], person: Person) -> Iterator[PersonalDataRow]:
         kinds = get_resident_mark_kinds_by_code() if rows else {}

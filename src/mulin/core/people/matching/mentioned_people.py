@@ -15,7 +15,6 @@ from mulin.core.people.matching.registered_people import COLUMNS, build_register
 from mulin.core.people.matching.rows import RegisteredPerson, get_door_or_building_path
 from mulin.core.people.matching.scope import Scope
 from mulin.core.people.models import Person
-from mulin.core.people.models.residence import FormerValue
 from mulin.core.people.queries.sensitive_reads import split_into_batches
 from mulin.core.people.rules.phone import build_phone_digits_expression, extract_phone_digits
 from mulin.core.people.rules.presence import build_presence_filter
@@ -72,7 +71,7 @@ class MentionedPeople:
         if not names:
             return
 
-        renamed_ids = FormerValue.objects.filter(field=former_values.NAME, value__in=names).values("person")
+        renamed_ids = former_values.select_renamed_ids(names)
         merged_records = Person.records.filter(name_key__in=names, merged_into__isnull=False)
         was_ever_named = Q(name_key__in=names) | Q(pk__in=renamed_ids)
         self._load_people(was_ever_named | Q(pk__in=merged_records.values("merged_into")))

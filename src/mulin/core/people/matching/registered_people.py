@@ -22,7 +22,6 @@ from mulin.core.gate import Viewer
 from mulin.core.people.changes import former_values
 from mulin.core.people.matching.rows import RegisteredPerson
 from mulin.core.people.models import Person
-from mulin.core.people.models.residence import FormerValue
 from mulin.core.people.queries import Namesake, build_namesake_details
 from mulin.core.people.rules import phone as phones
 from mulin.core.places.queries import get_community_path
@@ -84,18 +83,20 @@ def list_merged_entries(merged_records: QuerySet[Person]) -> list[RegisteredPers
 
 def list_former_entries(people: QuerySet[Person]) -> list[RegisteredPerson]:
     """Return an entry for each former name, door and birth year of some residents."""
-    rows = FormerValue.objects.filter(person__in=people, field__in=former_values.READABLE_FIELDS)
+    changes = former_values.select_replacing_changes().filter(field__in=former_values.READABLE_FIELDS)
+    rows = changes.filter(record__in=people.values("pk"))
     values = defaultdict(list)
-    for person_id, field_name, value in rows.order_by("pk").values_list("person", "field", "value"):
-        values[person_id, field_name].append(value)
+    for former_value in former_values.list_former_values(rows):
+        if former_value.key:
+            values[former_value.person_id, former_value.field].append(former_value.key)
     if not values:
         return []
 
     entries = []
-    for person in load_registered_people(Person.objects.filter(pk__in=rows.values("person"))).values():
+    for person in load_registered_people(Person.objects.filter(pk__in=rows.values("record"))).values():
         names = dict.fromkeys([person.name, *values[person.pk, former_values.NAME]])
         paths = dict.fromkeys([person.path, *values[person.pk, former_values.HOME]])
-        years = dict.fromkeys([person.year, *(int(year) for year in values[person.pk, former_values.YEAR] if year)])
+        years = dict.fromkeys([person.year, *(int(year) for year in values[person.pk, former_values.YEAR])])
         # The present values come first in each list, so the first combination is the present one.
         _present, *former = product(names, paths, years)
         entries += [
@@ -106,8 +107,7 @@ def list_former_entries(people: QuerySet[Person]) -> list[RegisteredPerson]:
 
 def select_people_ever_named(name_keys: Collection[str]) -> QuerySet[Person]:
     """Return the street's residents, also those who left, who have or had one of these normalised names."""
-    renamed = FormerValue.objects.filter(field=former_values.NAME, value__in=name_keys)
-    return Person.objects.filter(Q(name_key__in=name_keys) | Q(pk__in=renamed.values("person")))
+    return Person.objects.filter(Q(name_key__in=name_keys) | Q(pk__in=former_values.select_renamed_ids(name_keys)))
 
 
 def build_candidate(person: Person, viewer: Viewer) -> Namesake:

@@ -1,7 +1,8 @@
 """The models of people, households and what is recorded about them."""
 
 from mulin.core.people.models.contacts import ContactRecord
-from mulin.core.people.models.residence import Dwelling, FormerValue, RecordReview
+from mulin.core.people.models.journal import Change, Edit
+from mulin.core.people.models.residence import Dwelling, RecordReview
 from mulin.core.people.models.residents import (
     REQUEST_STATUS,
     Consent,
@@ -33,6 +34,7 @@ __all__ = [
     "APPROVE",
     "REQUEST_STATUS",
     "SENSITIVE",
+    "Change",
     "Consent",
     "ContactRecord",
     "DataRequest",
@@ -40,7 +42,7 @@ __all__ = [
     "Departure",
     "Different",
     "Dwelling",
-    "FormerValue",
+    "Edit",
     "Handover",
     "HandoverSubject",
     "Household",

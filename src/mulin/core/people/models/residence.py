@@ -1,4 +1,4 @@
-"""Models for a door's use and owner, a record's former values and its open reviews."""
+"""Models for a door's use and owner, and a record's open reviews."""
 
 from __future__ import annotations
 
@@ -25,23 +25,6 @@ class Dwelling(models.Model):
 
     def __str__(self) -> str:
         return self.door.title
-
-
-class FormerValue(models.Model):
-    """A value of a resident's record that was replaced, by which an outdated list is recognised.
-
-    `value` is a former name, place path or birth year as it was, and of any other field only a keyed hash.
-    """
-
-    uuid = models.UUIDField(unique=True, default=uuid.uuid4)
-    person = models.ForeignKey("people.Person", on_delete=models.CASCADE, related_name="former_values")
-    field = models.CharField(max_length=60)
-    value = models.CharField(max_length=120, blank=True)
-    replaced_at = models.DateTimeField()
-    by_hand = models.BooleanField()
-
-    class Meta:
-        indexes = [models.Index(fields=["field", "value"], name="former_value_lookup")]
 
 
 class RecordReview(models.Model):

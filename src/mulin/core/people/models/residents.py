@@ -12,7 +12,7 @@ from django.utils.functional import Promise, cached_property
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.db.choices import CurrentChoices
-from mulin.core.people.rules.choices import HukouArea, HukouKind, Relation, Sex
+from mulin.core.people.rules.choices import Arrival, HukouArea, HukouKind, Relation, Sex
 from mulin.core.registry import Registry
 
 
@@ -84,6 +84,9 @@ class Person(models.Model):
     left_noted_at = models.DateTimeField(null=True, blank=True)  # when the departure was recorded
     merged_into = models.ForeignKey("self", on_delete=models.CASCADE, null=True, blank=True, related_name="+")
     guest = models.BooleanField(default=False, db_default=False)
+    # Both are empty if all that is known is that the person lived here when the record was added.
+    arrival = models.CharField(max_length=8, choices=CurrentChoices(Arrival), blank=True, default="", db_default="")
+    arrived_on = models.DateField(null=True, blank=True)
 
     objects = ResidentManager()
     with_guests = ResidentAndGuestManager()

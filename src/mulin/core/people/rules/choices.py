@@ -54,6 +54,13 @@ class HukouArea(models.TextChoices):
     URBAN = "urban", pgettext_lazy("hukou", "非农业户口")
 
 
+class Arrival(models.TextChoices):
+    """How a resident first came to live in the sub-district."""
+
+    BORN = "born", pgettext_lazy("arrival", "出生")
+    MOVED_IN = "moved_in", pgettext_lazy("arrival", "迁入")
+
+
 class DoorUse(models.TextChoices):
     """What a flat or house is used for (房屋使用)."""
 

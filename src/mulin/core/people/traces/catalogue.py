@@ -35,6 +35,7 @@ TITLES = {
     "nearby": _("生活圈"),
     "notifications": _("给居民的通知"),
     "people": _("居民登记"),
+    "people.Change": _("变动记录"),
     "people.DataRequest": _("资料申请"),
     "people.Mark": _("居民的紧急联系人、备注等"),
     "places": _("地址、网格和设施"),
@@ -107,6 +108,7 @@ EDITABLE = {
     "notifications.Notification": ("text", "short", "dates"),
     "notifications.Setback": ("title",),
     "notifications.Wish": ("address",),
+    "people.Change": ("old", "new", "old_key", "undo_values"),
     "people.Departure": ("done",),
     "people.Mark": ("value",),
     "people.Merge": ("steps",),
@@ -154,8 +156,13 @@ OWN_WORDS = (
 )
 # Where a person gives a number as their own: the model, its key to the person, and the column.
 OWN_NUMBERS = ((REQUEST, "speaker", "speaker_phone"), ("notifications.Wish", "person", "address"))
-# One resident's rows of these are one question: a contact's name and number are two rows, and reminders repeat.
-DECIDED_BY_PERSON = ("people.Mark", "notifications.Notification")
+# One resident's rows of these are one question, under the model named here: a contact's name and number are two rows,
+# the journal repeats them, and so do reminders.
+DECIDED_BY_PERSON = {
+    "people.Mark": "people.Mark",
+    "people.Change": "people.Mark",
+    "notifications.Notification": "notifications.Notification",
+}
 # Whoever asks for a child's erasure may be the one who was reported.
 CONFIDENTIAL = ("reporting.Report",)
 # The search index and the masks of entries only repeat columns that are searched.

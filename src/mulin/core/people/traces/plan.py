@@ -159,7 +159,7 @@ def _identify_choice(trace: Trace, rows: Mapping[RowKey, TracedRow]) -> Hashable
     """Return a key that is equal for the traces that are decided together."""
     row = rows[trace.row_key]
     if row.model_label in catalogue.DECIDED_BY_PERSON:
-        return trace.model, row.person
+        return catalogue.DECIDED_BY_PERSON[row.model_label], row.person
     if catalogue.is_editable(trace.label) or row.thread is None:
         return trace.row_key
 

@@ -16,8 +16,7 @@ from django.db import models
 from django.db.models import Model, Q, QuerySet
 
 from mulin.core.people.changes.former_values import NAME
-from mulin.core.people.models import Mark, Person
-from mulin.core.people.models.residence import FormerValue
+from mulin.core.people.models import Change, Mark, Person
 from mulin.core.people.queries.mark_kinds import SECOND_PHONE
 from mulin.core.people.rules.phone import looks_like_phone_number
 from mulin.core.people.traces import catalogue
@@ -58,7 +57,8 @@ class Scan:
 def load_search_terms(records: Sequence[Person]) -> SearchTerms:
     """Collect the present and former names of one person's records, and the numbers given as their own."""
     name_keys = {record.name_key for record in records}
-    name_keys.update(FormerValue.objects.filter(person__in=records, field=NAME).values_list("value", flat=True))
+    renamings = Change.objects.filter(person__in=records, field=NAME)
+    name_keys.update(filter(None, renamings.values_list("old_key", flat=True)))
     names = name_keys | {record.name for record in records}
 
     phones = {record.phone for record in records}

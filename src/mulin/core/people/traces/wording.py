@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 
 from django.utils.translation import gettext as _
 
-from mulin.core.people.models import Mark, Person
+from mulin.core.people.models import Change, Mark, Person
 from mulin.core.people.traces import catalogue
 from mulin.core.people.traces.plan import TraceChoice, TracePlan
 from mulin.core.people.traces.scanning import RowKey, Trace
@@ -69,6 +69,7 @@ def list_trace_lines(plan: TracePlan, reasons: Mapping[Trace, str]) -> list[Trac
 def describe_choice(plan: TracePlan, choice: TraceChoice) -> ChoiceText:
     """Word a choice: where it stands, the words around the name, and what speaks for its being this person."""
     traces = [trace for trace in choice.traces if plan.may_describe(trace)]
+    traces = [trace for trace in traces if trace.model is not Change] or traces  # the journal repeats the record
     # The first trace names the choice: a guest's record if there is one, and the register only if nothing else.
     traces.sort(key=lambda trace: (trace.model is not Person, trace.model in {Thread, Entry}))
     rows = [plan.rows[trace.row_key] for trace in traces]
@@ -101,7 +102,7 @@ def _list_hints(choice: TraceChoice) -> list[str]:
 
     if choice.guest:
         hints.append(_("勾选后，该来宾的报名等资料一并删除。"))
-    elif choice.traces[0].model is Mark:
+    elif any(trace.model is Mark for trace in choice.traces):
         hints.append(_("如删去的是紧急联系人，请为该居民另行登记。"))
     elif not catalogue.is_editable(choice.traces[0].label):
         hints.append(_("勾选后显示为“已隐去”，不能恢复。"))

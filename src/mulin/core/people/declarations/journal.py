@@ -1,0 +1,74 @@
+"""The journal of the roll in a resident's data copy, in an erasure and under retention."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from datetime import datetime
+
+from django.db.models import QuerySet
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from mulin.core.people.declarations.residence import RESIDENCE
+from mulin.core.people.journal.wording import ChangeWording
+from mulin.core.people.models import Change, Edit, Person
+from mulin.core.people.personal_data import PersonalDataRow
+from mulin.core.people.personal_models import Link, PersonalModel, Retention
+from mulin.core.records.retention import compute_retention_cutoff
+
+MONTH = 30
+TWO_YEARS = 731
+
+
+def _delete_expired_changes(changes: Sequence[Change], _now: datetime) -> int:
+    Change.objects.filter(pk__in=[change.pk for change in changes]).delete()
+    Edit.objects.filter(changes=None, undone_changes=None).exclude(source=Edit.Source.UPGRADE).delete()
+    return len(changes)
+
+
+def _list_changes_with_expired_phones(now: datetime, days: int) -> QuerySet[Change]:
+    return Change.objects.filter(keeps_phone=True, edit__at__lt=compute_retention_cutoff(now, days)).order_by("pk")
+
+
+def _forget_replaced_phones(changes: Sequence[Change], _now: datetime) -> int:
+    return Change.objects.filter(pk__in=[change.pk for change in changes]).update(undo_values="", keeps_phone=False)
+
+
+@RESIDENCE.declare
+class ChangeData(PersonalModel[Change]):
+    model = Change
+    links = (Link("person", "it is the history of the record that it was made on", follows_merge=False),)
+    retention = (
+        Retention(
+            "people.former_values",
+            gettext_lazy("居民档案的变动记录"),
+            TWO_YEARS,
+            gettext_lazy("用于统计人口变动、识别过时的名单；本地设定为两年"),
+            since="edit__at",
+            remove=_delete_expired_changes,
+        ),
+        Retention(
+            "people.replaced_phones",
+            gettext_lazy("变动记录中被替换的完整电话号码"),
+            MONTH,
+            gettext_lazy("完整号码仅用于撤销修改"),
+            due=_list_changes_with_expired_phones,
+            remove=_forget_replaced_phones,
+        ),
+    )
+
+    def select(self, person: Person) -> QuerySet[Change]:
+        # The row of the registration says nothing that the record does not, and goes with it.
+        return Change.objects.filter(person=person).exclude(field=Change.REGISTRATION)
+
+    def describe(self, rows: QuerySet[Change], person: Person) -> Iterator[PersonalDataRow]:
+        changes = list(rows.select_related("edit", "old_place", "new_place"))
+        wording = ChangeWording(changes)
+        for change in changes:
+            words = wording.describe(change)
+            text = f"{words.old} → {words.new}" if words.old else words.new
+            if change.undone_id:
+                text = f"{text} · {_('已撤销')}"
+            yield PersonalDataRow(
+                change.edit.at, _("档案变动：%(label)s") % {"label": words.label}, text, _("变动记录")
+            )

@@ -1,0 +1,240 @@
+"""Recording one act on the roll, however many actions it is made of."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import contextmanager
+from contextvars import ContextVar
+from dataclasses import replace
+from datetime import date, datetime
+from functools import cached_property
+
+from django.db import transaction
+from django.utils.translation import gettext as _
+
+from mulin.core.dates import to_local_date
+from mulin.core.gate import Viewer
+from mulin.core.people.journal import order
+from mulin.core.people.journal.differences import RecordComparison, list_plain_columns, read_mark_id
+from mulin.core.people.journal.states import RecordState, lock_and_read_records
+from mulin.core.people.models import Change, Edit, Household, Person
+from mulin.core.places.models import Place
+from mulin.core.refusals import require
+
+BATCH = 2000
+FIRST_YEAR = 1900
+
+_open_edit: ContextVar[EditRecorder | None] = ContextVar("open_edit", default=None)
+
+
+def require_past_day(day: date, now: datetime) -> None:
+    """Refuse a day on which nothing can have happened yet, or whose year is mistyped."""
+    require(day <= to_local_date(now), _("日期不能晚于今天。"))
+    require(day.year >= FIRST_YEAR, _("日期过早，请核对年份。"))
+
+
+class EditRecorder:
+    """The recorder of one act: it remembers records before they are written, and at the end saves what differs.
+
+    `is_overtaken` says that a fact has changed again since the act's day, so that the act went into its history and
+    left the record as it is.
+    """
+
+    def __init__(self, source: Edit.Source, ref: str, now: datetime) -> None:
+        self.source = source
+        self.day = to_local_date(now)
+        self.is_overtaken = False
+        self._ref = ref
+        self._now = now
+        self._states: dict[int, RecordState] = {}
+        self._registrations: dict[int, int] = {}  # the key of each new resident's place
+        self._earlier_moves: list[Change] = []
+        self._undone: list[Change] = []
+
+    @cached_property
+    def _edit(self) -> Edit:
+        return Edit.objects.create(source=self.source, by=self._ref, at=self._now)
+
+    @property
+    def _is_late(self) -> bool:
+        return self.day < to_local_date(self._now)
+
+    def watch(self, person_ids: Iterable[int]) -> None:
+        """Lock and remember records that are about to be written; a new resident's details are no changes."""
+        new_ids = sorted({pk for pk in person_ids if pk not in self._states and pk not in self._registrations})
+        for start in range(0, len(new_ids), BATCH):
+            self._states |= lock_and_read_records(new_ids[start : start + BATCH])
+
+    def note_registered(self, people: Iterable[Person]) -> None:
+        """Note that residents have just been created."""
+        self._registrations.update((person.pk, person.place_id) for person in people)
+
+    def note_undone(self, changes: Iterable[Change]) -> None:
+        """Note that the act takes these changes back, so that writing their old values is no change of its own."""
+        self._undone += changes
+
+    def insert_overtaken_move(self, person: Person, place: Place, household: Household | None) -> bool:
+        """Put a move into the history of a resident who has moved again since its day; return whether that is so."""
+        next_move = order.find_change_after(person.pk, Change.PLACE, self.day) if self._is_late else None
+        if next_move is None:
+            return False
+
+        present = self._states[person.pk]
+        home_then = {"place_id": place.pk, "household_id": household.pk if household else None}
+        then = replace(present, columns=present.columns | home_then, household_number="")
+        forward = self._compare(present, then)
+        backward = self._compare(then, present)
+
+        successors = [(RecordComparison.build_move, next_move)]
+        if next_household := order.find_change_after(person.pk, Change.HOUSEHOLD, self.day):
+            successors.append((RecordComparison.build_household_change, next_household))
+        for build_change, successor in successors:
+            change = build_change(forward)
+            order.insert_before(change, build_change(backward), successor)
+            order.bound_undated_changes(person.pk, change.field, self.day)
+            self._earlier_moves.append(change)
+
+        self.is_overtaken = True
+        return True
+
+    def save(self) -> None:
+        """Write the act's changes; an act that changed nothing leaves no row."""
+        self._save_registrations()
+        self._save_changes(self._earlier_moves)
+
+        plain_columns = list_plain_columns()
+        undone_facts = {
+            (change.person_id, field) for change in self._undone for field in order.list_fields_of_fact(change.field)
+        }
+        person_ids = list(self._states)
+        for start in range(0, len(person_ids), BATCH):
+            changes = []
+            for person_id, after in lock_and_read_records(person_ids[start : start + BATCH]).items():
+                comparison = self._compare(self._states[person_id], after)
+                for change in comparison.list_changes(plain_columns):
+                    if (person_id, change.field) in undone_facts:
+                        continue
+                    if self._settle(change, comparison):
+                        changes.append(change)
+            self._save_changes(changes)
+
+        undone_ids = [change.pk for change in self._undone]
+        for start in range(0, len(undone_ids), BATCH):
+            Change.objects.filter(pk__in=undone_ids[start : start + BATCH]).update(undone=self._edit)
+
+    def _compare(self, before: RecordState, after: RecordState) -> RecordComparison:
+        return RecordComparison(before, after, self.day, by_hand=self.source != Edit.Source.IMPORT)
+
+    def _save_registrations(self) -> None:
+        person_ids = list(self._registrations)
+        for start in range(0, len(person_ids), BATCH):
+            # A step of the act may have been rolled back.
+            saved_ids = Person.records.filter(pk__in=person_ids[start : start + BATCH]).values_list("pk", flat=True)
+            self._save_changes(
+                [
+                    Change(person_id=pk, field=Change.REGISTRATION, new_place_id=self._registrations[pk])
+                    for pk in saved_ids
+                ]
+            )
+
+    def _save_changes(self, changes: Sequence[Change]) -> None:
+        for change in changes:
+            change.edit = self._edit
+        Change.objects.bulk_create(changes)
+
+    def _settle(self, change: Change, comparison: RecordComparison) -> bool:
+        """Fit a change into its fact's history, and return whether it needs a row of its own."""
+        if change.field == Change.DEPARTURE and change.old and self._correct_departure(change):
+            return False
+        if self.source == Edit.Source.UNDO and (undone := _find_reversed_change(change)):
+            self._undone.append(undone)
+            return False
+
+        if self.source in {Edit.Source.UNDO, Edit.Source.MERGE}:  # nothing has happened in the resident's life
+            change.old_key = None
+            if change.field != Change.DEPARTURE:
+                change.on = None
+                change.day_unknown = False
+        elif change.on and change.on < to_local_date(self._now) and not change.mark_kind:
+            order.bound_undated_changes(change.person_id, change.field, change.on)
+            self._order_late_change(change, change.on, comparison)
+        return True
+
+    @staticmethod
+    def _correct_departure(change: Change) -> bool:
+        """Give a recorded departure its corrected day or cause; return False if it is older than the journal."""
+        recorded = order.select_changes_of_fact(change.person_id, change.field).order_by("pk").last()
+        if change.on:
+            order.bound_undated_changes(change.person_id, change.field, change.on)
+        if recorded is None or recorded.field != Change.DEPARTURE:
+            return False
+
+        Change.objects.filter(pk=recorded.pk).update(new=change.new, on=change.on, day_unknown=change.day_unknown)
+        return True
+
+    def _order_late_change(self, change: Change, day: date, comparison: RecordComparison) -> None:
+        """Put a change before one that happened later, and give the record its present value back."""
+        if change.field in order.PRESENCE_FIELDS:
+            return
+        successor = order.find_change_after(change.person_id, change.field, day)
+        if successor is None:
+            return
+
+        before = comparison.before.columns
+        follows_move = change.field == "relation" and before["household_id"] != comparison.after.columns["household_id"]
+        if follows_move or change.field not in before:
+            # The record must agree with its household, so the value stays and counts from the last change.
+            changes_of_fact = order.select_changes_of_fact(change.person_id, change.field)
+            change.on = changes_of_fact.filter(on__isnull=False).latest("on").on
+            return
+
+        reverse = self._compare(comparison.after, comparison.before).build_column_change(change.field)
+        order.insert_before(change, reverse, successor)
+        Person.records.filter(pk=change.person_id).update(**{change.field: before[change.field]})
+        self.is_overtaken = True
+
+
+def _find_reversed_change(change: Change) -> Change | None:
+    """Return the last standing change of a fact, if an unsaved one leads back to its old value."""
+    changes_of_fact = order.select_changes_of_fact(change.person_id, change.field).order_by("-pk")
+    last = next((other for other in changes_of_fact if read_mark_id(other) == read_mark_id(change)), None)
+    if last is None or not last.edit.by:  # an earlier version's rows do not say what they changed a value to
+        return None
+
+    if change.field in order.PRESENCE_FIELDS:
+        return last if last.field != change.field else None
+    return last if (last.old, last.old_place_id) == (change.new, change.new_place_id) else None
+
+
+@contextmanager
+def record_edit(
+    source: Edit.Source, people: Iterable[Person] = (), *, by: Viewer, now: datetime, on: date | None = None
+) -> Iterator[EditRecorder]:
+    """Open a transaction, and record what it changes in the records of `people` as having happened on the day `on`.
+
+    A block inside another belongs to the same act, whose source the outer one names. With `Edit.Source.UNDO`, a value
+    that is written back marks the change that replaced it as undone.
+    """
+    outer_recorder = _open_edit.get()
+    recorder = outer_recorder or EditRecorder(source, by.ref, now)
+    if on is not None:
+        require_past_day(on, now)
+        recorder.day = on
+
+    token = _open_edit.set(recorder)
+    try:
+        with transaction.atomic():
+            recorder.watch(person.pk for person in people)
+            yield recorder
+            if outer_recorder is None:
+                recorder.save()
+    finally:
+        _open_edit.reset(token)
+
+
+def get_open_edit() -> EditRecorder:
+    """Return the recorder of the `record_edit` block that the caller runs in."""
+    recorder = _open_edit.get()
+    if recorder is None:
+        raise RuntimeError("The roll is written only inside record_edit")
+    return recorder
