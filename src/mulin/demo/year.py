@@ -23,7 +23,7 @@ from mulin.core.access.viewers import build_login_viewer
 from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import ANONYMOUS
 from mulin.core.notifications import actions as notifications
-from mulin.core.notifications.models import RECIPIENT_NOT_DEPARTED, Channel, Notification, Pace
+from mulin.core.notifications.models import Channel, Notification, Pace, build_recipient_filter
 from mulin.core.people.models import Person
 from mulin.core.records.days import record_daily_checksum
 from mulin.demo import (
@@ -263,7 +263,7 @@ def seed_weekly_calls_and_visits(stage: DemoContext, start: datetime) -> Timelin
     for now in _list_calling_times(friday, stage.today):
         yield now
         pending_notifications = Notification.objects.filter(
-            RECIPIENT_NOT_DEPARTED, done_at=None, way__in=notifications.MANUAL_CHANNELS
+            build_recipient_filter(), done_at=None, way__in=notifications.MANUAL_CHANNELS
         )
         # A notification's `number` identifies its recipient.
         path_by_recipient = dict(pending_notifications.values_list("number", "place_path"))

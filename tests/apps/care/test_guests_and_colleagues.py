@@ -261,10 +261,10 @@ def test_a_colleague_cannot_enter_the_slip_of_her_own_visit(
     assert "您本人的走访须由他人登记" in slips.send(**{outcome_field: "都好"}).text
 
 
-def test_a_helper_who_moved_away_helps_on_as_a_guest(street: NewStreet) -> None:
+def test_a_helper_who_moved_away_is_told_how_to_go_on_and_may_still_be_a_guest(street: NewStreet) -> None:
     street.open(f"/desk/people/{street.people['贺敏'].uuid}/left/").submit(on="2026-12-01")
     question = enter_hours(street, "贺敏")
-    assert "请在姓名后加“不在册”，按来宾登记" in question.send(**question.choose("贺敏 · 3幢102")).text
+    assert "请先在其居民档案中选择“迁出后继续参加”" in question.send(**question.choose("贺敏 · 3幢102")).text
 
     enter_hours(street, "贺敏 不在册")
     assert confirm_and_approve(street, Help.objects.get()).minutes == 120

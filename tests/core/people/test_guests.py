@@ -107,8 +107,9 @@ def test_guest_is_on_no_residents_list_and_has_no_resident_pages(world):
 
     for url in ("/desk/people/", "/desk/people/?q=马", "/search/?q=马"):
         assert "马兰" not in desk.get(url).text
-    for url in (f"/desk/cards/{guest.uuid}/", f"/desk/people/{guest.uuid}/left/", f"/desk/people/{guest.uuid}/edit/"):
+    for url in (f"/desk/cards/{guest.uuid}/", f"/desk/people/{guest.uuid}/back/", f"/desk/people/{guest.uuid}/edit/"):
         assert desk.get(url).status_code == 404
+    assert "迁往社区" not in desk.get(f"/desk/people/{guest.uuid}/left/").text, "only her death can be recorded"
 
     assert "马兰" in desk.get("/desk/people/guests/").text
     assert not list(checks.run_integrity_checks())

@@ -36,7 +36,7 @@ def _validate_and_save_times(visit: Visit, now: datetime) -> None:
     pair = visit.pair
     require(began <= ended, _("离开时间不能早于到达时间。"))
     require(ended - began <= CHECK_OUT_LIMIT, _("%(name)s：走访时间过长，请核对回条。") % {"name": pair.person.name})
-    require_not_departed(pair.person, pair.helper.person, before=to_local_date(began))
+    require_not_departed(pair.person, helper=pair.helper.person, before=to_local_date(began))
 
     require_no_overlapping_visit(visit, pair.helper_id, began, ended)
     visit.save()

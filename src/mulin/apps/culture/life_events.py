@@ -324,7 +324,7 @@ def _list_active_guest_ids(since: datetime) -> QuerySet[Any, Any]:
     is_active |= Q(pk__in=Presence.objects.filter(occasion__in=recent_occasions).values("person"))
     is_active |= Q(pk__in=recent_occasions.values("activity__leader"))
     is_active |= Q(pk__in=recent_occasions.values("activity__parent__leader"))
-    return guests.list_guests().filter(is_active).values("pk")
+    return Person.with_guests.filter(is_active).values("pk")
 
 
 groups.register_successor_page("culture", _find_leader_change_page)

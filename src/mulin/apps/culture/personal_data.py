@@ -45,6 +45,7 @@ class SignUpData(PersonalModel[SignUp]):
             "her place is offered to the next, and her shifts are open again",
             running=life_events.list_upcoming_sign_ups,
             once=("activity", "occasion"),
+            open_to_guests=True,
         ),
     )
     blanked = {
@@ -112,6 +113,7 @@ class ActivityData(PersonalModel[Activity]):
             "leader",
             "those who signed up are told, and a successor is sought",
             running=life_events.list_upcoming_activities,
+            open_to_guests=True,
         ),
     )
     blanked = {"leader": None}

@@ -159,8 +159,9 @@ class HelpData(PersonalModel[Help]):
             "helper",
             "the other side is told, and a request waits for another helper",
             running=life_events.select_upcoming_help,
+            open_to_guests=True,
         ),
-        EndingLink("served", "her helper is told", running=life_events.select_upcoming_help),
+        EndingLink("served", "her helper is told", running=life_events.select_upcoming_help, open_to_guests=True),
     )
     uuid_fields = ("arranger", "recorder", "confirmer", "approver")
     blanked = {"words": "", "objection_words": "", "objected_at": None, "answer": "", "late_why": ""}

@@ -40,7 +40,7 @@ from mulin.core.refusals import catch_refusal, require
 def _get_or_create_guest(guest: GuestDetails, place_path: str, viewer: Viewer, *, may_be_known: bool) -> Person:
     """Return a guest's record. A bare name that is marked 不在册 each time must not split her hours."""
     if may_be_known and not guest.phone:
-        local_guests = guests.list_guests().filter(place_path=get_community_path(place_path))
+        local_guests = guests.list_guests().filter(place_path=get_community_path(place_path), left_on=None)
         namesakes = local_guests.filter(name_key=build_name_key(guest.name))[:2]
         if len(namesakes) == 1:
             return namesakes[0]

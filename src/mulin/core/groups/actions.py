@@ -15,7 +15,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.eligibility import require_eligible_for_office
 from mulin.core.groups.life_events import build_office_vacancy_key
-from mulin.core.groups.models import EscalationLevel, Group, GroupKind, Membership, Office
+from mulin.core.groups.models import OPEN_TO_GUESTS, EscalationLevel, Group, GroupKind, Membership, Office
 from mulin.core.groups.office_holders import ServingMember, require_supervisor_independence
 from mulin.core.groups.queries import NAMES
 from mulin.core.people.life_events import fill_vacancy
@@ -182,7 +182,7 @@ def add_group_member(*, group: Group, person: Person, by: Viewer, now: datetime,
         if existing_membership is not None:
             return existing_membership
 
-        require_present(person, on=day, by=by)
+        require_present(person, on=day, by=by, as_guest=locked_group.kind in OPEN_TO_GUESTS)
         if locked_group.kind == GroupKind.DELEGATES:
             fill_vacancy(build_office_vacancy_key(locked_group, title=""))
         return Membership.objects.create(group=locked_group, person=person, starts_on=day)

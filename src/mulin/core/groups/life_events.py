@@ -10,10 +10,11 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from mulin.core.dates import to_local_date
-from mulin.core.groups.models import Group, GroupKind, Membership, Office
+from mulin.core.groups.models import OPEN_TO_GUESTS, Group, GroupKind, Membership, Office
 from mulin.core.groups.queries import list_office_holders
 from mulin.core.people.life_events import DepartureContext, DepartureUndoContext
 from mulin.core.people.models import Departure, Person
+from mulin.core.people.models.residents import select_people_taking_part_after_move
 from mulin.core.registry import Registry
 
 A_DAY = timedelta(days=1)
@@ -51,6 +52,7 @@ def list_active_memberships(now: datetime) -> QuerySet[Membership]:
     today = to_local_date(now)
     deceased = Departure.objects.filter(died=True).values("person")
     memberships = Membership.objects.filter(Q(ends_on=None) | Q(ends_on__gt=today, starts_on__lte=today))
+    memberships = memberships.exclude(group__kind__in=OPEN_TO_GUESTS, person__in=select_people_taking_part_after_move())
     return memberships.filter(~Q(group__kind__in=OUTLAST_A_MOVE) | Q(person__in=deceased))
 
 

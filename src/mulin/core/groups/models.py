@@ -29,6 +29,9 @@ class GroupKind(models.TextChoices):
     COLLECTIVE = "collective", _("集体经济组织")
 
 
+OPEN_TO_GUESTS = (GroupKind.ASSOCIATION, GroupKind.TEAM)  # their members need not live here
+
+
 class EscalationLevel(models.IntegerChoices):
     """The level at which a group answers when a matter is escalated."""
 

@@ -23,11 +23,11 @@ from mulin.core.notifications import backends, delivery_records, kinds, rules
 from mulin.core.notifications.models import (
     BY_NAME,
     DELIVERED_OUTCOMES,
-    RECIPIENT_NOT_DEPARTED,
     Channel,
     Notification,
     Pace,
     Wish,
+    build_recipient_filter,
 )
 from mulin.core.notifications.policies import build_not_withheld_filter, build_worker_scope_filter
 from mulin.core.notifications.template_fields import ShortMessage
@@ -401,7 +401,7 @@ def expire_stale_notifications(*, now: datetime) -> int:
     # Some kinds word their text anew from the present facts. `refresh_notification_wording` returns the messages
     # that still have something to say, and the others are expired.
     rewordable_notifications = list(
-        pending_notifications.filter(RECIPIENT_NOT_DEPARTED, kind__in=kinds.list_reworded_kinds())
+        pending_notifications.filter(build_recipient_filter(), kind__in=kinds.list_reworded_kinds())
     )
     current_notifications = kinds.refresh_notification_wording(rewordable_notifications, now)
     outdated_count = delivery_records.expire_outdated_notifications(

@@ -316,7 +316,7 @@ def _list_people_invited_after_warning(warnings: list[Notification], link: str) 
 
 def _list_setback_addressees(arrangement: Arrangement, *, is_warning: bool) -> list[tuple[str, Addressee]]:
     """Return everybody to notify about an appointment, each with their app; those who have left get no warning."""
-    people = [person for person in arrangement.people() if not (is_warning and person.left_on)]
+    people = [person for person in arrangement.people() if not (is_warning and person.has_stopped_taking_part)]
     people.sort(key=attrgetter("pk"))
     addressees = [(direct_recipients.APP, direct_recipients.build_person_addressee(person)) for person in people]
     addressees.extend(arrangement.others())

@@ -24,7 +24,7 @@ from mulin.core.notifications.message import (
     compose_gateway_message,
     conceal_message_content,
 )
-from mulin.core.notifications.models import RECIPIENT_NOT_DEPARTED, Channel, Notification, Wish
+from mulin.core.notifications.models import Channel, Notification, Wish, build_recipient_filter
 from mulin.core.notifications.sending import SendResult
 
 JOB_NAME = "notifications.deliver"
@@ -41,7 +41,7 @@ def schedule_delivery_if_due(now: datetime) -> None:
 
 
 def _list_pending_gateway_messages() -> QuerySet[Notification]:
-    return Notification.objects.filter(RECIPIENT_NOT_DEPARTED, done_at=None, way__in=list(GATEWAY_SETTINGS))
+    return Notification.objects.filter(build_recipient_filter(), done_at=None, way__in=list(GATEWAY_SETTINGS))
 
 
 def _find_requested_mobile(notification: Notification) -> str:

@@ -13,7 +13,7 @@ from django.http import Http404
 
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.notifications.models import RECIPIENT_NOT_DEPARTED, Follow
+from mulin.core.notifications.models import Follow, build_recipient_filter
 from mulin.core.people.models import Person
 from mulin.core.people.rules.presence import require_not_departed
 from mulin.core.records.models import Thread
@@ -51,7 +51,7 @@ def list_thread_subscriptions(numbers: Collection[str], *, gone_too: bool = Fals
     """List the subscriptions to these threads and those merged into them; `gone_too` includes departed people."""
     follows = Follow.objects.filter(Q(thread__number__in=numbers) | Q(thread__continues_in__in=numbers))
     if not gone_too:
-        follows = follows.filter(RECIPIENT_NOT_DEPARTED)
+        follows = follows.filter(build_recipient_filter())
     return follows.select_related("person", "thread").order_by("pk")
 
 

@@ -8,7 +8,7 @@ from django.conf import settings
 from django.core import signing
 from django.urls import reverse
 
-from mulin.core.notifications.models import RECIPIENT_NOT_DEPARTED, Notification
+from mulin.core.notifications.models import Notification, build_recipient_filter
 from mulin.core.web.public_links import to_public_url
 
 SALT = "notifications.message"
@@ -37,6 +37,6 @@ def find_message_by_token(token: str) -> Notification | None:
         return None
 
     notifications = Notification.objects.filter(
-        RECIPIENT_NOT_DEPARTED, uuid=notification_uuid, person__uuid=person_uuid
+        build_recipient_filter(), uuid=notification_uuid, person__uuid=person_uuid
     )
     return notifications.select_related("person").first()

@@ -10,11 +10,15 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.core.db.choices import CurrentChoices
 from mulin.core.notifications.failures import Failure
+from mulin.core.people.former_residents import build_taking_part_filter
 
-# People who have died or moved away are not notified, unless that record is reverted.
-RECIPIENT_NOT_DEPARTED = models.Q(person__left_on=None)
 BY_NAME = "n"  # begins the number of somebody who is known only by name; register numbers are upper case
 DATE_KIND_PREFIX = "dates."  # begins the kind of every message of `appointments`
+
+
+def build_recipient_filter() -> models.Q:
+    """Return a Q that leaves out who has died or moved away, unless they go on taking part."""
+    return build_taking_part_filter(column="person")
 
 
 class Channel(models.TextChoices):

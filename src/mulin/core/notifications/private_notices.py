@@ -46,7 +46,7 @@ def queue_personal_notes(
     actor_uuids = []
     for note in notes:
         is_actor = str(note.person.uuid) == by.person
-        if note.person.left_on is not None and not gone_too:
+        if not gone_too and note.person.has_stopped_taking_part:
             continue
         if is_actor and not kinds.get_notification_kind(note.kind).on_told:
             continue

@@ -13,7 +13,7 @@ from mulin.core.gate import Viewer
 from mulin.core.notifications import direct_recipients, kinds, rules
 from mulin.core.notifications.actions import MANUAL_CHANNELS, encode_shown_message_ids
 from mulin.core.notifications.contacts import Contact, resolve_contacts
-from mulin.core.notifications.models import DATE_KIND_PREFIX, RECIPIENT_NOT_DEPARTED, Channel, Notification
+from mulin.core.notifications.models import DATE_KIND_PREFIX, Channel, Notification, build_recipient_filter
 from mulin.core.notifications.policies import build_worker_scope_filter
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind
@@ -73,7 +73,7 @@ def list_recipients_to_call_or_visit(viewer: Viewer, way: str = "") -> QuerySet[
     oldest message's time (`since`), the most attempts (`tried`) and the messages without an address (`lost`).
     """
     ways = [way] if way else list(MANUAL_CHANNELS)
-    notifications = Notification.objects.filter(RECIPIENT_NOT_DEPARTED, done_at=None, way__in=ways).filter(
+    notifications = Notification.objects.filter(build_recipient_filter(), done_at=None, way__in=ways).filter(
         build_worker_scope_filter(viewer)
     )
 

@@ -12,7 +12,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core.gate import Viewer
 from mulin.core.notifications import rules
 from mulin.core.notifications.actions import MANUAL_CHANNELS
-from mulin.core.notifications.models import RECIPIENT_NOT_DEPARTED, Notification
+from mulin.core.notifications.models import Notification, build_recipient_filter
 from mulin.core.notifications.policies import build_worker_scope_filter
 from mulin.core.notifications.queries import HAS_NO_ADDRESS
 from mulin.core.records import tasks
@@ -23,7 +23,7 @@ A_DAY = timedelta(days=1)
 
 def _list_pending_calls_and_visits(viewer: Viewer) -> QuerySet[Notification]:
     return Notification.objects.filter(
-        RECIPIENT_NOT_DEPARTED, build_worker_scope_filter(viewer), done_at=None, way__in=MANUAL_CHANNELS
+        build_recipient_filter(), build_worker_scope_filter(viewer), done_at=None, way__in=MANUAL_CHANNELS
     )
 
 

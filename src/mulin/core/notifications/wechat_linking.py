@@ -14,6 +14,7 @@ from django.views.decorators.cache import never_cache
 from mulin.core.gate import Viewer
 from mulin.core.notifications import actions, backends
 from mulin.core.notifications.models import Wish
+from mulin.core.people.former_residents import build_taking_part_filter
 from mulin.core.people.models import Person
 from mulin.core.web.pages import Request, declare_page_access
 
@@ -45,7 +46,7 @@ def _resolve_link_token(token: str) -> tuple[Person, Viewer] | None:
     except signing.BadSignature:
         return None
 
-    person = Person.with_guests.filter(uuid=uuid, left_on=None).first()
+    person = Person.with_guests.filter(build_taking_part_filter(), uuid=uuid).first()
     if person is None or _get_preference_version(person) != version:
         return None
     return person, Viewer(ref=ref, person=str(person.uuid))

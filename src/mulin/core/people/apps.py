@@ -16,7 +16,9 @@ class PeopleConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the app's policies, personal data, retention rules, tasks, facts and search."""
+        from mulin.core import events
         from mulin.core.people import checks, entry_text, facts, participation, policies, retention, search, tasks
+        from mulin.core.people.changes import departures
         from mulin.core.people.declarations import contacts, history
         from mulin.core.people.desk import resident_list
         from mulin.core.records import entry_text as records_entry_text
@@ -29,6 +31,7 @@ class PeopleConfig(AppConfig):
             warnings.filterwarnings("ignore", "mulin.core.imports.life_events was renamed", DeprecationWarning)
             autodiscover_modules("personal_data", "life_events")
 
+        events.subscribe(events.ConsentWithdrawn, departures.on_consent_withdrawn)
         checks.register_checks()
         contacts.register_contact_record()
         retention.register_retention()

@@ -52,7 +52,7 @@ def _find_departure_and_merge_problems() -> Iterator[tuple[Finding, bool]]:
     This version writes a `Departure` row for each person who leaves, and sets `one_of_each` on each merge. Older
     versions did neither and did not always clean up, so a problem without these signs is taken to be theirs.
     """
-    if not (Person.objects.filter(left_on__isnull=False).exists() or Merge.objects.exists()):
+    if not (Person.with_guests.filter(left_on__isnull=False).exists() or Merge.objects.exists()):
         return  # saves up to two queries for each foreign key to a person
 
     now = _get_departure_check_time()

@@ -140,6 +140,7 @@ def _build_person_link(model: type[Model], link: Link) -> PersonLink:
         why=link.why,
         running=link.running,
         once=link.once,
+        open_to_guests=link.open_to_guests,
     )
 
 

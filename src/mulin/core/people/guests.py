@@ -102,7 +102,7 @@ def get_or_create_guest(
             return residents[0]
 
         for person in records:
-            if person.guest and person.place_path == path:
+            if person.guest and person.place_path == path and not has_departed(person, on):
                 return person
 
         require_no_departed_double(records, by)

@@ -50,7 +50,8 @@ class PersonLink:
     """The declared behaviour of one foreign key to a person, `app.Model.field`.
 
     `running` returns all rows that are active at a given time. `mulin verify` reports those of a departed
-    person where the link `ENDS`, and two rows of a merged person that agree in the columns `once`.
+    person where the link `ENDS`, and two rows of a merged person that agree in the columns `once`. What is
+    `open_to_guests` does not end for somebody who goes on taking part after a move.
     """
 
     key: str
@@ -61,6 +62,7 @@ class PersonLink:
     why: str
     running: Callable[[datetime], QuerySet[Any]] | None = None
     once: tuple[str, ...] = ()
+    open_to_guests: bool = False
 
     @property
     def column(self) -> str:

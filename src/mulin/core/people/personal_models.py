@@ -31,7 +31,8 @@ class Link:
     """A field that points to a person. Its rows stay as they are when the person moves away or dies.
 
     `why` is a note for developers. `running` returns the rows that are in force at a time; `mulin verify` reports
-    two of them that belong to a merged person and agree in the columns `once`.
+    two of them that belong to a merged person and agree in the columns `once`. What is `open_to_guests` does not end
+    for somebody who goes on taking part after a move.
     """
 
     field: str
@@ -40,6 +41,7 @@ class Link:
     running: Callable[[datetime], QuerySet[Any]] | None = None
     once: tuple[str, ...] = ()
     follows_merge: bool = True
+    open_to_guests: bool = False
     left: OnDeparture = OnDeparture.STAYS
     died: OnDeparture = OnDeparture.STAYS
 

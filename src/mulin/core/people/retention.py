@@ -5,13 +5,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from django.db.models import QuerySet
+from django.db.models import Q, QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.people import guests, personal_data
 from mulin.core.people.changes.erasure import erase_person
+from mulin.core.people.former_residents import build_taking_part_filter
 from mulin.core.people.models import DataRequest, Handover, Person
 from mulin.core.records import retention
 from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
@@ -23,7 +24,12 @@ _TWO_YEARS = 731
 
 def _list_long_departed_people(now: datetime, days: int) -> QuerySet[Person]:
     """Return people who left before the cutoff and have no open request and nothing open in any app."""
-    departed = Person.objects.filter(left_on__lt=to_local_date(compute_retention_cutoff(now, days)))
+    cutoff = compute_retention_cutoff(now, days)
+    departed = Person.objects.filter(left_on__lt=to_local_date(cutoff))
+
+    # Who goes on taking part is kept for as long as a guest would be.
+    inactive_people = guests.exclude_active_guests(Person.objects.all(), cutoff)
+    departed = departed.filter(~build_taking_part_filter() | Q(pk__in=inactive_people.values("pk")))
     departed = departed.exclude(data_requests__state=DataRequest.State.OPEN)
     return personal_data.exclude_people_with_open_items(departed).order_by("pk")
 

@@ -134,7 +134,7 @@ def _bring_due_dates_forward(listed: Sequence[tuple[Person, AssessmentInput]], t
 
 def validate_helper_offer(person: Person, offer: HelperOffer, today: date) -> None:
     """Refuse a helper who has left or is untrained, or whose kind or capacity is invalid."""
-    require_not_departed(person)
+    require_not_departed(helper=person)
     require(offer.kind in Helper.Kind.values, _("请选择帮扶人身份。"))
     require(1 <= offer.capacity <= MAX_CAPACITY, _("每位帮扶人最多结对三户。"))
     require(offer.trained_until >= today, _("帮扶人须完成培训后才能结对。"))

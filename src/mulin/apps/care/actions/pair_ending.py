@@ -27,6 +27,7 @@ from mulin.core import gate
 from mulin.core.events import ConsentWithdrawn, PeopleMoved, PersonLeft, PersonStayed, subscribe
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people.availability import BusyPeriod, require_helpers_available
+from mulin.core.people.former_residents import build_taking_part_filter
 from mulin.core.people.models import Person, Purpose
 from mulin.core.people.queries import has_consented
 from mulin.core.places.permission import require_permission_at
@@ -147,13 +148,16 @@ def end_care_for_person(*, person: Person, end: str, now: datetime) -> None:
         close_pair(pair, end, now)
 
 
+def _build_departed_side_filter() -> Q:
+    return Q(person__left_on__isnull=False) | ~build_taking_part_filter(column="helper__person")
+
+
 def end_pairs_of_departed_people(*, now: datetime) -> int:
     """End the pairs in which either side has moved away or died, and return how many.
 
     Called when the departure is recorded, and by the scheduler for departures that came from an import.
     """
-    has_departed = Q(person__left_on__isnull=False) | Q(helper__person__left_on__isnull=False)
-    pairs = list(Pair.objects.filter(has_departed, state__in=OPEN).select_related("person"))
+    pairs = list(Pair.objects.filter(_build_departed_side_filter(), state__in=OPEN).select_related("person"))
     if not pairs:
         return 0
 
@@ -191,9 +195,7 @@ def _on_departure_undone(event: PersonStayed) -> None:
     closed_follow_ups.update(done_at=None, done_by="", result="")
 
     involves_person = Q(person__uuid=event.person) | Q(helper__person__uuid=event.person)
-    has_departed = (
-        Q(person__left_on__isnull=False) | Q(helper__person__left_on__isnull=False) | Q(helper__left_at__isnull=False)
-    )
+    has_departed = _build_departed_side_filter() | Q(helper__left_at__isnull=False)
     # `event.left_at` is when the departure was recorded. The pairs that it ended have that same time in `ended_at`.
     ended_pairs = Pair.objects.filter(
         involves_person, state=Pair.State.ENDED, ended_at=event.left_at, end__in=[Pair.End.HELPER, Pair.End.HOME]

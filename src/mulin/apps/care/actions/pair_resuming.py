@@ -86,7 +86,8 @@ def _require_pair_restorable(pair: Pair, helper: Helper, ended_at: datetime) -> 
 
     This also clears the pair's `parted` flag in the database, so it must run inside the caller's transaction.
     """
-    both_remain = helper.left_at is None and pair.helper.person.left_on is None and pair.person.left_on is None
+    helper_remains = helper.left_at is None and not pair.helper.person.has_stopped_taking_part
+    both_remain = helper_remains and pair.person.left_on is None
     needs_help = Assessment.objects.filter(person=pair.person_id, ended_at=None).exists()
     require(both_remain and needs_help, _("其中一方已退出帮扶，无法撤销。"))
 

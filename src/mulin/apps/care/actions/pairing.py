@@ -26,6 +26,7 @@ from mulin.apps.care.actions.assessments import CARE_PERMISSION
 from mulin.apps.care.actions.care_thread import care_transaction, suppress_small_count
 from mulin.apps.care.models import OPEN, Assessment, FollowUp, Helper, Pair, Run, Visit
 from mulin.apps.care.queries.matching import compute_pairing_proposal, list_barred_pairings
+from mulin.apps.care.queries.pairs import select_current_helpers
 from mulin.apps.care.rules.capacity import ReadyPair, list_pairs_within_capacity
 from mulin.apps.care.rules.due import compute_first_visit_due
 from mulin.apps.care.rules.participants import is_actor_among_people
@@ -121,7 +122,7 @@ def _build_proposed_pairs(run: Run, *, excluded_homes: Collection[str], now: dat
     """
     lines = [line for line in load_pairing_proposal(run).lines if not line.stays and line.home not in excluded_homes]
     assessments = Assessment.objects.filter(uuid__in=[line.home for line in lines], ended_at=None, person__left_on=None)
-    helpers = Helper.objects.filter(uuid__in=[line.helper for line in lines], left_at=None, person__left_on=None)
+    helpers = select_current_helpers().filter(uuid__in=[line.helper for line in lines])
     person_id_by_home = {str(uuid): person_id for uuid, person_id in assessments.values_list("uuid", "person")}
     helper_id_by_uuid = {str(uuid): helper_id for uuid, helper_id in helpers.values_list("uuid", "pk")}
 

@@ -192,7 +192,7 @@ def _validate_paper_visit_report(visit: Visit, slip: VisitSlip, by: Viewer, now:
 
     # A pair ends when the departure is recorded, which may be days later. The helper may have been the one to find out.
     met_person = None if slip.outcome in {NOT_MET, DANGER} else visit.pair.person
-    require_not_departed(visit.pair.helper.person, met_person, before=to_local_date(slip.began))
+    require_not_departed(met_person, helper=visit.pair.helper.person, before=to_local_date(slip.began))
 
     was_paired = visit.pair.ended_at is None or slip.began < visit.pair.ended_at
     require(was_paired, _("%(name)s：当时结对已结束，请核对回条上的时间。") % message_values)

@@ -102,7 +102,7 @@ def _get_or_create_pair(visit: Visit, helper: Person, person: Person, now: datet
     A pair created here has already ended, so that it gives the helper no access.
     """
     day = to_local_date(visit.starts_at)
-    require_not_departed(helper, person, before=day)
+    require_not_departed(person, helper=helper, before=day)
 
     begun_pairs = Pair.objects.filter(helper__person=helper, person=person, began_at__isnull=False)
     pair = begun_pairs.order_by("state", "-pk").first()  # an active one first

@@ -20,7 +20,6 @@ from mulin.apps.care.queries.proposals import round_up_to_minutes
 from mulin.apps.care.queries.stand_ins import StandInCandidate, list_stand_in_candidates
 from mulin.core import gate
 from mulin.core.dates import to_local_date
-from mulin.core.people.rules.presence import has_departed
 from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, get_posted_action, serve_action
@@ -39,7 +38,7 @@ def build_absence_actions(request: Request, helper: Helper) -> dict[str, Action]
             away_title,
             lambda form: absence.record_helper_absence(helper=helper, by=by, now=now, **form.cleaned_data),
             partial(AbsenceForm, initial=initial_days),
-            offered=not has_departed(helper.person),
+            offered=not helper.person.has_stopped_taking_part,
             note=_("结对关系保留。请假期间的走访将取消并通知帮扶对象，请随后安排替班。"),
             group=_("帮扶人"),
             edits=True,
@@ -47,7 +46,7 @@ def build_absence_actions(request: Request, helper: Helper) -> dict[str, Action]
         "back": Action(
             _("销假"),
             lambda _form: absence.cancel_helper_absence(helper=helper, by=by, now=now),
-            offered=helper.away_until is not None and not has_departed(helper.person),
+            offered=helper.away_until is not None and not helper.person.has_stopped_taking_part,
             note=_("替班随即结束，并通知双方恢复结对。"),
             success=_("已销假，结对已恢复。"),
             group=_("帮扶人"),

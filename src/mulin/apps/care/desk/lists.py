@@ -19,6 +19,7 @@ from mulin.apps.care.desk.new_helper import build_new_helper_action
 from mulin.apps.care.desk.past_visits import build_past_visits_action
 from mulin.apps.care.models import Helper, Pair, Visit
 from mulin.apps.care.queries import pairs
+from mulin.apps.care.queries.pairs import select_current_helpers
 from mulin.apps.care.rules.codes import OUTCOMES
 from mulin.apps.care.table import export_helper_rows, export_visit_rows
 from mulin.core import gate
@@ -73,7 +74,7 @@ def list_helpers(request: Request) -> HttpResponse:
     """List the current helpers for staff."""
     viewer = request.viewer
     today = to_local_date(timezone.now())
-    helpers = Helper.objects.filter(left_at=None, person__left_on=None).select_related("person__place")
+    helpers = select_current_helpers().select_related("person__place")
     helpers = helpers.annotate(households=Count("pairs", filter=Q(pairs__state=Pair.State.ACTIVE)))
     helpers = helpers.order_by("person__place_path", "pk")
 

@@ -133,7 +133,7 @@ def _build_helper_actions(request: Request, person: Person, helper: Helper | Non
                 person=person, said=form.to_helper_offer(), by=by, now=now, **form.get_photo_kwargs()
             ),
             partial(HelperOfferForm, initial=initial),
-            offered=person.left_on is None,
+            offered=not person.has_stopped_taking_part,
             note=_("照片仅结对居民可见。"),
             button=_("保存登记"),
             group=_("帮扶人"),
@@ -214,7 +214,7 @@ def _build_care_record_actions(
     # that is helped, and `helper` the side that helps. Both take a `Person`.
     if person.left_on is None and assessment:
         actions["pair"] = build_existing_pair_action(request, person=person)
-    elif person.left_on is None and helper:
+    elif helper and not person.has_stopped_taking_part:
         actions["pair"] = build_existing_pair_action(request, helper=person)
     return actions
 

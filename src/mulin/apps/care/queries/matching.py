@@ -16,6 +16,7 @@ from typing import NamedTuple
 from django.db.models import Q
 
 from mulin.apps.care.models import OPEN, Assessment, Ban, Helper, Pair
+from mulin.apps.care.queries.pairs import select_current_helpers
 from mulin.apps.care.queries.walking_times import compute_walk_seconds, get_building_path, list_unmapped_buildings
 from mulin.apps.care.rules.codes import split_codes
 from mulin.apps.care.rules.greedy_baseline import count_paired_households_by_risk, pair_households_with_nearest_helper
@@ -132,7 +133,8 @@ def _count_kept_pairs(assessments: Iterable[Assessment], consenting_ids: set[int
 
 def _load_helpers(path: str) -> list[Helper]:
     return list(
-        Helper.objects.filter(left_at=None, person__place_path__startswith=path, person__left_on=None)
+        select_current_helpers()
+        .filter(person__place_path__startswith=path)
         .select_related("person__place")
         .only(
             *ADDRESS_FIELDS, "uuid", "capacity", "skills", "dialects", "sex", "slots", "trained_until", *ABSENCE_FIELDS

@@ -20,6 +20,7 @@ from mulin.apps.care.queries.walking_times import TOO_FAR_S
 from mulin.apps.care.rules.participants import get_actor_uuid
 from mulin.core import gate
 from mulin.core.gate import Viewer
+from mulin.core.people.former_residents import build_taking_part_filter
 
 CARE_PERMISSION = "care.work"
 LATE = "late"
@@ -129,6 +130,11 @@ def load_current_assessments(people: Iterable[int]) -> dict[int, Assessment]:
         assessment.person_id: assessment
         for assessment in Assessment.objects.filter(person__in=list(people), ended_at=None)
     }
+
+
+def select_current_helpers() -> QuerySet[Helper]:
+    """Return the helpers who have neither retired nor stopped with a departure."""
+    return Helper.objects.filter(build_taking_part_filter(column="person"), left_at=None)
 
 
 def list_helper_ids_to_keep(since: datetime) -> QuerySet[Any, Any]:

@@ -10,6 +10,7 @@ from django.db.models import Count, F, Q, QuerySet
 from mulin.apps.care.actions.assessments import MAX_CAPACITY
 from mulin.apps.care.models import OPEN, Assessment, Helper, Pair
 from mulin.apps.care.queries.matching import list_barred_pairings
+from mulin.apps.care.queries.pairs import select_current_helpers
 from mulin.apps.care.queries.walking_times import (
     TOO_FAR_S,
     compute_walk_seconds,
@@ -48,7 +49,8 @@ def _list_available_helpers(pair: Pair, today: date) -> list[Any]:
     first_on = pair.helper.away_from or today
     last_on = pair.helper.away_until or today
     helpers = (
-        Helper.objects.filter(left_at=None, person__left_on=None, trained_until__gte=max(first_on, today))
+        select_current_helpers()
+        .filter(trained_until__gte=max(first_on, today))
         .filter(person__place_path__startswith=get_community_path(person.place_path))
         .exclude(person=person)
         .exclude(away_from__lte=last_on, away_until__gte=first_on)

@@ -149,7 +149,8 @@ def found_association(
 
         association = Association.objects.create(thread=thread, group=group, **_clean_profile_fields(about))
         writer.add_entry(thread, "association_begun", {"kind": association.kind, "field": association.field})
-        require_present(leader, *members, on=to_local_date(now), by=by)
+        require_present(leader, on=to_local_date(now), by=by)
+        require_present(*members, on=to_local_date(now), by=by, as_guest=True)
         _appoint_leader(association, leader, now, is_new_group=is_new_group)
         _create_memberships(association, [leader, *members], now, is_new_group=is_new_group)
         idempotency.store_form_token_result(key, thread.number)
@@ -256,7 +257,7 @@ def add_association_members(*, number: str, people: Sequence[Person], by: Viewer
     with transaction.atomic():
         association = lock_association(number, by, RUN)
         _require_not_closed(association)
-        require_present(*people, on=to_local_date(now), by=by)
+        require_present(*people, on=to_local_date(now), by=by, as_guest=True)
         return _create_memberships(association, people, now)
 
 

@@ -21,10 +21,11 @@ from mulin.core.dates import to_local_date
 from mulin.core.events import HelpConfirmed, HelpGiven, VisitDenied, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people import certificates
+from mulin.core.people.former_residents import build_taking_part_filter
 from mulin.core.people.guests import GuestDetails
 from mulin.core.people.models import Person, Proof
 from mulin.core.people.rules.own_record import is_own_record
-from mulin.core.people.rules.presence import build_presence_filter, require_present
+from mulin.core.people.rules.presence import require_present
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Changed, require
@@ -199,7 +200,7 @@ def _require_new_attendees_present(
     day = to_local_date(occasion.starts_at)
     person_ids = {presence.person_id for presence in presences if presence.person_id}
     new_person_ids = person_ids - {presence.person_id for presence in stored_presences}
-    departed_people = Person.with_guests.filter(pk__in=new_person_ids).exclude(build_presence_filter(day))
+    departed_people = Person.with_guests.filter(pk__in=new_person_ids).exclude(build_taking_part_filter(day))
     require_present(*departed_people.order_by("pk"), on=day, by=by)
 
 
@@ -264,7 +265,7 @@ def record_attendance(
         has_shifts_to_confirm = helper_count and activity.traits.earns and occasion.ends_at <= now
         # A leader who records the list cannot also confirm it.
         if signed and has_shifts_to_confirm and leader and not _is_actor(leader, by):
-            require_present(leader, on=to_local_date(occasion.starts_at), by=by)
+            require_present(leader, on=to_local_date(occasion.starts_at), by=by, as_guest=True)
             _confirm_shifts_signed_by_leader(
                 locked, occasion, leader, new_presences.values(), is_correction=bool(stored_presences)
             )

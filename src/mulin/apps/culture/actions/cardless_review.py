@@ -97,7 +97,7 @@ def _confirm_sign_up(locked: ActivityTransaction, sign_up: SignUp, guest: Person
 def _identify_person(guest: Person, resident: Person | None) -> Person:
     """Return the record that a confirmed sign-up will belong to: the chosen resident, or else a guest."""
     person = resident or _find_matching_verified_guest(guest)
-    require_not_departed(person)
+    require_not_departed(person, as_guest=True)
 
     # Somebody may have merged the guest into a resident since the sign-up was made. `guest` is then that resident's
     # record, and it must not be merged with a different person.

@@ -186,7 +186,7 @@ def announce_activity(
             holder=group.name if group else "",
         )
         activity.leader = get_or_create_participant(leader, place.path, now, by) if leader else None
-        require_present(activity.leader, on=to_local_date(when[0].starts), by=by)
+        require_present(activity.leader, on=to_local_date(when[0].starts), by=by, as_guest=True)
         activity.save()
 
         closes = format_chain_timestamp(activity.closes_at) if activity.closes_at else ""
@@ -232,7 +232,7 @@ def update_activity(
         words.copy_to_activity(activity)
         activity.leader = get_or_create_participant(leader, activity.place_path, now, by) if leader else None
         if activity.leader != former_leader:
-            require_present(activity.leader, on=to_local_date(now), by=by)
+            require_present(activity.leader, on=to_local_date(now), by=by, as_guest=True)
 
         fills_vacancy = False
         if leader is not None:

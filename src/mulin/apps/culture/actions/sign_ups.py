@@ -291,7 +291,7 @@ def _add_party_to_roster(
     """Check a new party and return its unsaved sign-ups, which all have the same state and code."""
     state = _choose_party_sign_up_state(locked, len(party), roster.size, gets_reserved_places=kept)
     party_sign_ups = _build_party_sign_ups(locked, party, state=state, kept=kept)
-    require_not_departed(*(sign_up.person for sign_up in party_sign_ups))
+    require_not_departed(*(sign_up.person for sign_up in party_sign_ups), as_guest=True)
     roster.add_party(party_sign_ups, namesake=namesake)
 
     favours_own_household = kept and any(_is_actor_or_household(sign_up, by) for sign_up in party_sign_ups)
@@ -448,7 +448,7 @@ def sign_up_helpers(
             _build_sign_up(locked, participant, state=State.IN, occasion=occasion) for participant in people
         ]
         past_day = to_local_date(occasion.starts_at) if occasion.ends_at <= now else None
-        require_not_departed(*(sign_up.person for sign_up in shift_sign_ups), before=past_day)
+        require_not_departed(*(sign_up.person for sign_up in shift_sign_ups), before=past_day, as_guest=True)
         if signed_on:
             signed_at = paper_sign_ups.compute_paper_sign_up_time(locked, occasion, signed_on)
             for sign_up in shift_sign_ups:

@@ -19,6 +19,7 @@ from mulin.apps.culture.queries import associations as queries
 from mulin.apps.culture.rules import associations
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import Viewer
+from mulin.core.people.former_residents import build_taking_part_filter
 from mulin.core.people.forms.person_field import resolve_person_field
 from mulin.core.places.queries import list_permitted_places
 from mulin.core.web.pages import Request
@@ -112,7 +113,8 @@ def _build_list_actions(by: Viewer) -> dict[str, Action]:
 def build_association_listing(request: Request) -> Listing:
     """Build the staff list of the associations in the places where the viewer works."""
     by = request.viewer
-    is_current_member = Q(group__memberships__ends_on=None, group__memberships__person__left_on=None)
+    takes_part = build_taking_part_filter(column="group__memberships__person")
+    is_current_member = Q(group__memberships__ends_on=None) & takes_part
     places = list(list_permitted_places(by, RUN))
 
     def search_associations(rows: QuerySet[Association], words: str) -> QuerySet[Association]:

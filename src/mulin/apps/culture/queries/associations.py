@@ -17,7 +17,7 @@ from mulin.core.dates import start_of_day
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Membership
 from mulin.core.parsing import amounts
-from mulin.core.people.rules.presence import build_presence_filter
+from mulin.core.people.former_residents import build_taking_part_filter
 from mulin.core.records.models import Money
 from mulin.core.records.search import build_column_search_filter
 
@@ -54,7 +54,7 @@ def get_filing_requirements(
 
 def list_current_memberships(association: Association) -> QuerySet[Membership]:
     """Return an association's current members who still live here; the caller decides who sees the names."""
-    return Membership.objects.filter(group=association.group, ends_on=None, person__left_on=None)
+    return Membership.objects.filter(build_taking_part_filter(column="person"), group=association.group, ends_on=None)
 
 
 def build_annual_account_due_filter(year: int) -> Q:
@@ -142,7 +142,7 @@ def compute_annual_figures(association: Association, year: int, today: date) -> 
     if group.ended_on and group.ended_on <= last_day:
         memberships = memberships.filter(ends_on=group.ended_on)
     else:
-        memberships = memberships.exclude(ends_on__lte=last_day).filter(build_presence_filter(last_day, "person"))
+        memberships = memberships.exclude(ends_on__lte=last_day).filter(build_taking_part_filter(last_day, "person"))
 
     sums = (
         list_association_money(association)

@@ -13,8 +13,8 @@ from mulin.apps.culture.models import Activity, Occasion, Presence, SignUp
 from mulin.apps.culture.rules import kinds
 from mulin.core.dates import to_local_date
 from mulin.core.groups.queries import filter_memberships_on
+from mulin.core.people.former_residents import build_taking_part_filter
 from mulin.core.people.models import Person, Proof
-from mulin.core.people.rules.presence import build_presence_filter
 from mulin.core.places.normalization import build_name_key
 
 # The marks of an attendance list, which are also the keys that are typed for them.
@@ -89,7 +89,7 @@ def _list_regular_attendees(activity: Activity, occasion: Occasion) -> QuerySet[
     if activity.group and activity.traits.regular and not activity.traits.earns:
         memberships = filter_memberships_on(activity.group.memberships.all(), day)
         is_regular |= Q(pk__in=memberships.values("person"))
-    return Person.with_guests.filter(is_regular, build_presence_filter(day)).order_by("pk")
+    return Person.with_guests.filter(is_regular, build_taking_part_filter(day)).order_by("pk")
 
 
 def list_attendance_rows(activity: Activity, occasion: Occasion) -> list[AttendanceRow]:

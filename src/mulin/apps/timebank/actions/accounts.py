@@ -32,7 +32,7 @@ def require_still_resident(person: Person, other: Person | None = None) -> None:
 
     The refusal does not name `other`, whom the reader may not know.
     """
-    if person.left_on is not None:
+    if person.has_stopped_taking_part:
         raise Refusal(
             _(
                 "%(name)s已不在此居住，储蓄卡不能继续使用，请到社区窗口注销。剩余时长可转给亲属，"
@@ -41,7 +41,7 @@ def require_still_resident(person: Person, other: Person | None = None) -> None:
             % {"name": person.name}
         )
 
-    require(other is None or other.left_on is None, _("对方已不在此居住，无法转赠时长。"))
+    require(other is None or not other.has_stopped_taking_part, _("对方已不在此居住，无法转赠时长。"))
 
 
 def require_uninvolved_worker(by: Viewer, *people: Person | None) -> None:

@@ -89,7 +89,7 @@ def create_card_application(
 def _require_resident_unless_card_settlement(kind: str, person: Person, receiver: Person | None) -> None:
     """Refuse to use a departed person's card, while still allowing it to be settled and closed."""
     if kind in SETTLEMENT_KINDS:
-        require(receiver is None or receiver.left_on is None, _("对方已不在此居住，无法转赠时长。"))
+        require(receiver is None or not receiver.has_stopped_taking_part, _("对方已不在此居住，无法转赠时长。"))
     else:
         require_still_resident(person, receiver)
 

@@ -16,6 +16,7 @@ from mulin.apps.timebank.models import Application, Help, Holder
 from mulin.core.events import PeopleMoved, PersonLeft, PersonStayed
 from mulin.core.gate import SYSTEM
 from mulin.core.people import availability
+from mulin.core.people.former_residents import build_taking_part_filter
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal
 
@@ -27,13 +28,12 @@ def cancel_help_of_departed(*, now: datetime) -> int:
 
     Called when the departure is recorded, and by the scheduler for departures that came from an import.
     """
-    has_departed_party = Q(helper__left_on__isnull=False) | Q(served__left_on__isnull=False)
+    both_take_part = build_taking_part_filter(column="helper") & build_taking_part_filter(column="served")
     is_upcoming = Q(state__in=UNMATCHED_STATES) | Q(state=State.PLANNED, planned_from__gt=now)
-    help_sessions = list(Help.objects.filter(has_departed_party, is_upcoming))
+    help_sessions = list(Help.objects.filter(is_upcoming).exclude(both_take_part))
     for help_session in help_sessions:
-        still_wanted = (
-            help_session.requested and help_session.served is not None and help_session.served.left_on is None
-        )
+        recipient = help_session.served
+        still_wanted = help_session.requested and recipient is not None and not recipient.has_stopped_taking_part
         with transaction.atomic():
             call_off_help(help_session, still_wanted=still_wanted, by=SYSTEM, now=now)
     return len(help_sessions)
@@ -47,9 +47,9 @@ def on_person_stayed(event: PersonStayed) -> None:
     # exactly that moment as its `decided_at`, which tells it from help that was cancelled for other reasons.
     involves_person = Q(helper__uuid=event.person) | Q(served__uuid=event.person)
     dropped_sessions = Help.objects.filter(involves_person, state=State.DROPPED, decided_at=event.left_at)
-    has_departed_party = Q(helper__left_on__isnull=False) | Q(served__left_on__isnull=False)
+    both_take_part = build_taking_part_filter(column="helper") & build_taking_part_filter(column="served")
 
-    for help_session in dropped_sessions.exclude(has_departed_party).select_for_update(of=("self",)):
+    for help_session in dropped_sessions.filter(both_take_part).select_for_update(of=("self",)):
         if _try_to_restore_help(help_session, event.at):
             help_session.decided_at = None
             help_session.save(update_fields=["state", "decided_at"])

@@ -81,7 +81,7 @@ def request_or_offer_help(
         require_permission_at(by, MANAGE_HOURS_PERMISSION, person.place_path)
 
     require(service in Service.values, _("请选择服务内容。"))
-    require_not_departed(person)
+    require_not_departed(person, as_guest=True)
     pays_from_card = from_card and not is_offer
     if pays_from_card:
         require_redemption_age(person, now)
@@ -123,7 +123,7 @@ def _validate_help_plan(plan: HelpPlan, now: datetime) -> None:
     require(plan.service in Service.values, _("请选择服务内容。"))
     is_helping_oneself = plan.recipient is not None and plan.recipient.pk == plan.helper.pk
     require(not is_helping_oneself, _("志愿者和服务对象是同一个人，不能计入时长。"))
-    require_not_departed(plan.recipient, helper=plan.helper)
+    require_not_departed(plan.recipient, helper=plan.helper, as_guest=True)
     require(plan.starts < plan.ends, _("结束时间不能早于开始时间。"))
     require(plan.ends - plan.starts <= MAX_HELP_DURATION, _("单次预约最长 12 小时，请分次预约。"))
     require(plan.starts >= now, _("开始时间已过。已完成的服务请使用“补记时长”。"))
@@ -218,7 +218,7 @@ def validate_help_times(help_session: Help, began: datetime, ended: datetime, no
     overlaps_plan = ends_after_planned_start and begins_before_planned_end
     require(overlaps_plan or help_session.unbooked, _("与约定时间不符，请核对日期和时间。"))
 
-    require_not_departed(help_session.helper, help_session.served, before=to_local_date(began))
+    require_not_departed(help_session.helper, help_session.served, before=to_local_date(began), as_guest=True)
 
 
 def record_help_given(

@@ -18,6 +18,7 @@ from mulin.core.notifications import private_notices
 from mulin.core.parsing import normalize_input
 from mulin.core.people.models import Person
 from mulin.core.people.queries import needs_guardian_consent
+from mulin.core.people.rules.presence import require_not_departed
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
@@ -38,6 +39,7 @@ def publish_skill(
         require_permission_at(by, MANAGE_HOURS_PERMISSION, person.place_path)
 
     require_still_resident(person)
+    require_not_departed(person)  # only neighbours' skills are shown
     require(agreed, _("须经本人同意才能发布。"))
     require(not needs_guardian_consent(person, now=now), _("未满十四周岁的居民不能公开发布。"))
     require(

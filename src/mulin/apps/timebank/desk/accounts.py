@@ -202,7 +202,7 @@ def _build_card_staff_page(request: Request, person: Person, holder: Holder | No
 def _build_card_actions(request: Request, holder: Holder, account: Account) -> dict[str, Action]:
     action_kwargs: dict[str, Any] = {"by": request.viewer, "now": timezone.now()}
     has_debt_and_balance = bool(account.owed and account.posted)
-    is_resident = holder.person.left_on is None
+    is_resident = not holder.person.has_stopped_taking_part
     group = _("卡片管理")
     this_year = timezone.localdate().year
 
@@ -282,7 +282,7 @@ def _build_card_transaction_link(person: Person, use: str, group: str = "") -> L
 def _list_card_links(person: Person, account: Account) -> list[Link]:
     """Return the links to the transactions that the card allows now, then to its printouts."""
     links = []
-    if account.status == "open" and person.left_on is None:
+    if account.status == "open" and not person.has_stopped_taking_part:
         links += [_build_card_transaction_link(person, use, group=_("代持卡人办理")) for use in SELF_SERVICE_USES]
 
     management_group = _("卡片管理")
@@ -309,7 +309,7 @@ def show_card_account(request: Request, uuid: UUID) -> HttpResponse:
     """Show a resident's time-bank card with its balance, lines and actions; the access is logged."""
     person = _get_person_or_404(request.viewer, uuid)
     holder = Holder.objects.filter(person=person).select_related("person").first()
-    is_resident = person.left_on is None
+    is_resident = not person.has_stopped_taking_part
 
     def open_card(_form: object) -> None:
         require(is_resident, _("该居民已不在此居住。"))

@@ -9,6 +9,7 @@ from mulin.apps.timebank.models import Account, Holder, LostCard
 from mulin.apps.timebank.rules.account_numbers import is_account_number
 from mulin.core import gate
 from mulin.core.gate import Viewer
+from mulin.core.people.former_residents import build_taking_part_filter
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal, require
 
@@ -49,7 +50,9 @@ def select_cards_to_close(viewer: Viewer) -> QuerySet[Holder]:
     """Return the unclosed cards of people who moved away or died, earliest departure first."""
     unclosed_accounts = Account.objects.exclude(status="closed").values("pk")
     holders = gate.filter_visible(
-        Holder.objects.filter(person__left_on__isnull=False, account__in=unclosed_accounts), viewer, "desk"
+        Holder.objects.filter(account__in=unclosed_accounts).exclude(build_taking_part_filter(column="person")),
+        viewer,
+        "desk",
     )
     return holders.select_related("person").order_by("person__left_on", "pk")
 

@@ -145,6 +145,9 @@ def merge_people(
         edit.watch([kept_person.pk])
         if kept_person.merged_into_id or absorbed.merged_into_id:
             raise Refusal(_("其中一份档案已与其他档案合并，请刷新页面。"))
+        # The kept record would decide, and so end a death or backdate it without a word.
+        if absorbed.guest and absorbed.died and not kept_person.died:
+            raise Refusal(_("该来宾已登记去世，另一份档案没有。请先补登去世，或撤销有误的登记，再合并。"))
 
         _merge_and_settle_residence(MergeContext(kept_person, absorbed, by, now), taken, two_homes=two_homes)
 

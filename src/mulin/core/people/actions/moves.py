@@ -112,6 +112,7 @@ def record_departure(
     Some things, such as the person's login, continue after a move and end only if the person `died`.
     """
     require_permission_at(by, "people.edit", person.place_path)
+    require(died or not person.guest, _("来宾不在此居住，无需登记迁出。"))
     day = on or to_local_date(now)
     if day > to_local_date(now):
         raise Refusal(_("迁出日期不能晚于今天。"))

@@ -7,17 +7,26 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterable
-from datetime import datetime
+from datetime import date, datetime
 from typing import Any
 from uuid import uuid4
 
 from django.db import transaction
 from django.db.models import OuterRef, Q, QuerySet, Subquery
 
+from mulin.core.dates import to_local_date
+from mulin.core.events import ConsentWithdrawn, PersonLeft, publish_event
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people import life_events, merging
-from mulin.core.people.life_events import DepartureContext, DepartureUndoContext, OnDeparture, PersonLink
-from mulin.core.people.models import Departure, Person, Vacancy
+from mulin.core.people.former_residents import build_taking_part_filter
+from mulin.core.people.life_events import (
+    DepartureContext,
+    DepartureUndoContext,
+    LifeEventHandlers,
+    OnDeparture,
+    PersonLink,
+)
+from mulin.core.people.models import Departure, Person, Purpose, Vacancy
 
 # `Departure.done` holds, as JSON by handler name, what is needed to undo a departure: the old values of updated rows,
 # the handler's own notes, and the notifications that were sent.
@@ -47,15 +56,22 @@ def list_departure_consequences(person: Person, now: datetime) -> list[str]:
     return list(dict.fromkeys(sentences))
 
 
-def run_departure_handlers(person: Person, *, by: Viewer, now: datetime, died: bool = False) -> None:
-    """End everything in every app that still runs for a departed person, and record how to undo it."""
+def run_departure_handlers(
+    person: Person, *, by: Viewer, now: datetime, died: bool = False, on: date | None = None
+) -> None:
+    """End everything in every app that still runs for a departed person, and record how to undo it.
+
+    Terms end with the day of the departure, or with the later day `on`.
+    """
     departure = Departure.objects.create(person=person, died=died, noted_at=now)
+    takes_part = person.takes_part_after_move
     undo_data = {}
     for name, handler in life_events.list_life_event_handlers().items():
-        if handler.end is None:
+        if handler.end is None or (takes_part and _is_open_to_guests(handler)):
             continue
 
         context = _build_departure_context(person, died=died, by=by, now=now)
+        context.day = on or context.day
         handler.end(context)  # leaves its steps, notes, news and vacancies in the context
 
         for vacancy in context.vacancies:
@@ -71,6 +87,22 @@ def run_departure_handlers(person: Person, *, by: Viewer, now: datetime, died: b
             undo_data[name] = {STEPS: context.steps, NOTES: context.notes, NEWS: sent_news}
 
     _save_undo_steps(departure, undo_data)
+
+
+def _is_open_to_guests(handler: LifeEventHandlers) -> bool:
+    ending_links = [link for link in handler.links if link.left is OnDeparture.ENDS]
+    return bool(ending_links) and all(link.open_to_guests for link in ending_links)
+
+
+def on_consent_withdrawn(event: ConsentWithdrawn) -> None:
+    """End what a former resident kept by agreeing to go on taking part."""
+    if event.purpose != Purpose.TAKING_PART:
+        return
+
+    person = Person.with_guests.get(uuid=event.person)
+    if person.has_stopped_taking_part and not person.died:
+        run_departure_handlers(person, by=SYSTEM, now=event.at, on=to_local_date(event.at))
+        publish_event(PersonLeft(event.person, event.at))
 
 
 def _build_departure_context(
@@ -176,6 +208,8 @@ def find_active_rows_of_departed_people(link: PersonLink, now: datetime) -> Quer
     has_departed = Q(**{f"{link.column}__left_on__isnull": False, f"{link.column}__merged_into": None})
     if link.left is not OnDeparture.ENDS:  # only a death ends it
         has_departed &= Q(**{f"{link.column}__in": Departure.objects.filter(died=True).values("person")})
+    if link.open_to_guests:
+        has_departed &= ~build_taking_part_filter(column=link.column)
     return link.running(now).filter(has_departed)
 
 
@@ -191,6 +225,7 @@ def end_rows_of_departed_people(*, now: datetime) -> None:
 
     for person_id in sorted(person_ids):
         with transaction.atomic():
-            person = Person.objects.select_for_update(no_key=True).filter(pk=person_id, left_on__isnull=False).first()
+            departed = Person.with_guests.filter(pk=person_id, left_on__isnull=False)
+            person = departed.select_for_update(no_key=True).first()
             if person is not None:
                 run_departure_handlers(person, died=has_died(person), by=SYSTEM, now=now)

@@ -1,25 +1,31 @@
-"""Staff pages that record a resident's move away, death or return."""
+"""Staff pages that record a resident's move away, death or return, and a guest's death."""
 
 from __future__ import annotations
 
+from datetime import datetime
 from functools import partial
+from typing import Any
 from uuid import UUID
 
 from django.contrib import messages
-from django.http import HttpResponse
+from django.db import transaction
+from django.http import Http404, HttpResponse
 from django.shortcuts import redirect
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.core import gate
 from mulin.core.dates import to_local_date
-from mulin.core.people import actions
+from mulin.core.gate import Viewer
+from mulin.core.people import actions, queries
 from mulin.core.people.changes.departures import list_departure_consequences
 from mulin.core.people.desk.editing import build_initial_address, build_initial_from_query
 from mulin.core.people.desk.resident_record import build_person_action_page_header, get_person_or_404
+from mulin.core.people.former_residents import CONSENT_WORDING
 from mulin.core.people.forms.move_questions import report_open_reviews, resolve_typed_address
-from mulin.core.people.forms.residents import DepartureForm, ResidentReturnForm
-from mulin.core.people.models import Person
+from mulin.core.people.forms.residents import DepartureForm, GuestDeathForm, ResidentReturnForm
+from mulin.core.people.models import Person, Purpose
+from mulin.core.people.rules.presence import build_presence_confirmation
 from mulin.core.places.queries import (
     get_community_path,
     get_community_title,
@@ -38,13 +44,46 @@ def _redirect_after_transfer(request: Request, person: Person) -> HttpResponse:
     return redirect("people:person", person.uuid) if may_read else redirect("people:list")
 
 
+def _record_taking_part(person: Person, viewer: Viewer, now: datetime) -> None:
+    # The page is about her move, so the action need not ask about it.
+    informed_viewer = viewer.with_confirmations(build_presence_confirmation(person))
+    actions.record_consent(
+        person=person, purpose=Purpose.TAKING_PART, wording=CONSENT_WORDING, by=informed_viewer, now=now
+    )
+
+
+def _build_departure_initial(person: Person, now: datetime) -> dict[str, Any]:
+    day = person.known_left_on if person.left_on else to_local_date(now)
+    return {"on": day, "based_on": actions.compute_person_version(person)}
+
+
+def _serve_guest_death(request: Request, guest: Person, now: datetime) -> HttpResponse:
+    action = Action(
+        _("更正去世日期") if guest.left_on else _("去世登记"),
+        lambda form: actions.record_departure(person=guest, died=True, by=request.viewer, now=now, **form.cleaned_data),
+        partial(GuestDeathForm, initial=_build_departure_initial(guest, now)),
+        note=_("其结对、服务和报名都会终止，系统将通知相关人员。往来记录仍会保留。如登记有误，可以撤销。"),
+        success=_("已登记去世。"),
+        intro="people/leaving.html",
+        edits=guest.left_on is not None,
+    )
+    header = build_person_action_page_header(guest, consequences=list_departure_consequences(guest, now))
+    return serve_action(request, header, action)
+
+
 @declare_page_access(verb="people.edit", post=True)
 def register_resident_departure(request: Request, uuid: UUID) -> HttpResponse:
     """Record that a resident moved away or died, or transfer the record to another community."""
     viewer = request.viewer
     now = timezone.now()
-    person = get_person_or_404(viewer, uuid, "people.edit")
+    person = get_person_or_404(viewer, uuid, "people.edit", guests=True)
+    if person.guest:
+        return _serve_guest_death(request, person, now)
 
+    consequences = list_departure_consequences(person, now)
+    has_agreed = bool(queries.count_standing_consents(person, Purpose.TAKING_PART))  # as at an earlier move
+
+    @transaction.atomic
     def record_departure_from_form(form: DepartureForm) -> HttpResponse | None:
         destination = form.cleaned_data["to"]
         day = form.cleaned_data["on"]
@@ -59,6 +98,12 @@ def register_resident_departure(request: Request, uuid: UUID) -> HttpResponse:
             return response
 
         require(destination is None, _("档案已在该社区。如需更改门牌，请使用“编辑档案”。"))
+        # Before the departure, which then leaves her pairs alone.
+        if form.cleaned_data.get("takes_part") and not died:
+            _record_taking_part(person, viewer, now)
+        elif has_agreed and "takes_part" in form.fields:
+            actions.withdraw_consent(person=person, purpose=Purpose.TAKING_PART, by=viewer, now=now)
+
         actions.record_departure(person=person, on=day, died=died, based_on=based_on, by=viewer, now=now)
         messages.success(request, _("已登记，往来记录仍会保留。如需安排人员接替职务或注销爱心储蓄卡，系统会生成待办。"))
         report_open_reviews(request, [person.household_id])
@@ -67,15 +112,16 @@ def register_resident_departure(request: Request, uuid: UUID) -> HttpResponse:
     initial = {
         "died": person.died,
         "to": request.GET.get("to"),
-        "on": person.known_left_on if person.left_on else to_local_date(now),
-        "based_on": actions.compute_person_version(person),
+        "takes_part": has_agreed,
+        **_build_departure_initial(person, now),
     }
     note = _(
         "居民迁出本街道或去世后，其职务、邻里卡、报名、预约和结对都会终止，系统将通知相关人员。"
         "往来记录仍会保留。如登记有误，可在“更多操作”中撤销。"
     )
 
-    form = partial(DepartureForm, has_died=person.died, initial=initial)
+    asks_taking_part = person.left_on is None and (has_agreed or bool(consequences))
+    form = partial(DepartureForm, has_died=person.died, asks_taking_part=asks_taking_part, initial=initial)
     action = Action(
         _("迁出或去世登记"),
         record_departure_from_form,
@@ -85,17 +131,33 @@ def register_resident_departure(request: Request, uuid: UUID) -> HttpResponse:
         intro="people/leaving.html",
         edits=person.left_on is not None,
     )
-    header = build_person_action_page_header(person, consequences=list_departure_consequences(person, now))
+    header = build_person_action_page_header(person, consequences=consequences)
     return serve_action(request, header, action)
+
+
+def _serve_guest_death_undo(request: Request, guest: Person, now: datetime) -> HttpResponse:
+    if get_requested_action(request) != "mistake":
+        raise Http404
+
+    report = partial(messages.warning, request)
+    undo = Action(
+        _("撤销去世登记"),
+        lambda _form: actions.undo_departure(person=guest, by=request.viewer, now=now, report=report),
+        note=_("请仅在登记有误时撤销。其结对、服务和报名将恢复，已由他人接替的除外。"),
+        success=_("已撤销去世登记。"),
+    )
+    return serve_action(request, build_person_action_page_header(guest), undo, "mistake")
 
 
 @declare_page_access(verb="people.edit", post=True)
 def register_resident_return(request: Request, uuid: UUID) -> HttpResponse:
-    """Record that a resident lives here again, or with `do=mistake` undo a mistaken departure."""
+    """Record that a resident lives here again, or goes on taking part (`do=take_part`); `do=mistake` undoes."""
     viewer = request.viewer
     now = timezone.now()
-    person = get_person_or_404(viewer, uuid, "people.edit")
+    person = get_person_or_404(viewer, uuid, "people.edit", guests=True)
     header = build_person_action_page_header(person)
+    if person.guest:
+        return _serve_guest_death_undo(request, person, now)
     if request.method != "POST" and not person.left_on:
         messages.warning(request, _("该居民当前登记为在住。"))
         return redirect(header.url)
@@ -115,6 +177,21 @@ def register_resident_return(request: Request, uuid: UUID) -> HttpResponse:
             success=_("已撤销，该居民恢复为在住。如有结对或服务需重新安排，将列入待办。"),
         )
         return serve_action(request, header, undo, "mistake")
+
+    if get_requested_action(request) == "take_part":
+        if person.died:
+            raise Http404
+
+        take_part = Action(
+            _("迁出后继续参加"),
+            lambda _form: _record_taking_part(person, viewer, now),
+            note=_(
+                "请先征得本人同意。此后可用这份档案担任帮扶人、志愿者，参加活动和社团，原有记录和服务时长不变，"
+                "仍不计入居民人数。迁出时已终止的结对和报名，请重新登记。"
+            ),
+            success=_("已登记，该居民可继续参加服务和活动。"),
+        )
+        return serve_action(request, header, take_part, "take_part")
 
     def record_return_from_form(form: ResidentReturnForm) -> HttpResponse | None:
         community = form.cleaned_data["community"]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from functools import partial
+from typing import Any
 from uuid import UUID
 
 from django import forms
@@ -17,6 +18,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.forms.fields import PhoneField
 from mulin.core.people import actions, guests
+from mulin.core.people.changes.departures import annotate_deaths
 from mulin.core.people.desk.call_button import build_call_cell
 from mulin.core.people.desk.resident_list import list_more_resident_views, list_resident_tabs
 from mulin.core.people.desk.resident_record import build_person_action_page_header, get_person_or_404
@@ -36,7 +38,9 @@ class GuestForm(forms.Form):
 
 def _build_guest_name_cell(guest: Person) -> Cell:
     has_namesake = vars(guest)["has_namesake"]  # annotated by `show_guest_list`
-    tags = ((_("有同名居民"), "gold"),) if has_namesake else ()
+    tags: tuple[tuple[Any, str], ...] = ((_("有同名居民"), "gold"),) if has_namesake else ()
+    if guest.left_on:
+        tags = ((guest.departure_label, ""),)
     return Cell(guest.name, reverse("people:person", args=[guest.uuid]), tags=tags)
 
 
@@ -44,7 +48,7 @@ def _build_guest_name_cell(guest: Person) -> Cell:
 def show_guest_list(request: Request) -> HttpResponse:
     """List the people who take part without being residents, newest first."""
     viewer = request.viewer
-    visible_guests = gate.filter_visible(guests.list_guests(), viewer, "list").annotate(
+    visible_guests = gate.filter_visible(annotate_deaths(guests.list_guests()), viewer, "list").annotate(
         has_namesake=guests.build_namesake_subquery()
     )
 

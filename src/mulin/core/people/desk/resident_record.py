@@ -30,7 +30,7 @@ from mulin.core.people.desk.details_section import build_personal_details_contex
 from mulin.core.people.forms import disambiguation
 from mulin.core.people.guests import list_resident_namesakes
 from mulin.core.people.history import Topic
-from mulin.core.people.models import Consent, Delegation, Merge, Person
+from mulin.core.people.models import Consent, Delegation, Merge, Person, Purpose
 from mulin.core.people.models.residence import Dwelling
 from mulin.core.people.rules import consent
 from mulin.core.people.rules.phone import mask_phone
@@ -82,6 +82,27 @@ def list_person_merges(person: Person) -> list[dict[str, Any]]:
     return [{"row": merge, "by": names.get(merge.made_by, ""), "last": merge is last_merge} for merge in merges]
 
 
+def _list_death_links(person: Person, group: str = "") -> list[Link]:
+    death_url = reverse("people:left", args=[person.uuid])
+    if not person.died:
+        return [Link(_("去世登记"), death_url, "calendar-days", group)]
+
+    undo_url = reverse("people:back", args=[person.uuid], query={"do": "mistake"})
+    return [
+        Link(_("更正去世日期"), death_url, "calendar-days", group),
+        Link(_("撤销去世登记"), undo_url, "undo-2", group),
+    ]
+
+
+def _build_taking_part_link(person: Person, group: str) -> Link:
+    if person.takes_part_after_move:
+        url = reverse("people:withdraw", args=[person.uuid], query={"purpose": Purpose.TAKING_PART})
+        return Link(_("不再继续参加"), url, "x", group)
+
+    url = reverse("people:back", args=[person.uuid], query={"do": "take_part"})
+    return Link(_("迁出后继续参加"), url, "handshake", group)
+
+
 def _list_record_action_links(person: Person) -> list[Link]:
     record_group = _("档案")
     rights_group = _("授权与权利")
@@ -92,14 +113,12 @@ def _list_record_action_links(person: Person) -> list[Link]:
         return Link(label, reverse(f"people:{name}", args=[person.uuid]) + query, icon, group, frequent)
 
     if person.died:
-        move_links = [
-            build_action_link(_("更正去世日期"), "left", "calendar-days", record_group),
-            build_action_link(_("撤销去世登记"), "back", "undo-2", record_group, query="?do=mistake"),
-        ]
+        move_links = _list_death_links(person, record_group)
     elif person.left_on:
         move_links = [
             build_action_link(_("更正迁出或去世日期"), "left", "calendar-days", record_group),
             build_action_link(_("迁回登记"), "back", "door-open", record_group, frequent=True),
+            _build_taking_part_link(person, record_group),
             build_action_link(_("撤销迁出或去世登记"), "back", "undo-2", record_group, query="?do=mistake"),
         ]
     else:
@@ -223,8 +242,9 @@ def _render_guest_record(request: Request, guest: Person, call: dict[str, str]) 
         Link(_("通知方式"), reverse("notifications:hers", args=[guest.uuid]), "bell"),
         Link(_("申请资料副本"), f"{rights_url}?kind=copy", "shield-check"),
         Link(_("申请删除资料"), f"{rights_url}?kind=erasure", "shield-check"),
+        *_list_death_links(guest),
     ]
-    record = _build_record(guest, context, template="people/guest.html")
+    record = _build_record(guest, context, template="people/guest.html", dated=guest if guest.left_on else None)
     helper_links = profile.list_guest_links(guest, viewer, timezone.now())
     return render_record(request, record, links=[*links, *helper_links] if may_edit else helper_links)
 

@@ -105,16 +105,31 @@ class DepartureForm(forms.Form):
         empty_label=_("迁出本街道或去向不明"),
         help_text=_("选择社区后，档案、邻里卡、服务时长和结对将一并转入该社区。"),
     )
+    takes_part = forms.BooleanField(
+        label=_("本人同意迁出后继续参加服务和活动"),
+        required=False,
+        help_text=_("其担任帮扶人的结对、志愿服务、爱心储蓄卡、报名和社团成员身份继续有效。"),
+    )
     based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
 
-    def __init__(self, *args: Any, has_died: bool = False, **kwargs: Any) -> None:
+    def __init__(self, *args: Any, has_died: bool = False, asks_taking_part: bool = False, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
+        if not asks_taking_part:
+            del self.fields["takes_part"]
+
         self.fields["to"].queryset = list_communities()  # type: ignore[attr-defined]
         if has_died:  # only the day of death is corrected here
             self.fields["on"].label = _("去世日期")
             self.fields["died"].widget = forms.HiddenInput()
         if has_died or is_community_alone():
             self.fields["to"].widget = forms.HiddenInput()
+
+
+class GuestDeathForm(forms.Form):
+    """The form that records or corrects the day of a guest's death."""
+
+    on = DayField(label=_("去世日期"))
+    based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
 
 
 class ResidentReturnForm(forms.Form):

@@ -9,6 +9,7 @@ from datetime import date
 from django.db.models import BooleanField, Exists, ExpressionWrapper, OuterRef, Q
 
 from mulin.core.people.changes import former_values
+from mulin.core.people.former_residents import build_taking_part_filter
 from mulin.core.people.matching.mention import Mention
 from mulin.core.people.matching.partial_names import complete_names
 from mulin.core.people.matching.registered_people import COLUMNS, build_registered_person, list_former_entries
@@ -112,10 +113,11 @@ class MentionedPeople:
     def _load_people(self, condition: Q) -> None:
         people = Person.with_guests.alias(phone_digits=build_phone_digits_expression("phone")).filter(condition)
         people = people.exclude(name_key="").order_by("pk")  # an erased record has no name
+        build_filter = build_taking_part_filter if self._scope.with_guests else build_presence_filter
         rows = people.values_list(
             Exists(self._scope.select_visible_people().filter(pk=OuterRef("pk"))),
             ExpressionWrapper(self._scope.build_place_filter(), BooleanField()),
-            ExpressionWrapper(build_presence_filter(self._day), BooleanField()),
+            ExpressionWrapper(build_filter(self._day), BooleanField()),
             "guest",
             "sex",
             *COLUMNS,

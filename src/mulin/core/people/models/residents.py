@@ -131,6 +131,16 @@ class Person(models.Model):
         labels_by_died = {True: _("已去世"), False: _("已迁出"), None: _("已迁出或去世")}
         return str(labels_by_died[self.departure_died])
 
+    @property
+    def takes_part_after_move(self) -> bool:
+        """Whether the person has moved away and has agreed to go on helping and taking part, as a guest may."""
+        return self.left_on is not None and select_people_taking_part_after_move().filter(person=self).exists()
+
+    @property
+    def has_stopped_taking_part(self) -> bool:
+        """Whether the person has died, or has moved away and does not go on taking part."""
+        return self.left_on is not None and not self.takes_part_after_move
+
 
 class Merge(models.Model):
     """A merge of two records of one person: when, by whom, and what it changed.
@@ -201,6 +211,7 @@ class Purpose(models.TextChoices):
     PHOTO = "photo", _("公开我的照片")
     CARE = "care", _("登记我的情况用于帮扶")
     NEWS = "news", _("在社区报上报道我")
+    TAKING_PART = "taking_part", _("迁出后继续参加服务和活动")
 
 
 class Consent(models.Model):
@@ -227,6 +238,12 @@ class Consent(models.Model):
     def was_given(self) -> bool:
         """Whether the person ever agreed; a row without a wording only records a withdrawal, as of calls."""
         return bool(self.wording)
+
+
+def select_people_taking_part_after_move() -> models.QuerySet[Any, Any]:
+    """Return the keys of the living former residents whose consent to go on taking part stands."""
+    consents = Consent.objects.filter(purpose=Purpose.TAKING_PART, withdrawn_at=None, person__left_on__isnull=False)
+    return consents.exclude(person__in=Departure.objects.filter(died=True).values("person")).values("person")
 
 
 class Delegation(models.Model):

@@ -2,6 +2,7 @@
 
 A record of what happened asks (`require_present`): the roll may be wrong, and who has moved may come back for a day.
 An arrangement for the future refuses (`require_not_departed`), because the departure would end it at once.
+`as_guest` marks an act that is open to guests, and so to a former resident who goes on taking part.
 """
 
 from __future__ import annotations
@@ -20,11 +21,13 @@ if TYPE_CHECKING:
     from mulin.core.people.models import Person
 
 
-def has_departed(person: Person | None, on: date | None = None) -> bool:
+def has_departed(person: Person | None, on: date | None = None, *, as_guest: bool = False) -> bool:
     """Return whether a person had died or moved away on or before a day; by default, at all."""
     if person is None or person.left_on is None:
         return False
-    return on is None or person.left_on <= on
+    if on is not None and on < person.left_on:
+        return False
+    return not (as_guest and person.takes_part_after_move)
 
 
 def build_presence_filter(on: date | None = None, column: str = "") -> Q:
@@ -55,7 +58,7 @@ def build_presence_confirmation(person: Person) -> str:
     return f"{CONFIRMATION_PREFIX}{person.uuid}"
 
 
-def require_present(*people: Person | None, on: date, by: Viewer) -> None:
+def require_present(*people: Person | None, on: date, by: Viewer, as_guest: bool = False) -> None:
     """Ask about those who had died or moved away by the day of an act, unless `by` has confirmed them.
 
     The day of the departure is asked about too, as its hour is not known. Nobody is asked about herself.
@@ -68,7 +71,7 @@ def require_present(*people: Person | None, on: date, by: Viewer) -> None:
     """
     sentences_by_confirmation = {}
     for person in people:
-        if person is None or not has_departed(person, on) or str(person.uuid) == by.person:
+        if person is None or not has_departed(person, on, as_guest=as_guest) or str(person.uuid) == by.person:
             continue
         confirmation = build_presence_confirmation(person)
         if confirmation not in by.confirmations:
@@ -79,11 +82,13 @@ def require_present(*people: Person | None, on: date, by: Viewer) -> None:
         raise Unconfirmed(message, tuple(sentences_by_confirmation))
 
 
-def require_not_departed(*people: Person | None, helper: Person | None = None, before: date | None = None) -> None:
+def require_not_departed(
+    *people: Person | None, helper: Person | None = None, before: date | None = None, as_guest: bool = False
+) -> None:
     """Refuse to arrange anything for somebody who has died or moved away.
 
     `before` is the day of past help, which earns hours and so cannot be confirmed: only an earlier departure counts.
-    A `helper` who has only moved is pointed to a guest's record, because her own ends her pairs and her card.
+    A `helper` may always be a guest; one who has only moved is told how to go on under her record.
     """
     if before is None:
         last_day = None
@@ -92,10 +97,10 @@ def require_not_departed(*people: Person | None, helper: Person | None = None, b
         last_day = before - timedelta(days=1)
         message = _("%(departure)s此后的服务不能登记，请核对日期。")
 
-    if helper is not None and has_departed(helper, last_day) and helper.departure_died is False:
-        advice = _("%(departure)s如迁出后仍来服务，请在姓名后加“不在册”，按来宾登记。")
-        raise Refusal(advice % {"departure": describe_departure(helper)})
+    if helper is not None and has_departed(helper, last_day, as_guest=True):
+        advice = _("%(departure)s如迁出后仍来服务，请先在其居民档案中选择“迁出后继续参加”。")
+        raise Refusal((message if helper.died else advice) % {"departure": describe_departure(helper)})
 
-    for person in (helper, *people):
-        if person is not None and has_departed(person, last_day):
+    for person in people:
+        if person is not None and has_departed(person, last_day, as_guest=as_guest):
             raise Refusal(message % {"departure": describe_departure(person)})
