@@ -46,6 +46,13 @@ def get_departed_person_arguments() -> dict[str, Any]:
     return {"uuid": departed_person.uuid}
 
 
+def get_change_arguments() -> dict[str, Any]:
+    """A resident's new 户籍地址."""
+    person = Person.objects.get(name="王桂芳")
+    update_personal_details(person=person, values={"hukou_address": "桂花路1号"}, by=SYSTEM, now=NOON)
+    return {"uuid": person.changes.filter(field="hukou_address").latest("pk").uuid}
+
+
 def get_consent_arguments() -> dict[str, Any]:
     """A resident's consent to the use of a photo."""
     person = Person.objects.get(name="王桂芳")
@@ -163,6 +170,10 @@ page("notifications:hers", get_wang_arguments, sign_in=as_worker, desk=True)
 page("people:add", sign_in=as_worker, desk=True)
 page("people:edit", get_wang_arguments, sign_in=as_worker, desk=True)
 page("people:person", get_marked_person_arguments, sign_in=as_worker, desk=True)
+page("people:changes", get_marked_person_arguments, sign_in=as_worker, desk=True)
+page("people:arrival", get_wang_arguments, sign_in=as_worker, desk=True)
+page("people:change_day", get_change_arguments, sign_in=as_worker, desk=True)
+page("people:undo_change", get_change_arguments, sign_in=as_worker, desk=True)
 page("people:particulars", get_marked_person_arguments, sign_in=as_worker, desk=True)
 page("people:number", get_marked_person_arguments, sign_in=as_worker, desk=True)
 page("people:add_mark", get_marked_person_arguments, sign_in=as_worker, desk=True)

@@ -81,7 +81,7 @@ def test_what_an_answer_filled_in_beside_its_fact_is_emptied_again(table: Page, 
     person.update(birth_year=None, birth_date=None, sex="")
     question = RoundQuestion(key=fact_key, kind="text", label="问题", fact=fact_key)
     roll = RollField(get_stop("高立群"), question, get_facts([fact_key])[fact_key], SYSTEM, timezone.now())
-    answer = Answer()
+    answer = Answer(at=timezone.now())
     roll.apply(answer, text)
     assert person.values_list("birth_year", "birth_date").get() == (1941, date(1941, 3, 2))
 

@@ -13,12 +13,15 @@ from __future__ import annotations
 
 from functools import partial
 
+import pytest
+
 from mulin.core.people import actions, guests
 from mulin.core.people.actions import (
     calls,
     dwellings,
     households,
     imported_facts,
+    journal,
     mark_kinds,
     marks,
     moves,
@@ -33,6 +36,10 @@ from mulin.core.people.rules.presence import require_present
 from mulin.core.people.traces import removal
 from tests.actions.permission_lines import Step
 from tests.actions.scenarios import Scene, who_may
+from tests.core.people.journal_guard import journal_guard as journal_guard  # noqa: PLC0414 - a fixture
+
+# These scenarios call every action, so they also show that none writes the roll outside its journal.
+pytestmark = pytest.mark.usefixtures("journal_guard")
 
 EDITOR = "people.edit"
 EDITOR_OR_HERSELF = "people.edit or herself"
@@ -60,6 +67,9 @@ UNCHECKED = {
         actions.bulk_register_people: EDITOR,
         actions.update_person: EDITOR,
         actions.move_person: EDITOR,
+        journal.correct_change_day: EDITOR,
+        journal.undo_change: EDITOR,
+        journal.correct_arrival: EDITOR,
         actions.record_departure: EDITOR,
         actions.undo_departure: EDITOR,
         moves.close_vacancy_without_successor: EDITOR,
@@ -81,6 +91,9 @@ def test_who_may_change_resident_records(s: Scene) -> None:
     do(actions.find_or_add_person, name="王桂芳", place=door)
     (imported_person,) = do(actions.bulk_register_people, listed=[actions.ImportedPerson("赵春兰", door)])
     do(actions.update_person, person=wang, name="王桂芳", phone="00000001002")
+    do(journal.correct_change_day, change=wang.changes.filter(field="phone").latest("pk"), on=s.today)
+    do(journal.undo_change, change=wang.changes.filter(field="phone").latest("pk"))
+    do(journal.correct_arrival, person=twin, arrival="moved_in", on=s.today)
     do(actions.move_person, person=wang, to=s.world.gh)
 
     # Her departure ends this delegation, which leaves a vacancy to close.

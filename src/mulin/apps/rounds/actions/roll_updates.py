@@ -19,11 +19,13 @@ from mulin.apps.rounds.rules.questions import RoundQuestion
 from mulin.apps.rounds.sealing import open_value, seal_value
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
+from mulin.core.people import journal
 from mulin.core.people.actions.dwellings import update_dwelling
 from mulin.core.people.actions.marks import confirm_resident_marks_still_true
 from mulin.core.people.changes.fact_editing import find_fact_change_time, get_mark_code, write_fact
 from mulin.core.people.changes.side_values import SideValues, read_side_values, restore_side_values
 from mulin.core.people.facts import NO, Fact, FactType
+from mulin.core.people.models import Edit
 from mulin.core.refusals import Changed, catch_refusal
 
 
@@ -114,7 +116,9 @@ class RollField:
     def apply(self, answer: Answer, given: str) -> None:
         """Store a text in the roll and remember in the answer what it replaced; the caller saves the answer."""
         before = self.take_snapshot()
-        with transaction.atomic():
+        # An answer that is accepted over a newer value holds from today, and any other from the visit.
+        answered_at = self.now if self.has_changed_since(answer.at) else min(answer.at, self.now)
+        with journal.record_edit(Edit.Source.ROUND, by=self.viewer, now=self.now, on=to_local_date(answered_at)):
             self._write(given)
         after = self.take_snapshot()
 
@@ -127,13 +131,14 @@ class RollField:
             raise Changed(_("相关内容此后又被修改，无法恢复原值。"))
 
         person = self.stop.person
-        if person is None or not before.side_values:
-            self._write(before.text)
-            return
-        with restore_side_values(
-            person, self.fact.key, before.side_values, after.side_values, viewer=self.viewer, now=self.now
-        ):
-            self._write(before.text)
+        with journal.record_edit(Edit.Source.UNDO, [person] if person else [], by=self.viewer, now=self.now):
+            if person is None or not before.side_values:
+                self._write(before.text)
+                return
+            with restore_side_values(
+                person, self.fact.key, before.side_values, after.side_values, viewer=self.viewer, now=self.now
+            ):
+                self._write(before.text)
 
     def revert(self, answer: Answer) -> str:
         """Give the roll back what an answer replaced; return a remark if that was not, or perhaps not wholly, done."""

@@ -10,17 +10,18 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
+from mulin.core.people import journal
 from mulin.core.people.actions.dwellings import update_dwelling
+from mulin.core.people.actions.journal import undo_change
 from mulin.core.people.actions.marks import LONGEST_VALUE, set_resident_column
 from mulin.core.people.changes.fact_editing import write_fact
-from mulin.core.people.changes.side_values import SideValues, read_side_values, restore_side_values
 from mulin.core.people.facts import YES, Fact
-from mulin.core.people.facts.marks import PREFIX
-from mulin.core.people.models import SENSITIVE, MarkKind, Person
+from mulin.core.people.models import SENSITIVE, Change, Edit, MarkKind, Person
 from mulin.core.people.models.residence import Dwelling
 from mulin.core.people.queries.marks import read_column_values
 from mulin.core.people.rules.choices import DoorUse
 from mulin.core.places.models import Kind, Place
+from mulin.core.refusals import Refusal
 from mulin.core.workbench import CellEditor
 
 
@@ -31,14 +32,24 @@ def _get_editable_resident(person: Person, viewer: Viewer, verb: str) -> Person 
     return None
 
 
-def _add_side_values(editor: CellEditor, fact_key: str, viewer: Viewer) -> CellEditor:
-    """Return an editor of a resident's fact whose undo also restores what is stored beside the cell's value."""
+def _find_last_change_id(person: Person) -> int:
+    return person.changes.standing().order_by("-pk").values_list("pk", flat=True).first() or 0
 
-    def restore(person: Person, value: str, before: SideValues, after: SideValues) -> None:
-        with restore_side_values(person, fact_key, before, after, viewer=viewer, now=timezone.now()):
+
+def _add_journal(editor: CellEditor, viewer: Viewer) -> CellEditor:
+    """Return an editor of a resident's fact whose edits are acts in the journal, and are undone as such."""
+
+    def write(person: Person, value: str) -> None:
+        with journal.record_edit(Edit.Source.TABLE, by=viewer, now=timezone.now()):
             editor.write(person, value)
 
-    return replace(editor, snapshot=lambda person: read_side_values(person, fact_key), restore=restore)
+    def restore(person: Person, _value: str, _id_before: int, id_after: int) -> None:
+        change = Change.objects.filter(person=person, pk=id_after).first()
+        if change is None:
+            raise Refusal(_("已无法撤销，请直接修改。"))
+        undo_change(change=change, by=viewer, now=timezone.now())
+
+    return replace(editor, write=write, snapshot=_find_last_change_id, restore=restore)
 
 
 def build_detail_editor(fact: Fact, viewer: Viewer) -> CellEditor:
@@ -49,7 +60,7 @@ def build_detail_editor(fact: Fact, viewer: Viewer) -> CellEditor:
         write=lambda person, value: write_fact(person, fact, value, viewer, timezone.now()),
         choices=[(choice.code, choice.label) for choice in fact.choices],
     )
-    return _add_side_values(editor, fact.key, viewer)
+    return _add_journal(editor, viewer)
 
 
 def build_mark_editor(kind: MarkKind, viewer: Viewer) -> CellEditor:
@@ -71,7 +82,7 @@ def build_mark_editor(kind: MarkKind, viewer: Viewer) -> CellEditor:
 
     choices = [(YES, _("是"))] if kind.is_flag else ()
     editor = CellEditor(get_subject, read=read_mark, write=write_mark, choices=choices, max_length=LONGEST_VALUE)
-    return _add_side_values(editor, f"{PREFIX}.{kind.code}", viewer)
+    return _add_journal(editor, viewer)
 
 
 def build_door_use_editor(get_door: Callable[[Any], Place | None], viewer: Viewer) -> CellEditor:

@@ -20,6 +20,7 @@ from mulin.core.gate import Viewer
 from mulin.core.people import actions, queries
 from mulin.core.people.changes.departures import list_departure_consequences
 from mulin.core.people.desk.editing import build_initial_address, build_initial_from_query
+from mulin.core.people.desk.journal import report_overtaken_edit
 from mulin.core.people.desk.resident_record import build_person_action_page_header, get_person_or_404
 from mulin.core.people.former_residents import CONSENT_WORDING
 from mulin.core.people.forms.move_questions import report_open_reviews, resolve_typed_address
@@ -92,7 +93,10 @@ def register_resident_departure(request: Request, uuid: UUID) -> HttpResponse:
         require(not (died and destination), _("登记去世时无需选择迁往社区，请核对。"))
 
         if destination is not None and destination.path != get_community_path(person.place_path):
-            moved = actions.move_person(person=person, to=destination, based_on=based_on, by=viewer, now=now)
+            moved = actions.move_person(person=person, to=destination, on=day, based_on=based_on, by=viewer, now=now)
+            if moved.place_id != destination.pk:
+                report_overtaken_edit(request)
+                return None
             response = _redirect_after_transfer(request, moved)
             report_open_reviews(request, [person.household_id])
             return response
@@ -195,13 +199,14 @@ def register_resident_return(request: Request, uuid: UUID) -> HttpResponse:
 
     def record_return_from_form(form: ResidentReturnForm) -> HttpResponse | None:
         community = form.cleaned_data["community"]
+        day = form.cleaned_data["on"]
         based_on = form.cleaned_data["based_on"]
         if not viewer.can("people.edit", community.path):  # that community's own staff fill in the door
-            moved = actions.move_person(person=person, to=community, based_on=based_on, by=viewer, now=now)
+            moved = actions.move_person(person=person, to=community, on=day, based_on=based_on, by=viewer, now=now)
             return _redirect_after_transfer(request, moved)
 
         place = resolve_typed_address(form, viewer)
-        returned = actions.move_person(person=person, to=place, based_on=based_on, by=viewer, now=now)
+        returned = actions.move_person(person=person, to=place, on=day, based_on=based_on, by=viewer, now=now)
         messages.success(request, _("已登记迁回。如需帮扶，请重新评估。"))
         report_open_reviews(request, [returned.household_id])
         return None

@@ -6,7 +6,6 @@ from functools import partial
 from uuid import UUID
 
 from django.contrib import messages
-from django.db import transaction
 from django.http import HttpResponse
 from django.urls import reverse
 from django.utils import timezone
@@ -14,10 +13,11 @@ from django.utils.translation import gettext as _
 
 from mulin.core.forms.concurrent_edits import SNAPSHOT
 from mulin.core.parsing import parse_uuid
-from mulin.core.people import actions
+from mulin.core.people import actions, journal
 from mulin.core.people.actions.households import move_household_members, request_record_handover
 from mulin.core.people.actions.personal_details import update_personal_details
 from mulin.core.people.changes.households import create_household, list_households_at_door
+from mulin.core.people.desk.journal import report_overtaken_edit
 from mulin.core.people.desk.resident_record import build_person_action_page_header, get_person_or_404
 from mulin.core.people.forms import disambiguation
 from mulin.core.people.forms.move_questions import (
@@ -29,7 +29,7 @@ from mulin.core.people.forms.move_questions import (
     resolve_typed_address,
 )
 from mulin.core.people.forms.residents import EditPersonForm, NewPersonForm
-from mulin.core.people.models import Household, Person
+from mulin.core.people.models import Edit, Household, Person
 from mulin.core.people.rules.choices import Relation
 from mulin.core.people.rules.phone import extract_phone_digits
 from mulin.core.places.models import Kind, Place
@@ -120,13 +120,15 @@ def _save_new_resident(request: Request, form: NewPersonForm) -> str:
     is_new_despite_namesakes = data["another"] or chose_none_of_them
     details = {name: data[name] for name in ("birth_date", "sex", "relation") if data[name]}
 
-    with transaction.atomic():
+    with journal.record_edit(Edit.Source.REGISTRATION, by=viewer, now=now):
         result = actions.find_or_add_person(
             name=data["name"],
             place=place,
             phone=data["phone"],
             birth_year=data["birth_year"],
             birth_date=data["birth_date"],
+            arrival=data["arrival"],
+            arrived_on=data["arrived_on"],
             another=is_new_despite_namesakes,
             choose_household=partial(_choose_household_for_newcomer, form, place),
             key=data["key"],
@@ -209,7 +211,7 @@ def edit_resident(request: Request, uuid: UUID) -> HttpResponse:
         if data["no_phone"]:
             new_phone = ""
 
-        with transaction.atomic():
+        with journal.record_edit(Edit.Source.FORM, by=viewer, now=now, on=data["on"]) as edit:
             updated = actions.update_person(
                 person=person,
                 name=data["name"],
@@ -231,6 +233,8 @@ def edit_resident(request: Request, uuid: UUID) -> HttpResponse:
                 )
 
         messages.success(request, _("已保存。"))
+        if edit.is_overtaken:
+            report_overtaken_edit(request)
         if place != person.place:
             updated.refresh_from_db()
             report_open_reviews(request, [person.household_id, updated.household_id])

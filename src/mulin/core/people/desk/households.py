@@ -12,13 +12,16 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.concurrent_edits import UnshownValuesMixin
 from mulin.core.forms.fields import PhoneField
 from mulin.core.gate import Viewer
+from mulin.core.people import journal
 from mulin.core.people.actions.dwellings import update_dwelling
 from mulin.core.people.actions.households import LONGEST_NUMBER, move_household_members, update_household
 from mulin.core.people.desk.cells import get_home_url
 from mulin.core.people.desk.editing import build_initial_address
+from mulin.core.people.desk.journal import report_overtaken_edit
 from mulin.core.people.forms.move_questions import (
     ask_about_destination,
     build_relation_field,
@@ -27,7 +30,7 @@ from mulin.core.people.forms.move_questions import (
 )
 from mulin.core.people.forms.person_field import PersonField, resolve_person_or_guest
 from mulin.core.people.guests import GuestDetails
-from mulin.core.people.models import Household, Person
+from mulin.core.people.models import Edit, Household, Person
 from mulin.core.people.models.residence import Dwelling
 from mulin.core.people.queries import mark_kinds
 from mulin.core.people.queries.marks import read_column_values
@@ -100,6 +103,7 @@ class MoveForm(forms.Form):
     people = forms.MultipleChoiceField(label=gettext_lazy("变动成员"), widget=forms.CheckboxSelectMultiple)
     community = forms.ModelChoiceField(label=gettext_lazy("社区或村"), queryset=Place.objects.none(), empty_label=None)
     door = DoorField(label=gettext_lazy("门牌"), required=False, help_text=gettext_lazy("分户或合户无需修改门牌"))
+    on = ActDayField(label=gettext_lazy("变动日期"))
 
     def __init__(self, *args: Any, members: Sequence[Person]) -> None:
         keys = [str(person.uuid) for person in members]
@@ -143,14 +147,19 @@ def build_move_action(request: Request, members: Sequence[Person]) -> Action:
         is_whole_household = people == list(members) and bool(people[0].household_id)
         is_unchanged = place == home and is_whole_household and not destination.household_to_join
         require(not is_unchanged, _("未作任何更改。如需搬迁，请修改门牌；如需分户，请只勾选要分出的成员。"))
-        move_household_members(
-            people=people,
-            to=place,
-            joins=destination.household_to_join,
-            relations=destination.relations,
-            by=viewer,
-            now=timezone.now(),
-        )
+
+        now = timezone.now()
+        with journal.record_edit(Edit.Source.MOVE, by=viewer, now=now, on=data["on"]) as edit:
+            move_household_members(
+                people=people,
+                to=place,
+                joins=destination.household_to_join,
+                relations=destination.relations,
+                by=viewer,
+                now=now,
+            )
+        if edit.is_overtaken:
+            report_overtaken_edit(request)
 
         # `people` were loaded before the move, so they still name the old household.
         new_household_ids = Person.objects.filter(pk=people[0].pk).values_list("household", flat=True)

@@ -9,7 +9,6 @@ from uuid import UUID
 
 from django import forms
 from django.contrib import messages
-from django.db import transaction
 from django.http import HttpResponse
 from django.shortcuts import redirect
 from django.utils import timezone
@@ -17,11 +16,14 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
 from django.views.decorators.cache import never_cache
 
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import DayField
 from mulin.core.gate import Viewer
 from mulin.core.parsing.identity_numbers import parse_identity_number
+from mulin.core.people import journal
 from mulin.core.people.actions import personal_details as actions
 from mulin.core.people.actions.marks import LONGEST_VALUE, set_resident_column
+from mulin.core.people.desk.journal import report_overtaken_edit
 from mulin.core.people.desk.resident_record import (
     build_person_action_page_header,
     get_person_or_404,
@@ -29,7 +31,7 @@ from mulin.core.people.desk.resident_record import (
 )
 from mulin.core.people.facts import Fact, FactType, list_detail_facts
 from mulin.core.people.facts.details import get_column_length
-from mulin.core.people.models import SENSITIVE, IdentityNumber, MarkKind, Person
+from mulin.core.people.models import SENSITIVE, Edit, IdentityNumber, MarkKind, Person
 from mulin.core.people.queries.identity_numbers import read_identity_numbers
 from mulin.core.people.queries.mark_kinds import list_mark_kinds_for_places
 from mulin.core.people.queries.marks import read_column_values
@@ -72,6 +74,7 @@ def _get_column_field_name(kind: MarkKind) -> str:
 class PersonalDetailsForm(forms.Form):
     """The form for a resident's optional details and the roll's columns; a stored telephone number is masked."""
 
+    on = ActDayField(label=gettext_lazy("变动日期"))
     despite_number = forms.BooleanField(
         label=gettext_lazy("已核对，虽与身份证号不一致，仍按所填内容保存"), required=False, widget=forms.HiddenInput
     )
@@ -156,8 +159,7 @@ def edit_personal_details(request: Request, uuid: UUID) -> HttpResponse:
     kinds.sort(key=lambda kind: not kind.is_shipped)  # the shipped ones first
     initial |= _read_column_texts(person, kinds, viewer, now)
 
-    @transaction.atomic
-    def update_details_from_form(form: PersonalDetailsForm) -> None:
+    def save_details(form: PersonalDetailsForm) -> None:
         data = form.cleaned_data
         try:
             actions.update_personal_details(
@@ -173,6 +175,12 @@ def edit_personal_details(request: Request, uuid: UUID) -> HttpResponse:
             form.fields["despite_number"].widget = forms.CheckboxInput()
             raise
         _save_changed_columns(form, person, kinds, viewer)
+
+    def update_details_from_form(form: PersonalDetailsForm) -> None:
+        with journal.record_edit(Edit.Source.FORM, by=viewer, now=now, on=form.cleaned_data["on"]) as edit:
+            save_details(form)
+        if edit.is_overtaken:
+            report_overtaken_edit(request)
 
     form = partial(PersonalDetailsForm, details=details, kinds=kinds, initial=initial)
     note = _("均为选填，仅登记工作所需的信息。填写出生日期后，年龄和选民资格按周岁计算。")

@@ -6,9 +6,11 @@ from contextlib import suppress
 from typing import Any
 
 from django import forms
+from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core import parsing
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.concurrent_edits import UnshownValuesMixin
 from mulin.core.forms.fields import DayField, PhoneField, TokenField, YearField, refusal_as_validation_error
 from mulin.core.people.actions.data_requests import FIELDS, LONGEST, Correction
@@ -16,13 +18,19 @@ from mulin.core.people.actions.delegations import DELEGABLE_PURPOSES
 from mulin.core.people.forms import disambiguation
 from mulin.core.people.forms.person_field import PersonField
 from mulin.core.people.models import DataRequest, Purpose
-from mulin.core.people.rules.choices import Relation, Sex
+from mulin.core.people.rules.choices import Arrival, Relation, Sex
 from mulin.core.people.rules.phone import mask_phone
 from mulin.core.places.fields import DoorField
 from mulin.core.places.form_mixins import limit_place_choices
 from mulin.core.places.models import Place
 from mulin.core.places.queries import is_community_alone, list_communities
 from mulin.core.refusals import Refusal
+
+
+def build_arrival_field() -> forms.ChoiceField:
+    """Build the field that says why somebody is new on the roll."""
+    choices = [("", _("补录（原已在此居住）")), *Arrival.choices]
+    return forms.ChoiceField(label=_("登记原因"), choices=choices, required=False)
 
 
 class PersonForm(forms.Form):
@@ -53,6 +61,8 @@ class NewPersonForm(PersonForm):
     sex = forms.ChoiceField(label=_("性别"), choices=[("", _("不详")), *Sex.choices], required=False)
     relation = forms.ChoiceField(label=_("与户主关系"), choices=[("", _("不详")), *Relation.choices], required=False)
     phone = PhoneField()
+    arrival = build_arrival_field()
+    arrived_on = ActDayField(label=_("迁入日期"))
     household = forms.CharField(required=False, max_length=36, widget=forms.HiddenInput)
     person = forms.CharField(required=False, max_length=disambiguation.LONGEST_ANSWER, widget=forms.HiddenInput)
     another = forms.BooleanField(required=False, widget=forms.HiddenInput)
@@ -72,12 +82,25 @@ class NewPersonForm(PersonForm):
             self.cleaned_data["birth_date"] = birth_date if birth_date.year == year else None
         return year
 
+    def clean(self) -> dict[str, Any]:
+        """Take a newborn's day of arrival from the birth date, and drop no day that was typed."""
+        data = self.cleaned_data
+        arrival = data.get("arrival")
+        if arrival == Arrival.BORN:
+            data["arrived_on"] = data.get("birth_date")
+            if not data["arrived_on"] and "birth_year" not in self.errors:
+                self.add_error("birth_year", _("登记出生，请填写完整的出生日期。"))
+        elif arrival == "" and data.get("arrived_on") not in {None, timezone.localdate()}:
+            self.add_error("arrival", _("已填写迁入日期，请选择“迁入”。"))
+        return data
+
 
 class EditPersonForm(UnshownValuesMixin, PersonForm):
     """The form that edits a resident; the stored telephone number can be replaced but is not shown."""
 
     phone = PhoneField(help_text=_("原号码不显示，需更换时再填写"))
     no_phone = forms.BooleanField(label=_("删除电话号码"), required=False)
+    on = ActDayField(label=_("变动日期"))
     based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
 
     def __init__(self, *args: Any, stored_phone: str, **kwargs: Any) -> None:
@@ -137,6 +160,7 @@ class ResidentReturnForm(forms.Form):
 
     community = forms.ModelChoiceField(label=_("社区或村"), queryset=Place.objects.none(), empty_label=_("请选择"))
     door = DoorField(label=_("门牌"), required=False, help_text=_("如迁入其他社区，门牌由该社区填写。"))
+    on = ActDayField(label=_("迁回日期"))
     based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:

@@ -10,7 +10,7 @@ from typing import Any
 
 from mulin.core.people import facts
 from mulin.core.people.changes import former_values
-from mulin.core.people.journal.states import DEPARTURE_COLUMNS, RecordState, Values
+from mulin.core.people.journal.states import RecordState, Values
 from mulin.core.people.models import Change
 from mulin.core.people.rules.phone import extract_phone_digits, find_phone_number, mask_phone
 
@@ -197,7 +197,7 @@ class RecordComparison:
         elif new_departure and (is_redated or new_departure != old_departure):
             yield self._build_change(
                 Change.DEPARTURE,
-                {},
+                None if old_departure else {},
                 old=old_departure,
                 new=new_departure,
                 on=self.after.columns["left_on"],
@@ -205,10 +205,10 @@ class RecordComparison:
             )
 
     def _build_return(self) -> Change:
-        departure = {column: self.before.columns[column] for column in DEPARTURE_COLUMNS}
+        departure = self.before.columns
         change = self._build_change(
             Change.RETURN,
-            {"columns": departure, "died": self.before.died},
+            {"columns": {"left_noted_at": departure["left_noted_at"]}, "died": self.before.died},
             old=min(departure["left_on"], self.day).isoformat(),  # an unknown day of departure is only the latest
             new=Change.UNDATED if departure["left_day_unknown"] else Change.MOVED,
         )

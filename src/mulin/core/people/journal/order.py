@@ -4,9 +4,12 @@ from __future__ import annotations
 
 from datetime import date
 
-from django.db.models import QuerySet
+from django.db.models import Q, QuerySet
+from django.utils.translation import gettext as _
 
 from mulin.core.people.models import Change, Person
+from mulin.core.records.day_corrections import format_date_with_year
+from mulin.core.refusals import Refusal
 
 PRESENCE_FIELDS = (Change.DEPARTURE, Change.RETURN)
 _OLD_SIDE = ("old", "old_place_id", "old_key", "undo_values", "keeps_phone")
@@ -34,6 +37,13 @@ def find_last_arrival_day(person: Person) -> date | None:
     return returns.order_by("-on").values_list("on", flat=True).first() or person.arrived_on
 
 
+def find_first_departure_day(person: Person) -> date | None:
+    """Return the day on which a resident first left."""
+    returns = person.changes.standing().filter(field=Change.RETURN, on__isnull=False)
+    left_on = returns.order_by("old").values_list("old", flat=True).first()
+    return date.fromisoformat(left_on) if left_on else person.left_on
+
+
 def copy_old_value(source: Change, target: Change) -> None:
     """Make a change start from the value from which another starts; the caller saves."""
     for column in _OLD_SIDE:
@@ -47,9 +57,52 @@ def insert_before(change: Change, reverse: Change, successor: Change) -> None:
     successor.save()
 
 
-def bound_undated_changes(person_id: int, field: str, day: date) -> None:
-    """Bring forward the latest possible day of a fact's undated changes, which came before what happened on `day`."""
-    for change in select_changes_of_fact(person_id, field).filter(on__gt=day, day_unknown=True):
+def _build_earlier_filter(change: Change) -> Q:
+    """Return a Q for the changes that come before a dated one; on one day, the order is that of typing."""
+    return Q(on__lt=change.on) | Q(on=change.on, pk__lt=change.pk)
+
+
+def _select_other_dated_changes(change: Change) -> QuerySet[Change]:
+    changes = select_changes_of_fact(change.person_id, change.field).filter(on__isnull=False)
+    return changes.exclude(pk=change.pk).order_by("on", "pk")
+
+
+def find_next_change(change: Change) -> Change | None:
+    """Return the change of the same fact that follows a dated one."""
+    return _select_other_dated_changes(change).exclude(_build_earlier_filter(change)).first()
+
+
+def find_overtaking_change(change: Change) -> Change | None:
+    """Return the change before which one was inserted when it was typed late, so that the record never showed it."""
+    if change.on is None or change.mark_kind or change.field in PRESENCE_FIELDS:
+        return None
+    return find_next_change(change)
+
+
+def require_day_between_neighbours(change: Change, day: date) -> None:
+    """Refuse a day that would move a change past another of the same fact."""
+    if change.mark_kind:  # nothing is computed from their order
+        return
+
+    previous = _select_other_dated_changes(change).filter(_build_earlier_filter(change), day_unknown=False).last()
+    if previous and previous.on and (day, change.pk) < (previous.on, previous.pk):
+        raise Refusal(_("日期不能早于上一次变动（%(day)s）。") % {"day": format_date_with_year(previous.on)})
+
+    following = find_next_change(change)
+    if following and following.on and (day, change.pk) > (following.on, following.pk):
+        raise Refusal(_("日期不能晚于下一次变动（%(day)s）。") % {"day": format_date_with_year(following.on)})
+
+
+def bound_undated_changes(person_id: int, field: str, day: date, before: Change | None = None) -> None:
+    """Bring forward the latest possible day of a fact's undated changes, which came before what happened on `day`.
+
+    Those that follow the change `before` stay; by default that is the first dated one after the day.
+    """
+    undated_changes = select_changes_of_fact(person_id, field).filter(on__gt=day, day_unknown=True)
+    if limit := before or find_change_after(person_id, field, day):
+        undated_changes = undated_changes.filter(_build_earlier_filter(limit))
+
+    for change in undated_changes:
         change.on = day
         if change.field == Change.RETURN:
             change.old = min(change.old, day.isoformat())

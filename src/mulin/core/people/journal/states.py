@@ -10,8 +10,8 @@ from uuid import UUID
 from mulin.core.people import facts
 from mulin.core.people.models import Departure, Household, IdentityNumber, Mark, Person, RecordReview
 
-DEPARTURE_COLUMNS = ("left_on", "left_noted_at", "left_day_unknown")
-_COLUMNS = ("name", "name_key", "phone", "birth_year", "place_id", "household_id", *DEPARTURE_COLUMNS)
+_DEPARTURE_COLUMNS = ("left_on", "left_noted_at", "left_day_unknown")
+_COLUMNS = ("name", "name_key", "phone", "birth_year", "place_id", "household_id", *_DEPARTURE_COLUMNS)
 _MARK_COLUMNS = ("id", "uuid", "kind", "value", "starts_on", "ends_on", "checked_on", "checked_by", "check_due_on")
 
 Values = dict[str, Any]
