@@ -27,7 +27,7 @@ from mulin.core.people.actions.merging import merge_people
 from mulin.core.people.changes.departures import end_rows_of_departed_people
 from mulin.core.people.guests import list_guests
 from mulin.core.people.models import Person
-from mulin.core.people.retention import _list_long_departed_people
+from mulin.core.people.retention import list_long_departed_people
 from mulin.core.refusals import Refusal
 from tests.apps.care.test_entered_afterwards import confirm_and_approve, confirm_visit, enter_pair, enter_visits
 from tests.apps.care.test_guests_and_colleagues import enter_hours
@@ -147,7 +147,7 @@ def test_her_record_is_kept_for_as_long_as_a_guest_s(street: NewStreet) -> None:
     for person in (member, idle):
         open_record(street, person).follow("迁出后继续参加").submit()
 
-    assert set(_list_long_departed_people(timezone.now(), 731)) == {idle, gone}
+    assert set(list_long_departed_people(timezone.now(), 731)) == {idle, gone}
 
 
 def test_a_guest_s_death_ends_her_work_and_can_be_undone(street: NewStreet) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from types import SimpleNamespace
 
 import pytest
@@ -37,6 +38,10 @@ ENDED_BY_DEATH = {
     "timebank.Help.helper",
     "timebank.Help.served",
 }
+PERIODS_OF_WHOLE_FILES = {
+    "access.looks", "care.rounds", "culture.names", "deliberation.words", "election.names", "mediation.files",
+    "meetings.names", "people.guests", "people.handovers", "people.left", "rounds.answers", "voice.wechat",
+}  # fmt: skip
 
 
 @pytest.fixture
@@ -66,6 +71,16 @@ def list_running_links(person: Person) -> set[str]:
 
 def list_tables_containing(text: str) -> set[str]:
     return {label for label, rows in dump_tables().items() if text in repr(rows)}
+
+
+def test_no_model_is_declared_twice():
+    counts = Counter(declaration.model._meta.label for declaration in list_declarations())
+    assert [label for label, count in counts.items() if count > 1] == []
+
+
+def test_the_periods_of_whole_files_are_declared_under_their_stored_names():
+    declared_names = {period.name for declaration in list_declarations() for period in declaration.retention}
+    assert declared_names >= PERIODS_OF_WHOLE_FILES
 
 
 def test_a_person_with_a_row_in_every_model_is_merged_dies_and_is_restored(wang):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from mulin.apps.culture import arrangements, checks, entry_text, figures, news, personal_data, retention, tasks
+from mulin.apps.culture import arrangements, checks, entry_text, figures, news, personal_data, tasks
 from mulin.apps.culture.actions import place_notices, waiting_list_offers
 from mulin.apps.culture.actions.locking import THREAD
 from mulin.apps.culture.queries import activities, attendance
@@ -21,7 +21,6 @@ def register_activities() -> None:
     news.register_news()
     tasks.register_tasks()
     personal_data.register_history()
-    retention.register_retention()
     availability.register("activities", activities.list_helper_shift_periods)
     bookings.register("activities", activities.list_activity_room_bookings)
     certificates.register(THREAD, attendance.recompute_certificate_minutes)

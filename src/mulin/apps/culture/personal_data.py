@@ -5,7 +5,7 @@ Rows stay when a name is erased, because published lists and the register's tota
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from datetime import datetime
 
 from django.db.models import Exists, OuterRef, QuerySet
@@ -18,19 +18,21 @@ from mulin.apps.culture.actions import sign_ups
 from mulin.apps.culture.actions.lessons import withdraw_lesson_recordings
 from mulin.apps.culture.actions.waiting_list_offers import format_sign_up_reference
 from mulin.apps.culture.models import Activity, Lesson, Presence, SignUp
+from mulin.apps.culture.retention import list_expired_activities
 from mulin.core import gate
-from mulin.core.gate import Viewer
+from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.models import Group
 from mulin.core.notifications import private_notices
 from mulin.core.people import history
 from mulin.core.people.data_sections import DataSection
 from mulin.core.people.history import HistoryItem
 from mulin.core.people.merging import MergeRules
-from mulin.core.people.models import Person, Proof
+from mulin.core.people.models import Person
 from mulin.core.people.personal_data import PersonalDataRow
-from mulin.core.people.personal_models import DepartureHooks, EndingLink, Link, PersonalModel
+from mulin.core.people.personal_models import DepartureHooks, EndingLink, Link, PersonalModel, Retention
 from mulin.core.people.rules import phone
 
+FIVE_YEARS = 1826
 LESSONS = DataSection("lessons", gettext_lazy("空中课堂"), rank=36)
 ASSOCIATIONS = DataSection("associations", gettext_lazy("社团"), rank=37)
 ACTIVITIES = DataSection("activities", gettext_lazy("活动报名和到场记录"), rank=42)
@@ -105,6 +107,12 @@ class PresenceData(PersonalModel[Presence]):
             yield PersonalDataRow(presence.occasion.starts_at, _("到场"), activity.title, activity.number)
 
 
+def _anonymize_activities(rows: Sequence[Activity], now: datetime) -> int:
+    PresenceData().remove(Presence.objects.filter(occasion__activity__in=rows), SYSTEM, now)
+    SignUpData().remove(SignUp.objects.filter(activity__in=rows), SYSTEM, now)
+    return ActivityData().remove_expired(rows, now)
+
+
 @ACTIVITIES.declare
 class ActivityData(PersonalModel[Activity]):
     model = Activity
@@ -118,22 +126,20 @@ class ActivityData(PersonalModel[Activity]):
     )
     blanked = {"leader": None}
     on_departure = DepartureHooks("leaders", end=life_events.remove_departing_leader, undo=life_events.restore_leader)
+    retention = (
+        Retention(
+            "culture.names",
+            gettext_lazy("活动报名和点名册中的姓名、扫码报名填写的门牌"),
+            FIVE_YEARS,
+            gettext_lazy("活动结束后五年，用于累计未中签次数和查验学习证明。本地规定，无法定期限"),
+            due=list_expired_activities,
+            remove=_anonymize_activities,
+        ),
+    )
 
     def describe(self, rows: QuerySet[Activity], person: Person) -> Iterator[PersonalDataRow]:
         for activity in rows.select_related("thread"):
             yield PersonalDataRow(activity.thread.opened_at, _("老师或带队人"), activity.title, activity.number)
-
-
-@ACTIVITIES.declare
-class CourseCertificateData(PersonalModel[Proof]):
-    model = Proof
-
-    def select(self, person: Person) -> QuerySet[Proof]:
-        return Proof.objects.filter(person=person, thread__isnull=False)
-
-    def describe(self, rows: QuerySet[Proof], person: Person) -> Iterator[PersonalDataRow]:
-        for proof in rows:
-            yield PersonalDataRow(proof.issued_at, _("学习证明"), proof.number, proof.place_path)
 
 
 @ASSOCIATIONS.declare

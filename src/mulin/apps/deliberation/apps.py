@@ -21,7 +21,6 @@ class DeliberationConfig(AppConfig):
             news,
             policies,
             public_texts,
-            retention,
             tasks,
             worklog,
         )
@@ -51,7 +50,6 @@ class DeliberationConfig(AppConfig):
         group_posts.register_group_posts()
         tasks.register_tasks()
         history.register_history()
-        retention.register_retention()
         entry_text.register_entry_text()
         figures.register_figures()
         news.register_news()

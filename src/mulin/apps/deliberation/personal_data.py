@@ -7,17 +7,22 @@ person's attendance row.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from datetime import datetime
+from typing import Any
 
 from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.deliberation.models import Appraisal, Motion, Opinion, Remark, ResolutionObjection, Speech
+from mulin.apps.deliberation.retention import list_expired_meeting_texts
 from mulin.core.people.data_sections import DataSection
 from mulin.core.people.models import Person
 from mulin.core.people.personal_data import PersonalDataRow
-from mulin.core.people.personal_models import Link, PersonalModel
+from mulin.core.people.personal_models import Link, PersonalModel, Retention
+from mulin.core.records.retention import FOREVER
+from mulin.core.records.retention_laws import VILLAGES_EXEMPT
 
 _COUNTED = gettext_lazy("用于复核票数和发言次数；姓名随签到记录一并删除")
 # Erased before the attendance rows, by which these rows are found.
@@ -44,6 +49,12 @@ class ResolutionObjectionData(PersonalModel[ResolutionObjection]):
             )
 
 
+def _erase_expired_meeting_texts(rows: Sequence[Any], now: datetime) -> int:
+    for declaration in (ResolutionObjectionData(), SpeechData(), OpinionData()):
+        declaration.remove_expired(rows, now)
+    return len(rows)
+
+
 @DELIBERATION.declare
 class SpeechData(PersonalModel[Speech]):
     model = Speech
@@ -52,6 +63,18 @@ class SpeechData(PersonalModel[Speech]):
     erased_part = Q(gist__text__gt="")
     sealed_texts = ("gist",)
     thread = "meeting__thread"
+    retention = (
+        Retention(
+            "deliberation.words",
+            gettext_lazy("会议发言原文"),
+            FOREVER,
+            gettext_lazy("会议记录永久保存（村级档案管理办法附表）；城市社区的保管期限表尚未核对"),
+            due=list_expired_meeting_texts,
+            remove=_erase_expired_meeting_texts,
+            archive=True,
+            exempt=VILLAGES_EXEMPT,
+        ),
+    )
 
     def describe(self, rows: QuerySet[Speech], person: Person) -> Iterator[PersonalDataRow]:
         for speech in rows.select_related("meeting__thread"):

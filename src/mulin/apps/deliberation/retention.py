@@ -1,4 +1,4 @@
-"""The retention period of the verbatim texts of speeches, opinions and objections."""
+"""Which verbatim texts of speeches, opinions and objections have expired."""
 
 from __future__ import annotations
 
@@ -7,17 +7,13 @@ from datetime import datetime
 from typing import Any
 
 from django.db.models import Q
-from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.deliberation.models import Opinion, ResolutionObjection, Speech
-from mulin.apps.deliberation.personal_data import OpinionData, ResolutionObjectionData, SpeechData
 from mulin.core.places.queries import build_village_filter
-from mulin.core.records import retention
-from mulin.core.records.retention import FOREVER, RetentionCategory, compute_retention_cutoff
-from mulin.core.records.retention_laws import VILLAGES_EXEMPT
+from mulin.core.records.retention import compute_retention_cutoff
 
 
-def _list_expired_meeting_texts(now: datetime, days: int) -> Sequence[Any]:
+def list_expired_meeting_texts(now: datetime, days: int) -> Sequence[Any]:
     # A village's archives are kept whatever period is set.
     cutoff = compute_retention_cutoff(now, days)
     is_expired = Q(meeting__starts_at__lt=cutoff) & ~build_village_filter("meeting__place_path")
@@ -34,25 +30,3 @@ def _list_expired_meeting_texts(now: datetime, days: int) -> Sequence[Any]:
         *speeches.select_related("meeting__thread", "gist").order_by("pk"),
         *opinions.select_related("meeting__thread", "text").order_by("pk"),
     ]
-
-
-def _erase_expired_meeting_texts(rows: Sequence[Any], now: datetime) -> int:
-    for declaration in (ResolutionObjectionData(), SpeechData(), OpinionData()):
-        declaration.remove_expired(rows, now)
-    return len(rows)
-
-
-def register_retention() -> None:
-    source = _("会议记录永久保存（村级档案管理办法附表）；城市社区的保管期限表尚未核对")
-    retention.register(
-        RetentionCategory(
-            name="deliberation.words",
-            title=_("会议发言原文"),
-            days=FOREVER,
-            source=source,
-            due=_list_expired_meeting_texts,
-            remove=_erase_expired_meeting_texts,
-            archive=True,
-            exempt=VILLAGES_EXEMPT,
-        )
-    )

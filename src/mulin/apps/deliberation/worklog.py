@@ -21,8 +21,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import GroupKind
 from mulin.core.meetings.actions import recording
-from mulin.core.meetings.models import Attendance, Meeting
-from mulin.core.meetings.personal_data import ERASED_NAME
+from mulin.core.meetings.models import ERASED_NAME, Attendance, Meeting
 from mulin.core.meetings.queries import HELD_STATES, load_meeting_state
 from mulin.core.meetings.rules.recording import can_record_afterwards
 from mulin.core.meetings.rules.state import MeetingState

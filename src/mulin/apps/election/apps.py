@@ -22,7 +22,6 @@ class ElectionConfig(AppConfig):
             policies,
             procedures,
             public_texts,
-            retention,
             tasks,
         )
         from mulin.apps.election.actions import date_notices, results, scheduling
@@ -31,7 +30,6 @@ class ElectionConfig(AppConfig):
         from mulin.core.notifications import appointments, bare_names
 
         checks.register_checks()
-        retention.register_retention()
         tasks.register_tasks()
         policies.register_policies()
         entry_text.register_entry_text()

@@ -6,7 +6,7 @@ public record.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from datetime import datetime
 
 from django.db.models import Q, QuerySet
@@ -17,15 +17,18 @@ from mulin.apps.election import life_events
 from mulin.apps.election.models import Candidate, Custody, Election, Objection, Seat, Voter
 from mulin.apps.election.policies import ENDED_PHASES
 from mulin.apps.election.queries import election_file
+from mulin.apps.election.retention import list_expired_elections
 from mulin.apps.election.rules import ballot_marks
-from mulin.core.gate import Viewer
-from mulin.core.meetings.personal_data import ERASED_NAME
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.meetings.models import ERASED_NAME
 from mulin.core.people.data_sections import DataSection
 from mulin.core.people.merging import MergeContext, MergeRules
 from mulin.core.people.models import Person
 from mulin.core.people.personal_data import PersonalDataRow
-from mulin.core.people.personal_models import DepartureHooks, Link, PersonalModel
+from mulin.core.people.personal_models import DepartureHooks, Link, PersonalModel, Retention
 from mulin.core.places.queries import get_community_path
+from mulin.core.records.retention import FOREVER
+from mulin.core.records.retention_laws import VILLAGES_EXEMPT
 from mulin.core.refusals import require
 
 KEPT_WHILE_RUNNING = gettext_lazy("选举尚未结束，名单须保留")
@@ -46,6 +49,14 @@ def _require_not_registered_twice(work: MergeContext) -> None:
     require(not duplicate_voters.exists(), _("两份档案都在选民名单中，请先从名单删除其中一份。"))
 
 
+def _erase_election_names(rows: Sequence[Election], now: datetime) -> int:
+    ObjectionData().remove(Objection.objects.filter(election__in=rows), SYSTEM, now)
+    VoterData().remove(Voter.objects.filter(election__in=rows), SYSTEM, now)
+    SeatData().remove(Seat.objects.filter(table__election__in=rows), SYSTEM, now)
+    CustodyData().remove(Custody.objects.filter(box__election__in=rows), SYSTEM, now)
+    return len(rows)
+
+
 @ELECTION.declare
 class VoterData(PersonalModel[Voter]):
     model = Voter
@@ -56,6 +67,18 @@ class VoterData(PersonalModel[Voter]):
     holds_record_when = ~OVER
     on_merge = MergeRules(settle=_require_not_registered_twice)
     on_departure = _DEPARTURE
+    retention = (
+        Retention(
+            "election.names",
+            gettext_lazy("选民名单和计票人员"),
+            FOREVER,
+            gettext_lazy("选举文件永久保存（村级档案管理办法附表）；城市社区的保管期限表尚未核对"),
+            due=list_expired_elections,
+            remove=_erase_election_names,
+            archive=True,
+            exempt=VILLAGES_EXEMPT,
+        ),
+    )
 
     def describe(self, rows: QuerySet[Voter], person: Person) -> Iterator[PersonalDataRow]:
         for voter in rows.select_related("election__thread", "holder"):

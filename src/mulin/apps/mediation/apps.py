@@ -14,10 +14,9 @@ class MediationConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the app's checks, policies, tasks and other hooks with core."""
-        from mulin.apps.mediation import checks, entry_text, notices, policies, retention, tasks
+        from mulin.apps.mediation import checks, entry_text, notices, policies, tasks
 
         checks.register_checks()
-        retention.register_retention()
         tasks.register_tasks()
         policies.register_policies()
         entry_text.register_entry_text()

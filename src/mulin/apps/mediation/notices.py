@@ -9,8 +9,7 @@ from django.db.models import QuerySet
 
 from mulin.apps.mediation.models import Case, Party
 from mulin.core.meetings import audience
-from mulin.core.meetings.models import Meeting
-from mulin.core.meetings.personal_data import ERASED_NAME
+from mulin.core.meetings.models import ERASED_NAME, Meeting
 from mulin.core.notifications import bare_names, confidential, direct_recipients
 from mulin.core.notifications.actions import Addressee
 

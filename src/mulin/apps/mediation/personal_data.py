@@ -7,7 +7,7 @@ has that phase: it closes as "kept" or "broken".
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from datetime import datetime
 
 from django.db.models import Q, QuerySet
@@ -15,16 +15,18 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.mediation.models import Case, Note, Party
-from mulin.core.gate import Viewer
-from mulin.core.meetings.models import Meeting
-from mulin.core.meetings.personal_data import ERASED_NAME
+from mulin.apps.mediation.retention import list_expired_cases
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.meetings.models import ERASED_NAME, Meeting
 from mulin.core.notifications.template_fields import format_brief_time
 from mulin.core.people.data_sections import DataSection
 from mulin.core.people.life_events import DepartureContext
 from mulin.core.people.merging import MergeContext, MergeRules
 from mulin.core.people.models import Person
 from mulin.core.people.personal_data import PersonalDataRow
-from mulin.core.people.personal_models import ALL_ROWS, DepartureHooks, Link, PersonalModel
+from mulin.core.people.personal_models import ALL_ROWS, DepartureHooks, Link, PersonalModel, Retention
+from mulin.core.records.retention import FOREVER
+from mulin.core.records.retention_laws import VILLAGES_EXEMPT
 from mulin.core.records.sealed_texts import redact_sealed_texts
 from mulin.core.refusals import require
 
@@ -56,6 +58,11 @@ def _warn_parties_of_departure(work: DepartureContext) -> None:
         )
 
 
+def _anonymize_cases(rows: Sequence[Case], now: datetime) -> int:
+    PartyData().remove(Party.objects.filter(case__in=rows), SYSTEM, now)
+    return Case.objects.filter(pk__in=[case.pk for case in rows]).update(mediator="")
+
+
 @MEDIATION.declare
 class PartyData(PersonalModel[Party]):
     model = Party
@@ -64,9 +71,21 @@ class PartyData(PersonalModel[Party]):
     blanked = {"person": None, "name": ERASED_NAME}
     kept_because = gettext_lazy("正在办理的调解和已签订的协议还涉及对方当事人，须依法存档")
     kept_when = ~Q(case__phase="ended")
-    holds_record_when = ALL_ROWS  # until the whole case file expires; see `retention.py`
+    holds_record_when = ALL_ROWS  # until the whole case file expires
     on_merge = MergeRules(settle=_require_not_opposing_parties)
     on_departure = DepartureHooks("mediation", end=_warn_parties_of_departure)
+    retention = (
+        Retention(
+            "mediation.files",
+            gettext_lazy("调解卷宗"),
+            FOREVER,
+            gettext_lazy("调解协议永久保存（村级档案管理办法附表）；城市社区的保管期限表尚未核对"),
+            due=list_expired_cases,
+            remove=_anonymize_cases,
+            archive=True,
+            exempt=VILLAGES_EXEMPT,
+        ),
+    )
 
     def describe(self, rows: QuerySet[Party], person: Person) -> Iterator[PersonalDataRow]:
         notes = Note.objects.filter(case__in=rows.values("case"), kind__in=[Note.Kind.DISPUTE, Note.Kind.TERMS])

@@ -12,7 +12,7 @@ class RoundsConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the policies, tasks, history, retention and the filling of forms' gaps."""
-        from mulin.apps.rounds import history, policies, retention, tasks
+        from mulin.apps.rounds import history, policies, tasks
         from mulin.apps.rounds.actions import answers
         from mulin.apps.rounds.desk import form_rounds
         from mulin.core import events
@@ -20,6 +20,5 @@ class RoundsConfig(AppConfig):
         policies.register_policies()
         tasks.register_tasks()
         history.register_history()
-        retention.register_retention()
         form_rounds.register_gap_filler()
         events.subscribe(events.FaultReported, answers.on_fault_reported)

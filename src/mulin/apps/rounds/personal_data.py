@@ -14,15 +14,18 @@ from mulin.apps.rounds.actions.projection import refresh_stops
 from mulin.apps.rounds.models import Answer, Attempt, Reply, Stop
 from mulin.apps.rounds.queries.roll_values import describe_answers, get_asked_facts
 from mulin.apps.rounds.queries.stops import build_resident_filter, load_progress
+from mulin.apps.rounds.retention import select_expired_earlier_rounds, select_expired_rounds
 from mulin.core.gate import Viewer
 from mulin.core.people.data_sections import DataSection
 from mulin.core.people.merging import MergeContext, MergeRules
 from mulin.core.people.models import Person
 from mulin.core.people.personal_data import PersonalDataRow
-from mulin.core.people.personal_models import DormantLink, PersonalModel
+from mulin.core.people.personal_models import DormantLink, PersonalModel, Retention
 from mulin.core.places.queries import get_community_path
+from mulin.core.records.retention import delete_rows
 
 REDACTED_NAME = "某人"
+TWO_YEARS = 731
 ROUNDS = DataSection("rounds", gettext_lazy("上门任务"), rank=56)
 
 
@@ -63,6 +66,25 @@ class StopData(PersonalModel[Stop]):
     kept_when = Q(person=None)
     # A person has only one stop on a round, so the stops that `_join_stops` has emptied stay with the duplicate.
     on_merge = MergeRules(settle=_join_stops, joined=_refresh_both_records, parted=_refresh_both_records)
+    retention = (
+        Retention(
+            "rounds.answers",
+            gettext_lazy("超过保存期限的上门任务"),
+            1,
+            gettext_lazy("保存期限在创建任务时设定，期满次日删除（个人信息保护法第十九条）"),
+            due=select_expired_rounds,
+            remove=delete_rows,
+            most=1,
+        ),
+        Retention(
+            "care.rounds",
+            gettext_lazy("走访和电话名单"),
+            TWO_YEARS,
+            gettext_lazy("处理目的实现后不再保存（个人信息保护法第十九条），具体天数由本地设定"),
+            due=select_expired_earlier_rounds,
+            remove=delete_rows,
+        ),
+    )
 
     def select(self, person: Person) -> QuerySet[Stop]:
         """Return the person's own stops, and those of their household and door at which something was noted."""

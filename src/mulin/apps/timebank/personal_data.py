@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.timebank import life_events, merging
 from mulin.apps.timebank.actions import helping, notices
-from mulin.apps.timebank.models import Application, Help, Holder, Posting, Proof, Signature, Skill
+from mulin.apps.timebank.models import Application, Help, Holder, Posting, Signature, Skill
 from mulin.apps.timebank.queries.statement import EFFECTIVE_PHASES, build_card_statement
 from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.core.gate import Viewer
@@ -59,20 +59,6 @@ class HolderData(PersonalModel[Holder]):
         accounts = self.select(person).values("account")
         postings = Posting.objects.filter(Q(src__in=accounts) | Q(dst__in=accounts), phase__in=EFFECTIVE_PHASES)
         yield ErasureOutcome(postings, str(LEDGER_KEPT_REASON))
-
-
-@TIMEBANK.declare
-class HoursCertificateData(PersonalModel[Proof]):
-    model = Proof
-
-    def select(self, person: Person) -> QuerySet[Proof]:
-        """Return a person's certificates of hours; one with a `thread` certifies attendance there instead."""
-        return Proof.objects.filter(person=person, thread=None)
-
-    def describe(self, rows: QuerySet[Proof], person: Person) -> Iterator[PersonalDataRow]:
-        for proof in rows:
-            text = f"{proof.number} {format_minutes(proof.minutes)}"
-            yield PersonalDataRow(proof.issued_at, _("时长证明"), text, proof.place_path)
 
 
 @TIMEBANK.declare

@@ -23,7 +23,13 @@ from mulin.apps.voice.actions.photos import delete_resident_attachments
 from mulin.apps.voice.actions.released_words import WORDS_REVIEWED
 from mulin.apps.voice.models import CallRequest, Evaluation, Petition, Posted, Voice, VoiceLink, WeChatLink
 from mulin.apps.voice.public_texts import request_review_of_matters
-from mulin.apps.voice.retention import TEN_YEARS, THIRTY_YEARS, list_expired_mistaken_voices, list_expired_voices
+from mulin.apps.voice.retention import (
+    TEN_YEARS,
+    THIRTY_YEARS,
+    list_expired_mistaken_voices,
+    list_expired_voices,
+    list_expired_wechat_messages,
+)
 from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES, REPLACED_PHOTO, RESIDENT_PHOTO_ROLES
 from mulin.apps.voice.rules.corrections import CORRECTION_EVENT_TYPES
 from mulin.apps.voice.rules.matter import Phase
@@ -33,10 +39,11 @@ from mulin.core.gate import Viewer
 from mulin.core.people.data_sections import DataSection
 from mulin.core.people.merging import MergeRules, RecordFigure
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import PersonalDataRow
+from mulin.core.people.personal_data import ErasureOutcome, PersonalDataRow
 from mulin.core.people.personal_models import DormantLink, Link, PersonalModel, Retention
 from mulin.core.people.rules.phone import extract_phone_digits
 from mulin.core.records.models import Entry, Sealed, Thread
+from mulin.core.records.retention import delete_rows
 from mulin.core.records.sealed_texts import erase_sealed_text
 from mulin.core.records.writing import write_to_register
 from mulin.core.registry import Registry
@@ -281,6 +288,17 @@ class VoiceData(PersonalModel[Voice]):
                 if text.row.text:
                     yield PersonalDataRow(text.at, labels[text.verb], text.row.text, text.thread.number)
 
+    def list_lines(self, person: Person, today: date) -> Iterator[PersonalDataRow]:
+        """Yield the person's own voices, then those brought for somebody else, whose words are not theirs to read."""
+        yield from super().list_lines(person, today)
+        for voice in Voice.objects.filter(spoken_by=person).select_related("thread").order_by("pk"):
+            yield PersonalDataRow(voice.heard_at, _("代他人反映"), voice.get_kind_display(), voice.thread.number)
+
+    def list_outcomes(self, person: Person, today: date) -> Iterator[ErasureOutcome]:
+        """Yield the person's own voices, and those brought for somebody else, which lose only their link."""
+        yield from super().list_outcomes(person, today)
+        yield ErasureOutcome(Voice.objects.filter(spoken_by=person))
+
     def remove(self, rows: QuerySet[Voice], by: Viewer, now: datetime) -> None:
         for voice in rows.select_related("thread", "words", "speaker", "place"):
             erase_voice(voice, by=by, now=now)
@@ -288,19 +306,6 @@ class VoiceData(PersonalModel[Voice]):
     def erase(self, rows: QuerySet[Voice], person: Person, by: Viewer, now: datetime) -> None:
         request_review_of_matters(list(rows), now=now)
         self.remove(rows, by, now)
-
-
-@VOICES.declare
-class RelayedVoiceData(PersonalModel[Voice]):
-    """The voices that a person brought for somebody else, whose words are not theirs to read or erase."""
-
-    model = Voice
-    about = ("spoken_by",)
-    blanked = {"spoken_by": None}
-
-    def describe(self, rows: QuerySet[Voice], person: Person) -> Iterator[PersonalDataRow]:
-        for voice in rows.select_related("thread"):
-            yield PersonalDataRow(voice.heard_at, _("代他人反映"), voice.get_kind_display(), voice.thread.number)
 
 
 @VOICES.declare
@@ -322,6 +327,16 @@ class WeChatLinkData(PersonalModel[WeChatLink]):
     model = WeChatLink
     includes = ("voice.WeChatMessage",)
     on_merge = MergeRules(settle=delete_merged_wechat_links, apart=delete_merged_wechat_links)
+    retention = (
+        Retention(
+            "voice.wechat",
+            gettext_lazy("公众号消息记录"),
+            365,
+            gettext_lazy("仅用于记录发信人所在社区；保存一年为本地规定"),
+            due=list_expired_wechat_messages,
+            remove=delete_rows,
+        ),
+    )
 
     def select(self, person: Person) -> QuerySet[WeChatLink]:
         return list_person_wechat_links(person)

@@ -1,4 +1,4 @@
-"""Which voices have expired, and the retention periods of withdrawn files and WeChat messages."""
+"""Which voices and WeChat messages have expired, and the retention period of withdrawn files."""
 
 from __future__ import annotations
 
@@ -66,7 +66,7 @@ def _delete_attachments(files: Sequence[Attachment], now: datetime) -> int:
     return len(files)
 
 
-def _list_expired_wechat_messages(now: datetime, days: int) -> QuerySet[WeChatMessage]:
+def list_expired_wechat_messages(now: datetime, days: int) -> QuerySet[WeChatMessage]:
     return WeChatMessage.objects.filter(at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
@@ -79,15 +79,5 @@ def register_retention() -> None:
             source=_("撤回后不应继续保存（个人信息保护法第四十七条）"),
             due=_list_expired_withdrawn_voice_files,
             remove=_delete_attachments,
-        )
-    )
-    retention.register(
-        RetentionCategory(
-            name="voice.wechat",
-            title=_("公众号消息记录"),
-            days=365,
-            source=_("仅用于记录发信人所在社区；保存一年为本地规定"),
-            due=_list_expired_wechat_messages,
-            remove=retention.delete_rows,
         )
     )

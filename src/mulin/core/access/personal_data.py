@@ -25,7 +25,7 @@ from mulin.core.access.actions.access_thread import open_access_register_transac
 from mulin.core.access.actions.logins import end_sessions
 from mulin.core.access.actor_names import get_access_log_field_labels, get_actor_names_for_data_subject
 from mulin.core.access.models import Card, Login, Look, RoleGrant
-from mulin.core.access.retention import LEAST_NEEDED
+from mulin.core.access.retention import LEAST_NEEDED, SIX_MONTHS, delete_sealed_access_log, list_expired_look_seals
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people.data_sections import DataSection
 from mulin.core.people.life_events import OnDeparture
@@ -190,6 +190,18 @@ class CardData(PersonalModel[Card]):
 class LookData(PersonalModel[Look]):
     model = Look
     kept_because = gettext_lazy("查阅人和查阅时间每小时封存一次，依法至少保存六个月；记录只含编号，不含姓名")
+    retention = (
+        Retention(
+            "access.looks",
+            gettext_lazy("资料查阅记录"),
+            366,
+            gettext_lazy("供本人查询；依法至少保存六个月"),
+            due=list_expired_look_seals,
+            remove=delete_sealed_access_log,
+            floor=SIX_MONTHS,
+            floor_source=gettext_lazy("网络安全法第二十三条，网络日志至少六个月"),
+        ),
+    )
 
     def select(self, person: Person) -> QuerySet[Look]:
         return Look.objects.filter(subject=person.uuid)

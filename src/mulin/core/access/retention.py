@@ -1,4 +1,4 @@
-"""Retention periods for the access log, rate limits, links, sessions, task claims and form tokens."""
+"""The expiry of the access log; the periods of rate limits, links, sessions, task claims and form tokens."""
 
 from __future__ import annotations
 
@@ -21,11 +21,11 @@ SIX_MONTHS = 184
 LEAST_NEEDED = _("使用后无需保留（个人信息保护法第十九条），期限由本地设定")
 
 
-def _list_expired_access_log_seals(now: datetime, days: int) -> QuerySet[LookSeal]:
+def list_expired_look_seals(now: datetime, days: int) -> QuerySet[LookSeal]:
     return list_expired_access_log_seals(now=now, days=days)
 
 
-def _delete_sealed_access_log(seals: Sequence[LookSeal], now: datetime) -> int:
+def delete_sealed_access_log(seals: Sequence[LookSeal], now: datetime) -> int:
     return delete_expired_access_log(seals, now=now)
 
 
@@ -67,18 +67,6 @@ def _register_transient_rows(
 
 def register_retention() -> None:
     """Register the retention rules of `core.access`, and that for the register's form tokens."""
-    retention.register(
-        RetentionCategory(
-            name="access.looks",
-            title=_("资料查阅记录"),
-            days=366,
-            source=_("供本人查询；依法至少保存六个月"),
-            due=_list_expired_access_log_seals,
-            remove=_delete_sealed_access_log,
-            floor=SIX_MONTHS,
-            floor_source=_("网络安全法第二十三条，网络日志至少六个月"),
-        )
-    )
     retention.register(
         RetentionCategory(
             name="access.attempts",

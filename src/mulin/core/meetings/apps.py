@@ -12,7 +12,7 @@ class MeetingsConfig(AppConfig):
     verbose_name = "会议"
 
     def ready(self) -> None:
-        """Register the policies, retention, checks, tasks and event handlers of meetings."""
+        """Register the policies, checks, tasks and event handlers of meetings."""
         from mulin.core import events
         from mulin.core.meetings import (
             arrangements,
@@ -22,7 +22,6 @@ class MeetingsConfig(AppConfig):
             notification_texts,
             policies,
             procedure_upgrade,
-            retention,
             tasks,
         )
         from mulin.core.meetings.actions.notifying import STRUCK_OFF
@@ -36,7 +35,6 @@ class MeetingsConfig(AppConfig):
         from mulin.core.records import entry_text as records_entry_text
 
         policies.register_policies()
-        retention.register_retention()
         post_migrate.connect(procedure_upgrade.install_shipped_procedures, sender=self)
 
         records_entry_text.register(("meeting",), entry_text.describe_meeting_entry)

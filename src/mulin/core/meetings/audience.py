@@ -14,8 +14,7 @@ from uuid import UUID
 from django.utils.text import Truncator
 
 from mulin.core.meetings import rules
-from mulin.core.meetings.models import Listed, Meeting
-from mulin.core.meetings.personal_data import ERASED_NAME
+from mulin.core.meetings.models import ERASED_NAME, Listed, Meeting
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications import bare_names, direct_recipients, following
 from mulin.core.notifications.actions import NO_DETAILS, Addressee, MessageDetails

@@ -10,6 +10,8 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.db.choices import CurrentChoices
 
+ERASED_NAME = "（已删除）"
+
 
 class Meeting(models.Model):
     """A meeting, identified by its thread's register number.

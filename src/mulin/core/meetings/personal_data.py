@@ -6,23 +6,32 @@ person who attended by an office they still hold stays named: public decisions h
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from datetime import date
+from collections.abc import Iterator, Sequence
+from datetime import date, datetime
+from typing import Any
 
 from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core.meetings import merging
-from mulin.core.meetings.models import Attendance, Invitation, Listed, Objection
+from mulin.core.meetings.models import ERASED_NAME, Attendance, Invitation, Listed, Objection
+from mulin.core.meetings.retention import list_expired_meeting_names
 from mulin.core.people.data_sections import DataSection
 from mulin.core.people.merging import MergeRules
 from mulin.core.people.models import Person
 from mulin.core.people.personal_data import PersonalDataRow
-from mulin.core.people.personal_models import ALL_ROWS, Link, PersonalModel
+from mulin.core.people.personal_models import ALL_ROWS, Link, PersonalModel, Retention
+from mulin.core.records.retention import FOREVER
+from mulin.core.records.retention_laws import VILLAGES_EXEMPT
 
-ERASED_NAME = "（已删除）"
 MEETINGS = DataSection("meetings", gettext_lazy("参加的会议"), rank=50)
+
+
+def _erase_meeting_names(rows: Sequence[Any], now: datetime) -> int:
+    for declaration in (AttendanceData(), ListedData(), ObjectionData()):
+        declaration.remove_expired(rows, now)
+    return len(rows)
 
 
 @MEETINGS.declare
@@ -33,6 +42,18 @@ class AttendanceData(PersonalModel[Attendance]):
     kept_because = gettext_lazy("以现任职务参会的，纪要须保留姓名；卸任后可删除")
     holds_record_when = ALL_ROWS
     on_merge = MergeRules(settle=merging.refuse_merge_of_two_attendees, figures=merging.count_meetings_attended)
+    retention = (
+        Retention(
+            "meetings.names",
+            gettext_lazy("会议签到和名单"),
+            FOREVER,
+            gettext_lazy("签到表和名单随会议记录永久保存（村级档案管理办法附表）；城市社区的保管期限表尚未核对"),
+            due=list_expired_meeting_names,
+            remove=_erase_meeting_names,
+            archive=True,
+            exempt=VILLAGES_EXEMPT,
+        ),
+    )
 
     def select_kept(self, rows: QuerySet[Attendance], person: Person, today: date) -> QuerySet[Attendance]:
         return rows.filter(Q(office__ends_on=None) | Q(office__ends_on__gt=today), office__isnull=False)

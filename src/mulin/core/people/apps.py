@@ -17,7 +17,7 @@ class PeopleConfig(AppConfig):
     def ready(self) -> None:
         """Register the app's policies, personal data, retention rules, tasks, facts and search."""
         from mulin.core import events
-        from mulin.core.people import checks, entry_text, facts, participation, policies, retention, search, tasks
+        from mulin.core.people import checks, entry_text, facts, participation, policies, search, tasks
         from mulin.core.people.changes import departures
         from mulin.core.people.declarations import contacts, history
         from mulin.core.people.desk import resident_list
@@ -34,7 +34,6 @@ class PeopleConfig(AppConfig):
         events.subscribe(events.ConsentWithdrawn, departures.on_consent_withdrawn)
         checks.register_checks()
         contacts.register_contact_record()
-        retention.register_retention()
         tasks.register_tasks()
         history.register_history()
         facts.register_builtin_facts()

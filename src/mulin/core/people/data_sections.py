@@ -187,6 +187,7 @@ def _build_retention_category(declaration: PersonalModel[Any], period: Retention
         remove=period.remove or declaration.remove_expired,
         floor=period.floor,
         floor_source=period.floor_source,
+        most=period.most,
         archive=period.archive,
         exempt=period.exempt,
     )

@@ -19,7 +19,7 @@ from mulin.core.people.life_events import DepartureContext, DepartureUndoContext
 from mulin.core.people.merging import MergeRules
 from mulin.core.people.models import Person
 from mulin.core.people.personal_data import ErasureOutcome, PersonalDataRow, Text
-from mulin.core.records.retention import ExpiredRows
+from mulin.core.records.retention import LONGEST, ExpiredRows
 from mulin.core.records.sealed_texts import redact_sealed_texts
 
 Row = TypeVar("Row", bound=Model)
@@ -96,6 +96,7 @@ class Retention:
     remove: Callable[[Sequence[Any], datetime], int] | None = None
     floor: int = 0
     floor_source: Text = ""
+    most: int = LONGEST
     archive: bool = False
     exempt: Text = ""
 

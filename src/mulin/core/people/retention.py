@@ -1,4 +1,4 @@
-"""Retention periods for handovers, and for the whole records of guests and departed people."""
+"""Which handovers, and which whole records of guests and departed people, have expired; and their removal."""
 
 from __future__ import annotations
 
@@ -6,7 +6,6 @@ from collections.abc import Sequence
 from datetime import datetime
 
 from django.db.models import Q, QuerySet
-from django.utils.translation import gettext_lazy as _
 
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
@@ -15,14 +14,14 @@ from mulin.core.people.changes.erasure import erase_person
 from mulin.core.people.former_residents import build_taking_part_filter
 from mulin.core.people.models import DataRequest, Handover, Person
 from mulin.core.records import retention
-from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
+from mulin.core.records.retention import compute_retention_cutoff
 from mulin.core.refusals import Refusal
 
 THREE_YEARS = 1096
-_TWO_YEARS = 731
+TWO_YEARS = 731
 
 
-def _list_long_departed_people(now: datetime, days: int) -> QuerySet[Person]:
+def list_long_departed_people(now: datetime, days: int) -> QuerySet[Person]:
     """Return people who left before the cutoff and have no open request and nothing open in any app."""
     cutoff = compute_retention_cutoff(now, days)
     departed = Person.objects.filter(left_on__lt=to_local_date(cutoff))
@@ -34,14 +33,14 @@ def _list_long_departed_people(now: datetime, days: int) -> QuerySet[Person]:
     return personal_data.exclude_people_with_open_items(departed).order_by("pk")
 
 
-def _list_inactive_guests(now: datetime, days: int) -> QuerySet[Person]:
+def list_inactive_guests(now: datetime, days: int) -> QuerySet[Person]:
     cutoff = compute_retention_cutoff(now, days)
     old_guests = guests.list_guests().filter(added_at__lt=cutoff).exclude(data_requests__state=DataRequest.State.OPEN)
     inactive_guests = guests.exclude_active_guests(old_guests, cutoff)
     return personal_data.exclude_people_with_open_items(inactive_guests).order_by("pk")
 
 
-def _erase_expired_people(people: Sequence[Person], now: datetime) -> int:
+def erase_expired_people(people: Sequence[Person], now: datetime) -> int:
     erased_count = 0
     for person in people:
         try:
@@ -52,47 +51,10 @@ def _erase_expired_people(people: Sequence[Person], now: datetime) -> int:
     return erased_count
 
 
-def _list_expired_data_handovers(now: datetime, days: int) -> QuerySet[Handover]:
+def list_expired_data_handovers(now: datetime, days: int) -> QuerySet[Handover]:
     return Handover.objects.filter(made_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
-def _delete_data_handovers(handovers: Sequence[Handover], now: datetime) -> int:
+def delete_data_handovers(handovers: Sequence[Handover], now: datetime) -> int:
     retention.delete_rows(handovers, now)  # its count would include the handovers' subjects
     return len(handovers)
-
-
-def register_retention() -> None:
-    retention.register(
-        RetentionCategory(
-            name="people.left",
-            title=_("已迁出居民的档案"),
-            days=_TWO_YEARS,
-            source=_("处理目的实现后不再保留（个人信息保护法第十九条）；本地设定为两年"),
-            due=_list_long_departed_people,
-            remove=_erase_expired_people,
-        )
-    )
-    retention.register(
-        RetentionCategory(
-            name="people.guests",
-            title=_("来宾姓名和电话"),
-            days=_TWO_YEARS,
-            source=_("从最后一次参加活动算起，本地设定为两年。不再需要的信息不予保留（个人信息保护法第十九条）"),
-            due=_list_inactive_guests,
-            remove=_erase_expired_people,
-        )
-    )
-
-    law = _("网络数据安全管理条例第十二条，至少三年")
-    retention.register(
-        RetentionCategory(
-            name="people.handovers",
-            title=_("对外提供记录"),
-            days=THREE_YEARS,
-            source=law,
-            due=_list_expired_data_handovers,
-            remove=_delete_data_handovers,
-            floor=THREE_YEARS,
-            floor_source=law,
-        )
-    )

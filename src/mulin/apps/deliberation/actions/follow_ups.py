@@ -12,8 +12,7 @@ from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.actions.invitations import enlist_branch_members
-from mulin.core.meetings.models import Capacity, Meeting
-from mulin.core.meetings.personal_data import ERASED_NAME
+from mulin.core.meetings.models import ERASED_NAME, Capacity, Meeting
 from mulin.core.meetings.queries.procedures import get_procedure_in_force
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import require

@@ -11,7 +11,7 @@ from django.utils import translation
 
 from mulin.apps.election.actions.election_transaction import ElectionTransaction
 from mulin.apps.election.models import Candidate, Election, Voter
-from mulin.core.meetings.personal_data import ERASED_NAME
+from mulin.core.meetings.models import ERASED_NAME
 from mulin.core.notifications import appointments, bare_names, direct_recipients
 from mulin.core.notifications.actions import Addressee
 from mulin.core.notifications.appointments import AppointmentSubject, DateChange, DateChangeNotice

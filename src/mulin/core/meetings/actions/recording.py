@@ -19,8 +19,7 @@ from mulin.core.meetings.actions.deadlines import compute_minutes_deadline
 from mulin.core.meetings.actions.scheduling import create_meeting_with_thread
 from mulin.core.meetings.actions.seating import SignInLine
 from mulin.core.meetings.actions.transition import MeetingTransaction, batch_meeting_actions, meeting_transaction
-from mulin.core.meetings.models import Attendance, Capacity, Meeting
-from mulin.core.meetings.personal_data import ERASED_NAME
+from mulin.core.meetings.models import ERASED_NAME, Attendance, Capacity, Meeting
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at

@@ -23,8 +23,7 @@ from mulin.core.gate import Viewer
 from mulin.core.groups import queries as groups
 from mulin.core.meetings import actions, queries, rules
 from mulin.core.meetings.forms.preparation import AddToRollForm, PublishNameForm
-from mulin.core.meetings.models import Capacity, Listed, Meeting
-from mulin.core.meetings.personal_data import ERASED_NAME
+from mulin.core.meetings.models import ERASED_NAME, Capacity, Listed, Meeting
 from mulin.core.meetings.queries.preparation import list_previous_meeting_roll
 from mulin.core.meetings.rules.procedure import ELIGIBLE
 from mulin.core.meetings.table import build_roll_export_rows

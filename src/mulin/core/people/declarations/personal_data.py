@@ -7,7 +7,7 @@ from datetime import datetime
 
 from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
+from django.utils.translation import gettext_lazy, ngettext
 
 from mulin.core.gate import Viewer
 from mulin.core.people.changes.departures import has_died
@@ -32,6 +32,7 @@ from mulin.core.people.models.residence import Dwelling
 from mulin.core.people.personal_data import PersonalDataRow
 from mulin.core.people.personal_models import DepartureHooks, EndingLink, Link, PersonalModel, Retention, UnlistedModel
 from mulin.core.people.queries.personal_details import describe_detail
+from mulin.core.people.retention import TWO_YEARS, erase_expired_people, list_inactive_guests, list_long_departed_people
 from mulin.core.places.queries import format_full_address
 from mulin.core.records import sealed_texts
 from mulin.core.records.models import Sealed
@@ -88,6 +89,24 @@ class PersonData(PersonalModel[Person]):
     model = Person
     links = (Link("merged_into", "it is about the records, not about her life"),)
     includes = ("people.Household",)
+    retention = (
+        Retention(
+            "people.left",
+            gettext_lazy("已迁出居民的档案"),
+            TWO_YEARS,
+            gettext_lazy("处理目的实现后不再保留（个人信息保护法第十九条）；本地设定为两年"),
+            due=list_long_departed_people,
+            remove=erase_expired_people,
+        ),
+        Retention(
+            "people.guests",
+            gettext_lazy("来宾姓名和电话"),
+            TWO_YEARS,
+            gettext_lazy("从最后一次参加活动算起，本地设定为两年。不再需要的信息不予保留（个人信息保护法第十九条）"),
+            due=list_inactive_guests,
+            remove=erase_expired_people,
+        ),
+    )
 
     def select(self, person: Person) -> QuerySet[Person]:
         return Person.records.filter(pk=person.pk)
@@ -136,9 +155,8 @@ def _select_course_certificates(_now: datetime) -> QuerySet[Proof]:
     return Proof.objects.filter(thread__isnull=False)
 
 
-# The app that issued a certificate lists it in its own section.
 @PEOPLE.declare
-class ProofData(UnlistedModel[Proof]):
+class ProofData(PersonalModel[Proof]):
     model = Proof
     links = (
         Link(
@@ -149,6 +167,12 @@ class ProofData(UnlistedModel[Proof]):
         ),
     )
     on_merge = MergeRules(settle=merging.keep_fuller_course_certificate)
+
+    def describe(self, rows: QuerySet[Proof], person: Person) -> Iterator[PersonalDataRow]:
+        for proof in rows:
+            label = _("学习证明") if proof.thread_id else _("时长证明")
+            duration = ngettext("%(n)d 分钟", "%(n)d 分钟", proof.minutes) % {"n": proof.minutes}
+            yield PersonalDataRow(proof.issued_at, label, f"{proof.number} {duration}", proof.place_path)
 
 
 def _list_expired_consents(now: datetime, days: int) -> QuerySet[Consent]:

@@ -21,10 +21,12 @@ from mulin.core.people.models import Change, HandoverSubject, IdentityNumber, Ma
 from mulin.core.people.personal_data import PersonalDataRow
 from mulin.core.people.personal_models import Link, PersonalModel, Retention
 from mulin.core.people.queries.mark_kinds import get_resident_mark_kinds_by_code
+from mulin.core.people.retention import THREE_YEARS, delete_data_handovers, list_expired_data_handovers
 from mulin.core.records.retention import compute_retention_cutoff
 from mulin.core.refusals import require
 
 _TWO_YEARS = 731
+_HANDOVER_LAW = gettext_lazy("网络数据安全管理条例第十二条，至少三年")
 HANDOVERS = DataSection("handovers", gettext_lazy("对外提供记录"), rank=96)
 MARKS = DataSection("marks", gettext_lazy("身份证号和登记的情况"), rank=97)
 
@@ -111,6 +113,18 @@ class HandoverSubjectData(PersonalModel[HandoverSubject]):
     model = HandoverSubject
     links = (Link("person", "it says where her data went"),)
     includes = ("people.Handover",)
+    retention = (
+        Retention(
+            "people.handovers",
+            gettext_lazy("对外提供记录"),
+            THREE_YEARS,
+            _HANDOVER_LAW,
+            due=list_expired_data_handovers,
+            remove=delete_data_handovers,
+            floor=THREE_YEARS,
+            floor_source=_HANDOVER_LAW,
+        ),
+    )
 
     def describe(self, rows: QuerySet[HandoverSubject], person: Person) -> Iterator[PersonalDataRow]:
         for handover in list_data_handovers(person):
