@@ -1,4 +1,7 @@
-"""The field that names one person. `trust/test_every_person_field.py` tries it on every page that has one."""
+"""The field that names one person. `trust/test_every_person_field.py` tries it on every page that has one.
+
+`test_names_kept_as_text.py` tries the fields that take any name.
+"""
 
 from __future__ import annotations
 

@@ -28,6 +28,7 @@ from mulin.core.notifications import delivery_records, direct_recipients
 from mulin.core.notifications.models import Notification
 from mulin.core.people.guests import GuestDetails, get_or_create_guest
 from mulin.core.people.models import Person
+from mulin.core.people.named_people import require_named_people_present
 from mulin.core.people.rules.presence import require_present
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Place
@@ -42,6 +43,7 @@ from mulin.core.records.writing import EntryData, RegisterWriter, write_to_regis
 from mulin.core.refusals import require
 
 MAX_NOTE_LENGTH = 4000
+_MEDIATOR_ACTS = ("mediation_opened", "mediator_changed", "session_noted")
 Who = Person | GuestDetails | str  # a text is the name of a firm, or of somebody who left no telephone
 PHASE_NOTIFICATIONS = {
     "asking": "社区拟为您调解一起纠纷，请告知我们您是否同意。",
@@ -100,6 +102,8 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
         words = clean_long_text(text, MAX_NOTE_LENGTH)
         day = on or to_local_date(self.writer.now)
         require(words, _("请填写内容。"))
+        if verb in _MEDIATOR_ACTS:
+            self.require_mediator_present(day)
 
         sealed_text, sealed_payload = store_sealed_text(words)
         self.case.notes.create(kind=kind, text=sealed_text, on=day)
@@ -113,6 +117,11 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
         parties = self.case.parties.select_related("person")
         people = [party.person for party in parties if orders is None or party.order in orders]
         require_present(*people, on=on or to_local_date(self.writer.now), by=self.writer.by)
+
+    def require_mediator_present(self, on: date) -> None:
+        """Ask if the mediator's name is that of somebody who had died or moved away by a day."""
+        if not self.is_replay:
+            require_named_people_present(self.case.mediator, place_path=self.case.place.path, on=on, by=self.writer.by)
 
     def create_party(self, party_identity: Who) -> None:
         if isinstance(party_identity, GuestDetails):
@@ -341,6 +350,7 @@ def record_agreement_signing(
     """Record the signing of an agreement's draft, which requires every signature and the seal."""
     with _case_transaction(number, by=by, now=now, key=key) as locked:
         locked.require_parties_present(parties, on)
+        locked.require_mediator_present(on)
         locked.apply_entry(
             "agreement_signed",
             {"draft": draft, "parties": sorted(parties), "mediator": mediator, "stamped": stamped, "on": str(on)},

@@ -19,6 +19,7 @@ from mulin.core.gate import Viewer
 from mulin.core.groups.queries import list_office_holders
 from mulin.core.meetings import queries as meetings
 from mulin.core.meetings.models import Meeting
+from mulin.core.people.named_people import require_named_people_present
 from mulin.core.places.normalization import build_name_key
 from mulin.core.records import attachments
 from mulin.core.records.models import Attachment
@@ -192,10 +193,23 @@ def compute_arrears_before_rent_tracking(contract: Contract, arrears: int, today
     return arrears - tracked_arrears
 
 
+def _require_tenant_present(contract: Contract, on: date, by: Viewer) -> None:
+    require_named_people_present(contract.tenant, place_path=contract.place_path, on=on, by=by)
+
+
 def create_contracts(
-    *, books: Books, contracts: Sequence[ContractWithAssets], by: Viewer, now: datetime, key: str = ""
+    *,
+    books: Books,
+    contracts: Sequence[ContractWithAssets],
+    by: Viewer,
+    now: datetime,
+    key: str = "",
+    is_import: bool = False,
 ) -> list[Contract]:
-    """Save and number contracts: new ones as drafts, earlier ones and household land contracts as signed."""
+    """Save and number contracts: new ones as drafts, earlier ones and household land contracts as signed.
+
+    An import holds only contracts that were signed earlier, and cannot answer a question about a tenant.
+    """
     with books_transaction(books, by=by, now=now, key=key) as locked:
         if locked.is_replay:
             return list(books.contracts.filter(thread__number=locked.earlier_result))
@@ -205,6 +219,10 @@ def create_contracts(
             validator.validate_and_reserve(contract, assets)
             if contract.state != State.DROPPED:
                 contract.state = State.DRAFT if contract.ground == Ground.RESOLUTION else State.SIGNED
+            if not is_import:
+                agreed_on = locked.today if contract.state == State.DRAFT else contract.signed_on or contract.starts_on
+                _require_tenant_present(contract, agreed_on, by)
+
             contract.arrears_on = locked.today if contract.arrears else None
             update_next_rent_due_date(contract, paid={})
 
@@ -319,6 +337,8 @@ def sign_contract(
         approved_on = _require_signing_approval(locked, contract, minutes, minutes_on, minutes_show_recusal=aside)
         message = _("合同不得倒签：签订日期和起始日期均不能早于批准日期（%(day)s）。")
         require(min(signed_on, starts_on) >= approved_on, message % {"day": format_full_date(approved_on)})
+
+        _require_tenant_present(contract, signed_on, by)
 
         contract.state = State.SIGNED
         contract.signed_on = signed_on

@@ -292,7 +292,8 @@ class ContractsImport(CollectiveImport):
     def write(self, journal: ImportJournal) -> None:
         """Save the validated contracts."""
         for books, rows in self.rows.items():
-            journal.track_created(contracts.create_contracts(books=books, contracts=rows, by=self.by, now=self.now))
+            saved = contracts.create_contracts(books=books, contracts=rows, by=self.by, now=self.now, is_import=True)
+            journal.track_created(saved)
 
 
 def _build_contract_identity(contract: Contract, leased_assets: list[Asset]) -> tuple[Any, ...]:

@@ -24,6 +24,7 @@ from mulin.core.events import ConsentWithdrawn
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people.actions.consents import record_consent
 from mulin.core.people.models import Person, Purpose
+from mulin.core.people.named_people import require_named_people_present
 from mulin.core.people.queries import has_consented, needs_guardian_consent
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import collapse_whitespace
@@ -83,9 +84,13 @@ def _apply_lesson_transition(writer: RegisterWriter, lesson: Lesson, verb: str, 
     writer.update_thread(lesson.thread, state=new_state, public=new_state == State.PUBLISHED, title=lesson.title)
 
 
-def _set_lesson_content(lesson: Lesson, content: LessonContent) -> None:
+def _set_lesson_content(lesson: Lesson, content: LessonContent, by: Viewer, now: datetime) -> None:
+    teacher = collapse_whitespace(content.teacher)
+    if teacher != lesson.teacher:
+        require_named_people_present(teacher, place_path=lesson.place.path, on=to_local_date(now), by=by)
+
     lesson.title = collapse_whitespace(content.title)
-    lesson.teacher = collapse_whitespace(content.teacher)
+    lesson.teacher = teacher
     lesson.course = content.course
     lesson.text = "\n".join(content.text.strip().splitlines())
     require(lesson.title, _("请填写标题。"))
@@ -96,7 +101,7 @@ def create_lesson(*, words: LessonContent, place: Place, by: Viewer, now: dateti
     """Create a lesson as a draft that is not yet public."""
     require_permission_at(by, WRITE, place.path)
     lesson = Lesson(place=place, writers=by.ref)
-    _set_lesson_content(lesson, words)
+    _set_lesson_content(lesson, words, by, now)
 
     with write_to_register(by=by, now=now) as writer:
         earlier_number = idempotency.claim_form_token(key, now=now)
@@ -123,7 +128,7 @@ def update_lesson_draft(*, number: str, words: LessonContent, by: Viewer, now: d
         lesson = lock_draft_for_editing(number, by)
         if based_on and based_on != compute_lesson_version(lesson):
             raise Changed(_("内容已被他人修改。您填写的内容仍保留，请对照最新内容后重新保存。"))
-        _set_lesson_content(lesson, words)
+        _set_lesson_content(lesson, words, by, now)
         lesson.save()
         writer.update_thread(lesson.thread, title=lesson.title)
 

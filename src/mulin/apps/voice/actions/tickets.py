@@ -19,8 +19,10 @@ from mulin.apps.voice.models import Channel, Voice
 from mulin.apps.voice.queries.location import find_place_by_description
 from mulin.apps.voice.rules.tickets import TICKET_DUE_SET, TICKET_REPLY_SAVED, normalise_ticket_number
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.notifications import actions as notifications
+from mulin.core.people.named_people import require_named_people_present
 from mulin.core.places.models import Place
 from mulin.core.records import idempotency
 from mulin.core.records import search as search_index
@@ -83,6 +85,9 @@ def record_hotline_ticket(
         earlier_number = idempotency.claim_form_token(key, now=now)
         if earlier_number is not None:
             return Voice.objects.select_related("thread").get(thread__number=earlier_number)
+
+        called_on = to_local_date(heard_at or ticket.handed_at or now)
+        require_named_people_present(name, phone=phone, place_path=community.path, on=called_on, by=by)
 
         spot = find_place_by_description(community.path, where) if where else None
         voice = intake.record_voice(

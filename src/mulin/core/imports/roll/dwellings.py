@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
@@ -16,14 +17,17 @@ from mulin.core.imports.plan import ImportRow
 from mulin.core.imports.roll.corrections import NewerCorrections
 from mulin.core.imports.roll.dwelling_columns import OWNER, OWNER_PHONE, USE
 from mulin.core.people.actions.dwellings import update_dwelling
+from mulin.core.people.changes.departures import annotate_deaths
 from mulin.core.people.guests import GuestDetails
 from mulin.core.people.models import Person
 from mulin.core.people.models.residence import Dwelling
 from mulin.core.people.queries.sensitive_reads import split_into_batches
 from mulin.core.people.rules.choices import DoorUse
 from mulin.core.people.rules.phone import extract_phone_digits, mask_phone
+from mulin.core.people.rules.presence import format_name_with_departure
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.normalization import build_name_key
+from mulin.core.places.queries import get_community_path
 
 
 @dataclass(slots=True)
@@ -103,9 +107,29 @@ class DwellingChanges:
             return
 
         listed_dwelling.owner = owner
-        if stored_dwelling.owner:
-            old_owner = f"{stored_dwelling.owner.name} {mask_phone(stored_dwelling.owner.phone)}"
-            row.note_change(title, _("房东"), old_owner, f"{owner.name} {owner.phone}")
+        stored_owner = stored_dwelling.owner
+        departed_owner = self._find_departed_owner(owner, listed_dwelling.home.path)
+        if stored_owner or departed_owner:
+            old_owner = f"{stored_owner.name} {mask_phone(stored_owner.phone)}" if stored_owner else ""
+            new_owner = f"{format_name_with_departure(owner.name, departed_owner)} {owner.phone}"
+            row.note_change(title, _("房东"), old_owner, new_owner)
+
+    @cached_property
+    def _departed_by_name(self) -> dict[str, list[Person]]:
+        people_by_name = defaultdict(list)
+        for person in annotate_deaths(Person.with_guests.exclude(left_on=None)):
+            people_by_name[person.name_key].append(person)
+        return people_by_name
+
+    def _find_departed_owner(self, owner: GuestDetails, door_path: str) -> Person | None:
+        """Return who had the owner's name, and that door or telephone, and has died or left the community."""
+        digits = extract_phone_digits(owner.phone)
+        for person in self._departed_by_name.get(build_name_key(owner.name), ()):
+            has_phone = bool(digits) and extract_phone_digits(person.phone) == digits
+            is_in_community = person.place_path.startswith(get_community_path(door_path))
+            if person.place_path == door_path or (has_phone and is_in_community):
+                return person
+        return None
 
     def _list_possible_owners(self, paths: Sequence[str]) -> list[int]:
         """Return the registered people who may get an owner's telephone number from the list."""

@@ -59,7 +59,11 @@ class RollPasteTarget:
                 lines.append(actions.NewRollLine(options["capacity"], member))
             else:
                 guest = get_or_create_guest(
-                    name=member.name, phone=member.phone, place_path=self.place_path, now=action_kwargs["now"]
+                    name=member.name,
+                    phone=member.phone,
+                    place_path=self.place_path,
+                    by=self.by,
+                    now=action_kwargs["now"],
                 )
                 lines.append(actions.NewRollLine(Capacity.GUEST, guest))
 

@@ -16,6 +16,7 @@ from mulin.core.gate import Viewer
 from mulin.core.people import guests, journal
 from mulin.core.people.guests import GuestDetails
 from mulin.core.people.matching.decision import match_row_to_person
+from mulin.core.people.matching.doubles import list_records_with_name_and_phone
 from mulin.core.people.matching.mention import Mention
 from mulin.core.people.matching.registered_people import COLUMNS, build_registered_person
 from mulin.core.people.matching.rows import PersonInRow
@@ -23,7 +24,7 @@ from mulin.core.people.models import Edit, Person
 from mulin.core.people.models.residence import Dwelling
 from mulin.core.people.rules import phone as phones
 from mulin.core.people.rules.choices import DoorUse
-from mulin.core.people.rules.presence import require_present
+from mulin.core.people.rules.presence import has_departed, require_present
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.permission import require_permission_at
@@ -55,6 +56,12 @@ def _find_registered_owner(door: Place, name: str, phone: str) -> Person | None:
     return Person.with_guests.get(pk=match.person.pk) if match.person else None
 
 
+def _find_departed_owner(name: str, phone: str) -> Person | None:
+    """Return the record, of any community, that a list's owner would double although she has died or moved away."""
+    records = list_records_with_name_and_phone(name, phone)
+    return records[0] if records and all(map(has_departed, records)) else None
+
+
 def _get_or_create_owner(
     dwelling: Dwelling, owner: Person | GuestDetails, typed_phone: str, *, by: Viewer, now: datetime, by_hand: bool
 ) -> Person | None:
@@ -72,6 +79,8 @@ def _get_or_create_owner(
     if person is None or person.name_key != build_name_key(owner.name):
         # A form has asked already, and its user has said that the owner is nobody on record.
         person = None if by_hand else _find_registered_owner(dwelling.door, owner.name, phone)
+    if person is None and not by_hand:
+        person = _find_departed_owner(owner.name, phone)
     if person is None:
         asked_viewer = by if by_hand else gate.ANONYMOUS  # an import cannot answer a question
         return guests.get_or_create_guest(

@@ -32,7 +32,7 @@ from mulin.core.people.matching.pasted_lists import (
 from mulin.core.records import idempotency
 from mulin.core.records.models import Once
 from mulin.core.records.writing import write_to_register
-from mulin.core.refusals import catch_refusal, require
+from mulin.core.refusals import Refusal, Unconfirmed, catch_refusal, require
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action, ActionSubject, serve_action
 from mulin.core.workbench.action_pages import Text, render_action
@@ -149,8 +149,8 @@ class SignUpListForm(PasteForm):
                     self.add_error(person_field.name, _("请为“%(line)s”选择对应的人员。") % {"line": line.entry.text})
 
 
-def _apply_sign_up_change_once(viewer: Viewer, token: str, change: Callable[[], None]) -> str:
-    """Apply one line's change in its own transaction; return the reason if it was refused, else ""."""
+def _apply_sign_up_change_once(viewer: Viewer, token: str, change: Callable[[], None]) -> Refusal | None:
+    """Apply one line's change in its own transaction; return the refusal, if there was one."""
     now = timezone.now()
     with catch_refusal() as attempt, write_to_register(by=viewer, now=now):
         earlier_result = idempotency.claim_form_token(token, now=now)
@@ -158,7 +158,7 @@ def _apply_sign_up_change_once(viewer: Viewer, token: str, change: Callable[[], 
         if is_first_use:
             change()
             idempotency.store_form_token_result(token, "done")
-    return attempt.why if attempt.refusal else ""
+    return attempt.refusal
 
 
 def _build_skipped_line_token_prefix(request: Request) -> str:
@@ -203,12 +203,8 @@ def _record_skipped_lines(request: Request, form: SignUpListForm) -> None:
             idempotency.claim_form_token(prefix + key, now=now)  # creates the row of `Once`
 
 
-def _save_pasted_lines(request: Request, form: SignUpListForm, target: PasteTarget) -> bool:
-    """Remove the ticked lines, then add the new ones in order; return whether none was refused."""
+def _list_line_changes(form: SignUpListForm, target: PasteTarget) -> list[_LineChange]:
     data = form.cleaned_data
-    counts = {"added": 0, "removed": 0}
-    refused = []
-
     changes = []
     if form.plan:
         for key, names in (form.plan.vanished_names | form.plan.withdrawn).items():
@@ -222,12 +218,27 @@ def _save_pasted_lines(request: Request, form: SignUpListForm, target: PasteTarg
             add_party = partial(target.add_party, line.build_party(answer, size), line.key, data)
             changes.append(_LineChange("added", line.key, text=line.entry.text, apply=add_party))
 
-    form_token = data["key"]
-    for change in changes:
+    return changes
+
+
+def _save_pasted_lines(request: Request, form: SignUpListForm, target: PasteTarget) -> bool:
+    """Remove the ticked lines, then add the new ones in order; return whether none was refused.
+
+    What the actions ask about is raised as one question, after the other lines have been saved.
+    """
+    counts = {"added": 0, "removed": 0}
+    refused = []
+    questions = []
+
+    form_token = form.cleaned_data["key"]
+    for change in _list_line_changes(form, target):
         # Each line has its own form token and transaction, so one refused line does not block the others.
         token = f"{form_token[:_FORM_TOKEN_PART_LENGTH]}{change.line_key}" if form_token else ""
-        if reason := _apply_sign_up_change_once(request.viewer, token, change.apply):
-            refused.append(_("%(line)s：%(why)s") % {"line": change.text, "why": reason})
+        refusal = _apply_sign_up_change_once(request.viewer, token, change.apply)
+        if isinstance(refusal, Unconfirmed):
+            questions.append(refusal)
+        elif refusal:
+            refused.append(_("%(line)s：%(why)s") % {"line": change.text, "why": refusal})
         else:
             counts[change.kind] += 1
 
@@ -235,6 +246,9 @@ def _save_pasted_lines(request: Request, form: SignUpListForm, target: PasteTarg
     messages.success(request, _("已加入 %(added)s 行，取消 %(removed)s 行。") % counts)
     if refused:
         messages.error(request, _("以下各行处理失败：") + " ".join(refused))
+    if questions:
+        confirmations = tuple(confirmation for question in questions for confirmation in question.confirmations)
+        raise Unconfirmed(" ".join(map(str, questions)), confirmations)
     return not refused
 
 
