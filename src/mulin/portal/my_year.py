@@ -114,7 +114,9 @@ def _list_role_lines(summary: dict[str, Any]) -> list[tuple[str, str]]:
     lines = [
         (f"{office.group.title} {office.title}", format_print_date(office.starts_on)) for office in summary["duties"]
     ]
-    lines += [(membership.group.title, format_print_date(membership.starts_on)) for membership in summary["groups"]]
+    for membership in summary["groups"]:
+        joined_on = membership.known_starts_on
+        lines.append((membership.group.title, format_print_date(joined_on) if joined_on else ""))
     if home_count := summary["homes"]:
         lines.append((_("结对帮扶"), ngettext("%(n)s 户", "%(n)s 户", home_count) % {"n": home_count}))
     return lines

@@ -185,7 +185,7 @@ def add_group_member(*, group: Group, person: Person, by: Viewer, now: datetime,
         require_present(person, on=day, by=by, as_guest=locked_group.kind in OPEN_TO_GUESTS)
         if locked_group.kind == GroupKind.DELEGATES:
             fill_vacancy(build_office_vacancy_key(locked_group, title=""))
-        return Membership.objects.create(group=locked_group, person=person, starts_on=day)
+        return Membership.objects.create(group=locked_group, person=person, starts_on=day, added_at=now)
 
 
 def end_group_membership(

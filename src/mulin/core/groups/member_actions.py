@@ -106,6 +106,7 @@ def add_group_members(
                     person=person,
                     starts_on=since or today,
                     start_unknown=since is None,
+                    added_at=now,
                     subgroup=member.subgroup[:_LONGEST_SUBGROUP],
                 )
             )

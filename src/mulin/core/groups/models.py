@@ -74,6 +74,7 @@ class Membership(models.Model):
     """A person's membership of a group between two dates; a member who lives elsewhere is a guest.
 
     With `start_unknown`, `starts_on` is the day of typing and the person is taken to have belonged before it.
+    `added_at` then says which meetings had been written up without the member; earlier versions did not store it.
     `subgroup` is a branch's 党小组. `lesson_bringer` is the member who brings the lessons to somebody who cannot come.
     """
 
@@ -88,6 +89,7 @@ class Membership(models.Model):
     starts_on = models.DateField()
     ends_on = models.DateField(null=True, blank=True)
     start_unknown = models.BooleanField(default=False, db_default=False)
+    added_at = models.DateTimeField(null=True, blank=True)
     subgroup = models.CharField(max_length=20, blank=True, default="", db_default="")
     status = models.CharField(max_length=12, choices=CurrentChoices(Status), blank=True, default="", db_default="")
     status_since = models.DateField(null=True, blank=True)

@@ -168,7 +168,7 @@ def _add_photo_row(table: Table, label: str, photos: Sequence[Attachment]) -> No
 
 
 def _add_attendance_rows(table: Table, event: Event, details: EventDetails, viewer: Viewer) -> None:
-    members = queries.list_event_members(event.group, event.day, viewer)
+    members = queries.list_expected_members(event, details, viewer)
     absentees = queries.list_absentees(event, details, members)
     headcount = f"{event.headcount}人" if event.headcount else ""
 

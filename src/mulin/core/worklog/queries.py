@@ -12,7 +12,7 @@ from django.db.models import QuerySet
 from django.http import Http404
 
 from mulin.core.access.actor_names import get_public_actor_names
-from mulin.core.dates import to_local_date
+from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, Membership
 from mulin.core.groups.queries import list_group_memberships, may_see_member_list
@@ -95,6 +95,30 @@ def list_event_members(group: Group | None, day: date, viewer: Viewer) -> list[M
     if group is None or not may_see_member_list(viewer, group):
         return []
     return list(list_group_memberships(group, day, viewer=viewer).order_by("pk"))
+
+
+def _get_entry_time(membership: Membership) -> datetime:
+    return membership.added_at or start_of_day(membership.starts_on)
+
+
+def list_expected_members(event: Event, details: EventDetails, viewer: Viewer) -> list[Membership]:
+    """Return the memberships of those who were expected at an event.
+
+    Somebody whose day of joining is unknown was expected if she came, or was on the list when the event was written
+    up. If the group had no list by then, the members with whom it began count.
+    """
+    members = list_event_members(event.group, event.day, viewer)
+    if not members:
+        return []
+
+    written_at = event.writeup.recorded_at if event.writeup else end_of_day(event.day)
+    listed_by = max(written_at, min(map(_get_entry_time, members)))
+    present_people = {attendee.person for attendee in details.attendees}
+    return [
+        member
+        for member in members
+        if not member.start_unknown or _get_entry_time(member) <= listed_by or member.person in present_people
+    ]
 
 
 def is_for_whole_branch(event: Event) -> bool:

@@ -247,7 +247,13 @@ def _create_memberships(
         member_ids = set(queries.list_current_memberships(association).values_list("person", flat=True))
 
     new_members = [person for person in dict.fromkeys(people) if person.pk not in member_ids]
-    common_fields = {"group_id": association.group_id, "starts_on": to_local_date(now)}
+    # Nobody is asked for the day of joining, and an old association is entered with members of many years.
+    common_fields = {
+        "group_id": association.group_id,
+        "starts_on": to_local_date(now),
+        "start_unknown": True,
+        "added_at": now,
+    }
     Membership.objects.bulk_create(Membership(person_id=person.pk, **common_fields) for person in new_members)
     return len(new_members)
 

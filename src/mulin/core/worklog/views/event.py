@@ -40,7 +40,7 @@ def _list_notes_with_reports(event: Event) -> list[tuple[Note, Thread | None]]:
 
 def _build_event_context(event: Event, viewer: Viewer) -> dict[str, Any]:
     details = queries.load_event_details(event)
-    members = queries.list_event_members(event.group, event.day, viewer)
+    members = queries.list_expected_members(event, details, viewer)
     notes = _list_notes_with_reports(event)
     return {
         "event": event,

@@ -1,0 +1,51 @@
+"""Who was expected at a meeting does not change with the member list. In `street` it is 28 December 2026."""
+
+from __future__ import annotations
+
+from tests.browsing import Page
+from tests.new_street import NewStreet, read_word_text, street
+
+__all__ = ["street"]
+
+
+def write_up_party_day(street: NewStreet, names: str) -> Page:
+    return street.write_up(category="party_day", title="十一月主题党日", day="2026-11-20", names=names)
+
+
+def read_attendance(event: Page) -> list[str]:
+    lines = read_word_text(event.open(event.url).follow("下载台账").content).splitlines()
+    return [line for line in lines if line.startswith(("党员人数", "未到人员"))]
+
+
+def test_a_member_added_later_was_not_absent_unless_she_had_joined(street: NewStreet) -> None:
+    street.add_members("高立群\n贺敏\n段建军")
+    event = write_up_party_day(street, "高立群\n贺敏")
+
+    street.add_members("孙国平")
+    assert read_attendance(event) == ["党员人数|3人|实到人数|2人", "未到人员|段建军"]
+    assert "孙国平" not in event.open(event.url).text
+
+    street.open_branch().follow("添加成员").submit(text="钱美芳", since="2020-07-01").submit()
+    assert read_attendance(event) == ["党员人数|4人|实到人数|2人", "未到人员|段建军、钱美芳"]
+
+
+def test_a_branchs_first_list_counts_for_a_meeting_written_up_before_it(street: NewStreet) -> None:
+    event = write_up_party_day(street, "高立群")
+
+    street.add_members("高立群\n贺敏")
+    street.add_members("孙国平")
+
+    assert read_attendance(event) == ["党员人数|2人|实到人数|1人", "未到人员|贺敏"]
+
+
+def test_an_old_clubs_members_can_be_ticked_for_last_months_show(street: NewStreet) -> None:
+    club = street.open("/desk/associations/?do=found").submit(name="夕阳红舞蹈队", leader="贺敏", purpose="跳舞")
+    club.open("?do=admit").submit(names="程嘉敏\n钱美芳")
+    group = street.community.groups.get(name="夕阳红舞蹈队")
+
+    form = street.open(f"/desk/worklog/new/?group={group.uuid}")
+    members = form.main.xpath('.//input[@name="ticked"]/@value')
+    show = form.submit(category="activity", title="舞蹈队演出", day="2026-11-28", ticked=members)
+
+    assert "3人参加" in show.follow("发到群里").text
+    assert [membership.known_starts_on for membership in group.memberships.all()] == [None, None, None]
