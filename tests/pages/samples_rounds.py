@@ -89,7 +89,12 @@ def name_call() -> dict[str, Any]:
     return {"uuid": contact.uuid}
 
 
+def name_called_resident() -> dict[str, Any]:
+    return {"uuid": ContactRecord.objects.get(**name_call()).person.uuid}
+
+
 page("people:undo_call", name_call, sign_in=as_worker, desk=True)
+page("people:past_call", name_called_resident, sign_in=as_worker, desk=True)
 page("rounds:new", lambda: {"kind": "visit"}, query="?age=80", sign_in=as_worker, desk=True)
 page("rounds:new", lambda: {"kind": "welfare"}, sign_in=as_worker, desk=True)
 for _kind in ("welfare", "call", "pairing"):

@@ -240,7 +240,8 @@ def test_visits_are_published_from_ten_households_on_with_both_days_counted(worl
             "began_at": NOON,
             "ended_at": ended_at,
         }
-        Visit.objects.create(pair=visited_pair, state="confirmed", recorder="a", confirmer="b", **times)
+        home = visited_pair.person.place
+        Visit.objects.create(pair=visited_pair, place=home, state="confirmed", recorder="a", confirmer="b", **times)
 
     # Two of the first household's visits end in April.
     for ended in ("2026-03-31 23:59", "2026-04-01 00:00", "2026-04-02 09:00", "2026-05-01 00:00"):

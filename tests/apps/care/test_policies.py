@@ -153,12 +153,12 @@ def make_own_visits_query(part):
 @access_table(
     Visit,
     """
-    visible: list read export | may: read
+    visible: list read | may: read
         by the former helper        resident STAFF
         by the helper who left      resident STAFF
         planned there               helper OTHER_STAFF office
         any other                   resident helper STAFF
-    may: care.work
+    visible: made | may: care.work
         planned there               OTHER_STAFF office
         any other                   STAFF
     visible: confirm

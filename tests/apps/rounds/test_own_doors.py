@@ -136,3 +136,18 @@ def test_a_stand_ins_answers_from_her_phone_are_taken_after_the_leave(
 
     assert response.json() == {"remarks": ""}
     assert read_last_visit(street, "高立群") == "2 天前"
+
+
+def test_a_phone_whose_clock_was_reset_dates_no_visit_before_its_round(street: NewStreet) -> None:
+    send_worker_on_leave(street)
+    pack = download_pack(street, "colleague")
+    stop = pack["doors"][0]["sections"][0]["stop"]
+    fields = {"stop": stop, f"{stop}-well": "还好", f"{stop}-heating": "正常", f"{stop}-answered-by": "met"}
+
+    # The phone believed it to be 1970 at the door, and has learnt the time since.
+    envelope = {"owner": pack["owner"], "uuid": uuid4(), "heard_at": 0, "sent_at": int(NOW.timestamp()) * 1000}
+    envelope["fields"] = SimpleUploadedFile("fields", urlencode(fields).encode())
+    response = street.open("/desk/", "colleague").client.post(reverse("rounds:send"), envelope)
+
+    assert response.json() == {"remarks": "手机时间有误，已按上传时间登记。"}
+    assert read_last_visit(street, "高立群") == "今天"

@@ -20,7 +20,7 @@ def _count_confirmed_visits(place: str, since: date, until: date) -> int | None:
     visits = Visit.objects.filter(
         state=Visit.State.CONFIRMED, ended_at__gte=start_of_day(since), ended_at__lt=end_of_day(until)
     )
-    visits = visits.filter(pair__person__place_path__below=place)
+    visits = visits.filter(place__path__below=place)
     totals = visits.aggregate(visits=Count("pk"), households=Count("pair__person", distinct=True))
     return int(totals["visits"]) if totals["households"] >= MIN_HOUSEHOLDS else None
 

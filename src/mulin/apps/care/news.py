@@ -17,9 +17,7 @@ MIN_PUBLIC_PAIRS = 10  # fewer pairs could be identified
 def _describe_care_shortfalls(span: NewsPeriod) -> Iterator[str]:
     """Yield a sentence on the shortfalls: unvisited pairs, unpaired households and denied visits."""
     active_pairs = Pair.objects.filter(person__place_path__below=span.path, state=Pair.State.ACTIVE)
-    visits = Visit.objects.filter(
-        pair__person__place_path__below=span.path, confirmed_at__gt=span.since, confirmed_at__lte=span.until
-    )
+    visits = Visit.objects.filter(place__path__below=span.path, ended_at__gt=span.since, ended_at__lte=span.until)
     assessments = Assessment.objects.filter(
         person__place_path__below=span.path, ended_at=None, expires_on__gte=to_local_date(span.until)
     )
@@ -42,8 +40,8 @@ def build_care_stories(span: NewsPeriod) -> Iterator[Story]:
     if pair_count < MIN_PUBLIC_PAIRS or span.past:
         return
 
-    visits = Visit.objects.filter(pair__person__place_path__below=span.path, state=Visit.State.CONFIRMED)
-    visit_count = visits.filter(confirmed_at__gt=span.since, confirmed_at__lte=span.until).count()
+    visits = Visit.objects.filter(place__path__below=span.path, state=Visit.State.CONFIRMED)
+    visit_count = visits.filter(ended_at__gt=span.since, ended_at__lte=span.until).count()
     phone = get_duty_phone(Place.objects.filter(path=span.path).first())
     visits_sentence = f"本期上门走访{visit_count}次，每次都经第三人核实。" if visit_count else ""
     yield Story(

@@ -15,6 +15,7 @@ from mulin.core.gate import Viewer
 CARE_PERMISSION = "care.work"
 CONFIRM = "care.confirm"
 TRUST = "care.trust"
+MADE = "made"
 ACTIVE = Pair.State.ACTIVE
 
 
@@ -82,7 +83,10 @@ class PairPolicy(_CarePolicy):
 
 
 class VisitPolicy(_CarePolicy):
-    """Access to visits: as for their pair, and for confirming staff while a visit awaits confirmation."""
+    """Access to visits: as for their pair, and for confirming staff while a visit awaits confirmation.
+
+    With the purpose `made`, a visit belongs to the workers of the place where it was made, wherever the resident lives.
+    """
 
     path = "pair__person__place_path"
 
@@ -90,6 +94,9 @@ class VisitPolicy(_CarePolicy):
         """Filter visits for a viewer; the purpose `confirm` gives those that await confirmation."""
         if purpose == "confirm":
             return rows.filter(viewer.build_scope_filter(CONFIRM, self.path), state=Visit.State.ENDED)
+        if purpose == MADE:
+            located: QuerySet[Any] = rows.annotate(home_path=Coalesce("place__path", self.path))
+            return located.filter(viewer.build_scope_filter(CARE_PERMISSION, "home_path"))
         return super().visible(rows, viewer, purpose)
 
     def build_own_rows_filter(self, viewer: Viewer) -> Q:

@@ -15,7 +15,7 @@ from mulin.core.publications.work_summary import SummaryPart, SummaryScope, Summ
 
 def _describe_helper_visits(scope: SummaryScope) -> SummaryPart:
     recorded_by_viewer = Q(recorder=get_actor_uuid(scope.viewer))
-    scope_filter = scope.build_filter(at="began_at", path="pair__person__place_path", actor=recorded_by_viewer)
+    scope_filter = scope.build_filter(at="began_at", path="place__path", actor=recorded_by_viewer)
     visits = Visit.objects.filter(scope_filter, state__in=(Visit.State.ENDED, Visit.State.CONFIRMED))
 
     visit_count = visits.count()

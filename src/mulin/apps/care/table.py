@@ -88,7 +88,7 @@ def export_helper_rows(rows: QuerySet[Helper]) -> Iterator[tuple[object, ...]]:
 def export_visit_rows(rows: QuerySet[Visit]) -> Iterator[tuple[object, ...]]:
     """Yield a header and one row per visit, latest first."""
     yield "去谁家", "社区", "门牌", "谁去", "去做什么", "约在", "几点到", "几点走", "到哪一步", "怎么样"
-    rows = rows.select_related("pair__person__place", "pair__helper__person").order_by("-starts_at", "pk")
+    rows = rows.select_related("place", "pair__person__place", "pair__helper__person").order_by("-starts_at", "pk")
     person_columns = PersonColumns()
     for visit in rows.iterator(chunk_size=500):
         visit_cells = (
@@ -99,7 +99,7 @@ def export_visit_rows(rows: QuerySet[Visit]) -> Iterator[tuple[object, ...]]:
             visit.ended_at,
         )
         yield (
-            *person_columns.get_cells(visit.pair.person),
+            *person_columns.get_cells(visit.pair.person, visit.home),
             *visit_cells,
             visit.get_state_display(),
             visit.get_outcome_display(),

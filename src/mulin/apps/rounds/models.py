@@ -111,7 +111,7 @@ class Stop(models.Model):
     """One target of a round: a `person`, or a `place` with perhaps one `household` at it.
 
     `prefilled` are the keys of the questions that a superior's form has answered for this target. The columns from
-    `outcome` on are computed from its attempts by `actions.projection`.
+    `outcome` on are computed from its attempts by `actions.projection`. `noted_place` is where its person was tried.
     """
 
     class Outcome(models.TextChoices):
@@ -134,6 +134,7 @@ class Stop(models.Model):
     outcome = models.CharField(max_length=10, choices=CurrentChoices(Outcome), blank=True)
     noted_at = models.DateTimeField(null=True, blank=True)
     noted_by = models.CharField(max_length=60, blank=True)
+    noted_place = models.ForeignKey(Place, on_delete=models.PROTECT, null=True, blank=True, related_name="+")
     has_conflict = models.BooleanField(default=False, db_default=False)
     receipt_count = models.PositiveSmallIntegerField(default=0, db_default=0)
 
@@ -142,8 +143,15 @@ class Stop(models.Model):
         constraints = [models.UniqueConstraint(fields=["round", "person"], name="once_in_a_round")]
 
     @property
+    def has_moved_away(self) -> bool:
+        """Whether the stop's person now lives in another community than the round's."""
+        return self.person is not None and not self.person.place_path.startswith(self.round.place_path)
+
+    @property
     def home(self) -> Place:
-        """The place to go to: the target itself, or where its person lives now."""
+        """The place to go to: the target itself, or where its person lives; for one who moved away, where she lived."""
+        if self.noted_place_id and self.has_moved_away:
+            return self.noted_place  # type: ignore[return-value]
         return self.person.place if self.person else self.place  # type: ignore[return-value]
 
     @property

@@ -11,10 +11,14 @@ from mulin.core.people.queries import list_current_residents
 from mulin.core.places.models import Kind
 
 OWN = "own"
+RESULTS = "results"
 
 
 class StopPolicy:
-    """Access to stops: for the workers where the target is now, and with the purpose `own` for its residents."""
+    """Access to stops: for the workers where the target is now, and with the purpose `own` for its residents.
+
+    With the purpose `results`, a round's workers also see whom they tried before she moved to another community.
+    """
 
     def visible(self, rows: QuerySet[Stop], viewer: Viewer, purpose: str) -> QuerySet[Stop]:
         if purpose == OWN:
@@ -24,7 +28,11 @@ class StopPolicy:
         is_person_in_scope = viewer.build_scope_filter(ROUND_PERMISSION, "person__place_path")
         if not is_person_in_scope:  # an empty `Q` means that the viewer's scope is unlimited
             return rows.filter(is_round_in_scope)
-        return rows.filter(is_round_in_scope, Q(person=None) | is_person_in_scope)
+
+        is_target_in_scope = Q(person=None) | is_person_in_scope
+        if purpose == RESULTS:
+            is_target_in_scope |= Q(noted_place__isnull=False)
+        return rows.filter(is_round_in_scope, is_target_in_scope)
 
     def _build_own_filter(self, viewer: Viewer) -> Q:
         """Match the stops for the viewer in person, for the viewer's door as a whole, and for their household."""

@@ -4,11 +4,10 @@ from __future__ import annotations
 
 from datetime import date
 
-from django.db.models import Count, Sum
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.timebank.models import Help, Holder
-from mulin.apps.timebank.queries.totals import MIN_PUBLIC_HELPERS, select_credited_postings
+from mulin.apps.timebank.models import Help
+from mulin.apps.timebank.queries.totals import add_up_totals, compute_totals_by_home
 from mulin.core.people import participation
 from mulin.core.records import figures
 from mulin.core.records.figures import QuotableFigure
@@ -16,10 +15,8 @@ from mulin.core.records.figures import QuotableFigure
 
 def _sum_volunteer_hours(place: str, since: date, until: date) -> int | None:
     """Return the whole hours that a place's volunteers earned in a period, or None if too few people earned them."""
-    accounts = Holder.objects.filter(place_path__below=place).values("account")
-    postings = select_credited_postings(since, until).filter(dst__in=accounts)  # `dst` is the account that earned
-    totals = postings.aggregate(total_minutes=Sum("minutes"), helper_count=Count("dst", distinct=True))
-    return totals["total_minutes"] // 60 if totals["helper_count"] >= MIN_PUBLIC_HELPERS else None
+    total = add_up_totals(compute_totals_by_home(since, until), place).publishable
+    return total.hours if total else None
 
 
 def register_figures() -> None:

@@ -9,6 +9,7 @@ from django.db.models import QuerySet
 from mulin.core.people.models import Person
 from mulin.core.people.rules.phone import mask_phone
 from mulin.core.places.grids import GridMap
+from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path, list_communities
 
 PERSON_HEADINGS = ("姓名", "社区", "门牌")
@@ -20,10 +21,10 @@ class PersonColumns:
     def __init__(self) -> None:
         self._communities = {place.path: place.name for place in list_communities()}
 
-    def get_cells(self, person: Person) -> tuple[str, str, str]:
-        """Return a person's name, community and door."""
-        community = self._communities.get(get_community_path(person.place_path), "")
-        return person.name, community, person.place.exported_address
+    def get_cells(self, person: Person, at: Place | None = None) -> tuple[str, str, str]:
+        """Return a person's name, community and door: today's, or those of the place of an act."""
+        community = self._communities.get(get_community_path(at.path if at else person.place_path), "")
+        return person.name, community, (at or person.place).exported_address
 
 
 def build_resident_export_rows(rows: QuerySet[Person]) -> Iterator[tuple[object, ...]]:

@@ -135,6 +135,24 @@ def format_date_with_year(value: date) -> str:
     return format_short_date(value, seen_from=date.min)  # seen from the year 1, every date shows its year
 
 
+def mark_late_entry(text: Text, happened: date, typed_at: datetime | None) -> str:
+    """Return the text about an act, with the day of typing if that was later than the day on which it happened."""
+    day = to_local_date(happened) if isinstance(happened, datetime) else happened
+    if typed_at is None or to_local_date(typed_at) <= day:
+        return str(text)
+
+    mark = _("%(day)s补记") % {"day": format_short_date(to_local_date(typed_at))}
+    return f"{text} · {mark}" if text else mark
+
+
+def describe_late_entry(line: EntryData) -> str:
+    """Return the day of an entry's act (its fact "on") and the day of typing, or "" if they are the same."""
+    if "on" not in line.payload:
+        return ""
+    day = date.fromisoformat(line.payload["on"])
+    return mark_late_entry(format_short_date(day), day, line.at) if day < to_local_date(line.at) else ""
+
+
 def compute_dates_version(days: Iterable[CorrectableDate]) -> str:
     """Return a hash of the dates, which a form sends back to detect a colleague's concurrent correction."""
     dates_text = " ".join(day.value.isoformat() for day in days)

@@ -14,7 +14,10 @@ FINDINGS = {NOT_MET: Finding.MISSED, DANGER: Finding.NEEDS_HELP}
 
 
 def update_visit_contacts(visits: Collection[Visit], now: datetime) -> None:
-    """Write the contacts of these visits as they are stored now; only one that has ended and is not denied has any."""
+    """Write the contacts of these visits as they are stored now; only one that has ended and is not denied has any.
+
+    Such a visit is given the place of its contact.
+    """
     ended_visits = Visit.objects.filter(pk__in=[visit.pk for visit in visits]).exclude(outcome="")
     rows = ended_visits.exclude(state=Visit.State.DENIED).values_list(
         "uuid", "began_at", "outcome", "pair__person", "pair__helper__person__uuid"
@@ -33,3 +36,9 @@ def update_visit_contacts(visits: Collection[Visit], now: datetime) -> None:
         if began_at
     ]
     replace_contacts([visit.uuid for visit in visits], records, now)
+
+    places = {record.source_uuid: record.place for record in records}
+    made_visits = [visit for visit in visits if visit.uuid in places]
+    for visit in made_visits:
+        visit.place = places[visit.uuid]
+    Visit.objects.bulk_update(made_visits, ["place"])

@@ -334,7 +334,7 @@ def build_help_given_event(visit: Visit) -> HelpGiven:
     return HelpGiven(
         help=str(visit.uuid),
         service=visit.service,
-        place_path=visit.pair.person.place_path,
+        place_path=visit.home.path,
         helper=str(visit.pair.helper.person.uuid),
         served=str(visit.pair.person.uuid),
         recorder=visit.recorder,

@@ -18,6 +18,7 @@ from mulin.apps.care.desk.action_subjects import build_care_overview_link, build
 from mulin.apps.care.desk.new_helper import build_new_helper_action
 from mulin.apps.care.desk.past_visits import build_past_visits_action
 from mulin.apps.care.models import Helper, Pair, Visit
+from mulin.apps.care.policies import MADE
 from mulin.apps.care.queries import pairs
 from mulin.apps.care.queries.pairs import select_current_helpers
 from mulin.apps.care.rules.codes import OUTCOMES
@@ -138,18 +139,19 @@ def list_visits(request: Request) -> HttpResponse:
     """List all visits for staff, latest first."""
     viewer = request.viewer
     today = to_local_date(timezone.now())
-    all_visits = Visit.objects.select_related("pair__person__place", "pair__helper__person").order_by(
-        "-starts_at", "pk"
-    )
+    all_visits = Visit.objects.select_related("place", "pair__person__place", "pair__helper__person")
+    visits = gate.filter_visible(all_visits.order_by("-starts_at", "pk"), viewer, MADE)
 
     def build_name_cell(visit: Visit) -> Cell:
         person = visit.pair.person
-        return Cell(person.name, href=reverse("care:pair", args=[visit.pair.uuid]), note=person.place)
+        is_managed = viewer.can(pairs.CARE_PERMISSION, person.place_path)  # the pair follows a resident who moves
+        url = reverse("care:pair", args=[visit.pair.uuid]) if is_managed else ""
+        return Cell(person.name, href=url, note=visit.home)
 
     listing = Listing(
         title=gettext_lazy("走访记录"),
         parent=build_care_overview_link(),
-        rows=gate.filter_visible(all_visits.filter(pair__in=pairs.select_managed_pairs(viewer)), viewer, "list"),
+        rows=visits,
         prepare=build_row_access_logger(lambda visit: visit.pair.person, viewer),
         views=[
             ListTab(_("全部")),
@@ -159,13 +161,15 @@ def list_visits(request: Request) -> HttpResponse:
         ],
         filters=[
             build_door_search(
-                _("姓名或门牌"), ["pair__person__name", "pair__helper__person__name"], doors=["pair__person__place"]
+                _("姓名或门牌"),
+                ["pair__person__name", "pair__helper__person__name"],
+                doors=["place", "pair__person__place"],
             ),
             ChoiceFilter("state", _("状态"), VISIT_STATES.items()),
             ChoiceFilter("outcome", _("走访结果"), OUTCOMES.items()),
             DateFilter(_("日期"), "starts_at__date"),
-            *build_place_filters(viewer, "pair__person__place_path"),
-            GridListing(request, pairs.CARE_PERMISSION, "pair__person__place_path").build_filter(),
+            *build_place_filters(viewer, "home_path"),
+            GridListing(request, pairs.CARE_PERMISSION, "home_path").build_filter(),
         ],
         columns=[
             Column(_("走访对象"), build_name_cell, sort="pair__person__name"),
@@ -174,9 +178,7 @@ def list_visits(request: Request) -> HttpResponse:
             Column(_("服务项目"), lambda visit: visit.get_service_display()),
             Column(_("状态"), lambda visit: Cell(describe_visit_state(visit), note=visit.get_outcome_display())),
         ],
-        export=Export(
-            _build_visits_disclosure, table=export_visit_rows, rows=gate.filter_visible(all_visits, viewer, "export")
-        ),
+        export=Export(_build_visits_disclosure, table=export_visit_rows, rows=visits),
         actions={"past": build_past_visits_action(request)},
         primary=Link(_("安排下周走访"), reverse("care:week"), "calendar-days"),
     )

@@ -10,13 +10,14 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.care.rules import codes
 from mulin.core.db.choices import CurrentChoices
+from mulin.core.places.models import Place
 
 
 class Visit(models.Model):
     """A helper's home visit to a resident.
 
     `began_by` recorded the arrival, `recorder` the departure, and `confirmer` confirmed the visit. Each is a
-    person's uuid, or a login's for staff.
+    person's uuid, or a login's for staff. `place` is where it was made, and is empty until it has ended.
     """
 
     class State(models.TextChoices):
@@ -38,6 +39,7 @@ class Visit(models.Model):
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     pair = models.ForeignKey("care.Pair", on_delete=models.CASCADE, related_name="visits")
+    place = models.ForeignKey("places.Place", on_delete=models.PROTECT, null=True, blank=True, related_name="+")
     service = models.CharField(max_length=20, choices=CurrentChoices(codes.NEEDS))
     state = models.CharField(max_length=10, choices=CurrentChoices(State), default=State.PLANNED)
     planned_at = models.DateTimeField()
@@ -56,6 +58,11 @@ class Visit(models.Model):
     pair_ended_at = models.DateTimeField(null=True, blank=True)  # set when the end of the pair is what cancelled it
     unbooked = models.BooleanField(default=False, db_default=False)  # entered afterwards, at `planned_at`
     lapsed = models.BooleanField(default=False, db_default=False)  # cancelled only because no slip had come
+
+    @property
+    def home(self) -> Place:
+        """Return where the visit was made, or until then where the resident lives."""
+        return self.place or self.pair.person.place
 
     @property
     def left_open(self) -> bool:

@@ -8,12 +8,15 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.diary.actions.entries import DiaryInput, save_diary_entry
 from mulin.apps.diary.models import DiaryEntry, VisitResult
+from mulin.apps.diary.search import DIARY
 from mulin.core import events
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Grant, Viewer
 from mulin.core.people.models import Person
+from mulin.core.people.queries.act_places import Act, locate_acts
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.queries import find_community_of_path
+from mulin.core.records import search
 from mulin.core.refusals import require
 
 NAMESPACE = UUID("6f1d2a0e-7c5b-4d0a-9b53-2e8f4c1a7d36")
@@ -31,13 +34,15 @@ def on_home_visit_noted(event: events.HomeVisitNoted) -> None:
     The care app publishes the event after checking that the worker may record care visits to this resident.
     """
     person = Person.objects.select_related("place").get(uuid=event.person)
-    community = find_community_of_path(person.place_path) or person.place
+    act = Act(person.pk, to_local_date(event.visited_at))
+    home = locate_acts([act])[act]
+    community = find_community_of_path(home.path) or home
     # The same worker, resident and time always give the same uuid. A visit entered without a clock time is dated
     # midnight, so it can be entered only once a day.
     entry_uuid = uuid5(NAMESPACE, f"{event.by} {event.person} {event.visited_at.isoformat()}")
     require(not DiaryEntry.objects.filter(uuid=entry_uuid).exists(), _("当天已登记过这次走访。"))
 
-    has_door = person.place.kind == PlaceKind.DOOR
+    has_door = home.kind == PlaceKind.DOOR
     note = DiaryInput(
         text=event.text,
         community=community,
@@ -56,4 +61,5 @@ def on_home_visit_noted(event: events.HomeVisitNoted) -> None:
 
     # The door is known exactly here, so it is not read again from a typed address.
     if has_door:
-        DiaryEntry.objects.filter(pk=entry.pk).update(place=person.place, door=person.place.chinese_title[:60])
+        DiaryEntry.objects.filter(pk=entry.pk).update(place=home, door=home.chinese_title[:60])
+        search.refresh_search_index(DIARY, [entry.pk])

@@ -60,6 +60,7 @@ def update_entry_contacts(entry: DiaryEntry, now: datetime) -> None:
                 ContactRecord(
                     person=person,
                     at=entry.heard_at,
+                    place=entry.place,
                     channel=way if is_about_person else shared_channel,
                     finding=visit_finding if index == 0 else finding_for_others,
                     actor=entry.author,

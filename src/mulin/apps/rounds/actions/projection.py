@@ -6,17 +6,23 @@ rounds and leaves an attempt at each; these attempts share a uuid in `Attempt.vi
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Sequence
 from datetime import datetime
 from uuid import UUID
 
+from django.db.models import F
+
 from mulin.apps.rounds.models import Attempt, Channel, Round, Stop
 from mulin.apps.rounds.queries.stops import RELATED, load_people_at_stops, load_progress
+from mulin.core.dates import to_local_date
 from mulin.core.people.changes.contacts import Finding, replace_contacts
 from mulin.core.people.models import ContactRecord
+from mulin.core.people.queries.act_places import Act, locate_acts
+from mulin.core.places.models import Place
 from mulin.core.records.locking import bulk_save_locked_rows
 
-_COMPUTED_FIELDS = ["outcome", "noted_at", "noted_by", "has_conflict", "receipt_count"]
+_COMPUTED_FIELDS = ["outcome", "noted_at", "noted_by", "noted_place", "has_conflict", "receipt_count"]
 
 
 def refresh_stops(stop_ids: Iterable[int], now: datetime, visits: Collection[UUID] = ()) -> None:
@@ -35,10 +41,32 @@ def refresh_stops(stop_ids: Iterable[int], now: datetime, visits: Collection[UUI
         stop.noted_by = attempt.recorded_by if attempt else ""
         stop.has_conflict = bool(progress.unresolved_answers)
         stop.receipt_count = len(progress.receipts)
+    _set_noted_places(stops)
     bulk_save_locked_rows(stops, _COMPUTED_FIELDS)
 
     if visits:
         _update_contacts(visits, now)
+
+
+def _load_round_communities(stops: Iterable[Stop]) -> dict[str, Place]:
+    paths = {stop.round.place_path for stop in stops}
+    return {place.path: place for place in Place.objects.filter(path__in=paths).defer("shape")}
+
+
+def _set_noted_places(stops: Sequence[Stop]) -> None:
+    """Note where each person was first tried, and forget it if no attempt is left."""
+    days = {}
+    for stop in stops:
+        if stop.noted_at is None:
+            stop.noted_place = None
+        elif stop.person_id and stop.noted_place_id is None:
+            days[stop] = (stop.person_id, to_local_date(stop.noted_at))
+
+    communities = _load_round_communities(days)
+    acts = {stop: Act(person_id, day, communities[stop.round.place_path]) for stop, (person_id, day) in days.items()}
+    places = locate_acts(list(acts.values()))
+    for stop, act in acts.items():
+        stop.noted_place = places[act]
 
 
 def _rank_attempt(attempt: Attempt) -> int:
@@ -48,19 +76,34 @@ def _rank_attempt(attempt: Attempt) -> int:
     return {Channel.NOTED: 0, Channel.HOUSEHOLD: 1}.get(Channel(attempt.channel), 3)
 
 
+def _load_former_residents(visits: Collection[UUID]) -> defaultdict[tuple[UUID, int | None], list[int]]:
+    """Return, by visit and door, the people who have left it since; correcting the visit must not drop them."""
+    stored = ContactRecord.objects.filter(source_uuid__in=visits, place__isnull=False)
+    of_former_residents = stored.exclude(person__place=F("place"), person__left_on=None).order_by("pk")
+
+    person_ids = defaultdict[tuple[UUID, int | None], list[int]](list)
+    for visit, place_id, person_id in of_former_residents.values_list("source_uuid", "place", "person"):
+        person_ids[visit, place_id].append(person_id)
+    return person_ids
+
+
 def _update_contacts(visits: Collection[UUID], now: datetime) -> None:
     """Write one contact for each person of a visit, however many rounds it served."""
     attempts = Attempt.objects.filter(visit__in=visits).exclude(outcome=Attempt.Outcome.SKIPPED)
     stops = list(Stop.objects.filter(pk__in=attempts.values("stop")).select_related(*RELATED))
     progress = load_progress(stops)
     people = load_people_at_stops(stops)
+    former_residents = _load_former_residents(visits)
+    communities = _load_round_communities(stops)
 
     contacts: dict[tuple[UUID, int], ContactRecord] = {}
     for attempt in sorted(attempts.order_by("pk"), key=_rank_attempt, reverse=True):
         stop_progress = progress[attempt.stop_id]
-        for position, person in enumerate(people[attempt.stop_id]):
-            person_id = person.merged_into_id or person.pk
-            contact = contacts.setdefault((attempt.visit, person_id), _build_contact(attempt, person_id))
+        area = stop_progress.stop.place or communities[stop_progress.stop.round.place_path]
+        person_ids = [person.merged_into_id or person.pk for person in people[attempt.stop_id]]
+        person_ids += former_residents[attempt.visit, stop_progress.stop.place_id]
+        for position, person_id in enumerate(person_ids):
+            contact = contacts.setdefault((attempt.visit, person_id), _build_contact(attempt, person_id, area))
             contact.checks_safety |= stop_progress.stop.round.kind == Round.Kind.WELFARE
 
             # A household that needs help raises one alarm, in the name of its eldest.
@@ -73,10 +116,11 @@ def _update_contacts(visits: Collection[UUID], now: datetime) -> None:
     replace_contacts(visits, contacts.values(), now)
 
 
-def _build_contact(attempt: Attempt, person_id: int) -> ContactRecord:
+def _build_contact(attempt: Attempt, person_id: int, area: Place) -> ContactRecord:
     return ContactRecord(
         person_id=person_id,
         at=attempt.at,
+        place=area,
         channel=attempt.channel,
         finding=Finding.MISSED if attempt.outcome == Attempt.Outcome.MISSED else Finding.REACHED,
         actor=attempt.recorded_by,

@@ -107,6 +107,8 @@ class RoundColumns:
         return [StopRow(progress[stop.pk], people[stop.pk], roll, names.get(stop.noted_by, "")) for stop in stops]
 
     def _build_stop_url(self, stop: Stop) -> str:
+        if stop.has_moved_away:
+            return ""
         if self.round.kind == Round.Kind.PAIRING and stop.person:
             return reverse("people:person", args=[stop.person.uuid])
         return reverse("rounds:door", args=[stop.uuid], query=self.door_query)
@@ -161,7 +163,7 @@ class RoundColumns:
             # In a round that fills the gaps of a spreadsheet, `prefilled` has the keys of the questions that the sheet
             # already answers for this stop. Their cells are locked, except for facts, which can still be corrected.
             is_prefilled = not question.fact and question.key in stop.prefilled.split()
-            return None if is_prefilled else stop
+            return None if is_prefilled or stop.has_moved_away else stop
 
         editor = CellEditor(
             subject=get_editable_stop,
@@ -174,7 +176,7 @@ class RoundColumns:
         )
 
         def build_cell(row: StopRow) -> Cell:
-            if editor.subject(row.stop) is None:
+            if not question.fact and question.key in row.stop.prefilled.split():
                 return Cell(_("表中已有"), style="soft", value="")
             value = row.roll.get_cell_value(row.stop, question, row.progress.latest_answers.get(question.key))
             # A cell's `value` is exported in place of its text; with None the text itself is exported.

@@ -27,7 +27,7 @@ from django.utils.cache import patch_cache_control
 from django.utils.datastructures import MultiValueDict
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.actions.attempts import MAX_AGE, record_door_visit
+from mulin.apps.rounds.actions.attempts import MAX_AGE, VisitTime, record_door_visit
 from mulin.apps.rounds.desk.saving import save_door_and_continue
 from mulin.apps.rounds.forms.answers import AnswersForm, AnswerSheet
 from mulin.apps.rounds.forms.door import SentDoor, is_one_press_door, list_door_sheets
@@ -42,6 +42,7 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import INVALID_FORM_STATUS
 
 MOST_KEPT_DOORS = 1000
+CLOCK_TOLERANCE = timedelta(hours=1)
 STOP_PLACEHOLDER = "__stop__"
 SHELL = offline.OfflineShell(
     name="doors",
@@ -186,8 +187,17 @@ def _record_envelope(request: Request, envelope: EnvelopeForm) -> dict[str, str]
 
     # These answers waited on the phone, and the worker has moved on. With `strict=False`, an answer that cannot be
     # stored does not make the whole visit fail.
-    visit = sent_door.build_visit(envelope.compute_moment(now), values["uuid"])
-    remarks = record_door_visit(visit=visit, by=request.viewer, now=now, strict=False)
+    moment = envelope.compute_moment(now)
+    visit = sent_door.build_visit(moment, values["uuid"])
+    remarks = []
+
+    # Nobody answers before the round is made, so such a phone's clock was reset while the answers waited.
+    begun_at = max((section.stop.round.made_at for section in sent_door.sections), default=moment)
+    if visit.time.at == moment and moment < begun_at - CLOCK_TOLERANCE:
+        visit = replace(visit, time=VisitTime(at=now, known_at=begun_at))
+        remarks.append(_("手机时间有误，已按上传时间登记。"))
+
+    remarks += record_door_visit(visit=visit, by=request.viewer, now=now, strict=False)
     return {"remarks": " ".join(remarks)}
 
 

@@ -14,6 +14,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.rounds.models import ROUND_PERMISSION, Round
+from mulin.apps.rounds.policies import RESULTS
 from mulin.apps.rounds.queries.stops import select_open_stops, select_stops
 from mulin.apps.rounds.tasks import list_handler_names
 from mulin.core import gate
@@ -51,7 +52,7 @@ class RoundRow(NamedTuple):
 
 
 def _build_round_rows(viewer: Viewer, rounds: list[Round]) -> list[RoundRow]:
-    stops = select_stops(viewer).filter(round__in=rounds).values_list("round")
+    stops = select_stops(viewer, RESULTS).filter(round__in=rounds).values_list("round")
     count_rows = stops.annotate(done=Count("pk", filter=Q(is_open=False)), total=Count("pk"))
     counts = {round_id: (done, total) for round_id, done, total in count_rows}
     handler_names = list_handler_names(rounds, viewer, timezone.now())

@@ -29,6 +29,7 @@ from mulin.apps.rounds.desk.rounds import TITLE
 from mulin.apps.rounds.forms.door import VisitForm
 from mulin.apps.rounds.forms.rounds import StopOutcomeForm
 from mulin.apps.rounds.models import ROUND_PERMISSION, Round, Stop
+from mulin.apps.rounds.policies import RESULTS
 from mulin.apps.rounds.queries.doors import read_channel, read_day
 from mulin.apps.rounds.queries.stops import load_people_at_stops, select_stops
 from mulin.core import gate, parsing
@@ -57,6 +58,7 @@ from mulin.core.workbench import (
 from mulin.core.workbench.list_request import ListRequest
 
 EXPORTED = gettext_noop("导出走访或电话名单")
+HOMES = ["person__place", "place", "noted_place"]
 _ALL = ""  # in place of a state: all stops
 STATES = {
     "open": Q(is_open=True),
@@ -116,7 +118,7 @@ class RoundPage:
         self.viewer = request.viewer
         self.round = round_
         self.now = now
-        self.stops = select_stops(self.viewer).filter(round=round_)
+        self.stops = select_stops(self.viewer, RESULTS).filter(round=round_)
         self.grids = GridListing(request, ROUND_PERMISSION, "path")
         self.grids.grids = [grid for grid in self.grids.grids if grid.place_path == round_.place_path]
         # The parameters that the page's own links pass on.
@@ -228,7 +230,7 @@ class RoundPage:
         tabs = [ListTab(label, self._build_url(state=state), counts[state]) for state, label in tab_labels.items()]
 
         next_steps = self._list_next_steps()
-        stops = self.stops.select_related("person__place", "place").defer("person__place__shape", "place__shape")
+        stops = self.stops.select_related(*HOMES).defer(*(f"{home}__shape" for home in HOMES))
         return Listing(
             title=self.round.title,
             subtitle=self._describe_progress(),
@@ -237,7 +239,7 @@ class RoundPage:
             prepare=columns.build_rows,
             views=tabs,
             filters=[
-                build_door_search(_("姓名或门牌"), ["person__name"], doors=["person__place", "place"]),
+                build_door_search(_("姓名或门牌"), ["person__name"], doors=HOMES),
                 ChoiceFilter(
                     "state", _("状态"), state_labels.items(), apply=build_any_choice_filter(lambda state: STATES[state])
                 ),

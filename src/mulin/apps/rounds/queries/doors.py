@@ -195,7 +195,7 @@ def list_stops_at_door(stop: Stop, viewer: Viewer) -> list[Stop]:
     else:  # a building
         at_door = Q(place=place_id)
 
-    stops = select_stops(viewer).filter(at_door, Q(round__closed_at=None) | Q(pk=stop.pk))
+    stops = select_stops(viewer).filter((at_door & Q(round__closed_at=None)) | Q(pk=stop.pk))
     return sort_stops_at_door(stops.exclude(round__kind=Round.Kind.PAIRING).select_related(*RELATED))
 
 

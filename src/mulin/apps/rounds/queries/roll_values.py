@@ -99,10 +99,10 @@ class RollValues:
         """Return what the round's table shows for a question at a stop.
 
         An answer to a question about a fact is written to the roll, so the table shows the roll's current value
-        rather than the answer. It shows the answer only where the roll cannot hold it.
+        rather than the answer. It shows the answer only where the roll cannot hold it, or is now another community's.
         """
         value = answer.value if answer else ""
-        if question.fact not in self.facts:
+        if question.fact not in self.facts or stop.has_moved_away:
             return value
 
         is_declined_or_unsure = value in DECLINED_OR_UNSURE
@@ -126,7 +126,7 @@ def _load_person_texts(
     stops: Sequence[Stop], facts: dict[str, Fact], viewer: Viewer, now: datetime, *, log: bool
 ) -> dict[int, dict[str, str]]:
     """Return the texts of `facts` for the stops whose target is a person, by stop id and fact key."""
-    people = {stop.person.pk: stop.person for stop in stops if stop.person}
+    people = {stop.person.pk: stop.person for stop in stops if stop.person and not stop.has_moved_away}
     if not people:
         return {}
 
@@ -134,7 +134,7 @@ def _load_person_texts(
     return {
         stop.pk: {key: format_fact_text(value) for key, value in values_by_person[stop.person_id].items()}
         for stop in stops
-        if stop.person_id
+        if stop.person_id and not stop.has_moved_away
     }
 
 

@@ -22,7 +22,7 @@ from mulin.core.places.models import Kind as PlaceKind
 
 PURPOSE = gettext_noop("上门走访和日常服务")
 SETTLED = (Stop.Outcome.REACHED, Stop.Outcome.SKIPPED)
-RELATED = ("round", "person__place", "place", "household")
+RELATED = ("round", "person__place", "place", "noted_place", "household")
 
 
 def _build_present_filter() -> Q:
@@ -33,7 +33,7 @@ def _build_present_filter() -> Q:
     return is_place_target_present | is_person_present
 
 
-def select_stops(viewer: Viewer) -> QuerySet[Stop]:
+def select_stops(viewer: Viewer, purpose: str = "list") -> QuerySet[Stop]:
     """Return the visible stops, annotated with their place's `path` and with `is_open`.
 
     A stop is one target of a round, such as a person or a door, and is open while there is something to do at it. A
@@ -52,8 +52,12 @@ def select_stops(viewer: Viewer) -> QuerySet[Stop]:
     )
 
     stops = Stop.objects.filter(Q(outcome__in=(*SETTLED, Stop.Outcome.PARTIAL)) | is_present, person__merged_into=None)
-    stops = stops.annotate(path=Coalesce("person__place_path", "place__path"), is_open=is_open)
-    return gate.filter_visible(stops, viewer, "list")
+    # As in `Stop.home`, somebody who has moved to another community stays where she was tried.
+    path = Case(
+        When(person__place_path__startswith=F("round__place_path"), then="person__place_path"),
+        default=Coalesce("noted_place__path", "person__place_path", "place__path"),
+    )
+    return gate.filter_visible(stops.annotate(path=path, is_open=is_open), viewer, purpose)
 
 
 def select_open_stops(viewer: Viewer) -> QuerySet[Stop]:

@@ -88,7 +88,7 @@ def list_team_members(request: Request, uuid: UUID) -> HttpResponse:
     @transaction.atomic
     def add_member(form: TeamMemberForm) -> None:
         person = resolve_participant_field(form, "name", viewer, place_path=team.place_path)
-        groups.add_group_member(group=team, person=person, by=viewer, now=now)
+        groups.add_group_member(group=team, person=person, on=form.cleaned_data["on"], by=viewer, now=now)
 
     join_action = Action(
         _("新增队员"),
@@ -119,7 +119,7 @@ def list_team_members(request: Request, uuid: UUID) -> HttpResponse:
                 sort="person__name",
             ),
             Column(_("社区"), lambda member: get_community_title(member.person.place_path)),
-            Column(_("入队日期"), "starts_on", sort="starts_on"),
+            Column(_("入队日期"), "known_starts_on", sort="starts_on"),
             Column(_("电话"), lambda member: build_call_cell(member.person, viewer)),
         ],
         key="person__uuid" if may_edit else "",

@@ -9,6 +9,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.timebank.rules.packs import load_city_rule_packs
 from mulin.core.access.person_lookup import AnybodyField
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import DayField, WholeNumberField
 from mulin.core.forms.public_text import PublicTextField
 
@@ -48,6 +49,7 @@ class TeamMemberForm(forms.Form):
     """A form for naming a new member of a volunteer team."""
 
     name = AnybodyField(label=_("队员"), help_text=_("姓名或爱心储蓄卡卡号"))
+    on = ActDayField(label=_("入队日期"))
 
 
 class MarkReportedForm(forms.Form):

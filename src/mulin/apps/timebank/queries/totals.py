@@ -3,16 +3,17 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from dataclasses import dataclass
+from collections.abc import Mapping
+from dataclasses import dataclass, replace
 from datetime import date
 from functools import reduce
 from operator import add
 from typing import NamedTuple
 
-from django.db.models import Count, Exists, OuterRef, Q, QuerySet, Sum
+from django.db.models import Case, Count, Exists, F, OuterRef, Q, QuerySet, Sum, TextField, When
 
 from mulin.apps.timebank import ledger_store
-from mulin.apps.timebank.models import Account, Holder, Posting
+from mulin.apps.timebank.models import Account, Help, Holder, Posting
 from mulin.apps.timebank.queries.helps import parse_year
 from mulin.core.dates import choose_default_year, end_of_day, start_of_day
 from mulin.core.groups.models import Group, Membership
@@ -74,19 +75,43 @@ def choose_year_of_totals(requested: str, today: date) -> int:
     )
 
 
+def compute_totals_by_home(first: date, last: date) -> dict[tuple[int | None, str], HoursTotal]:
+    """Return the help between two days by the helper's account and the community in which she lived at the time."""
+    postings = select_credited_postings(first, last).order_by()
+    communities = {
+        account: get_community_path(path) for account, path in Holder.objects.values_list("account", "place_path")
+    }
+
+    # A card follows its holder. Only the few sessions of those who have moved, or were erased, are looked up singly.
+    sessions = Help.objects.filter(began__gte=start_of_day(first), began__lt=end_of_day(last)).exclude(home_path="")
+    of_former_homes = sessions.exclude(helper__place_path__startswith=F("home_path"))
+    former_homes = {str(uuid): path for uuid, path in of_former_homes.values_list("uuid", "home_path")}
+    former_session = Case(When(visit__in=former_homes, then="visit"), default=None, output_field=TextField())
+
+    totals: dict[tuple[int | None, str], HoursTotal] = {}
+    sums = postings.annotate(session=former_session).values_list("dst", "session")  # `dst` is the credited account
+    for account, session, times, minutes in sums.annotate(times=Count("number"), all=Sum("minutes")):
+        key = (account, former_homes.get(session) or communities.get(account, ""))
+        totals[key] = totals.get(key, HoursTotal(helpers=1)) + HoursTotal(times, minutes)
+    return totals
+
+
+def add_up_totals(totals: Mapping[tuple[int | None, str], HoursTotal], path: str = "") -> HoursTotal:
+    """Add up the totals of a place's helpers; one who has moved within it counts once."""
+    local_totals = {key: total for key, total in totals.items() if key[1].startswith(path)}
+    accounts = {account for account, _community in local_totals}
+    return replace(reduce(add, local_totals.values(), HoursTotal()), helpers=len(accounts))
+
+
 def compute_yearly_help_totals(year: int) -> tuple[HoursTotal | None, list[tuple[str, HoursTotal]]]:
     """Return a year's publishable totals of help: overall, and by the helper's community."""
-    postings = select_credited_postings(date(year, 1, 1), date(year, 12, 31))
-    # One row for each helper: `dst` is the account that was credited.
-    sums_by_account = postings.order_by().values_list("dst").annotate(times=Count("number"), all=Sum("minutes"))
-    home_paths = dict(Holder.objects.values_list("account", "place_path"))
+    totals = compute_totals_by_home(date(year, 1, 1), date(year, 12, 31))
     totals_by_community: dict[str, HoursTotal] = defaultdict(HoursTotal)
-    for account, times, minutes in sums_by_account:
-        community_path = get_community_path(home_paths[account]) if account in home_paths else ""
-        totals_by_community[community_path] += HoursTotal(times, minutes, helpers=1)
+    for (_account, community_path), total in totals.items():
+        totals_by_community[community_path] += total
 
     publishable_totals = filter_publishable_totals(totals_by_community)
-    overall_total = reduce(add, totals_by_community.values(), HoursTotal())
+    overall_total = add_up_totals(totals)
     community_totals = [
         (place.title, publishable_totals[place.path])
         for place in list_communities()

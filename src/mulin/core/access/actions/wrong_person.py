@@ -9,6 +9,7 @@ from django.utils.translation import gettext as _
 
 from mulin.core import gate
 from mulin.core.access.actions.access_thread import open_access_register_transaction
+from mulin.core.dates import to_local_date
 from mulin.core.events import ConsentWithdrawn, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people import queries
@@ -40,8 +41,9 @@ def move_consent_to_correct_person(*, consent: Consent, person: Person, by: View
 
         purpose = consent.purpose
         subject = consent.subject
+        given_on = to_local_date(consent.given_at)
         new_consent = record_consent(
-            person=person, purpose=purpose, wording=consent.wording, subject=subject, by=by, now=now
+            person=person, purpose=purpose, wording=consent.wording, subject=subject, on=given_on, by=by, now=now
         )
         Consent.objects.filter(pk=consent.pk).update(withdrawn_at=now)
         if not queries.has_consented(wrong_person, purpose, now=now, subject=subject):  # another consent may still hold

@@ -23,7 +23,7 @@ from mulin.core.access import data_request_documents, paper
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.access.profile import get_data_request_labels
 from mulin.core.access.table import build_data_request_export_rows
-from mulin.core.dates import to_local_date
+from mulin.core.dates import drop_unknown_time, to_local_date
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids, render_printout
 from mulin.core.gate import Viewer
 from mulin.core.people import actions, personal_data, queries
@@ -39,6 +39,7 @@ from mulin.core.people.forms.residents import (
 )
 from mulin.core.people.models import REQUEST_STATUS, DataRequest, Person
 from mulin.core.people.traces import removal
+from mulin.core.records.day_corrections import mark_late_entry
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
@@ -57,6 +58,7 @@ from mulin.core.workbench import (
     serve_list,
     serve_record,
 )
+from mulin.core.workbench.day_pages import CORRECT_DAY
 
 ROWS = 25
 PRINT_WINDOW = timedelta(hours=2)  # how long the worker who granted a copy may print it
@@ -137,6 +139,7 @@ def add_data_request(request: Request, uuid: UUID) -> HttpResponse:
             delegate=delegate,
             wrong=form.build_correction(),
             note=cleaned_data["note"],
+            on=cleaned_data["on"],
             key=cleaned_data["key"],
             by=viewer,
             now=now,
@@ -199,9 +202,10 @@ def _load_erasure_summary(data_request: DataRequest) -> list[data_request_docume
 def _list_data_request_history(data_request: DataRequest) -> list[TimelineItem]:
     actor_names = get_public_actor_names([data_request.recorded_by, data_request.answered_by])
     asked_item = TimelineItem(
-        data_request.asked_at,
+        drop_unknown_time(data_request.asked_at),
         pgettext("history", "登记申请"),
         actor_names.get(data_request.recorded_by, _("本人")),
+        mark_late_entry("", data_request.asked_at, data_request.thread.opened_at),
         icon="inbox",
     )
     if data_request.answered_at is None:
@@ -245,6 +249,7 @@ def _build_data_request_detail_page(data_request: DataRequest, viewer: Viewer, n
         template="access/request.html",
         facts="access/request_facts.html",
         context=build_data_request_context,
+        dated=data_request,
     )
 
 
@@ -333,7 +338,12 @@ def show_data_request(request: Request, uuid: UUID) -> HttpResponse:
     record = _build_data_request_detail_page(data_request, viewer, now)
     request_actions = _build_data_request_actions(data_request, viewer, now)
     next_step = document_links[0] if document_links else granting_action
-    return serve_record(request, record, request_actions, next_step=next_step, links=document_links)
+
+    # A record's action "correct" usually leads on to its dates, but here it grants a request for correction.
+    links = [*document_links]
+    if data_request.channel != DataRequest.Channel.CARD:
+        links.append(Link(_("更正日期"), f"{record.url}?do={CORRECT_DAY}", "calendar-days"))
+    return serve_record(request, record, request_actions, next_step=next_step, links=links)
 
 
 @declare_page_access(verb="people.edit", post=True)

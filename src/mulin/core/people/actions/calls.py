@@ -2,30 +2,33 @@
 
 from __future__ import annotations
 
-from datetime import datetime
+from datetime import date, datetime
 from uuid import uuid4
 
 from django.db import transaction
 from django.http import Http404
 
+from mulin.core.dates import to_act_moment
 from mulin.core.gate import Viewer
 from mulin.core.people.changes.contacts import CALL_SOURCE, CONTACT_PERMISSION, Channel, Finding, replace_contacts
 from mulin.core.people.models import ContactRecord, Person
-from mulin.core.people.rules.presence import require_not_departed
+from mulin.core.people.rules.presence import has_departed, require_not_departed
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
 
 
-def record_call(*, person: Person, reached: bool, by: Viewer, now: datetime, key: str = "") -> None:
-    """Record that a worker rang a resident just now."""
+def record_call(
+    *, person: Person, reached: bool, by: Viewer, now: datetime, on: date | None = None, key: str = ""
+) -> None:
+    """Record that a worker rang a resident, just now or `on` an earlier day."""
     require_permission_at(by, CONTACT_PERMISSION, person.place_path)
-    if person.died:  # who has only moved away can still be rung
+    if person.died and has_departed(person, on):  # who has only moved away can still be rung
         require_not_departed(person)
 
     source_uuid = uuid4()
     call = ContactRecord(
         person=person,
-        at=now,
+        at=to_act_moment(on, now),
         channel=Channel.CALL,
         finding=Finding.REACHED if reached else Finding.MISSED,
         actor=by.ref,

@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import datetime
+from datetime import date, datetime
 
 from django.db import transaction
+from django.db.models import Min
 from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.core import gate
-from mulin.core.dates import to_local_date
+from mulin.core.dates import to_act_moment, to_local_date
 from mulin.core.events import ConsentWithdrawn, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Consent, Person, Purpose
@@ -32,6 +33,12 @@ def _require_self_or_editor(by: Viewer, person: Person) -> None:
         raise Http404
 
 
+def _find_later_withdrawal(person: Person, purpose: str, subject: str, given_at: datetime) -> datetime | None:
+    withdrawn = person.consents.filter(purpose=purpose, subject__in={"", subject}, withdrawn_at__gte=given_at)
+    withdrawn_at: datetime | None = withdrawn.aggregate(first=Min("withdrawn_at"))["first"]
+    return withdrawn_at
+
+
 def record_consent(
     *,
     person: Person,
@@ -41,11 +48,12 @@ def record_consent(
     now: datetime,
     subject: str = "",
     given_by: Person | None = None,
+    on: date | None = None,
 ) -> Consent:
     """Record a person's consent with its wording, its time and who recorded it.
 
     `given_by` is the delegate who consented on the person's behalf. An identical consent that has not been
-    withdrawn is returned unchanged.
+    withdrawn is returned unchanged. One that was given `on` an earlier day does not outlast a withdrawal since then.
     """
     _require_self_or_editor(by, person)
     clean_wording = collapse_whitespace(wording)
@@ -60,10 +68,11 @@ def record_consent(
     with transaction.atomic():
         Person.objects.select_for_update(no_key=True).get(pk=person.pk)  # so that a consent is not recorded twice
         consent_facts = load_person_consent_data(person)
-        today = to_local_date(now)
-        if given_by is not None and not consent.may_act_as_delegate(consent_facts, str(given_by.uuid), purpose, today):
+        given_at = to_act_moment(on, now)
+        day = to_local_date(given_at)
+        if given_by is not None and not consent.may_act_as_delegate(consent_facts, str(given_by.uuid), purpose, day):
             raise Refusal(_("%(name)s 没有这项委托，不能代替本人同意。请先登记委托代办。") % {"name": given_by.name})
-        if given_by is None and consent.may_be_under_14(consent_facts.birth_year, today, consent_facts.birth_date):
+        if given_by is None and consent.may_be_under_14(consent_facts.birth_year, day, consent_facts.birth_date):
             raise Refusal(_("未满十四周岁须由监护人同意，请先将监护人登记为受托人。"))
 
         existing = Consent.objects.filter(
@@ -77,15 +86,17 @@ def record_consent(
         if existing:
             return existing
 
-        require_present(person, on=today, by=by)
+        require_present(person, on=day, by=by)
         return Consent.objects.create(
             person=person,
             purpose=purpose,
             subject=clean_subject,
             wording=clean_wording,
-            given_at=now,
+            given_at=given_at,
             given_by=given_by,
             recorded_by=by.ref,
+            recorded_at=now,
+            withdrawn_at=_find_later_withdrawal(person, purpose, clean_subject, given_at) if given_at < now else None,
         )
 
 

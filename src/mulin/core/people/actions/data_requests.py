@@ -10,7 +10,7 @@ import json
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
-from datetime import datetime, timedelta
+from datetime import date, datetime, timedelta
 from typing import Any
 
 from django.http import Http404
@@ -18,7 +18,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core import gate
-from mulin.core.dates import to_local_date
+from mulin.core.dates import to_act_moment, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people import journal
 from mulin.core.people.actions.delegations import RIGHTS
@@ -112,11 +112,13 @@ def create_data_request(
     delegate: Person | None = None,
     wrong: Correction | None = None,
     note: str = "",
+    on: date | None = None,
     key: str = "",
 ) -> DataRequest:
     """Record a data subject request, how identity was proved, and the deadline for the answer.
 
-    `wrong` is the correction that is asked for; the other kinds of request take a `note` instead.
+    `wrong` is the correction that is asked for; the other kinds of request take a `note` instead. The deadline
+    runs from the day `on` which it was made.
     """
     _require_self_or_editor(by, person)
     if kind not in Kind.values or channel not in Channel.values:
@@ -125,7 +127,8 @@ def create_data_request(
     has_correction = wrong is not None
     if needs_correction != has_correction:
         raise Refusal(_("请填写更正项目和正确内容。"))
-    _require_identity_proof(person, proof, delegate, by, now)
+    asked_at = to_act_moment(on, now)
+    _require_identity_proof(person, proof, delegate, by, asked_at)
 
     text = _clean_correction(wrong).to_json() if wrong else collapse_whitespace(note)[:LONGEST]
     is_self = by.person == str(person.uuid)
@@ -138,7 +141,7 @@ def create_data_request(
         community = find_community_of_path(person.place_path)
         street_code, *_lower_codes = person.place_path.split("/")
         place_code = community.code if community else street_code
-        due_on = to_local_date(now) + timedelta(days=ANSWER_DAYS)
+        due_on = to_local_date(asked_at) + timedelta(days=ANSWER_DAYS)
         thread = writer.open_thread(
             kind=KIND,
             place_code=place_code,
@@ -158,7 +161,7 @@ def create_data_request(
             channel=channel,
             proof=proof,
             words=words,
-            asked_at=now,
+            asked_at=asked_at,
             due_on=due_on,
             recorded_by=by.ref,
         )

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from datetime import datetime
 from operator import attrgetter
 from uuid import UUID
@@ -11,18 +11,20 @@ from django.db.models import Max, Q, QuerySet
 from django.utils.translation import gettext_noop
 
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.events import ContactsChanged, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people.access_log import log_person_access
 from mulin.core.people.models import ContactRecord, Person
 from mulin.core.people.models.contacts import PERSONAL_CHANNELS
+from mulin.core.people.queries.act_places import Act, locate_acts
 
 CONTACT_PERMISSION = "care.work"
 CALL_SOURCE = "people"  # of a call that is noted on the resident's own record
 Channel = ContactRecord.Channel
 Finding = ContactRecord.Finding
 IN_PERSON = Q(channel__in=PERSONAL_CHANNELS) & ~Q(finding=Finding.MISSED)
-_REPLACED_FIELDS = ("at", "channel", "finding", "actor", "checks_safety", "private")
+_REPLACED_FIELDS = ("at", "place_id", "channel", "finding", "actor", "checks_safety", "private")
 _read_replaced_fields = attrgetter(*_REPLACED_FIELDS)
 
 
@@ -39,16 +41,36 @@ def choose_channel(way: str, *, is_stated: bool, people_count: int) -> str:
     return Channel.NOTED
 
 
-def replace_contacts(source_uuids: Collection[UUID], records: Iterable[ContactRecord], now: datetime) -> None:
+def _set_contact_places(records: Collection[ContactRecord], stored: Mapping[tuple[UUID, int], ContactRecord]) -> None:
+    """Narrow each record's place to the resident's home; a stored record keeps its own unless it was corrected."""
+    unplaced = []
+    for record in records:
+        act = Act(record.person_id, to_local_date(record.at), record.place)
+        earlier = stored.get((record.source_uuid, record.person_id))
+        earlier_place = earlier.place if earlier and to_local_date(earlier.at) == act.day else None
+        if earlier_place and act.allows(earlier_place):
+            record.place = earlier_place
+        else:
+            unplaced.append((record, act))
+
+    places = locate_acts([act for _record, act in unplaced])
+    for record, act in unplaced:
+        record.place = places[act]
+
+
+def replace_contacts(source_uuids: Collection[UUID], records: Collection[ContactRecord], now: datetime) -> None:
     """Make these unsaved records the only ones of their source rows, in the caller's transaction.
 
     A record that stays keeps its key, so that an alarm which points to it stays too. What is merely noted is no
     contact, and gets a record only to raise a call for help.
+
+    A record comes with the `place` that its source names, if any, and is given the place where it happened.
     """
     stored = {
         (contact.source_uuid, contact.person_id): contact
-        for contact in ContactRecord.objects.filter(source_uuid__in=source_uuids)
+        for contact in ContactRecord.objects.filter(source_uuid__in=source_uuids).select_related("place")
     }
+    _set_contact_places(records, stored)
 
     added = []
     changed = []
@@ -56,6 +78,7 @@ def replace_contacts(source_uuids: Collection[UUID], records: Iterable[ContactRe
         earlier = stored.pop((record.source_uuid, record.person_id), None)
         if earlier is None:
             if record.channel != Channel.NOTED or record.finding == Finding.NEEDS_HELP:
+                record.recorded_at = now
                 added.append(record)
         elif _read_replaced_fields(earlier) != _read_replaced_fields(record):
             record.pk = earlier.pk

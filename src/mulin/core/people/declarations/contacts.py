@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from datetime import datetime
+from datetime import date, datetime
+from functools import partial
+from typing import NamedTuple
 
-from django.db.models import Q, QuerySet
+from django.db.models import Q, QuerySet, Sum
 from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core import gate
-from mulin.core.dates import to_local_date
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people import history, profile
 from mulin.core.people.changes import contacts
@@ -19,12 +21,14 @@ from mulin.core.people.changes.contacts import CALL_SOURCE, CONTACT_PERMISSION, 
 from mulin.core.people.data_sections import DataSection
 from mulin.core.people.entry_text import get_actor_names
 from mulin.core.people.history import HistoryItem
-from mulin.core.people.models import ContactRecord, Person
+from mulin.core.people.models import ContactCount, ContactRecord, Person
 from mulin.core.people.personal_data import PersonalDataRow
 from mulin.core.people.personal_models import Link, PersonalModel, Retention
 from mulin.core.places.models import Kind
+from mulin.core.places.queries import get_community_path
 from mulin.core.publications import work_summary
 from mulin.core.publications.work_summary import SummaryPart, SummaryScope, SummaryTopic, join_counted_clauses
+from mulin.core.records.day_corrections import mark_late_entry
 
 TEN_YEARS = 3653
 CONTACTS = DataSection("contacts", gettext_lazy("走访记录"), rank=57)
@@ -55,30 +59,64 @@ def _list_contact_history(person: Person, viewer: Viewer, limit: int) -> Iterato
         yield HistoryItem(
             at=record.at,
             what=record.get_channel_display(),
-            text=record.finding_text,
+            text=mark_late_entry(record.finding_text, record.at, record.recorded_at),
             stands=names.get(record.actor, ""),  # the item's status line shows who made the contact
             url=url,
             icon="phone" if record.channel == Channel.CALL else "door-open",
         )
 
 
-def _list_summary_parts(scope: SummaryScope) -> Iterator[SummaryPart]:
-    in_scope = scope.build_filter(at="at", path="person__place_path", actor=Q(actor=scope.viewer.ref))
-    attempts = ContactRecord.objects.filter(in_scope, channel__in=(Channel.VISIT, Channel.HOUSEHOLD, Channel.CALL))
-    columns = ("channel", "actor", "at", "person", "person__place_path", "person__place__kind")
+class _CountedContact(NamedTuple):
+    """What counts once: one worker's visits to one door on one day, or her calls to one resident."""
 
-    # What one worker records at one door on one day is one visit; a resident without a door counts as a door.
-    visits = set()
-    calls = set()
-    for channel, actor, at, person_id, path, kind in attempts.exclude(finding=Finding.MISSED).values_list(*columns):
-        if channel == Channel.CALL:
-            calls.add((actor, person_id, to_local_date(at)))
-        else:
-            door_or_person = path if kind == Kind.DOOR else person_id
-            visits.add((actor, door_or_person, to_local_date(at)))
+    is_call: bool
+    actor: str
+    day: date
+    community_path: str
+    door_or_person: str | int  # a door's path; a resident without a door counts as a door
+
+
+def _collect_counted_contacts(records: QuerySet[ContactRecord]) -> set[_CountedContact]:
+    made = records.filter(channel__in=(Channel.VISIT, Channel.HOUSEHOLD, Channel.CALL)).exclude(finding=Finding.MISSED)
+    rows = made.exclude(place=None).values_list("channel", "actor", "at", "person", "place__path", "place__kind")
+
+    counted = set()
+    for channel, actor, at, person_id, path, kind in rows:
+        is_call = channel == Channel.CALL
+        door_or_person = path if kind == Kind.DOOR and not is_call else person_id
+        counted.add(_CountedContact(is_call, actor, to_local_date(at), get_community_path(path), door_or_person))
+    return counted
+
+
+def _keep_anonymous_counts(person: Person) -> None:
+    """Store the number of visits and calls that would be lost with a person's contacts."""
+    own_records = ContactRecord.objects.filter(person=person)
+    others_records = ContactRecord.objects.filter(place__in=own_records.values("place")).exclude(person=person)
+    lost = _collect_counted_contacts(own_records) - _collect_counted_contacts(others_records)
+
+    ContactCount.objects.bulk_create(
+        ContactCount(
+            place_path=contact.community_path,
+            at=start_of_day(contact.day),
+            actor=contact.actor,
+            visits=int(not contact.is_call),
+            calls=int(contact.is_call),
+        )
+        for contact in lost
+    )
+
+
+def _list_summary_parts(scope: SummaryScope) -> Iterator[SummaryPart]:
+    build_filter = partial(scope.build_filter, at="at", actor=Q(actor=scope.viewer.ref))
+    counted = _collect_counted_contacts(ContactRecord.objects.filter(build_filter(path="place__path")))
+    erased = ContactCount.objects.filter(build_filter(path="place_path")).aggregate(
+        visit_count=Sum("visits", default=0), call_count=Sum("calls", default=0)
+    )
+    visit_count = sum(not contact.is_call for contact in counted) + erased["visit_count"]
+    call_count = sum(contact.is_call for contact in counted) + erased["call_count"]
 
     opening = "" if scope.own_work else "社区工作人员"
-    sentences = join_counted_clauses((len(visits), "入户走访{}户次"), (len(calls), "电话联系{}人次"), opening=opening)
+    sentences = join_counted_clauses((visit_count, "入户走访{}户次"), (call_count, "电话联系{}人次"), opening=opening)
     yield SummaryPart(SummaryTopic.VISITS, sentences)
 
 
@@ -106,6 +144,7 @@ class ContactRecordData(PersonalModel[ContactRecord]):
 
     def erase(self, rows: QuerySet[ContactRecord], person: Person, by: Viewer, now: datetime) -> None:
         """Delete all contacts with a person, listed here or not, and take them out of those made as a helper."""
+        _keep_anonymous_counts(person)
         ContactRecord.objects.filter(person=person).delete()
         ContactRecord.objects.filter(actor=str(person.uuid)).update(actor="")
 

@@ -14,6 +14,7 @@ from mulin.core.i18n.language import format_short_date
 from mulin.core.people import history, queries
 from mulin.core.people.history import HistoryItem
 from mulin.core.people.models import Consent, Person
+from mulin.core.records.day_corrections import mark_late_entry
 
 
 def _list_person_history_events(person: Person, viewer: Viewer) -> Iterator[HistoryItem]:
@@ -31,7 +32,8 @@ def _list_person_history_events(person: Person, viewer: Viewer) -> Iterator[Hist
 
     for consent in gate.filter_visible(Consent.objects.filter(person=person), viewer, "read"):
         if consent.was_given:
-            yield HistoryItem(consent.given_at, _("授权同意"), consent.get_purpose_display())
+            purpose = mark_late_entry(consent.get_purpose_display(), consent.given_at, consent.recorded_at)
+            yield HistoryItem(consent.given_at, _("授权同意"), purpose)
         if consent.withdrawn_at:
             yield HistoryItem(consent.withdrawn_at, _("撤回授权"), consent.get_purpose_display())
 

@@ -12,8 +12,10 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.http import url_has_allowed_host_and_scheme
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
 
 from mulin.core import gate
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import TokenForm
 from mulin.core.people.actions.calls import delete_call, record_call
 from mulin.core.people.changes.contacts import CALL_SOURCE, CONTACT_PERMISSION, Finding
@@ -31,6 +33,33 @@ class CallResultForm(TokenForm):
         choices=[(finding.value, finding.label) for finding in (Finding.REACHED, Finding.MISSED)]
     )
     back = forms.CharField(required=False, max_length=4000)
+
+
+class PastCallForm(TokenForm):
+    """The form for a call that was not made from the resident's record."""
+
+    finding = forms.ChoiceField(
+        label=gettext_lazy("结果"),
+        choices=[(Finding.REACHED.value, gettext_lazy("已接通本人")), (Finding.MISSED.value, gettext_lazy("未接通"))],
+        widget=forms.RadioSelect,
+    )
+    on = ActDayField(label=gettext_lazy("通话日期"))
+
+
+@declare_page_access(verb=CONTACT_PERMISSION, post=True)
+def add_past_call(request: Request, uuid: UUID) -> HttpResponse:
+    """Note a call to a resident afterwards, with its day."""
+    person = get_person_or_404(request.viewer, uuid, CONTACT_PERMISSION)
+
+    def record_call_from_form(form: PastCallForm) -> None:
+        values = form.cleaned_data
+        reached = values["finding"] == Finding.REACHED
+        record_call(
+            person=person, reached=reached, on=values["on"], key=values["key"], by=request.viewer, now=timezone.now()
+        )
+
+    action = Action(_("补记电话"), record_call_from_form, PastCallForm, note=_("保存后计入联系记录和工作总结。"))
+    return serve_action(request, build_person_action_page_header(person), action)
 
 
 @declare_page_access(verb=CONTACT_PERMISSION, get=False, post=True)

@@ -24,6 +24,7 @@ from mulin.core.people import entry_text, history, profile, queries
 from mulin.core.people.access_log import deduplicate_access_log, log_person_access
 from mulin.core.people.actions.delegations import DELEGABLE_PURPOSES
 from mulin.core.people.actions.registration import compute_person_version
+from mulin.core.people.changes.contacts import CONTACT_PERMISSION
 from mulin.core.people.desk.call_button import may_call_person, reveal_phone
 from mulin.core.people.desk.cells import build_last_visit_cell, describe_age, get_home_url
 from mulin.core.people.desk.details_section import build_personal_details_context, list_personal_details_links
@@ -318,6 +319,8 @@ def render_person_record(request: Request, person: Person, identity_number: str 
     links = []
     if may_edit:
         links = [*_list_record_action_links(person), *list_personal_details_links(person, details_context)]
+    if viewer.can(CONTACT_PERMISSION, person.place_path):
+        links.append(Link(_("补记电话"), reverse("people:past_call", args=[person.uuid]), "phone", _("档案")))
     return render_record(request, record, links=[*links, *sections.links])
 
 

@@ -175,6 +175,7 @@ class ConsentForm(forms.Form):
     wording = forms.CharField(label=_("向本人宣读的内容"), max_length=300, widget=forms.Textarea(attrs={"rows": 2}))
     subject = forms.CharField(label=_("仅限此编号"), required=False, max_length=40)
     given_by = forms.ChoiceField(label=_("同意人"), required=False)
+    on = ActDayField(label=_("同意日期"))
 
     def __init__(self, *args: Any, delegates: list[tuple[str, str]], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -216,6 +217,7 @@ class DataRequestForm(forms.Form):
         choices=[(value, label) for value, label in DataRequest.Channel.choices if value != DataRequest.Channel.CARD],
     )
     note = forms.CharField(label=_("备注"), required=False, max_length=LONGEST)
+    on = ActDayField(label=_("申请日期"))
 
     def __init__(self, *args: Any, kind: str, delegates: list[tuple[str, str]], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

@@ -1,6 +1,6 @@
 """The models of people, households and what is recorded about them."""
 
-from mulin.core.people.models.contacts import ContactRecord
+from mulin.core.people.models.contacts import ContactCount, ContactRecord
 from mulin.core.people.models.journal import Change, Edit
 from mulin.core.people.models.residence import Dwelling, RecordReview
 from mulin.core.people.models.residents import (
@@ -36,6 +36,7 @@ __all__ = [
     "SENSITIVE",
     "Change",
     "Consent",
+    "ContactCount",
     "ContactRecord",
     "DataRequest",
     "Delegation",

@@ -16,6 +16,9 @@ class ContactRecord(models.Model):
     `source` and `source_uuid` name the app and the row that it follows. `actor` is the reference of a login, or a
     helper's uuid. With `checks_safety` the attempt was made to learn whether the resident is safe. A `private` record
     stands for a diary note of an earlier version, and only its author sees it.
+
+    `place` is where it happened, and stays when the resident moves. `recorded_at` is the time of typing, which earlier
+    versions did not store.
     """
 
     class Channel(models.TextChoices):
@@ -38,6 +41,8 @@ class ContactRecord(models.Model):
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     person = models.ForeignKey("people.Person", on_delete=models.CASCADE, related_name="+")
     at = models.DateTimeField(db_index=True)
+    place = models.ForeignKey("places.Place", on_delete=models.PROTECT, null=True, blank=True, related_name="+")
+    recorded_at = models.DateTimeField(null=True, blank=True)
     channel = models.CharField(max_length=8, choices=CurrentChoices(Channel))
     finding = models.CharField(max_length=8, choices=CurrentChoices(Finding))
     actor = models.CharField(max_length=60, blank=True)
@@ -60,6 +65,19 @@ class ContactRecord(models.Model):
         if self.finding == self.Finding.REACHED and not self.is_in_person:
             return str(_("未确认联系上本人"))
         return self.get_finding_display()
+
+
+class ContactCount(models.Model):
+    """One worker's visits and calls on one day to people who were erased since, so that past figures stay the same.
+
+    `place_path` is the community and `at` the start of the day: a door or an hour could tell who it was.
+    """
+
+    place_path = models.CharField(max_length=120)
+    at = models.DateTimeField()
+    actor = models.CharField(max_length=60, blank=True)
+    visits = models.PositiveIntegerField(default=0)
+    calls = models.PositiveIntegerField(default=0)
 
 
 # Only a contact by one of these ends an alarm or is the resident's own visit.

@@ -229,6 +229,7 @@ class Consent(models.Model):
     given_at = models.DateTimeField()
     given_by = models.ForeignKey(Person, on_delete=models.SET_NULL, null=True, blank=True, related_name="+")
     recorded_by = models.CharField(max_length=60)
+    recorded_at = models.DateTimeField(null=True, blank=True)  # the time of typing, if the day could be named
     withdrawn_at = models.DateTimeField(null=True, blank=True)
 
     class Meta:

@@ -1,0 +1,18 @@
+from django.db import migrations, models
+
+
+class Migration(migrations.Migration):
+    dependencies = [
+        ("care", "0019_current_choices"),
+        ("places", "0001_initial"),
+    ]
+
+    operations = [
+        migrations.AddField(
+            model_name="visit",
+            name="place",
+            field=models.ForeignKey(
+                blank=True, null=True, on_delete=models.PROTECT, related_name="+", to="places.place"
+            ),
+        ),
+    ]

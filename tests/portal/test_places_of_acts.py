@@ -1,0 +1,165 @@
+"""Visits and calls stay where they were made. In `street` it is 28 December 2026, and 高立群 lives at 3幢101."""
+
+from __future__ import annotations
+
+import re
+from datetime import date, timedelta
+from importlib import import_module
+from typing import Any
+
+import pytest
+from django.apps import apps
+from django.db import connection
+from django.utils import timezone
+from time_machine import TimeMachineFixture
+
+from mulin.apps.care.models import Visit
+from mulin.apps.care.table import export_visit_rows
+from mulin.apps.rounds.models import Stop
+from mulin.core.gate import SYSTEM
+from mulin.core.people.actions import move_person
+from mulin.core.people.changes.erasure import erase_person
+from mulin.core.people.models import ContactRecord
+from tests.browsing import Page
+from tests.contact_pages import add_resident
+from tests.new_street import NOW, NewStreet, list_verify_findings, read_word_text, street
+from tests.roll_pages import add_neighbouring_community, get_person, open_record
+from tests.round_pages import answer_door, open_stop_door, read_table, start_round
+
+__all__ = ["street"]
+
+ALL_WELL = {"身体还好": "还好", "取暖": "正常"}
+DECEMBERS_WORK = ["入户走访3户次", "电话联系1人次", "上门走访1次"]
+
+
+def enter_visit(street: NewStreet, role: str = "worker", **line: Any) -> None:
+    values = {f"{column}-0": value for column, value in line.items()}
+    street.open("/desk/care/visits/", role).follow("补记走访").submit(**values)
+
+
+def work_in_december(street: NewStreet) -> Page:
+    """Record a round, a worker's visit, a helper's visit and a call; return the round's table."""
+    table = start_round(street, "welfare", "高立群", "陆文华")
+    for name in ("高立群", "陆文华"):
+        answer_door(open_stop_door(street, name), ALL_WELL)
+    enter_visit(street, person="高立群", day="2026-12-10")
+    enter_visit(street, person="高立群", helper="贺敏", day="2026-12-11")
+    open_record(street, "高立群").follow("补记电话").submit(finding="reached", on="2026-12-12")
+    return table
+
+
+def move_away_in_january(street: NewStreet, time_machine: TimeMachineFixture) -> str:
+    """Move 高立群 to another community, and return its path."""
+    other = add_neighbouring_community(street)
+    time_machine.move_to(NOW + timedelta(days=8), tick=True)
+    street.sign_everybody_out()
+    open_record(street, "高立群").follow("迁出或去世登记").submit(to=other.name, on="2027-01-05")
+    return other.path
+
+
+def read_last_years_work(street: NewStreet, path: str = "BG/GH/") -> list[str]:
+    summary = street.open(f"/desk/worklog/summary/?period=last_year&place={path}", "office")
+    return list(dict.fromkeys(re.findall(r"入户走访\d+户次|电话联系\d+人次|上门走访\d+次", summary.text)))
+
+
+def test_last_years_visits_stay_when_the_resident_moves(street: NewStreet, time_machine: TimeMachineFixture) -> None:
+    table = work_in_december(street)
+
+    other_path = move_away_in_january(street, time_machine)
+
+    assert read_last_years_work(street) == DECEMBERS_WORK
+    assert read_last_years_work(street, other_path) == []
+    assert list_verify_findings() == []
+
+    # The round keeps his row at the old door, which leads nowhere: his record is now the other community's.
+    table = street.open(table.url, "worker")
+    assert "已完成 2 / 2" in table.text
+    assert read_table(table)["高立群"].startswith("3幢101")
+    assert open_stop_door(street, "高立群").status == 404
+    assert table.main.xpath('.//tbody/tr[contains(., "高立群")]//a') == []
+    assert open_stop_door(street, "高立群", "office").status == 200
+
+    visits = street.open("/desk/care/visits/", "worker")
+    assert "高立群 3幢101" in visits.text
+    assert "高立群" not in street.open(f"/desk/care/visits/?place={other_path}", "office").text
+    assert list(export_visit_rows(Visit.objects.all()))[1][:3] == ("高立群", "桂花社区", "3幢101")
+
+
+@pytest.mark.parametrize("is_typed_late", [False, True])
+def test_a_month_typed_five_weeks_late_gives_the_same_figures(
+    street: NewStreet, time_machine: TimeMachineFixture, *, is_typed_late: bool
+) -> None:
+    """In between, 高立群 moves to another community and 陆文华 in with 贺敏, and the branch admits 孙国平."""
+
+    def type_december() -> None:
+        for name in ("高立群", "陆文华", "贺敏"):
+            enter_visit(street, "office", person=name, day="2026-12-10")
+        enter_visit(street, "office", person="高立群", helper="段建军", day="2026-12-11")
+        open_record(street, "高立群", role="office").follow("补记电话").submit(finding="reached", on="2026-12-12")
+        street.write_up(category="party_day", title="十二月主题党日", day="2026-12-20", names="贺敏\n陆文华")
+
+    street.add_members("贺敏\n陆文华\n段建军")
+    if not is_typed_late:
+        type_december()
+
+    other_path = move_away_in_january(street, time_machine)
+    now = timezone.now()
+    move_person(person=get_person("陆文华"), to=get_person("贺敏").place, on=date(2027, 1, 5), by=SYSTEM, now=now)
+    street.open_branch().follow("添加成员").submit(text="孙国平", since="2027-01-05").submit()
+
+    time_machine.move_to(NOW + timedelta(weeks=5), tick=True)
+    street.sign_everybody_out()
+    if is_typed_late:
+        type_december()
+
+    assert read_last_years_work(street) == DECEMBERS_WORK
+    assert read_last_years_work(street, other_path) == []
+    assert "高立群 3幢101" in street.open("/desk/care/visits/?from=2026-12-01&to=2026-12-31", "worker").text
+
+    party_day = street.open("/desk/worklog/?period=last_year").open_first_row()
+    paper = read_word_text(party_day.follow("下载台账").content)
+    assert "党员人数|3人|实到人数|2人" in paper
+    assert "未到人员|段建军\n" in paper
+    assert list_verify_findings() == []
+
+
+def test_an_erasure_keeps_the_number_of_visits_and_calls(street: NewStreet, time_machine: TimeMachineFixture) -> None:
+    add_resident(street, "高小燕", "101", 1980)
+    enter_visit(street, person="高立群", day="2026-12-10")
+    enter_visit(street, person="高小燕", day="2026-12-10")  # the same door and day, so the same visit
+    enter_visit(street, person="高立群", day="2026-12-11")
+    open_record(street, "高立群").follow("补记电话").submit(finding="reached", on="2026-12-12")
+    time_machine.move_to(NOW + timedelta(days=8), tick=True)
+    street.sign_everybody_out()
+
+    for name in ("高立群", "高小燕"):
+        erase_person(person=get_person(name), by=SYSTEM, now=timezone.now())
+        assert read_last_years_work(street) == ["入户走访2户次", "电话联系1人次"]
+    assert not ContactRecord.objects.exists()
+
+
+@pytest.mark.both_databases
+def test_the_upgrade_places_old_visits_by_what_was_recorded(
+    street: NewStreet, time_machine: TimeMachineFixture
+) -> None:
+    work_in_december(street)
+    other_path = move_away_in_january(street, time_machine)
+    ContactRecord.objects.update(place=None)
+    Visit.objects.update(place=None)
+    Stop.objects.update(noted_place=None)
+
+    for name in (
+        "core.people.migrations.0022_fill_places_of_calls",
+        "apps.care.migrations.0021_fill_places",
+        "apps.diary.migrations.0008_fill_places",
+        "apps.rounds.migrations.0008_fill_places",
+    ):
+        import_module(f"mulin.{name}").fill_places(apps, connection.schema_editor())
+
+    assert sorted(ContactRecord.objects.values_list("source", "person__name", "place__path")) == [
+        ("care", "高立群", other_path),  # nothing recorded another place
+        ("diary", "高立群", "BG/GH/3/101/"),
+        ("people", "高立群", other_path),
+        ("rounds", "陆文华", "BG/GH/3/202/"),
+        ("rounds", "高立群", "BG/GH/"),
+    ]
