@@ -10,6 +10,7 @@ login "unit-gh-property". Staff may enter a company's acceptance, commitment or 
 
 from __future__ import annotations
 
+from datetime import timedelta
 from typing import Any
 
 import pytest
@@ -17,6 +18,7 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.deliberation import actions
+from mulin.apps.deliberation.entry_text import describe_deliberation_entry
 from mulin.apps.deliberation.models import Appraisal, Duty
 from mulin.apps.voice.actions import evaluations, unit_actions
 from mulin.apps.voice.actions.photos import Photo
@@ -28,6 +30,8 @@ from mulin.core.gate import Grant, Viewer
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.models import Attendance
 from mulin.core.people.models import Person
+from mulin.core.records.day_corrections import correct_record_dates
+from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Refusal
 from tests import world
 from tests.apps.deliberation.parking_story import Story
@@ -145,6 +149,21 @@ def test_who_reported_a_duty_done_does_not_enter_its_appraisal(story: Story) -> 
     actions.record_duty_done(number=story.resolution, duty=duty, text="数了", by=story.keeper, now=timezone.now())
     with pytest.raises(Refusal, match="不能代他人登记评价"):
         actions.record_duty_appraisal(by=story.keeper, duty=duty, **prepare_appraisal(story))
+
+
+def test_a_duty_reported_late_has_its_day_in_public_and_can_be_corrected(story: Story) -> None:
+    duty = Duty.objects.get(number="")
+    now = timezone.now()
+    done_on = timezone.localdate() - timedelta(days=3)
+
+    actions.record_duty_done(number=story.resolution, duty=duty.uuid, text="数了", on=done_on, by=story.keeper, now=now)
+
+    assert timezone.localdate(Duty.objects.get(number="").done_at) == done_on
+    (entry,) = [entry for entry in load_thread_entries(duty.resolution.thread) if entry.verb == "duty_done"]
+    assert describe_deliberation_entry(entry)[1].endswith("日补记")
+
+    correct_record_dates(row=duty.resolution, days={"duty_done_0": timezone.localdate()}, by=story.keeper, now=now)
+    assert Duty.objects.get(number="").done_at == now
 
 
 @pytest.mark.both_databases

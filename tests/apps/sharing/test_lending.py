@@ -19,6 +19,7 @@ from mulin.apps.sharing.models import Copy, Loan
 from mulin.apps.sharing.queries import loans, stations
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility
+from mulin.core.records.day_corrections import list_date_corrections
 from tests.apps.sharing.station_setup import Town, reload_loan
 from tests.boundary_values import day, moment, refusal_of
 
@@ -404,3 +405,17 @@ def test_a_station_serves_on_the_last_day_of_its_facility(town: Town) -> None:
     Facility.objects.filter(pk=town.city.facility_id).update(ends_on=day("2027-03-01"))
     assert list(stations.list_active_stations(day("2027-03-01"))) == [town.city, town.village]
     assert list(stations.list_active_stations(day("2027-03-02"))) == [town.village]
+
+
+def test_a_return_typed_late_has_its_day_and_shows_the_time_of_typing(town: Town) -> None:
+    copy = town.set_clock("2027-03-01 15:00").add_item("老街往事")
+    loan = town.lend(copy, town.add_resident("沈国强")).loan
+    assert loan
+    town.set_clock("2027-05-06 10:00")
+
+    refusal = refusal_of(lending.record_return_condition, loan=loan, on=day("2027-02-28"), **town.how)
+    assert refusal == "归还时间不能早于借出时间。"
+    lending.record_return_condition(loan=loan, on=day("2027-03-20"), **town.how)
+
+    assert reload_loan(loan).closed_at == moment("2027-03-20 00:00")
+    assert [correction.at for correction in list_date_corrections(loan)] == [town.now]

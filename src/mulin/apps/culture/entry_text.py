@@ -6,6 +6,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.culture.actions.locking import THREAD
 from mulin.core.records import entry_text
+from mulin.core.records.day_corrections import describe_late_entry
 from mulin.core.records.writing import EntryData
 
 ENTRY_TEXTS = {
@@ -36,7 +37,7 @@ def _describe_activity_entry(line: EntryData) -> tuple[str, str]:
         return sentence, " ".join(hash_groups)
 
     # The draw is seeded with the announced phrase (`words`) and the closing day's `code`.
-    return sentence, payload.get("words") or payload.get("code", "")
+    return sentence, payload.get("words") or payload.get("code") or describe_late_entry(line)
 
 
 def register_entry_text() -> None:

@@ -13,6 +13,7 @@ from mulin.core.i18n.language import format_short_date
 from mulin.core.meetings import entry_text as meetings_entry_text
 from mulin.core.parsing import amounts
 from mulin.core.records import entry_text
+from mulin.core.records.day_corrections import describe_late_entry
 from mulin.core.records.writing import EntryData
 
 Fact = dict[str, Any]
@@ -103,7 +104,12 @@ DESCRIBERS = {**_ROOM_DESCRIBERS, **_RESOLUTION_DESCRIBERS}
 def describe_deliberation_entry(line: EntryData) -> tuple[str, str]:
     """Return the headline and text of a debate's or resolution's register entry; core describes the meeting's."""
     describe = DESCRIBERS.get(line.verb)
-    return describe(line.payload) if describe else meetings_entry_text.describe_meeting_entry(line)
+    if describe is None:
+        return meetings_entry_text.describe_meeting_entry(line)
+
+    headline, text = describe(line.payload)
+    late_mark = describe_late_entry(line) if line.verb == "duty_done" else ""
+    return headline, f"{text} · {late_mark}" if late_mark else text
 
 
 def register_entry_text() -> None:

@@ -1,10 +1,10 @@
-"""Correcting a resolution's posting date, from which the objection period runs."""
+"""Correcting a resolution's posting date, from which the objection period runs, and the days its duties were done."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
-from datetime import datetime
+from datetime import date, datetime
 from operator import attrgetter
 from typing import Any
 
@@ -16,6 +16,7 @@ from mulin.apps.deliberation.actions.resolutions import postpone_duties_due_too_
 from mulin.apps.deliberation.models import Resolution
 from mulin.apps.deliberation.rules import room, vote_counts
 from mulin.core import gate
+from mulin.core.dates import to_act_moment
 from mulin.core.meetings.actions.deadlines import compute_resolution_posting_end
 from mulin.core.meetings.rules.validity import list_meeting_action_violations, require_no_blocking_violations
 from mulin.core.records.day_corrections import (
@@ -43,12 +44,21 @@ def _list_correctable_dates(resolution: Resolution) -> Iterator[CorrectableDate]
     payload_key_and_label_by_entry_type = {"resolution_posted": ("posted_at", _("张贴时间"))}
     for day in list_entry_dates(entries, payload_key_and_label_by_entry_type):
         yield replace(day, derive=derive_posting_period_end)
+    yield from list_entry_dates(entries, {"duty_done": ("on", _("办结日期"))})
+
+
+def _update_completion_times(resolution: Resolution, writer: RegisterWriter) -> None:
+    for entry in writer.list_thread_entries(resolution.thread):
+        if entry.verb == "duty_done" and "on" in entry.payload:
+            done_at = to_act_moment(date.fromisoformat(entry.payload["on"]), entry.at)
+            resolution.duties.filter(uuid=entry.payload["duty"]).update(done_at=done_at)
 
 
 def _postpone_duties_after_date_correction(
     resolution: Resolution, _was: Mapping[str, Any], writer: RegisterWriter
 ) -> None:
     with resolution_transaction(resolution.thread.number, by=writer.by, now=writer.now) as locked:
+        _update_completion_times(resolution, writer)
         posted_until = locked.state.posted_until  # as corrected; the row still has the old day
         if locked.state.state == Resolution.State.POSTED and posted_until:
             postpone_duties_due_too_early(locked, posted_until)

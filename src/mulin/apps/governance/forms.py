@@ -10,6 +10,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.governance.models import Demand
 from mulin.apps.governance.rules import GRADES
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import DayField, TokenForm, WholeNumberField
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.meetings.models import Listed
@@ -33,6 +34,7 @@ class SignatureSheetForm(SignForm):
         widget=forms.Textarea(attrs={"rows": 5}),
         help_text=_("每行一人：姓名、门牌。可从表格粘贴"),
     )
+    on = ActDayField(label=_("签名日期"))
 
 
 class ResidentLookupForm(forms.Form):
@@ -60,7 +62,9 @@ class DemandForm(SignForm, TokenForm):
             required=False,
             empty_label=_("非业主大会"),
         )
-        if not worker:
+        if worker:
+            self.fields["on"] = ActDayField(label=_("发起日期"))
+        else:
             del self.fields["who"]
 
 

@@ -17,7 +17,7 @@ from mulin.apps.mediation.models import Case, Note, Party
 from mulin.apps.mediation.notices import build_party_addressees
 from mulin.apps.mediation.policies import WORKER_PERMISSION
 from mulin.core import gate
-from mulin.core.dates import to_local_date
+from mulin.core.dates import to_act_moment, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings import audience, queries
@@ -123,7 +123,7 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
         if not self.is_replay:
             require_named_people_present(self.case.mediator, place_path=self.case.place.path, on=on, by=self.writer.by)
 
-    def create_party(self, party_identity: Who) -> None:
+    def create_party(self, party_identity: Who, on: date | None = None) -> None:
         if isinstance(party_identity, GuestDetails):
             path = self.case.place.path
             party_identity = get_or_create_guest(
@@ -141,7 +141,7 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
             person = None
             name = clean_place_name(party_identity, 120)
 
-        require_present(person, on=to_local_date(self.writer.now), by=self.writer.by)
+        require_present(person, on=on or to_local_date(self.writer.now), by=self.writer.by)
         parties = self.case.parties
         require(not parties.filter(person=person, name=name).exists(), _("%(name)s已是当事人。") % {"name": name})
         parties.create(order=parties.count() + 1, person=person, name=name)
@@ -257,6 +257,7 @@ def open_mediation_case(
     by: Viewer,
     now: datetime,
     meeting: Meeting | None = None,
+    on: date | None = None,
     key: str = "",
 ) -> Case:
     """Register a dispute for mediation. `meeting` is an existing public meeting that awaits consent."""
@@ -268,22 +269,25 @@ def open_mediation_case(
         thread = writer.open_thread(
             kind="mediation", place_code=place.code, place_path=place.path, state="asking", year=to_local_date(now).year
         )
+        writer.update_thread(thread, opened_at=to_act_moment(on, now))
         case = Case.objects.create(thread=thread, place=place, meeting=meeting)
         locked = _CaseTransaction(writer, rules.MediationState(), case)
-        locked.create_party(first)
-        locked.create_party(second)
+        locked.create_party(first, on)
+        locked.create_party(second, on)
         locked.appoint_mediator(mediator)
-        locked.record_note("mediation_opened", Note.Kind.DISPUTE, text)
+        locked.record_note("mediation_opened", Note.Kind.DISPUTE, text, on)
         idempotency.store_form_token_result(key, thread.number)
 
     return locked.case
 
 
-def record_party_consent(*, number: str, party: int, answer: str, by: Viewer, now: datetime, key: str = "") -> None:
+def record_party_consent(
+    *, number: str, party: int, answer: str, by: Viewer, now: datetime, on: date | None = None, key: str = ""
+) -> None:
     """Record a party's consent to the mediator, for a private or public session; a refusal ends the case."""
     with _case_transaction(number, by=by, now=now, key=key, party=party) as locked:
-        locked.require_parties_present([party])
-        locked.apply_entry("party_answered", {"party": party, "answer": answer})
+        locked.require_parties_present([party], on)
+        locked.apply_entry("party_answered", {"party": party, "answer": answer, "on": str(on or to_local_date(now))})
         _notify_unregistered_parties_of_end(locked)
 
 
@@ -357,11 +361,13 @@ def record_agreement_signing(
         )
 
 
-def record_agreement_delivery(*, number: str, parties: Sequence[int], by: Viewer, now: datetime, key: str = "") -> None:
+def record_agreement_delivery(
+    *, number: str, parties: Sequence[int], by: Viewer, now: datetime, on: date | None = None, key: str = ""
+) -> None:
     """Record the parties who have received their copy of the agreement."""
     with _case_transaction(number, by=by, now=now, key=key) as locked:
-        locked.require_parties_present(parties)
-        locked.apply_entry("copies_given", {"parties": sorted(parties)})
+        locked.require_parties_present(parties, on)
+        locked.apply_entry("copies_given", {"parties": sorted(parties), "on": str(on or to_local_date(now))})
 
 
 def record_court_application(
@@ -373,15 +379,17 @@ def record_court_application(
         locked.apply_entry("court_asked", {"parties": sorted(parties), "on": str(on)})
 
 
-def record_agreement_follow_up(*, number: str, kept: bool, text: str, by: Viewer, now: datetime, key: str = "") -> None:
+def record_agreement_follow_up(
+    *, number: str, kept: bool, text: str, by: Viewer, now: datetime, on: date | None = None, key: str = ""
+) -> None:
     """Record whether the agreement was performed, and close the case."""
     with _case_transaction(number, by=by, now=now, key=key) as locked:
-        locked.require_parties_present()
-        locked.record_note("agreement_followed", Note.Kind.OUTCOME, text, kept=kept)
+        locked.require_parties_present(on=on)
+        locked.record_note("agreement_followed", Note.Kind.OUTCOME, text, on, kept=kept)
 
 
-def end_mediation(*, number: str, text: str, by: Viewer, now: datetime, key: str = "") -> None:
+def end_mediation(*, number: str, text: str, by: Viewer, now: datetime, on: date | None = None, key: str = "") -> None:
     """End a mediation without an agreement."""
     with _case_transaction(number, by=by, now=now, key=key) as locked:
-        locked.record_note("mediation_ended", Note.Kind.OUTCOME, text)
+        locked.record_note("mediation_ended", Note.Kind.OUTCOME, text, on)
         _notify_unregistered_parties_of_end(locked)

@@ -10,6 +10,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.mediation.actions import MAX_NOTE_LENGTH
 from mulin.apps.mediation.rules import ANSWERS
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import DayField, TokenForm, WholeNumberField
 from mulin.core.people.forms.person_field import PersonField
 from mulin.core.places.form_mixins import limit_place_choices
@@ -35,6 +36,7 @@ class CaseForm(TokenForm):
     second = PersonField(label=_("另一方当事人"))
     text = _build_textarea_field(_("主要事实和争议"), _("各方均可查看，并将打印在协议书上"))
     mediator = forms.CharField(label=_("调解员"), max_length=40)
+    on = ActDayField(label=_("受理日期"))
 
     def __init__(self, *args: Any, places: QuerySet[Place], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -47,6 +49,7 @@ class CaseForm(TokenForm):
             initial=only_place,
         )
         limit_place_choices(self.fields["place"], places)
+        self.fields["on"] = self.fields.pop("on")  # the folded day comes last
 
 
 class StepForm(TokenForm):
@@ -73,6 +76,12 @@ class PartyConsentForm(StepForm):
     answer = forms.ChoiceField(
         label=_("是否同意由该调解员调解"), choices=list(ANSWERS.items()), widget=forms.RadioSelect
     )
+
+
+class PartyAnswerForm(PartyConsentForm):
+    """A form for a worker to record what a party answered."""
+
+    on = ActDayField(label=_("答复日期"))
 
 
 class PartyForm(StepForm):
@@ -115,6 +124,7 @@ class CopiesForm(StepForm):
     """A form to record the parties who have received their copy of the agreement."""
 
     parties = _build_parties_field(_("已领取的当事人"))
+    on = ActDayField(label=_("送达日期"))
 
 
 class CourtForm(StepForm):
@@ -134,9 +144,11 @@ class FollowUpForm(StepForm):
         widget=forms.RadioSelect,
     )
     text = _build_textarea_field(_("回访情况"))
+    on = ActDayField(label=_("回访日期"))
 
 
 class EndMediationForm(StepForm):
     """A form for the reason why a mediation ends without an agreement."""
 
     text = _build_textarea_field(_("终止原因"))
+    on = ActDayField(label=_("终止日期"))

@@ -58,6 +58,7 @@ ALLOWED_IN = {
     "agreement_followed": ("performing", "broken"),
     "mediation_ended": UNSIGNED,
 }
+_PLAINLY_DATED = ("party_answered", "copies_given", "agreement_followed", "mediation_ended")  # nothing follows from it
 Fact = Mapping[str, Any]
 
 
@@ -114,6 +115,12 @@ def _parse_event_date(fact: Fact, earliest: date | None, today: date) -> date:
     first_day = earliest or today - timedelta(days=366)
     require(first_day <= day <= today, _("日期须在 %(first)s 至今天之间。") % {"first": first_day})
     return day
+
+
+def _require_possible_day(state: MediationState, line: EntryData) -> None:
+    """Refuse a step's day if it lies before the signing or too far back; earlier versions wrote some without one."""
+    if "on" in line.payload:
+        _parse_event_date(line.payload, earliest=state.signed_on, today=to_local_date(line.at))
 
 
 def _apply_party_consent_answer(state: MediationState, fact: Fact) -> MediationState:
@@ -191,12 +198,16 @@ def apply_mediation_entry(state: MediationState, line: EntryData) -> MediationSt
     if line.verb == "redacted":
         return state
     if line.verb == "mediation_opened" and not state.parties:
+        _require_possible_day(state, line)
         return MediationState(parties=frozenset({1, 2}), moved_on=to_local_date(line.at))
 
     require(
         state.phase in ALLOWED_IN.get(line.verb, ()),
         _("当前状态为“%(phase)s”，不能执行此操作。") % {"phase": PHASES[state.phase]},
     )
+    if line.verb in _PLAINLY_DATED:
+        _require_possible_day(state, line)
+
     # The steps read `moved_on` as today's date.
     dated_state = replace(state, moved_on=to_local_date(line.at))
     return _STEPS[line.verb](dated_state, line.payload)

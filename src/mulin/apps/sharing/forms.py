@@ -15,6 +15,7 @@ from mulin.apps.sharing.actions.reservations import MOST_WEEKS, RequestedPeriod
 from mulin.apps.sharing.models import Copy, Item, ItemKind
 from mulin.apps.sharing.queries import scanning
 from mulin.apps.sharing.rules import call_numbers, codes
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import ClockField, DayField, TokenField, WholeNumberField, refusal_as_validation_error
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.people.forms.person_field import PersonField
@@ -247,6 +248,12 @@ class ReturnConditionForm(forms.Form):
     look = ParsedTextField(_("验收记录"), most=200)
     photo = PhotoField(_("损坏照片"))
     broken = forms.BooleanField(label=_("已损坏，修好前暂停外借"), required=False)
+
+
+class ReturnForm(ReturnConditionForm):
+    """The form for an item that is still recorded as on loan."""
+
+    on = ActDayField(label=_("归还日期"))
 
 
 class RenewalForm(forms.Form):

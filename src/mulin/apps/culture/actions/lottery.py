@@ -6,7 +6,7 @@ entries, the day's code (`Day.code`). The draw is seeded with the code of the da
 
 from __future__ import annotations
 
-from datetime import datetime
+from datetime import date, datetime
 
 from django.db.models import Min
 from django.utils.translation import gettext as _
@@ -187,12 +187,15 @@ def change_activity_seat_counts(
         advance_lottery(locked)
 
 
-def record_lottery_result_posted(*, number: str, by: Viewer, now: datetime, key: str = "") -> None:
+def record_lottery_result_posted(
+    *, number: str, by: Viewer, now: datetime, on: date | None = None, key: str = ""
+) -> None:
     """Record that the result of an activity's seat lottery has been posted on the notice board."""
     with activity_transaction(number, by=by, now=now, key=key) as locked:
         activity = locked.activity
         require(activity.stage == Stage.DRAWN, _("尚未抽签。"))
         if activity.posted_on is None:
-            activity.posted_on = to_local_date(now)
+            activity.posted_on = on or to_local_date(now)
+            require(activity.posted_on >= (activity.closed_on or date.min), _("张贴日期不能早于报名截止日期。"))
             activity.save(update_fields=["posted_on"])
-            locked.writer.add_entry(activity.thread, "draw_posted", {})
+            locked.writer.add_entry(activity.thread, "draw_posted", {"on": activity.posted_on.isoformat()})

@@ -235,7 +235,7 @@ def _build_activity_actions(desk: ActivityDesk, slots_awaiting_roll: list[Progra
     return {
         "posted": planning_action(
             _("张贴抽签结果"),
-            ActivityActionForm,
+            forms.LotteryPostedForm,
             lottery.record_lottery_result_posted,
             offered=activity.stage == Activity.Stage.DRAWN and not activity.posted_on,
             note=_("请先打印并张贴。张贴日期记入公开台账。"),

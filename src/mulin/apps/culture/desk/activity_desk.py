@@ -19,6 +19,7 @@ from mulin.apps.culture.models import Activity, Occasion
 from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries.activities import ActivityDetails
 from mulin.apps.culture.queries.cardless_review import list_unverified_sign_ups
+from mulin.core.records.day_corrections import describe_late_entry
 from mulin.core.records.writing import EntryData
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action, Cell, Link, TimelineItem
@@ -65,7 +66,7 @@ def list_activity_history(activity: Activity, order: int | None = None) -> list[
         # activity was announced", would only repeat the title, so only sentences with figures are shown.
         sentence = str(entry_text.ENTRY_TEXTS.get(line.verb, ""))
         has_placeholders = "%(" in sentence
-        return sentence % line.payload if has_placeholders else ""
+        return sentence % line.payload if has_placeholders else describe_late_entry(line)
 
     return build_register_timeline(
         activity.thread,

@@ -28,6 +28,7 @@ from mulin.apps.culture.rules import formatting, kinds, sign_up_period
 from mulin.apps.culture.rules.money import KINDS as MONEY_KINDS
 from mulin.core.access.person_lookup import AnybodyField
 from mulin.core.dates import ZONE, to_local_date
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import ClockField, DayField, MomentField, TokenField, WholeNumberField
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.gate import Viewer
@@ -340,6 +341,12 @@ class CancelOccasionForm(ActivityActionForm):
     """The form for the public reason for cancelling an occasion."""
 
     why = PublicTextField(label=_("原因（公开）"), max_length=120)
+
+
+class LotteryPostedForm(ActivityActionForm):
+    """The form for the day on which a lottery's result was put on the notice board."""
+
+    on = ActDayField(label=_("张贴日期"))
 
 
 class ChangeDayForm(ActivityActionForm, _RoomChoiceForm):

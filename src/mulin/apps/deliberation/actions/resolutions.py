@@ -24,7 +24,7 @@ from mulin.apps.deliberation.rules import resolution as rules
 from mulin.apps.deliberation.rules import room as room_rules
 from mulin.apps.deliberation.rules import vote_counts
 from mulin.core import gate
-from mulin.core.dates import to_local_date
+from mulin.core.dates import to_act_moment, to_local_date
 from mulin.core.events import ResolutionInForce, ResolutionRevoked, ResolutionTookEffect, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
@@ -316,15 +316,18 @@ def put_resolution_in_force(*, number: str, by: Viewer, now: datetime, key: str 
     return locked.row
 
 
-def record_duty_done(*, number: str, duty: UUID, text: str, by: Viewer, now: datetime, key: str = "") -> Resolution:
-    """Record how a duty that belongs to no matter was completed; the duty's unit may report this itself."""
+def record_duty_done(
+    *, number: str, duty: UUID, text: str, by: Viewer, now: datetime, on: date | None = None, key: str = ""
+) -> Resolution:
+    """Record how and when a duty that belongs to no matter was completed; the duty's unit may report this itself."""
     clean_text = clean_long_text(text, 2000)
     with resolution_transaction(number, by=by, now=now, key=key, check_permission=False) as locked:
         if not gate.filter_visible(locked.row.duties.filter(uuid=duty), by, "report").exists():
             require_permission_at(by, "meeting.call", locked.row.place_path)
         if not locked.is_replay:
-            locked.apply_entry("duty_done", {"duty": str(duty), "text": clean_text})
-            Duty.objects.filter(uuid=duty).update(done_text=clean_text)
+            done_at = to_act_moment(on, now)
+            locked.apply_entry("duty_done", {"duty": str(duty), "text": clean_text, "on": str(to_local_date(done_at))})
+            Duty.objects.filter(uuid=duty).update(done_text=clean_text, done_at=done_at)
             notifying.notify_duty_done(locked, str(duty), clean_text)
 
     return locked.row

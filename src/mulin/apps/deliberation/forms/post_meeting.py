@@ -12,6 +12,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.deliberation.actions.follow_ups import FollowUpPlan
 from mulin.apps.deliberation.models import Opinion
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import AmountField, DayField, MomentField, TokenForm
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.groups.models import Group
@@ -95,6 +96,7 @@ class DutyDoneForm(TokenForm):
 
     duty = forms.ChoiceField(label=_("分工"))
     text = PublicTextField(label=_("办理情况（公开）"), max_length=2000, widget=forms.Textarea(attrs={"rows": 3}))
+    on = ActDayField(label=_("办结日期"))
 
     def __init__(self, *args: Any, duties: Choices, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -105,6 +107,7 @@ class DutyReportForm(TokenForm):
     """The form for reporting how a duty was done, on that duty's own page."""
 
     text = PublicTextField(label=_("办理情况（公开）"), max_length=2000, widget=forms.Textarea(attrs={"rows": 3}))
+    on = ActDayField(label=_("办结日期"))
 
 
 class RevokeResolutionForm(TokenForm):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import asdict
-from datetime import datetime
+from datetime import date, datetime
 
 from django.utils.translation import gettext as _
 
@@ -15,7 +15,7 @@ from mulin.apps.governance.actions.numbered_records import (
     save_governance_record,
 )
 from mulin.apps.governance.models import Demand, Signature
-from mulin.core.dates import to_local_date
+from mulin.core.dates import to_act_moment, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.meetings import actions as meetings
@@ -45,6 +45,7 @@ def start_meeting_demand(
     now: datetime,
     area: Place | None = None,
     of_age: bool = False,
+    on: date | None = None,
     key: str = "",
 ) -> Demand:
     """Start collecting signatures for a meeting, with `person` first; only an owners' meeting has an `area`.
@@ -60,6 +61,8 @@ def start_meeting_demand(
             return lock_governance_record(Demand, earlier_number)
 
         thread = open_governance_thread(writer, "demand", "联名提议开会", place)
+        signed_at = to_act_moment(on, now)
+        writer.update_thread(thread, opened_at=signed_at)
         open_demands = Demand.objects.filter(place=place, state=Demand.State.OPEN)
         same_demands = open_demands.filter(body=body, area=area or place, topic=topic)
         require(not same_demands.exists(), _("该议题已有联名提议，请在已有的提议上签名。"))
@@ -70,7 +73,7 @@ def start_meeting_demand(
         )
 
         demand = Demand.objects.create(thread=thread, place=place, area=area or place, body=body, topic=topic)
-        _add_signatures(writer, demand, [person], of_age=of_age, first=True)
+        _add_signatures(writer, demand, [person], signed_at, of_age=of_age, first=True)
         _recount_demand_signatures(writer, demand, "demand_started")
         idempotency.store_form_token_result(key, thread.number)
 
@@ -78,7 +81,7 @@ def start_meeting_demand(
 
 
 def sign_meeting_demand(
-    *, number: str, people: Sequence[Person], by: Viewer, now: datetime, of_age: bool = False
+    *, number: str, people: Sequence[Person], by: Viewer, now: datetime, of_age: bool = False, on: date | None = None
 ) -> int:
     """Add signatures to a demand for a meeting, one's own or from a sheet, and return how many are new."""
     with write_to_register(by=by, now=now) as writer:
@@ -86,7 +89,7 @@ def sign_meeting_demand(
         signers = set(queries.list_demand_signers(demand))
         new_signers = [person for person in dict.fromkeys(people) if person not in signers]
         if new_signers:
-            _add_signatures(writer, demand, new_signers, of_age=of_age)
+            _add_signatures(writer, demand, new_signers, to_act_moment(on, now), of_age=of_age)
             _recount_demand_signatures(writer, demand, "demand_signed")
     return len(new_signers)
 
@@ -151,10 +154,16 @@ def _require_editable_demand(demand: Demand, by: Viewer, people: Sequence[Person
 
 
 def _add_signatures(
-    writer: RegisterWriter, demand: Demand, people: Sequence[Person], *, of_age: bool, first: bool = False
+    writer: RegisterWriter,
+    demand: Demand,
+    people: Sequence[Person],
+    signed_at: datetime,
+    *,
+    of_age: bool,
+    first: bool = False,
 ) -> None:
     _require_editable_demand(demand, writer.by, people)
-    day = to_local_date(writer.now)
+    day = to_local_date(signed_at)
     representatives = queries.list_representatives(demand.place, day)
     for person in people:
         require_eligible_voter(person, path=demand.area.path, age=ADULT, day=day, of_age=of_age)
@@ -166,7 +175,7 @@ def _add_signatures(
             )
 
     Signature.objects.bulk_create(
-        Signature(demand=demand, person=signer, first=first, recorded_by=writer.by.ref, at=writer.now)
+        Signature(demand=demand, person=signer, first=first, recorded_by=writer.by.ref, at=signed_at)
         for signer in people
     )
 
@@ -183,8 +192,10 @@ def _recount_demand_signatures(writer: RegisterWriter, demand: Demand, verb: str
         demand.state = Demand.State.CLOSED
         demand.topic = ""
     elif any(signature_count.missing == 0 for signature_count in signature_counts):
+        # The time for calling the meeting runs from the last signature, however late the sheet was typed.
+        reached_on = day if verb == "demand_withdrawn" else to_local_date(demand.signatures.latest("at").at)
         demand.state = Demand.State.REACHED
-        demand.due_on = day + rules.CALL_WITHIN
+        demand.due_on = reached_on + rules.CALL_WITHIN
         verb = "demand_reached"
 
     save_governance_record(writer, demand, verb, demand.state)

@@ -90,7 +90,7 @@ def _build_meeting_demand_staff_actions(request: Request, demand: Demand) -> dic
         people = resolve_resident_list(form, "names", by)
         with reveal_checkbox_if_age_unclear(form):
             new_count = demands.sign_meeting_demand(
-                people=people, of_age=form.cleaned_data["of_age"], **action_arguments
+                people=people, of_age=form.cleaned_data["of_age"], on=form.cleaned_data["on"], **action_arguments
             )
         message = _("新登记 %(new)s 人，重复的 %(again)s 人未计入。")
         messages.success(request, message % {"new": new_count, "again": len(people) - new_count})

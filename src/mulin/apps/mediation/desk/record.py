@@ -28,6 +28,7 @@ from mulin.core.people.forms.person_field import resolve_person_or_guest
 from mulin.core.people.guests import GuestDetails
 from mulin.core.people.rules.presence import format_name_with_departure
 from mulin.core.places.queries import list_permitted_places
+from mulin.core.records.day_corrections import mark_late_entry
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
@@ -55,7 +56,7 @@ class CaseAction(NamedTuple):
 STEPS = {
     "party_answered": CaseAction(
         _("登记答复"),
-        forms.PartyConsentForm,
+        forms.PartyAnswerForm,
         actions.record_party_consent,
         "inbox",
         _("任何一方不同意，调解即终止，且不能恢复。"),
@@ -260,6 +261,7 @@ def _build_case_timeline(file: CaseFile) -> list[TimelineItem]:
 
         # A step entered on a later day shows the day it happened, without a time.
         at: date = entry.at if day == to_local_date(entry.at) else day
+        detail = mark_late_entry(detail, day, entry.at)
         quote = texts_by_uuid.get(payload["text"]["sealed"], "") if "text" in payload else ""
         icon = step.icon if step else "flag"
         items.append(TimelineItem(at, title, who=actor_names.get(entry.actor, ""), text=detail, quote=quote, icon=icon))

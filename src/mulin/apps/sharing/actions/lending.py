@@ -9,6 +9,7 @@ from typing import NamedTuple
 from django.db import transaction
 from django.db.models import Q
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
 
 from mulin.apps.sharing.actions import notices, reminders
 from mulin.apps.sharing.actions.stations import open_lending_register_transaction
@@ -32,6 +33,7 @@ from mulin.core.people.rules.presence import describe_departure, has_departed
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.open_days import OpenDays
 from mulin.core.records import attachments
+from mulin.core.records.day_corrections import record_date_correction
 from mulin.core.refusals import Refusal, require
 
 State = Loan.State
@@ -514,10 +516,29 @@ def hand_over_reservation(*, loan: Loan, copy: Copy, by: Viewer, now: datetime, 
         require(lend_result.loan, " ".join(lend_result.objections))
 
 
+def _date_return_back(loan: Loan, on: date | None, by: Viewer, now: datetime) -> None:
+    """Give a loan that has just been returned an earlier day, visibly: it may decide whether the return was late."""
+    if on is None or on == to_local_date(now):
+        return
+
+    lent_at = loan.out_at or now
+    require(on >= to_local_date(lent_at), _("归还时间不能早于借出时间。"))
+    returned_at = max(start_of_day(on), lent_at)
+    if Loan.objects.filter(pk=loan.pk, state=State.BACK).update(closed_at=returned_at):
+        record_date_correction(loan, gettext_noop("归还时间"), now, returned_at, ref=by.ref, now=now)
+
+
 def record_return_condition(
-    *, loan: Loan, by: Viewer, now: datetime, condition_note: str = "", photo: bytes = b"", broken: bool = False
+    *,
+    loan: Loan,
+    by: Viewer,
+    now: datetime,
+    condition_note: str = "",
+    photo: bytes = b"",
+    broken: bool = False,
+    on: date | None = None,
 ) -> None:
-    """Return a copy if it is still out and record its condition; a `broken` copy is no longer lent."""
+    """Return a copy, today or `on` a day, if it is out; record its condition; a `broken` copy is no longer lent."""
     with open_lending_register_transaction(loan.station.place_path, by=by, now=now) as entries:
         loan = lock_loan(loan, by, now)
         require(loan.copy and loan.state in (State.OUT, State.BACK), _("该件尚未借出。"))
@@ -535,6 +556,7 @@ def record_return_condition(
             Copy.objects.filter(pk=loan.copy.pk, state=Copy.State.KEPT).update(state=Copy.State.BROKEN)
         if loan.state == State.OUT:
             return_copy(copy=loan.copy, station=loan.station, by=by, now=now)
+            _date_return_back(loan, on, by, now)
 
         Loan.objects.filter(pk=loan.pk).update(**changes)
         assign_free_copies(loan.item, now)

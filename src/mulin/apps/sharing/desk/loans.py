@@ -17,7 +17,7 @@ from django.utils.translation import gettext_noop
 
 from mulin.apps.sharing.actions import lending, reservations, waiting_list
 from mulin.apps.sharing.desk.loan_list import build_loan_state_cell
-from mulin.apps.sharing.forms import DeclineReasonForm, HandOverForm, RenewalForm, ReturnConditionForm
+from mulin.apps.sharing.forms import DeclineReasonForm, HandOverForm, RenewalForm, ReturnConditionForm, ReturnForm
 from mulin.apps.sharing.models import WAITING_STATES, Copy, ItemKind, Loan
 from mulin.apps.sharing.queries import loans, scanning
 from mulin.apps.sharing.rules.lending_terms import get_requested_loan_period
@@ -248,14 +248,18 @@ def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str
     def record_returned_item_condition(form: ReturnConditionForm) -> None:
         values = form.cleaned_data
         lending.record_return_condition(
-            condition_note=values["look"], photo=values["photo"], broken=values["broken"], **action_kwargs
+            condition_note=values["look"],
+            photo=values["photo"],
+            broken=values["broken"],
+            on=values.get("on"),
+            **action_kwargs,
         )
 
     return {
         "look": Action(
             _("办理归还") if is_out else _("登记验收情况"),
             record_returned_item_condition,
-            ReturnConditionForm,
+            ReturnForm if is_out else ReturnConditionForm,
             offered=bool(loan.copy_id) and loan.state in {State.OUT, State.BACK},
             note=_("验收记录和照片仅借用点管理员可见。"),
             icon="log-in",

@@ -1,0 +1,74 @@
+"""Forms for something done take its day. In `street` it is 28 December 2026."""
+
+from __future__ import annotations
+
+from datetime import date
+
+from django.utils import timezone
+
+from mulin.apps.governance.models import Demand
+from mulin.core.people.models import DataRequest
+from mulin.core.people.queries import has_consented
+from tests.new_street import NewStreet, list_verify_findings, street
+from tests.roll_pages import get_person, open_record
+
+__all__ = ["street"]
+
+
+def test_a_call_is_entered_with_its_day_and_shows_as_late(street: NewStreet) -> None:
+    form = open_record(street, "高立群").follow("补记电话")
+    assert "日期不能晚于今天" in form.send(finding="reached", on="2026-12-29").text
+
+    record = form.submit(finding="reached", on="2026-11-20")
+
+    assert "电话联系 11月20日 已联系 · 12月28日补记" in record.text
+
+
+def test_a_consent_typed_late_does_not_undo_a_withdrawal_since(street: NewStreet) -> None:
+    def enter_consent(day: str) -> bool:
+        open_record(street, "高立群").follow("登记授权同意").submit(purpose="photo", wording="同意刊登照片", on=day)
+        return has_consented(get_person("高立群"), "photo", now=timezone.now())
+
+    assert enter_consent("2026-12-01")
+    assert "2026年12月1日同意" in open_record(street, "高立群").text
+    assert "12月28日补记" in open_record(street, "高立群").text
+    open_record(street, "高立群", "withdraw/").submit(purpose="photo")
+
+    assert not enter_consent("2026-12-20")
+    assert enter_consent("2026-12-28")
+
+
+def test_a_data_requests_deadline_runs_from_its_day_and_moves_only_visibly(street: NewStreet) -> None:
+    form = open_record(street, "高立群", "rights/?kind=copy")
+    page = form.submit(proof="known", channel="paper", on="2026-12-01")
+    assert DataRequest.objects.get().due_on == date(2026, 12, 16)
+    assert "12月28日补记" in page.text
+
+    page = page.follow("更正日期").submit(asked_at="2026-12-21 09:00")
+
+    assert DataRequest.objects.get().due_on == date(2027, 1, 5)
+    assert "更正为 2026年12月21日" in page.text
+    assert list_verify_findings() == []
+
+
+def test_a_mediation_and_a_partys_answer_are_entered_and_corrected_with_their_days(street: NewStreet) -> None:
+    form = street.open("/desk/mediation/new/")
+    case = form.submit(first="高立群", second="贺敏", text="楼上漏水", on="2026-11-03")
+    case = case.follow("登记答复").submit(party="1", answer="private", on="2026-11-05")
+    assert case.text.count("12月28日补记") == 2
+    assert "高立群" in street.open("/mediation/?from=2026-11-03&to=2026-11-03").text
+
+    case.follow("更正日期").submit(mediation_opened_0="2026-10-30")
+
+    assert "高立群" not in street.open("/mediation/?from=2026-11-01&to=2026-12-31").text
+    assert list_verify_findings() == []
+
+
+def test_the_time_for_a_demanded_meeting_runs_from_the_last_signature(street: NewStreet) -> None:
+    page = street.open("/governance/GH/demand/").submit(who="高立群", topic="加装电梯", on="2026-12-01")
+    page.follow("登记签名").submit(names="贺敏", on="2026-12-05")
+
+    demand = Demand.objects.get()
+    assert timezone.localdate(demand.thread.opened_at) == date(2026, 12, 1)
+    assert (demand.state, demand.due_on) == ("reached", date(2027, 1, 4))
+    assert list_verify_findings() == []
