@@ -28,10 +28,12 @@ class PlacesConfig(AppConfig):
     verbose_name = "地方"
 
     def ready(self) -> None:
-        """Register policies and entry texts; after migrations, seed the everyday needs and update the labels."""
-        from mulin.core.places import change_log, needs, policies
+        """Register policies and texts; after migrations, seed the everyday needs and update the labels."""
+        from mulin.core.places import change_log, labels, needs, policies
+        from mulin.core.workbench.row_cells import find_fuller_label
 
         policies.register_policies()
         change_log.register_entry_texts()
+        find_fuller_label.register(self.get_model("Place"), labels.find_label_with_community)
         post_migrate.connect(_relabel_places, sender=self)
         post_migrate.connect(needs.seed_default_needs, sender=self)

@@ -60,6 +60,11 @@ def _begins_with_number(text: str) -> bool:
     return parsed_address is not None and not parsed_address.compound
 
 
+def _prefer_communities(places: list[Place], paths: set[str]) -> list[Place]:
+    """Keep the places of a community that is named before the estate, as two may each have a 天勤家园."""
+    return [place for place in places if get_community_path(place.path) in paths] or places
+
+
 def _match_door(building: Place, door: Place) -> AddressMatch:
     unit, _dash, number = door.number.rpartition("-")
     return AddressMatch(building, Address(building.number, door=number, unit=unit), (door,))
@@ -304,12 +309,10 @@ class Gazetteer:
 
         # 桂花园 also fits 桂花园二期 and 新桂花园, but means the estate of exactly that name if there is one.
         places_by_exactness = defaultdict(list)
-        named_areas = [
-            name.bearers
-            for name in self.area_names.find_longest_names(area_key)
-            if area_key[name.end :] in {"", "小区"}
-        ]
-        for place in places:
+        names = self.area_names.find_longest_names(area_key)
+        named_areas = [name.bearers for name in names if area_key[name.end :] in {"", "小区"}]
+        outer_paths = {area.path for name in names[:-1] for area in name.bearers}
+        for place in _prefer_communities(list(places), outer_paths):
             if named_areas and self._lies_in_another_estate(place, named_areas[-1]):
                 continue
 

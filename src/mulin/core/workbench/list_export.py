@@ -44,17 +44,18 @@ def build_long_list(name: str, request: HttpRequest) -> Listing:
     return _long_lists[name](request)
 
 
-def _build_cell_rows(listing: Listing, columns: Sequence[Column], rows: Sequence[Any]) -> list[list[Cell]]:
-    return [[column.build_cell(row) for column in columns] for row in listing.prepare(list(rows))]
+def _build_cell_rows(list_request: ListRequest, columns: Sequence[Column], rows: Sequence[Any]) -> list[list[Cell]]:
+    return [list_request.build_cells(columns, row) for row in list_request.listing.prepare(list(rows))]
 
 
-def _build_table_of_columns(listing: Listing, rows: Rows) -> Iterator[list[object]]:
+def _build_table_of_columns(list_request: ListRequest, rows: Rows) -> Iterator[list[object]]:
     """Yield the complete file of a list that has no `table`: every exported column, shown or not."""
+    listing = list_request.listing
     columns = [column for column in listing.columns if column.exported]
     yield [str(column.label) for column in columns]
 
     for row in listing.prepare(list(rows)):
-        yield [column.build_cell(row).exported for column in columns]
+        yield [cell.exported for cell in list_request.build_cells(columns, row)]
 
 
 @dataclass
@@ -73,7 +74,7 @@ def _read_shown_columns(list_request: ListRequest, rows: Rows) -> list[_ShownCol
 
     all_rows = list(rows)
     for start in range(0, len(all_rows), EXPORT_BATCH):
-        for cells in _build_cell_rows(list_request.listing, columns, all_rows[start : start + EXPORT_BATCH]):
+        for cells in _build_cell_rows(list_request, columns, all_rows[start : start + EXPORT_BATCH]):
             for shown_column, cell in zip(shown_columns, cells, strict=True):
                 value, remark = cell.exported_as_shown
                 shown_column.values.append(value)
@@ -137,7 +138,7 @@ def build_export_table(list_request: ListRequest, export: Export, rows: Rows) ->
     if AS_SHOWN in list_request.request.GET:
         return _build_table_as_shown(list_request, rows)
     if export.table is None:
-        return _build_table_of_columns(list_request.listing, rows)
+        return _build_table_of_columns(list_request, rows)
     if export.adds_columns:
         return _append_shown_columns(export.table(rows), _build_table_as_shown(list_request, rows))
     return export.table(rows)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, cast
 from urllib.parse import parse_qsl, urlencode, urlsplit
 
 from django.contrib import messages
@@ -16,6 +16,7 @@ from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 
 from mulin.core.practices.state import get_feature_switches
+from mulin.core.web.pages import Request
 from mulin.core.workbench.action_pages import (
     PARAMETER,
     Link,
@@ -24,6 +25,7 @@ from mulin.core.workbench.action_pages import (
 from mulin.core.workbench.columns import Cell, Column, Rows, resolve_attribute_path, sort_rows
 from mulin.core.workbench.filters import ChoiceFilter, FilterControl, FilterForm, SearchFilter
 from mulin.core.workbench.listing import Listing, ListTab
+from mulin.core.workbench.row_cells import build_row_cells
 
 # parameters of a list's address
 COLUMNS = "cols"
@@ -103,12 +105,16 @@ class ListRequest:
         query.update(changes)
         return f"{self.request.path}?{query.urlencode()}".removesuffix("?")
 
+    def build_cells(self, columns: Sequence[Column], prepared_row: object) -> list[Cell]:
+        """Build some cells of a row for this request's viewer."""
+        return build_row_cells(columns, prepared_row, cast("Request", self.request).viewer)
+
     def build_rows(self, rows: Iterable[Any]) -> list[TableRow]:
         """Build the table rows, with their cells, for some of the list's rows."""
         listing = self.listing
         source_rows = list(rows)
         prepared_rows = listing.prepare(source_rows)  # the columns read these; keys and editors use the source rows
-        cells = [[column.build_cell(row) for column in self.columns] for row in prepared_rows]
+        cells = [self.build_cells(self.columns, row) for row in prepared_rows]
 
         table_rows = []
         for source_row, prepared_row, row_cells in zip(source_rows, prepared_rows, cells, strict=True):

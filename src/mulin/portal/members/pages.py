@@ -26,6 +26,7 @@ from mulin.core.gate import Viewer
 from mulin.core.groups import member_actions
 from mulin.core.groups.models import Group, Membership
 from mulin.core.groups.queries import list_office_holders
+from mulin.core.places.labels import format_label_within
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action, ActionSubject
 from mulin.core.workbench.action_pages import Link, get_requested_action, render_action
@@ -43,6 +44,7 @@ class MemberRow:
     membership: Membership
     offices: str
     status: str
+    group_path: str
 
     @property
     def door(self) -> str:
@@ -52,7 +54,7 @@ class MemberRow:
             return _("不在本地居住")
         if person.left_on and not self.membership.ends_on:
             return _("已迁出")
-        return str(person.place.title)
+        return format_label_within(person.place, self.group_path)
 
     @property
     def lesson_bringer(self) -> str:
@@ -76,7 +78,12 @@ def _list_member_rows(group: Group, viewer: Viewer, today: date) -> list[MemberR
     memberships = gate.filter_visible(group.memberships.all(), viewer, "list")
     memberships = memberships.select_related("person__place", "lesson_bringer__person").order_by("pk")
     rows = [
-        MemberRow(membership, _("、").join(titles[membership.person_id]), membership.describe_status_on(today))
+        MemberRow(
+            membership,
+            _("、").join(titles[membership.person_id]),
+            membership.describe_status_on(today),
+            group.place.path,
+        )
         for membership in memberships
     ]
     return sorted(rows, key=lambda row: not row.offices)
@@ -132,7 +139,7 @@ def serve_member_papers(request: Request, group: Group, today: date) -> HttpResp
         yield "姓名", "职务", "门牌", "党小组", "情况", "加入日期"
         for row in rows:
             membership = row.membership
-            door = "" if membership.person.guest else membership.person.place.title
+            door = "" if membership.person.guest else format_label_within(membership.person.place, row.group_path)
             yield membership.person.name, row.offices, door, membership.subgroup, row.status, membership.known_starts_on
 
     return build_spreadsheet_response(

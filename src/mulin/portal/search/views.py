@@ -40,7 +40,7 @@ from mulin.core.parsing import normalize_input
 from mulin.core.people import queries as people
 from mulin.core.people.models import Person
 from mulin.core.people.rules import phone as phones
-from mulin.core.places.models import list_title_columns
+from mulin.core.places.models import Place, list_title_columns
 from mulin.core.places.queries import find_subdistrict, get_community_path, list_cached_communities
 from mulin.core.records import search as search_index
 from mulin.core.records.models import Thread
@@ -78,7 +78,7 @@ class SearchHit:
     url: str
     head: Sequence[ExcerptPart]
     text: Sequence[ExcerptPart] = ()
-    details: Sequence[str] = ()
+    details: Sequence[str | Place] = ()
     person: Person | None = None  # the person whom the 拨打 button beside the result calls
     phone: str = ""
 
@@ -144,7 +144,7 @@ def _build_voice_search_hit(voice: Voice, spellings: Sequence[str]) -> SearchHit
     text = voice_search.join_search_text(
         voice.words.text, voice.where, *(correction.words.text for correction in voice.corrections.all())
     )
-    details = (voice.get_state_display(), voice.get_channel_display(), str(voice.place.title), day(voice.heard_at))
+    details = (voice.get_state_display(), voice.get_channel_display(), voice.place, day(voice.heard_at))
     url = reverse("voice:voice_desk", args=[voice.thread.number])
     heading = [ExcerptPart(voice.thread.number, found=False)]
     excerpt = build_search_excerpt(voice.hide_caller_details(text), spellings)
@@ -159,7 +159,7 @@ def _build_person_search_hit(person: Person, spellings: Sequence[str]) -> Search
     return SearchHit(
         url=reverse("people:person", args=[person.uuid]),
         head=build_search_excerpt(person.name, spellings),
-        details=(str(person.place.title),),
+        details=(person.place,),
         person=person,
     )
 

@@ -27,6 +27,8 @@ from mulin.core.groups.queries import NAMES
 from mulin.core.i18n import language, stored_titles
 from mulin.core.i18n.language import is_english_active
 from mulin.core.places import opening_hours_parser
+from mulin.core.places.labels import format_label_for_viewer
+from mulin.core.places.models import Place
 from mulin.core.places.queries import HOTLINE
 from mulin.core.places.queries import NAMES as PLACE_NAMES
 from mulin.core.practices.state import get_feature_switches
@@ -263,6 +265,12 @@ def of_unit(name: str) -> str:
 def of_place(name: str) -> str:
     """Translate a place's stored name into the visitor's language."""
     return PLACE_NAMES.translate_name(name)
+
+
+@register.simple_tag(takes_context=True)
+def place_label(context: template.Context, place: Place | str) -> str:
+    """Return a place's label, with its community if the viewer may think of another; a text is left as it is."""
+    return format_label_for_viewer(place, context["viewer"]) if isinstance(place, Place) else place
 
 
 @register.simple_tag(takes_context=True)

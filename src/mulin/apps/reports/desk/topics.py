@@ -87,7 +87,7 @@ def list_topic_voices(request: Request, name: uuid.UUID) -> HttpResponse:
         filters=[DateFilter(_("反映日期"), "heard_at__date")],
         columns=[
             Column(_("诉求内容"), _build_voice_cell),
-            Column(_("地点"), "place__title", sort="place_path"),
+            Column(_("地点"), "place", sort="place_path"),
             Column(_("反映日期"), lambda voice: to_local_date(voice.heard_at), sort="heard_at"),
             Column(_("状态"), lambda voice: voice.get_state_display(), sort="state"),
         ],

@@ -32,6 +32,7 @@ from mulin.core.forms.fields import TokenForm
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_deadline
 from mulin.core.places.grid_filters import GridListing
+from mulin.core.places.labels import format_label_for_viewer
 from mulin.core.places.queries import get_community_title
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
@@ -138,12 +139,12 @@ def _show_receipt_print_page(request: Request, rows: Sequence[Voice]) -> HttpRes
     return render(request, "voice/ticked_slips.html", {"rows": rows, "to_print": unprinted, "print_form": TokenForm()})
 
 
-def _print_voices(_request: Request, rows: Sequence[Voice]) -> HttpResponse:
+def _print_voices(request: Request, rows: Sequence[Voice]) -> HttpResponse:
     lines = [
         [
             voice.thread.number,
             Truncator(voice.mask_confidential_caller(voice.words.text)).chars(_PRINTED_TEXT_LENGTH),
-            voice.place.title,
+            format_label_for_viewer(voice.place, request.viewer),
             format_deadline(voice.due_at),
         ]
         for voice in rows

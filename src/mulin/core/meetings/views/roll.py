@@ -179,7 +179,7 @@ def _build_roll_member_name_cell(line: Listed) -> Cell:
     if line.person is None:
         return Cell(line.name, note=_("未关联居民档案，请另行通知"))
     tags = ((_("已迁出或去世"), "warm"),) if line.person.left_on else ()
-    note = _("来宾") if line.person.guest else line.person.place.title
+    note = _("来宾") if line.person.guest else line.person.place
     return Cell(line.name, note=note, tags=tags)
 
 

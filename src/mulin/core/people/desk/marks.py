@@ -193,7 +193,7 @@ def show_resident_marks_to_review(request: Request) -> HttpResponse:
                 lambda mark: Cell(
                     mark.person.name,
                     href=reverse("people:person", args=[mark.person.uuid]),
-                    note=mark.person.place.title,
+                    note=mark.person.place,
                 ),
             ),
             Column(

@@ -50,9 +50,9 @@ LEVEL = {
 
 
 def list_title_columns(relation: str = "") -> list[str]:
-    """List the columns that `Place.title` reads, for `only()` on places or on rows with this relation to one."""
+    """List the columns that a label reads, for `only()` on places or on rows with this relation to one."""
     prefix = f"{relation}__" if relation else ""
-    return [prefix + column for column in ("kind", "name", "name_en", *LabelParts._fields)]
+    return [prefix + column for column in ("kind", "path", "name", "name_en", *LabelParts._fields)]
 
 
 class PlaceQuerySet(models.QuerySet["Place"]):
