@@ -26,6 +26,7 @@ from mulin.apps.sheets.queries.matching import match_rows_to_residents
 from mulin.core.gate import Viewer
 from mulin.core.meetings.models import Attendance, Listed
 from mulin.core.people.forms.person_field import PersonField, resolve_person_field
+from mulin.core.people.matching.remarks import show_remarks_with
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal
 from mulin.core.spreadsheet import read_spreadsheet
@@ -33,7 +34,7 @@ from mulin.core.spreadsheet.fields import guess_column_mapping
 from tests.apps.culture.activity_setup import Class
 from tests.apps.sheets.form_filling import Desk, build_sheet
 from tests.browsing import Page
-from tests.core.people.hundred_lines import ROWS, plant_roll
+from tests.core.people.hundred_lines import ROWS, UNUSUAL_NAMES, plant_roll
 from tests.new_street import NewStreet
 from tests.new_street import street as street  # noqa: PLC0414 - a fixture
 
@@ -67,7 +68,17 @@ def count_stored_answers(rows: Iterable[Any], names: dict[Person, str]) -> Count
     return answers
 
 
+def assert_remarks_are_shown(sentences: Iterable[str]) -> None:
+    text = "".join(sentence for sentence in sentences if "已视为备注" in sentence)
+    assert [name for name in UNUSUAL_NAMES if name not in text] == []
+
+
+def list_messages(page: Page) -> list[str]:
+    return page.main.xpath("//*[@data-outcome]/p/text()")
+
+
 def skip_questions(page: Page) -> Page:
+    assert_remarks_are_shown(list_messages(page))
     questions = page.main.xpath('.//input[@type="radio"][@value="skip"]/@name')
     assert len(questions) == len(ASKED_LINES), page.text
     return page.submit(**dict.fromkeys(questions, "skip"))
@@ -99,6 +110,14 @@ def test_work_log_which_also_takes_a_unit(street: NewStreet, names: dict[Person,
     assert count_stored_answers(Attendance.objects.all(), names) == STORED_ANSWERS + Counter(["+绿城物业"])
 
 
+@pytest.mark.usefixtures("names")
+def test_a_remark_is_shown_also_when_nothing_is_asked(street: NewStreet) -> None:
+    saved = street.write_up(names="洛桑旦增 贺敏\n扎西平措：\n高立群 带孙女\n林语堂\n段建军")
+
+    assert "“洛桑旦增、扎西平措、带孙女、林语堂”已视为备注或昵称。如为姓名，请单独填写。" in list_messages(saved)
+    assert "备注或昵称" not in street.write_up(names="1. 贺敏 3-102\n高立群🌹", title="第二次恳谈会").text
+
+
 def test_meeting_roll(street: NewStreet, names: dict[Person, str]) -> None:
     skip_questions(call_talk(street).open("roll/?do=add").send(names=TEXT))
 
@@ -109,6 +128,7 @@ def test_sign_in_sheet(street: NewStreet, names: dict[Person, str]) -> None:
     room = call_talk(street).open("room/").send("/sheet/", sheet=TEXT)
 
     assert room.main.xpath('string(.//textarea[@name="sheet"])').strip().splitlines() == ASKED_LINES
+    assert_remarks_are_shown(list_messages(room))
     assert count_stored_answers(Attendance.objects.all(), names) == STORED_ANSWERS
 
 
@@ -148,6 +168,7 @@ def test_chat_sign_up_list(street: NewStreet, names: dict[Person, str]) -> None:
         else:
             answers[row.line] = [{"": "?", "guest": f"+{people}", **names_by_uuid}[value]]
     assert answers == {row.line: row.answers for row in ROWS}
+    assert_remarks_are_shown(preview.main.xpath(".//li//small/text()"))
 
 
 class OnePersonForm(forms.Form):
@@ -156,15 +177,18 @@ class OnePersonForm(forms.Form):
 
 def test_person_field(viewer: Viewer, names: dict[Person, str]) -> None:
     answers = {}
+    messages: list[str] = []
     for line in SINGLE_ANSWERS:
         form = OnePersonForm({"who": line})
         assert form.is_valid()
         try:
-            answers[line] = names[resolve_person_field(form, "who", viewer)]
+            with show_remarks_with(messages.append):
+                answers[line] = names[resolve_person_field(form, "who", viewer)]
         except Refusal:
             answers[line] = "+" if form["who_is"].is_hidden else "?"
 
     assert answers == SINGLE_ANSWERS
+    assert_remarks_are_shown(messages)
 
 
 @pytest.mark.usefixtures("names")
@@ -185,6 +209,7 @@ def test_import_of_pairs(viewer: Viewer) -> None:
         else:
             answers[line] = "+" if problem.what.startswith("未找到") else "?"
     assert answers == SINGLE_ANSWERS
+    assert_remarks_are_shown(plan.notes)
 
 
 def test_form_filler(street: NewStreet, viewer: Viewer, names: dict[Person, str]) -> None:

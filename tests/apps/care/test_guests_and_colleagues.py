@@ -136,6 +136,17 @@ def test_a_new_guest_gets_one_record_and_only_if_the_form_is_saved(street: NewSt
     assert (Visit.objects.count(), Pair.objects.filter(state="active").count()) == (2, 1)
 
 
+def test_a_marked_name_that_two_guests_have_is_a_question(street: NewStreet) -> None:
+    for phone in ("13900001111", "13900002222"):
+        create_guest(name="林晓舟", phone=phone, place_path=street.community.path, now=timezone.now())
+
+    assert "是哪一位" in enter_pair(street, helper="林晓舟 不在册").text
+    enter_pair(street, helper="林晓舟 不在册 13900002222")
+
+    assert Pair.objects.get().helper.person.phone == "13900002222"
+    assert list_guest_names() == ["林晓舟", "林晓舟"]
+
+
 def test_a_guest_stands_in_for_and_succeeds_the_helper_of_an_entered_pair(street: NewStreet) -> None:
     enter_pair(street)
     enter_pair(street, helper="贺敏", person="孙国平")

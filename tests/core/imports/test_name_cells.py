@@ -118,3 +118,22 @@ def test_plain_names_cause_no_query(community, django_assert_num_queries):
 
     with django_assert_num_queries(0):
         read_names_out_of_cells(draft)
+
+
+def test_a_remark_joined_to_a_name_is_dropped_at_her_door(community):
+    roll = "姓名,楼栋,门牌\n贺敏党员,3,102\n楼道长高立群,3,101\n"
+
+    assert prepare_draft("people", roll, community=community).sheet.told == ("姓名旁的符号和附注不导入：第 2、3 行。",)
+    assert import_rows("people", roll, community=community) == (0, 0, 2)
+
+
+def test_a_longer_name_stays_unless_the_row_certainly_means_the_resident(community):
+    import_rows("people", "姓名,门牌,出生年\n卓玛,3-301,1970\n央宗,3-302,1971\n", community=community)
+    rows = ["贺敏党员,3-201,", "格桑卓玛,3-301,2001", "张伟妻子,3-201,", "次仁央宗,3-302,", "央宗,3-302,1971"]
+
+    draft = prepare_draft("people", "\n".join(["姓名,门牌,出生年", *rows]), community=community)
+
+    assert [draft.get_row_text(line, "name") for line in draft.sheet.lines] == [row.split(",")[0] for row in rows]
+    assert draft.sheet.told == (
+        "姓名带有附注，按原样读取，不视为已登记的同名居民：第 2、3、4 行 等 4 行。如为同一人，请删除附注后重新上传。",
+    )

@@ -1,4 +1,4 @@
-"""A hundred lines as people write them, with their answers; written and labelled by a model.
+"""Over a hundred lines as people write them, with their answers; written and labelled by a model.
 
 A row has the line, the answer for each name on it, and the residents whom the row adds to the roll. An answer is a
 resident's name, "?" for a question, or "+" and the name of somebody who is not on the roll. Of namesakes it means the
@@ -123,7 +123,18 @@ John Smith | +John_Smith |
 白秀清🌹 5-409 | ? | 白秀清 5/409 died
 江丽华 | ? | 江丽华 moved
 雷振声 | 雷振声 | 雷振声, 雷振声 5/410 died
+洛桑旦增 沈丽 | 沈丽 | 沈丽
+许静 5-501 央金卓嘎 | 许静 | 许静 5/501
+吕红（才让多吉） | 吕红 | 吕红
+程菊党员 5-502 | 程菊 | 程菊 5/502
+陆守门 门卫室 | 陆守门 | 陆守门 5/门卫室, 陆守门 5/503
+毛建平 门卫室 | ? | 毛建平 5/504
+万秋萍 桂花社区 5幢505 | 万秋萍 | 万秋萍 5/505, 万秋萍 5/506
+武建勋同志 5-507 | 武建勋 | 武建勋 5/507
+严冬青等 | 严冬青 | 严冬青
 """
+# Each may be a person, and no page records it as one.
+UNUSUAL_NAMES = ("洛桑旦增", "央金卓嘎", "才让多吉")
 # An estate may be named like a person, or like a door.
 AREAS = {"TQ": "天勤家园", "LT": "林语堂", "DS": "东山", "YS": "云水间", "YH": "滨江1号"}
 BUILDINGS = {

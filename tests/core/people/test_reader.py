@@ -97,7 +97,7 @@ def test_a_line_is_cut_into_its_names(street: NewStreet) -> None:
     assert dict(zip(READINGS, readings, strict=True)) == READINGS
 
 
-@pytest.mark.parametrize(("rows", "count"), [(ROWS, 100), (awkward_lines.ROWS, 84)])
+@pytest.mark.parametrize(("rows", "count"), [(ROWS, 109), (awkward_lines.ROWS, 84)])
 def test_lines_get_their_answers_in_a_few_queries(street: NewStreet, rows: list[Row], count: int) -> None:
     names = {person: name for name, person in plant_roll(street.community, rows).items()}
 

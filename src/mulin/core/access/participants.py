@@ -22,6 +22,7 @@ from mulin.core.people import guests
 from mulin.core.people.forms.disambiguation import list_person_choices
 from mulin.core.people.forms.person_field import resolve_person_or_guest
 from mulin.core.people.guests import GuestDetails
+from mulin.core.people.matching.mention import Mention
 from mulin.core.people.matching.name_lists import (
     BY_NAME,
     MAX_ROLL_NAMES,
@@ -30,21 +31,14 @@ from mulin.core.people.matching.name_lists import (
     NameQuestions,
     match_name_list,
 )
+from mulin.core.people.matching.resolver import Scope, resolve_mention
 from mulin.core.people.models import Person
 from mulin.core.people.queries import build_namesake_details
 from mulin.core.places.normalization import build_name_key
-from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import catch_refusal, require
 
 
-def _get_or_create_guest(guest: GuestDetails, place_path: str, viewer: Viewer, *, may_be_known: bool) -> Person:
-    """Return a guest's record. A bare name that is marked 不在册 each time must not split her hours."""
-    if may_be_known and not guest.phone:
-        local_guests = guests.list_guests().filter(place_path=get_community_path(place_path), left_on=None)
-        namesakes = local_guests.filter(name_key=build_name_key(guest.name))[:2]
-        if len(namesakes) == 1:
-            return namesakes[0]
-
+def _get_or_create_guest(guest: GuestDetails, place_path: str, viewer: Viewer) -> Person:
     return guests.get_or_create_guest(
         name=guest.name, phone=guest.phone, place_path=place_path, by=viewer, now=timezone.now()
     )
@@ -58,9 +52,7 @@ def resolve_participant_field(
     participant = resolve_person_or_guest(form, name, viewer, on=on)
     if isinstance(participant, Person):
         return participant
-
-    is_marked = guests.parse_marked_guest(form.cleaned_data[name]) is not None
-    return _get_or_create_guest(participant, place_path, viewer, may_be_known=is_marked)
+    return _get_or_create_guest(participant, place_path, viewer)
 
 
 def _is_declared_guest(entry: ListedName) -> bool:
@@ -148,9 +140,13 @@ class ParticipantQuestions(NameQuestions):
         if entry.is_unit or (self.keeps_bare_names and not _is_declared_guest(entry)):
             return None
 
-        has_declined_guest = any(person.guest for person in entry.candidates)
-        guest = GuestDetails(entry.name, entry.phone)
-        return _get_or_create_guest(guest, place_path, self.viewer, may_be_known=not has_declined_guest)
+        if not any(person.guest for person in entry.candidates):
+            # An earlier row of the same form may have added her since this list was read.
+            mention = Mention(entry.name, phone=entry.phone, is_unregistered=True)
+            scope = Scope(None, place_path, with_guests=True)
+            if guest := resolve_mention(mention, scope, on=timezone.localdate()).person:
+                return guest
+        return _get_or_create_guest(GuestDetails(entry.name, entry.phone), place_path, self.viewer)
 
     def create_missing_records(self, place_path: str) -> list[tuple[ListedName, Person | None]]:
         """Return `list_people`, with a record in the community of `place_path` for each new guest and colleague."""

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Sequence
 from datetime import date
-from functools import lru_cache
+from functools import lru_cache, partial
 from http import HTTPStatus
 from typing import NamedTuple
 
-from django.contrib import auth
+from django.contrib import auth, messages
 from django.db.models import QuerySet
 from django.http import Http404, HttpRequest, HttpResponse
 from django.utils import timezone
@@ -22,6 +22,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.forms.public_text import use_detail_finder
 from mulin.core.gate import ANONYMOUS, Grant, Viewer
 from mulin.core.parsing.personal_details import PersonalDetail
+from mulin.core.people.matching.remarks import show_remarks_with
 from mulin.core.people.queries.details_in_text import find_personal_details
 from mulin.core.places.queries import get_community_path, is_community_alone
 
@@ -154,7 +155,7 @@ class ViewerMiddleware:
             return find_personal_details(text, names=names, reads_roll=reads_roll)
 
         request.viewer = SimpleLazyObject(load_viewer)  # type: ignore[attr-defined]
-        with use_detail_finder(find_details):
+        with use_detail_finder(find_details), show_remarks_with(partial(messages.info, request)):
             response = self.get_response(request)
         # After a database timeout, reading the session would wait again.
         if response.status_code != HTTPStatus.SERVICE_UNAVAILABLE:

@@ -39,7 +39,7 @@ _NAME_WITH_TYPICAL_ENDING = re.compile(
 _SHORT_WORD = re.compile(f"[{HANZI}]{{2,4}}")
 # After a name, words that add people.
 _ACCOMPANYING_WORDS = re.compile(
-    r"^[和跟与及同带携陪领送加]"  # "and" or "with" at the start: 和老伴
+    r"^(?!同志)[和跟与及同带携陪领送加]"  # "and" or "with" at the start: 和老伴
     r"|(?<![自已不])带"  # "bringing", except in remarks such as 自带水杯 (brings own cup), 已带 and 不带
     r"|陪|一[起同块]|同[行去来]|还有|另"  # "accompanying", "together", "also"
     r"|[们俩仨]|[全一]家|等人?$"  # a group: 我们, 全家, 等人

@@ -11,6 +11,7 @@ from django.utils.translation import gettext as _
 
 from mulin.core.access.colleagues import describe_colleague, get_or_create_colleague_record, map_colleagues_by_name
 from mulin.core.access.models import Login
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.imports.journal import ImportJournal
 from mulin.core.imports.plan import ImportRow
@@ -19,7 +20,7 @@ from mulin.core.imports.steps.states import ENDED
 from mulin.core.people import guests
 from mulin.core.people.matching.cells import resolve_cells
 from mulin.core.people.matching.mention import Mention
-from mulin.core.people.matching.resolver import MatchDoubt, Resolution, Scope
+from mulin.core.people.matching.resolver import MatchDoubt, Resolution, Scope, resolve_mention
 from mulin.core.people.models import Person
 from mulin.core.people.rules.phone import extract_phone_digits, parse_imported_phone
 from mulin.core.places.actions import clean_place_name
@@ -30,13 +31,6 @@ from mulin.core.refusals import require
 # What the step passes on to a row's validation.
 OUTSIDER_NAME = "outsider_name"
 OUTSIDER_PHONE = "outsider_phone"
-
-
-def _map_guests_by_name(by: Viewer) -> dict[str, list[Person]]:
-    guests_by_name = defaultdict(list)
-    for guest in Scope(by).select_visible_people().filter(guest=True).order_by("pk"):
-        guests_by_name[guest.name_key].append(guest)
-    return dict(guests_by_name)
 
 
 def _find_colleague(colleagues_by_name: dict[str, list[Login]], name: str) -> Login | None:
@@ -111,17 +105,20 @@ class OutsideHelpers:
     def __init__(self, *, by: Viewer, now: datetime) -> None:
         self._by = by
         self._now = now
-        self._guests_by_name = _map_guests_by_name(by)
+        self._planned_by_name: dict[str, list[Person]] = defaultdict(list)
         self._planned_count = 0
 
     def get_or_plan_record(self, row: ImportRow, place_path: str) -> Person:
         """Return the guest whom a row names, or else plan one in the community of a place."""
         name = clean_place_name(row.text(OUTSIDER_NAME), guests.LONGEST_NAME)
         phone = parse_imported_phone(row.text(OUTSIDER_PHONE))
-        namesakes = self._guests_by_name.setdefault(build_name_key(name), [])
+        mention = Mention(name, phone=phone, is_unregistered=True)
+        resolution = resolve_mention(mention, Scope(self._by, with_guests=True), on=to_local_date(self._now))
 
+        planned = self._planned_by_name[build_name_key(name)]
         digits = extract_phone_digits(phone)
-        fitting = [guest for guest in namesakes if not digits or extract_phone_digits(guest.phone) in {"", digits}]
+        fitting = [guest for guest in planned if not digits or extract_phone_digits(guest.phone) in {"", digits}]
+        fitting += resolution.candidates
         require(len(fitting) < 2, _("有多位同名来宾，请在姓名后加电话。"))
         if fitting:
             return fitting[0]
@@ -135,7 +132,7 @@ class OutsideHelpers:
             phone=phone,
             place_path=get_community_path(place_path),
         )
-        namesakes.append(guest)
+        planned.append(guest)
         return guest
 
     def save_new_records(self, people: Iterable[Person], journal: ImportJournal) -> dict[Person, Person]:

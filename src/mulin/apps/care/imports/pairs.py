@@ -33,6 +33,7 @@ from mulin.core.imports.questions import ImportDraft, ImportQuestion
 from mulin.core.imports.steps.states import ENDED
 from mulin.core.people.matching.cells import resolve_cells
 from mulin.core.people.matching.mention import Mention
+from mulin.core.people.matching.remarks import describe_remarks, list_mention_remarks
 from mulin.core.people.matching.resolver import MatchDoubt, Resolution, Scope
 from mulin.core.people.models import Consent, Person
 from mulin.core.places.models import Place
@@ -120,7 +121,12 @@ class PairsImport:
         rows = list(read_import_rows(sheet, FIELDS, mapped))
         self._helpers = self._resolve_column(rows, "helper", "helper_door", with_guests=True)
         self._recipients = self._resolve_column(rows, "name", "door", with_guests=False)
-        return validate_import_rows(sheet, FIELDS, mapped, self._plan_row, progress)
+        plan = validate_import_rows(sheet, FIELDS, mapped, self._plan_row, progress)
+
+        resolutions = [*self._helpers.values(), *self._recipients.values()]
+        if remarks := list_mention_remarks(resolution.mention for resolution in resolutions):
+            plan.notes.append(describe_remarks(remarks))
+        return plan
 
     def _resolve_column(
         self, rows: list[ImportRow], name_code: str, door_code: str, *, with_guests: bool

@@ -26,6 +26,7 @@ from mulin.core.imports.questions import ImportDraft, ImportQuestion
 from mulin.core.imports.steps.states import ENDED as ENDED_STATUS_KEY
 from mulin.core.people.matching.cells import resolve_cells
 from mulin.core.people.matching.mention import Mention
+from mulin.core.people.matching.remarks import describe_remarks, list_mention_remarks
 from mulin.core.people.matching.resolver import MatchDoubt, Resolution, Scope
 from mulin.core.people.models import Person
 from mulin.core.people.rules.presence import build_presence_confirmation
@@ -264,7 +265,12 @@ class StakesImport(CollectiveImport):
         self.rows: dict[Books, list[Stake]] = defaultdict(list)
         self.payees: dict[Books, dict[str, Stake]] = {}  # the stored ones, by household
         self._resolutions = self._resolve_members(read_import_rows(sheet, self.fields, mapped))
-        return super().check(sheet, mapped, progress)
+        plan = super().check(sheet, mapped, progress)
+
+        # The name of a member without a record is stored whole.
+        if remarks := list_mention_remarks(answer.mention for answer in self._resolutions.values() if answer.person):
+            plan.notes.append(describe_remarks(remarks))
+        return plan
 
     def _locate_member(self, row: ImportRow, books: Books) -> tuple[Place, ResolvedHome | None]:
         """Return a member's community and home; an address that is not a local door is ignored."""

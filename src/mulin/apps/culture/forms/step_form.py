@@ -30,6 +30,7 @@ from mulin.core.people.matching.name_lists import (
 )
 from mulin.core.people.matching.pieces import UNREGISTERED
 from mulin.core.people.matching.reader import read_lines
+from mulin.core.people.matching.remarks import list_line_remarks, report_remarks
 from mulin.core.people.models import Person
 from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Refusal, require
@@ -173,6 +174,8 @@ class NameResolver:
             require(not is_unclear, message % {"name": mention.label, "doubt": mention.doubt})
             parts = (mention.name, mention.address, mention.phone, UNREGISTERED if name.is_unregistered else "")
             texts.append(mention.card or " ".join(filter(None, parts)))
+
+        report_remarks(list_line_remarks(lines))
         return texts
 
     def resolve_field(self, form: forms.Form, name: str, phone: str = "") -> Person | GuestDetails | str:

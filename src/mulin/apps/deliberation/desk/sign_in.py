@@ -33,10 +33,12 @@ from mulin.core.meetings.rules.time_formats import format_clock_time
 from mulin.core.people.forms.disambiguation import MOST
 from mulin.core.people.matching.lines import resolve_lines
 from mulin.core.people.matching.reader import TypedName
+from mulin.core.people.matching.remarks import list_line_remarks, report_remarks
 from mulin.core.people.matching.resolver import MatchDoubt, Resolution, Scope
 from mulin.core.people.models import Person
 from mulin.core.people.rules.presence import build_presence_confirmation, describe_departure, has_departed
 from mulin.core.places.address import Address, parse_address
+from mulin.core.places.labels import format_label_within
 from mulin.core.places.normalization import build_name_key
 from mulin.core.records.qr_reading import read_qr_codes
 from mulin.core.refusals import Refusal, Unconfirmed
@@ -397,7 +399,7 @@ def _identify_sheet_attendee(submission: RoomSubmission, name: TypedName, answer
     # Somebody whom the meeting knows by name alone is not a misspelling of a resident.
     is_expected_by_name = matches and answer.why is MatchDoubt.PARTIAL and not name.mention.doubt
     if answer.is_question and not has_only_left and not is_expected_by_name:
-        raise Refusal(_describe_sheet_question(answer))
+        raise Refusal(_describe_sheet_question(answer, submission.meeting.place_path))
 
     # The sheet shows that the person attended, so somebody unknown is signed in under the written name.
     written_name = name.mention.name
@@ -407,11 +409,13 @@ def _identify_sheet_attendee(submission: RoomSubmission, name: TypedName, answer
     return match
 
 
-def _describe_sheet_question(answer: Resolution) -> str:
+def _describe_sheet_question(answer: Resolution, within: str) -> str:
     if not answer.candidates or answer.why is MatchDoubt.WORDING:
         return _("%(doubt)s如确已到会，请单独为其签到。") % {"doubt": answer.question}
 
-    people = _("、").join(f"{person.name} {person.place.title}" for person in answer.candidates[:MOST])
+    people = _("、").join(
+        f"{person.name} {format_label_within(person.place, within)}" for person in answer.candidates[:MOST]
+    )
     message = _("%(doubt)s档案中有：%(people)s。请核对门牌和姓名；如为另一人，请在姓名后注明“不在册”。")
     return message % {"doubt": answer.question, "people": people}
 
@@ -433,7 +437,10 @@ def _resolve_sign_in_sheet(submission: RoomSubmission) -> Iterator[tuple[str, Si
     day = to_local_date(meeting.starts_at or submission.now)
     namesakes = _SheetNamesakes(meeting)
 
-    for line, resolved in zip(lines, resolve_lines([line.text for line in lines], scope, on=day), strict=True):
+    resolved_lines = resolve_lines([line.text for line in lines], scope, on=day)
+    report_remarks(list_line_remarks(resolved.typed for resolved in resolved_lines))
+
+    for line, resolved in zip(lines, resolved_lines, strict=True):
         has_unclear_departure = line.went is not None and len(resolved.resolutions) > 1
         if not line.is_readable or has_unclear_departure:
             yield line.typed, Refusal(_("无法识别该行的时间。请每行只填一人，如：王桂芳 3-201 18:55 20:30。"))

@@ -1,10 +1,11 @@
-"""The import step that reads the name out of a cell that holds more, such as 高立群🌹 or 贺敏（党员）."""
+"""The import step that reads the name out of a cell that holds more, such as 高立群🌹, 贺敏（党员） or 贺敏党员."""
 
 from __future__ import annotations
 
 import re
 from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence
+from datetime import date
 
 from django.utils.translation import gettext as _
 
@@ -14,14 +15,19 @@ from mulin.core.imports.roll.columns import ADDRESS_FIELDS
 from mulin.core.imports.roll.dwelling_columns import OWNER
 from mulin.core.imports.roll.person_columns import parse_person_name
 from mulin.core.people.changes import former_values
-from mulin.core.people.matching.cells import read_name_cells
+from mulin.core.people.matching.cells import may_hold_joined_name, read_name_cells
+from mulin.core.people.matching.lines import resolve_lines
 from mulin.core.people.matching.mention import Mention
+from mulin.core.people.matching.reader import LONGEST_LINE
 from mulin.core.people.matching.scope import Scope
+from mulin.core.people.matching.vocabulary import list_word_ends
 from mulin.core.people.models import Person
 from mulin.core.people.queries.sensitive_reads import split_into_batches
 from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Refusal
+from mulin.core.spreadsheet import SheetRow
 
+_YEAR = re.compile(r"(?:19|20)\d\d")
 _LONGEST_PADDED_NAME = 3  # characters; 贺敏 党员 has four
 # What stands for a rare character: shapes such as □, descriptions of its parts, private-use codes and variant forms.
 _RARE_CHARACTER = re.compile(r"[\u25a0-\u25ff\u2e80-\u2fff\u3013\ue000-\uf8ff\ufffd\U00020000-\U0010ffff]")
@@ -74,12 +80,53 @@ def _find_registered_names(names: Collection[str], scope: Scope) -> set[str]:
     return {name for name in names if build_name_key(name) in registered_keys}
 
 
-def _find_lines_of_namesakes_at_one_door(draft: ImportDraft, mentions: Mapping[str, Mention]) -> set[int]:
+def _find_joined_names(cells: Collection[str], scope: Scope) -> dict[str, str]:
+    """Return, by cell, the resident's name with which a longer word begins or ends."""
+    names_by_cell = {}
+    for batch in split_into_batches(sorted(filter(may_hold_joined_name, cells))):
+        for cell in _exclude_stored_names(batch):
+            # 欧阳春花 is not 欧阳春 with a remark.
+            names_by_cell[cell] = [name for name in list_word_ends(cell) if len(cell) - len(name) > 1]
+
+    registered_names = _find_registered_names({name for names in names_by_cell.values() for name in names}, scope)
+    return {
+        cell: name
+        for cell, names in names_by_cell.items()
+        if (name := next(filter(registered_names.__contains__, names), ""))
+    }
+
+
+def _format_row_as_line(draft: ImportDraft, line: SheetRow) -> str:
+    texts = [draft.get_row_text(line, code) for code in ("name", *ADDRESS_FIELDS, "phone")]
+    if year := _YEAR.search(draft.get_row_text(line, "birth_year") or draft.get_row_text(line, "id_card")[6:10]):
+        texts.append(f"{year[0]}年生")
+    return " ".join(filter(None, texts))[:LONGEST_LINE]
+
+
+def _read_joined_cells(draft: ImportDraft, cells: Collection[str], scope: Scope) -> dict[int, Mention]:
+    """Return, by line, the name in a cell such as 贺敏党员, with a doubt unless the row certainly means her."""
+    names_by_cell = _find_joined_names(cells, scope)
+    if not names_by_cell:
+        return {}
+
+    lines = [line for line in draft.sheet.lines if draft.get_row_text(line, "name") in names_by_cell]
+    resolved_lines = resolve_lines([_format_row_as_line(draft, line) for line in lines], scope, on=date.min)
+
+    mentions = {}
+    for line, resolved in zip(lines, resolved_lines, strict=True):
+        cell = draft.get_row_text(line, "name")
+        name = names_by_cell[cell]
+        is_certain = [answer.person and answer.mention.name for answer in resolved.resolutions] == [name]
+        doubt = "" if is_certain else _("请确认“%(word)s”是否为姓名。") % {"word": cell}
+        mentions[line.number] = Mention(name, remark=cell.replace(name, "", 1), doubt=doubt)
+    return mentions
+
+
+def _find_lines_of_namesakes_at_one_door(draft: ImportDraft, mentions: Mapping[int, Mention]) -> set[int]:
     names = {mention.name for mention in mentions.values()}
     lines_by_name_and_address = defaultdict(list)
     for line in draft.sheet.lines:
-        cell = draft.get_row_text(line, "name")
-        name = mentions[cell].name if cell in mentions else cell
+        name = mentions[line.number].name if line.number in mentions else draft.get_row_text(line, "name")
         if name in names:
             address = tuple(draft.get_row_text(line, code) for code in ADDRESS_FIELDS)
             lines_by_name_and_address[name, address].append(line.number)
@@ -94,17 +141,20 @@ def _may_drop_rest(cell: str, mention: Mention, *, may_drop_remark: bool) -> boo
     if _RARE_CHARACTER.search(before + after) or any(map(str.isdigit, after)):
         return False
 
-    is_parted_by_blanks = build_name_key(cell).isalpha()  # as the parts of 阿依古丽 买买提 are
+    is_parted_by_blanks = build_name_key(cell).isalpha() and not cell.isalpha()  # as in 阿依古丽 买买提
     if is_parted_by_blanks:
         return may_drop_remark and not mention.remark
     return may_drop_remark or not mention.remark
 
 
 def read_names_out_of_cells(draft: ImportDraft) -> None:
-    """Give each row the name in its cell. A list of plain names causes no query."""
+    """Give each row the name in its cell. A list of short, plain names causes no query."""
     scope = Scope(draft.by, draft.community.path if draft.community else "")
     cells_by_line = {line.number: draft.get_row_text(line, "name") for line in draft.sheet.lines}
-    mentions = _read_cells(set(cells_by_line.values()), scope.within)
+    cells = set(cells_by_line.values())
+    mentions_by_cell = _read_cells(cells, scope.within)
+    mentions = {number: mentions_by_cell[cell] for number, cell in cells_by_line.items() if cell in mentions_by_cell}
+    mentions |= _read_joined_cells(draft, cells, scope)
     if not mentions:
         return
 
@@ -113,7 +163,7 @@ def read_names_out_of_cells(draft: ImportDraft) -> None:
     shortened_lines = []
     doubtful_lines = []
     for line_number, cell in cells_by_line.items():
-        mention = mentions.get(cell)
+        mention = mentions.get(line_number)
         if mention is None:
             continue
 

@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from datetime import datetime
+from datetime import date, datetime
 from typing import Any
 
 from django.db import transaction
-from django.db.models import Exists, OuterRef
 from django.utils.translation import gettext as _
 
 from mulin.core import gate
@@ -15,11 +14,9 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people import guests, journal
 from mulin.core.people.guests import GuestDetails
-from mulin.core.people.matching.decision import match_row_to_person
 from mulin.core.people.matching.doubles import list_records_with_name_and_phone
 from mulin.core.people.matching.mention import Mention
-from mulin.core.people.matching.registered_people import COLUMNS, build_registered_person
-from mulin.core.people.matching.rows import PersonInRow
+from mulin.core.people.matching.resolver import Scope, resolve_mention
 from mulin.core.people.models import Edit, Person
 from mulin.core.people.models.residence import Dwelling
 from mulin.core.people.rules import phone as phones
@@ -33,27 +30,15 @@ from mulin.core.records.references import find_referenced_rows
 from mulin.core.refusals import require
 
 
-def _find_registered_owner(door: Place, name: str, phone: str) -> Person | None:
-    """Return whom a list certainly means, of those who live or lived at the door, have the telephone or own a flat.
+def _resolve_listed_owner(door: Place, name: str, phone: str) -> Person | None:
+    """Return whom a list certainly means by a door's owner; those who own a flat already are expected."""
+    community_path = get_community_path(door.path)
+    dwellings = Dwelling.objects.filter(door__path__below=community_path, owner__name_key=build_name_key(name))
+    owners = Person.with_guests.filter(pk__in=dwellings.values("owner"))
+    scope = Scope(None, community_path, preferred=list(owners), with_guests=True, is_registering=True)
 
-    The candidates are loaded here, in one query for a door, because an earlier door may have added the owner.
-    """
-    row = PersonInRow(build_name_key(name), get_community_path(door.path), phone=phones.extract_phone_digits(phone))
-    namesakes = Person.with_guests.filter(name_key=row.name, place_path__below=row.path)
-    owns_flat = Exists(Dwelling.objects.filter(owner=OuterRef("pk")))
-
-    candidates = []
-    for is_owner, *values in namesakes.values_list(owns_flat, *COLUMNS):
-        entry = build_registered_person(values)._replace(left=False)  # a flat stays hers when she moves away
-        has_phone = bool(row.phone) and entry.phone == row.phone
-        if entry.path == door.path or has_phone or (is_owner and not row.phone):
-            candidates.append(entry)
-
-    # The flat speaks for whoever lives in it, but not against an owner who lives elsewhere.
-    place_paths = (door.path,) if any(entry.path == door.path for entry in candidates) else ()
-    mention = Mention(name, place_paths=place_paths, phone=phone)
-    match = match_row_to_person(row._replace(reference=mention), candidates)
-    return Person.with_guests.get(pk=match.person.pk) if match.person else None
+    # A flat stays hers when she moves away, so the list may mean anybody who was ever here.
+    return resolve_mention(Mention(name, place_paths=(door.path,), phone=phone), scope, on=date.min).person
 
 
 def _find_departed_owner(name: str, phone: str) -> Person | None:
@@ -78,7 +63,7 @@ def _get_or_create_owner(
     person = dwelling.owner
     if person is None or person.name_key != build_name_key(owner.name):
         # A form has asked already, and its user has said that the owner is nobody on record.
-        person = None if by_hand else _find_registered_owner(dwelling.door, owner.name, phone)
+        person = None if by_hand else _resolve_listed_owner(dwelling.door, owner.name, phone)
     if person is None and not by_hand:
         person = _find_departed_owner(owner.name, phone)
     if person is None:

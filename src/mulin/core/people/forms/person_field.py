@@ -20,7 +20,10 @@ from mulin.core.gate import Viewer
 from mulin.core.people.forms import disambiguation
 from mulin.core.people.guests import GuestDetails, parse_marked_guest
 from mulin.core.people.matching import typed_person
+from mulin.core.people.matching.mention import Mention
 from mulin.core.people.matching.partial_names import may_be_initials
+from mulin.core.people.matching.reader import TypedName
+from mulin.core.people.matching.remarks import list_mention_remarks, report_remarks
 from mulin.core.people.matching.resolver import Scope
 from mulin.core.people.models import Person
 from mulin.core.people.queries import build_namesake_details
@@ -81,6 +84,7 @@ class _TypedPerson:
         within: str,
         preferred: Collection[Person],
         door: str = "",
+        marked_guest: GuestDetails | None = None,
     ) -> None:
         field = form.fields[name]
         if not isinstance(field, PersonField):  # an app of one's own may use a plain text field
@@ -94,12 +98,17 @@ class _TypedPerson:
         scope = Scope(viewer, within, preferred, with_guests=field.with_guests)
         door = door or form.cleaned_data.get(field.door_field, "")
         phone = form.cleaned_data.get(field.phone_field, "")
-        typed_name = typed_person.read_typed_person(self.text, within, door=door, phone=phone)
+        if marked_guest:  # the mark also keeps a name that the reader would cut or doubt
+            typed_name = TypedName(Mention(marked_guest.name, phone=marked_guest.phone or phone, is_unregistered=True))
+        else:
+            typed_name = typed_person.read_typed_person(self.text, within, door=door, phone=phone)
         self.mention = typed_name.mention
         self.resolution = typed_person.resolve_typed_name(typed_name, self.text, scope, on=on or field.get_day(form))
         self.namesakes = [build_namesake_details(person) for person in self.resolution.candidates]
+        if self.namesakes:  # a new guest keeps the remark in her name
+            report_remarks(list_mention_remarks([self.mention]))
 
-        is_identified = self.resolution.is_certain and (self.mention.address or self.mention.phone)
+        is_identified = marked_guest or (self.resolution.is_certain and (self.mention.address or self.mention.phone))
         self.unrecorded_people = [] if is_identified else field.list_unrecorded_people(self.mention.name, scope)
 
     @property
@@ -181,16 +190,16 @@ def resolve_person_or_guest(
     The user says so with 不在册, with a telephone beside an unknown name, or by a choice. An unknown name alone may be
     mistyped, and is asked about.
     """
-    if marked_guest := parse_marked_guest(form.cleaned_data[name]):
-        phone = form.cleaned_data.get(getattr(form.fields[name], "phone_field", ""), "")
-        return GuestDetails(marked_guest.name, marked_guest.phone or phone)
-
-    typed = _TypedPerson(form, name, viewer, on=on, within=within, preferred=preferred)
+    marked_guest = parse_marked_guest(form.cleaned_data[name])
+    typed = _TypedPerson(form, name, viewer, on=on, within=within, preferred=preferred, marked_guest=marked_guest)
+    mention = typed.mention
+    if marked_guest and not typed.has_choices:
+        return GuestDetails(mention.name, mention.phone)
     if person := typed.find_person():
         return person
 
-    mention = typed.mention
-    if not mention.name or (may_be_initials(mention.name) and mention.name.islower()):
+    is_no_name = not mention.name or (may_be_initials(mention.name) and mention.name.islower())
+    if is_no_name and not marked_guest:
         typed.ask()
 
     guest = GuestDetails(f"{mention.name} {mention.remark}".strip(), mention.phone)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import date
 
@@ -11,9 +11,12 @@ from django.utils.translation import gettext as _
 from mulin.core.parsing.masks import is_masked
 from mulin.core.parsing.sign_up_lines import BROKEN_PHONE
 from mulin.core.people.matching.mention import Mention
-from mulin.core.people.matching.reader import LONGEST_LINE, TypedLine, read_lines
+from mulin.core.people.matching.reader import LONGEST_LINE, TypedLine, TypedName, read_lines
 from mulin.core.people.matching.resolver import Resolution, Scope, resolve_mentions
+from mulin.core.people.matching.vocabulary import list_word_ends
 from mulin.core.places.gazetteer import load_gazetteer
+
+_SHORTEST_JOINED_CELL = 4  # characters
 
 
 def resolve_cells(rows: Sequence[Mention], scope: Scope, *, on: date) -> list[Resolution]:
@@ -21,19 +24,40 @@ def resolve_cells(rows: Sequence[Mention], scope: Scope, *, on: date) -> list[Re
     located_rows = _locate_addresses(rows, scope.within)
     unplaced_rows = [row for row in located_rows if row.name and row.address and not row.place_paths]
 
-    # An address such as 201 is understood only beside the name.
-    texts = [row.name for row in rows] + [row.label for row in unplaced_rows]
-    lines = dict(zip(texts, read_lines([text[:LONGEST_LINE] for text in texts], scope.within), strict=True))
+    # An address such as 201 is understood only beside the name, and a name such as 贺敏党员 only beside the address.
+    labels = [row.label for row in unplaced_rows] + [row.label for row in rows if may_hold_joined_name(row.name)]
+    lines = _read_texts([*(row.name for row in rows), *labels], scope.within)
     placed_rows = {row: _take_places_from_line(row, lines[row.label]) for row in unplaced_rows}
 
-    mentions = [_combine_cells(placed_rows.get(row, row), lines[row.name]) for row in located_rows]
+    mentions = [_combine_cells(placed_rows.get(row, row), _get_name_cell(row, lines)) for row in located_rows]
     return resolve_mentions(mentions, scope, on=on)
 
 
 def read_name_cells(cells: Sequence[str], within: str) -> dict[str, Mention]:
     """Return what each cell of a column of names says, without looking up whom it means."""
-    lines = read_lines([cell[:LONGEST_LINE] for cell in cells], within)
-    return {cell: _combine_cells(Mention(cell), line) for cell, line in zip(cells, lines, strict=True)}
+    return {cell: _combine_cells(Mention(cell), line) for cell, line in _read_texts(cells, within).items()}
+
+
+def may_hold_joined_name(cell: str) -> bool:
+    """Return whether a cell is one Chinese word that is long enough for a name and a remark, as 贺敏党员 is."""
+    return cell.isalpha() and not cell.isascii() and len(cell) >= _SHORTEST_JOINED_CELL
+
+
+def _read_texts(texts: Sequence[str], within: str) -> dict[str, TypedLine]:
+    return dict(zip(texts, read_lines([text[:LONGEST_LINE] for text in texts], within), strict=True))
+
+
+def _get_name_cell(row: Mention, lines: Mapping[str, TypedLine]) -> TypedLine:
+    """Return the name's cell as it was read, with a resident's name cut out of it if the row has her door."""
+    if not may_hold_joined_name(row.name):
+        return lines[row.name]
+
+    mentions = lines[row.label].mentions
+    if len(mentions) != 1 or mentions[0].name not in list_word_ends(row.name):
+        return lines[row.name]
+
+    [mention] = mentions
+    return TypedLine((TypedName(Mention(mention.name, remark=mention.remark, doubt=mention.doubt)),))
 
 
 def _take_places_from_line(row: Mention, line: TypedLine) -> Mention:

@@ -24,10 +24,6 @@ class ResolvedLine:
         return list(zip(self.typed.names, self.resolutions, strict=True))
 
 
-def _may_be_on_roll(name: TypedName) -> bool:
-    return not name.is_unit and not name.is_unregistered
-
-
 def _ask_if_nameless(resolution: Resolution) -> Resolution:
     """Turn a door or a number that leads to nobody into a question, as it is no name to record."""
     if resolution.mention.name or not resolution.is_nobody:
@@ -36,9 +32,9 @@ def _ask_if_nameless(resolution: Resolution) -> Resolution:
 
 
 def resolve_lines(lines: Sequence[str], scope: Scope, *, on: date) -> list[ResolvedLine]:
-    """Return whom each line means on a day; a unit, or somebody marked 不在册, is nobody of the roll."""
+    """Return whom each line means on a day; a unit is nobody."""
     typed_lines = read_lines(lines, scope.within)
-    names = [name for line in typed_lines for name in line.names if _may_be_on_roll(name)]
+    names = [name for line in typed_lines for name in line.names if not name.is_unit]
     answers = resolve_mentions([name.mention for name in names], scope, on=on)
     resolutions = dict(zip(names, map(_ask_if_nameless, answers), strict=True))
     return [

@@ -18,6 +18,7 @@ class Mention:
 
     `card` is the number of a card. `remark` holds the line's other words. `doubt` is a sentence
     that says why the line needs a question whomever it fits, as when it was written for somebody else.
+    `is_unregistered` is the mark 不在册: no resident is meant, but a guest may be.
     """
 
     name: str = ""
@@ -31,6 +32,7 @@ class Mention:
     card: str = ""
     remark: str = ""
     doubt: str = ""
+    is_unregistered: bool = False
 
     @property
     def label(self) -> str:

@@ -48,6 +48,8 @@ class MentionedPeople:
         """Return the entries with which a mention has to be compared."""
         name = build_name_key(mention.name)
         entries = list(self._by_name.get(name, ()))
+        if mention.is_unregistered:
+            return [entry for entry in entries if entry.is_guest and self._scope.with_guests]
         if self._scope.is_registering:
             return entries
 

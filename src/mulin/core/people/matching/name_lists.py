@@ -20,6 +20,7 @@ from mulin.core.people.forms.disambiguation import (
 from mulin.core.people.guests import LONGEST_NAME
 from mulin.core.people.matching.lines import resolve_lines
 from mulin.core.people.matching.reader import TypedName
+from mulin.core.people.matching.remarks import list_line_remarks, report_remarks
 from mulin.core.people.matching.resolver import Resolution, Scope
 from mulin.core.people.models import Person
 from mulin.core.people.queries import build_namesake_details
@@ -82,18 +83,23 @@ def match_name_list(
     most: int = MAX_NAMES,
     with_guests: bool = False,
 ) -> list[ListedName]:
-    """Return whom a list's names mean in a place on a day, by default today; a repeated entry counts once."""
+    """Return whom a list's names mean in a place on a day, by default today, and show the user its remarks.
+
+    A repeated entry counts once.
+    """
     too_many = _("每次最多 %(n)s 人，请分批登记。") % {"n": most}
     lines = [line for line in text.splitlines() if line.strip()]
     require(len(lines) <= 2 * most, too_many)  # some may be headings
 
+    resolved_lines = resolve_lines(lines, Scope(viewer, within, preferred, with_guests), on=on or timezone.localdate())
     entries = {}
-    for line in resolve_lines(lines, Scope(viewer, within, preferred, with_guests), on=on or timezone.localdate()):
+    for line in resolved_lines:
         for name, resolution in line.list_answers():
             entry = _build_listed_name(name, resolution)
             entries[entry.label, entry.phone, entry.candidates, entry.question] = entry
 
     require(len(entries) <= most, too_many)
+    report_remarks(list_line_remarks(line.typed for line in resolved_lines))
     return list(entries.values())
 
 

@@ -29,6 +29,7 @@ from mulin.core.people.matching.name_lists import (
     build_candidate_choice,
     find_chosen_candidate,
 )
+from mulin.core.people.matching.remarks import describe_remarks
 from mulin.core.people.matching.resolver import Scope
 from mulin.core.people.matching.sign_ups import LineMatch, match_sign_up_lines
 from mulin.core.people.models import Person
@@ -209,10 +210,7 @@ def _preselect_choice_for_pasted_line(
         return _Preselection(answer=SKIP, remark=_("该居民已在名单中，或与上文重复。"), may_be_void=True)
 
     if match.resident:
-        remark = ""
-        if match.remark:
-            remark = _("“%(words)s”已视为备注或昵称。") % {"words": match.remark}
-        return _Preselection(answer=build_candidate_choice(match.resident)[0], remark=remark, may_be_void=False)
+        return _Preselection(answer=build_candidate_choice(match.resident)[0], remark="", may_be_void=False)
 
     repeats_somebody = any(build_name_key(member.name) in listed_name_keys for member in match.everybody)
     if repeats_somebody or _is_guest_name_listed(name, written.door, match, listed_name_keys):
@@ -374,8 +372,9 @@ def _build_new_lines(
                 viewer=viewer,
             )
 
+        remark = f"{choice.remark} {describe_remarks(match.remarks)}".strip()
         new_line = NewPastedLine(
-            position, key, entry, match, answer=choice.answer, remark=choice.remark, may_be_void=choice.may_be_void
+            position, key, entry, match, answer=choice.answer, remark=remark, may_be_void=choice.may_be_void
         )
         new_lines.append(new_line)
 

@@ -49,7 +49,10 @@ _LATIN_NAME = re.compile(r"(?<!\w)[A-Za-z]+(?:(?:[ '-]|\. ?)[A-Za-z]+)+(?!\w)")
 _MASKED_NAME = re.compile(rf"{_WORD_START}[一-鿿]\*{{1,2}}[一-鿿]?(?!\w)")
 _DOTTED_NAME = re.compile(r"(?<![一-鿿])[一-鿿]+(?:[.・‧][一-鿿]+)+")
 _WHOLE_WORD = re.compile(r"(?<![\w+·•])[一-鿿]{3}(?![\w·•])")
-_AND_OTHERS = re.compile(r"(?<=[一-鿿]{2})等(?= ?\d+ ?[人位名]$)|(?<=[、 ][一-鿿]{2})等人?$|(?<=[、 ][一-鿿]{3})等人?$")
+_AND_OTHERS = re.compile(
+    r"(?<=[一-鿿]{2})等(?= ?\d+ ?[人位名]$)"
+    r"|(?:(?<=[、 ][一-鿿]{2})|(?<=[、 ][一-鿿]{3})|(?<=^[一-鿿]{2})|(?<=^[一-鿿]{3}))等人?$"
+)
 _HOUSE_ELSEWHERE = re.compile(r"(?<=[ ,(|])[一-鿿]{2,12}\d{1,4}号(?!楼)")  # after a name: a road that the tree lacks
 _TWO_NAMES = re.compile("(.{2,4})([和与跟及])(.{2,4})")
 _NUMBERED_WORD = re.compile(r"([一-鿿]{2})\d{1,2}")  # 代表1
@@ -193,11 +196,23 @@ class CutLine:
         for area in self.vocabulary.outside_areas.find_longest_names(self._rest):
             if not self._is_inside_name(area.start, area.end):
                 self._take(PieceKind.ADDRESS, area.start, area.end, tuple(area.bearers))
+        self._take_own_door_names()
 
         self._take_matches(PieceKind.IGNORED, sign_up_lines.AGE)
         self._take_matches(PieceKind.IGNORED, sign_up_lines.MEASURE)
         self._take_matches(PieceKind.ADDRESS, sign_up_lines.DOOR)
         self._take_matches(PieceKind.ADDRESS, _HOUSE_ELSEWHERE)
+
+    def _take_own_door_names(self) -> None:
+        """Take a door such as 门卫室, which is written without a building and may have no number."""
+        words = sign_up_lines.RUN_OF_LETTERS.findall(_FORM_WORD.sub(" ", self._rest))
+        if all(len(word) == 1 or word.isascii() or self._looks_like_name(word) for word in words):
+            return
+
+        for door in self.vocabulary.own_door_names.find_longest_names(self._rest):
+            is_whole = not door.splits_number and not self._rest[door.end : door.end + 1].isalpha()  # not 车库漏水
+            if is_whole and not self._is_inside_name(door.start, door.end):
+                self._take(PieceKind.ADDRESS, door.start, door.end, tuple(door.bearers))
 
     def _is_inside_name(self, start: int, end: int) -> bool:
         """Return whether a place's name is only part of a person's, as the hamlet 东山 is of 李东山."""

@@ -16,7 +16,12 @@ from django.utils.translation import gettext as _
 from mulin.core.parsing import sign_up_lines
 from mulin.core.parsing.sign_up_lines import parse_party_wording, starts_with_surname
 from mulin.core.parsing.sign_up_lists import strip_list_numbers
-from mulin.core.parsing.sign_up_remarks import may_be_rare_name, mentions_company, mentions_outsider
+from mulin.core.parsing.sign_up_remarks import (
+    may_be_personal_name,
+    may_be_rare_name,
+    mentions_company,
+    mentions_outsider,
+)
 from mulin.core.people.matching.mention import Mention
 from mulin.core.people.matching.partial_names import find_addressed_sex, find_addressed_surname
 from mulin.core.people.matching.pieces import SEXES, CutLine, Piece, PieceKind, join_spaced_names
@@ -35,12 +40,16 @@ _IDENTIFYING_KINDS = (PieceKind.ADDRESS, PieceKind.PHONE, PieceKind.IDENTITY_NUM
 
 @dataclass(frozen=True, slots=True)
 class TypedName:
-    """A mention, with what a list says beside it. A unit, or somebody marked 不在册, is not looked up on the roll."""
+    """A mention, with what a list says beside it. A unit is not looked up."""
 
     mention: Mention
     subgroup: str = ""
     is_unit: bool = False
-    is_unregistered: bool = False
+
+    @property
+    def is_unregistered(self) -> bool:
+        """Whether the name is marked 不在册."""
+        return self.mention.is_unregistered
 
 
 @dataclass(frozen=True, slots=True)
@@ -330,13 +339,9 @@ class _Passage:
             card=self._get_text(PieceKind.CARD),
             remark=" ".join(word.text for word in remarks),
             doubt="" if is_unregistered else line_doubt or self._describe_doubt(remarks, address),
-        )
-        return TypedName(
-            mention,
-            subgroup=self._get_text(PieceKind.SUBGROUP),
-            is_unit=self.head.kind == PieceKind.UNIT,
             is_unregistered=is_unregistered and bool(self.name),
         )
+        return TypedName(mention, subgroup=self._get_text(PieceKind.SUBGROUP), is_unit=self.head.kind == PieceKind.UNIT)
 
 
 def _drop_repeated_head(line: CutLine, heads: list[Piece]) -> list[Piece]:
@@ -352,6 +357,12 @@ def _is_heading(line: CutLine) -> bool:
     wide_places = line.vocabulary.gazetteer.places_by_path
     details = [piece for piece in line.pieces if piece.kind in _IDENTIFYING_KINDS]
     return all(piece.paths and piece.paths[0] in wide_places for piece in details)
+
+
+def _read_heading(line: CutLine) -> TypedLine:
+    """Return a line that names nobody. An estate named like a person stays in its wording, as it may be one."""
+    areas = [piece.text for piece in line.list_pieces(PieceKind.ADDRESS) if may_be_personal_name(piece.text)]
+    return TypedLine((), " ".join([line.get_wording(), *areas]).strip())
 
 
 def _find_label_doubt(text: str, earlier_doubt: str) -> str:
@@ -381,7 +392,7 @@ def _read_line(line: CutLine, heading_doubt: str) -> TypedLine:
     heads = _drop_repeated_head(line, _HeadFinder(line).list_heads())
     if not heads:
         if _is_heading(line):
-            return TypedLine((), line.get_wording())
+            return _read_heading(line)
         heads = [Piece(PieceKind.NAME, 0, 0, "")]
 
     address_starts = [piece.start for piece in line.list_pieces(PieceKind.ADDRESS)]

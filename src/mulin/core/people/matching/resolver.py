@@ -115,8 +115,13 @@ def _resolve_batch(mentions: Sequence[Mention], scope: Scope, on: date) -> list[
 
     matches = []
     for mention in mentions:
-        entries = mentioned_people.list_candidates(mention) + documents.list_possible_holders(mention)
+        entries = mentioned_people.list_candidates(mention)
         row = _build_row(mention, scope)
+        if mention.is_unregistered:  # not even a resident's number makes her that resident
+            matches.append(match_row_to_person(row, entries, _NO_OTHER_ROWS))
+            continue
+
+        entries += documents.list_possible_holders(mention)
         matches.append(match_row_to_person(row, entries, _NO_OTHER_ROWS, documents.get_documents(mention)))
 
     people = _load_people({entry.pk for match in matches for entry in _list_entries(match)})
@@ -151,11 +156,17 @@ def _load_people(person_ids: Collection[int]) -> dict[int, Person]:
     return people
 
 
+def _accept_expected_namesake(mention: Mention, match: MatchResult) -> MatchResult:
+    """Take a name without a telephone for the one preferred person who has it."""
+    expected = [entry for entry in match.ask if entry.is_preferred and not entry.is_former_entry]
+    return MatchResult(expected[0]) if len(expected) == 1 and not mention.phone else match
+
+
 def _ask_unless_confirmed(mention: Mention, match: MatchResult, people: Mapping[int, Person]) -> MatchResult:
     """Ask about the match of somebody who is being registered, unless her present door or telephone was given."""
     entry = match.person
     if entry is None:
-        return match
+        return _accept_expected_namesake(mention, match)
 
     is_same_door = entry.path in mention.place_paths and people[entry.pk].place.kind == Kind.DOOR
     is_same_phone = bool(entry.phone) and entry.phone == extract_phone_digits(mention.phone)

@@ -20,7 +20,7 @@ class Scope:
 
     Without a viewer the gate is not asked, so the answer must not be shown to the public. The `preferred` people, such
     as a group's members, count wherever they live and win among namesakes. `is_registering` says that the
-    mention becomes a new resident unless it fits one, so a name alone is never certain.
+    mention becomes a new record unless it fits one, so a name alone is certain only for a preferred person.
     """
 
     viewer: Viewer | None

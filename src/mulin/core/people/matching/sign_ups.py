@@ -12,6 +12,7 @@ from mulin.core.parsing.sign_up_lines import SignUpParty, parse_party_wording
 from mulin.core.people.forms.disambiguation import MOST
 from mulin.core.people.guests import GuestDetails
 from mulin.core.people.matching.lines import ResolvedLine, resolve_lines
+from mulin.core.people.matching.remarks import list_mention_remarks
 from mulin.core.people.matching.resolver import Resolution, Scope
 from mulin.core.people.models import Person
 from mulin.core.people.rules.phone import extract_phone_digits
@@ -21,7 +22,7 @@ from mulin.core.people.rules.phone import extract_phone_digits
 class LineMatch:
     """The match of a sign-up line: a resident, a question with candidates, or neither for a guest.
 
-    `everybody` are the people of a line with several names, if none of them is in doubt. `remark` has the words beside
+    `everybody` are the people of a line with several names, if none of them is in doubt. `remarks` are the words beside
     a name that were taken to name nobody.
     """
 
@@ -30,7 +31,7 @@ class LineMatch:
     question: str = ""
     candidates: tuple[Person, ...] = ()
     everybody: tuple[Person | GuestDetails, ...] = ()
-    remark: str = ""
+    remarks: tuple[str, ...] = ()
 
 
 def _list_naming_words(resolution: Resolution) -> list[str]:
@@ -74,9 +75,12 @@ def _match_line(line: ResolvedLine) -> LineMatch:
         return _match_several_names(line, party)
 
     (answer,) = line.resolutions
-    return LineMatch(party, answer.person, answer.question, answer.candidates[:MOST], remark=answer.mention.remark)
+    return LineMatch(party, answer.person, answer.question, answer.candidates[:MOST])
 
 
 def match_sign_up_lines(lines: Sequence[str], scope: Scope, *, on: date) -> list[LineMatch]:
     """Return the match of each sign-up line or group nickname."""
-    return [_match_line(line) for line in resolve_lines(lines, scope, on=on)]
+    return [
+        replace(_match_line(line), remarks=tuple(list_mention_remarks(line.typed.mentions)))
+        for line in resolve_lines(lines, scope, on=on)
+    ]

@@ -39,11 +39,8 @@ def read_typed_person(text: str, within: str = "", *, door: str = "", phone: str
 
 def resolve_typed_name(name: TypedName, text: str, scope: Scope, *, on: date) -> Resolution:
     """Return whom a text that has been read means. Digits that fit nobody are searched for as part of a telephone."""
-    if name.is_unregistered:
-        return Resolution(name.mention)
-
     resolution = resolve_mention(name.mention, scope, on=on)
-    if resolution.candidates or scope.viewer is None or not parse_phone_search(text):
+    if resolution.candidates or name.is_unregistered or scope.viewer is None or not parse_phone_search(text):
         return resolution
 
     people = tuple(search_people(text, viewer=scope.viewer, within=scope.within)[:MOST_CANDIDATES])

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
+from functools import cached_property
 from typing import NamedTuple
 
 from mulin.core.parsing.sign_up_lines import RUN_OF_LETTERS
@@ -14,6 +15,7 @@ from mulin.core.places.gazetteer import load_gazetteer
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.name_finder import NameFinder
 from mulin.core.places.normalization import build_name_key
+from mulin.core.places.own_door_names import load_own_door_names
 
 _MOST_NAME_PARTS = 4
 _GAP_WITHIN_NAME = re.compile(r"[ .·•‧・'-]+")
@@ -53,12 +55,13 @@ def _list_possible_name_keys(lines: Sequence[str]) -> list[str]:
 
 
 class Vocabulary:
-    """The names that tell a line's words apart, loaded in five queries at most.
+    """The names that tell a line's words apart, loaded in six queries at most.
 
     It does not pass the gate: it only says where a line is cut, and nothing in it is shown.
     """
 
     def __init__(self, lines: Sequence[str], within: str, *, knows_residents: bool) -> None:
+        self._within = within
         self.gazetteer = load_gazetteer(within)
         self.gazetteer.prefetch_doors(lines)
 
@@ -82,6 +85,11 @@ class Vocabulary:
         for name, path in areas.values_list("name", "path"):
             if not within.startswith(path):
                 self.outside_areas.add_names([name], path)
+
+    @cached_property
+    def own_door_names(self) -> NameFinder[str]:
+        """The paths of the doors with a name such as 门卫室, loaded only if a line has a word that could be one."""
+        return load_own_door_names(self._within)
 
     def list_bearers(self, name: str) -> list[NameBearer]:
         """Return the present and former residents who have a name."""
