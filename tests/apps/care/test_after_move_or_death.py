@@ -22,7 +22,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.groups.actions import add_group_member, create_group
 from mulin.core.groups.models import Membership
 from mulin.core.notifications.models import Notification, build_recipient_filter
-from mulin.core.people.actions import record_departure
+from mulin.core.people.actions import create_data_request, record_departure
 from mulin.core.people.actions.merging import merge_people
 from mulin.core.people.changes.departures import end_rows_of_departed_people
 from mulin.core.people.guests import list_guests
@@ -93,6 +93,9 @@ def test_a_move_ends_nothing_that_a_guest_may_do_if_she_goes_on(street: NewStree
     confirm_visit(street, "colleague", Visit.objects.get())
     assert confirm_and_approve(street, Help.objects.latest("pk")).minutes == 90
     assert count_cards_to_close(street) == 0
+
+    street.add_members("贺敏")
+    assert street.branch.memberships.get().person == helper
 
     # What needs a resident still asks.
     assert "已迁出" in enter_pair(street, helper="高立群", person="贺敏").text
@@ -187,3 +190,30 @@ def test_a_dead_guest_is_asked_about_and_keeps_her_earlier_hours(street: NewStre
         merge_people(keep=street.people["贺敏"], other=guest, by=SYSTEM, now=timezone.now())
     with pytest.raises(Refusal, match="无需登记迁出"):
         record_departure(person=guest, by=SYSTEM, now=timezone.now())
+
+
+def test_an_erasure_does_not_offer_to_keep_the_notices_that_it_deletes(street: NewStreet) -> None:
+    helper = move_away_and_go_on(street)
+    Pair.objects.update(next_due=NOW.date())
+    week = street.open("/desk/care/week/")
+    week.submit(**week.choose("已约定"))
+    notices = Notification.objects.filter(text__contains="贺敏").exclude(person=helper)
+    assert {notice.person.name for notice in notices} == {"钱美芳", "孙国平"}
+
+    worker = build_login_viewer(street.logins["worker"], today=NOW.date())
+    request = create_data_request(person=helper, kind="erasure", proof="known", by=worker, now=timezone.now())
+    preview = street.open(f"/desk/rights/{request.uuid}/?do=erase")
+    assert "给居民的通知" in preview.text
+    assert "可能是同名的人" not in preview.text
+
+    preview.submit(**preview.choose("已向本人宣读"))
+    assert not notices.all()
+    assert list_verify_findings() == []
+
+
+def test_a_dead_guest_is_marked_in_an_open_mediation(street: NewStreet) -> None:
+    form = street.open("/desk/mediation/new/")
+    case = form.submit(first="高立群", second="祝晓东 13900001111", text="漏水", mediator="桂明月")
+    open_record(street, list_guests().get()).follow("去世登记").submit(on="2026-12-20")
+
+    assert "祝晓东 来宾 · 已去世" in street.open(case.url).text

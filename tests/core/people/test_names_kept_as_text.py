@@ -12,7 +12,7 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.utils import timezone
 
-from mulin.apps.collective.models import Contract
+from mulin.apps.collective.models import Asset, Contract
 from mulin.apps.culture.models import Lesson
 from mulin.apps.mediation.models import Case
 from mulin.apps.voice.models import Voice
@@ -57,6 +57,11 @@ def send_tenant(street: NewStreet, name: str, starts_on: str = "2026-12-25") -> 
     return form.send(tenant=name, starts_on=starts_on, ends_on="2029-11-30", yearly="12000", **form.choose("东街店面"))
 
 
+def send_keeper(street: NewStreet, name: str) -> Page:
+    books = street.open("/collective/").follow("建账").submit(place="桂花社区", name="桂花经济合作社")
+    return books.follow("登记资产").send(name="东街店面", kind="店面", keeper=name)
+
+
 def send_caller(street: NewStreet, name: str, **typed: str) -> Page:
     return street.open("/desk/tickets/").follow("登记工单").send(ticket="12345-1", words="路灯不亮", name=name, **typed)
 
@@ -65,6 +70,7 @@ FIELDS = [
     (send_mediator, Case, "mediator"),
     (send_teacher, Lesson, "teacher"),
     (send_tenant, Contract, "tenant"),
+    (send_keeper, Asset, "keeper"),
     (send_caller, Voice, "speaker_name"),
 ]
 

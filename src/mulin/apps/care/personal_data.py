@@ -18,7 +18,7 @@ from mulin.apps.care.retention import LEGAL_BASIS
 from mulin.apps.care.rules.codes import NEEDS, TIPS, list_code_labels
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.notifications import private_notices
+from mulin.core.notifications.models import Notification
 from mulin.core.people.data_sections import DataSection
 from mulin.core.people.merging import MergeRules
 from mulin.core.people.models import Person
@@ -158,9 +158,10 @@ class PairData(PersonalModel[Pair]):
             label, text = _describe_pair_for_person(pair, person)
             yield PersonalDataRow(pair.made_at, label, text, _("帮扶"))
 
+    def select_notices(self, rows: QuerySet[Pair]) -> QuerySet[Notification]:
+        return Notification.objects.filter(about__in=list(map(notices.build_notice_reference, rows)))
+
     def erase(self, rows: QuerySet[Pair], person: Person, by: Viewer, now: datetime) -> None:
-        # The notifications to the other side name this person.
-        private_notices.delete_notifications_about([notices.build_notice_reference(pair) for pair in rows])
         for pair in rows.filter(state=Pair.State.ACTIVE):
             notices.notify_partner_erased(pair, person.pk, now)
         rows.delete()
@@ -177,9 +178,11 @@ class VisitData(PersonalModel[Visit]):
             text = f"{visit.get_service_display()} · {visit.get_state_display()}"
             yield PersonalDataRow(visit.starts_at, _("走访"), text, _("帮扶"))
 
+    def select_notices(self, rows: QuerySet[Visit]) -> QuerySet[Notification]:
+        return Notification.objects.filter(about__in=list(map(notices.build_notice_reference, rows)))
+
     def erase(self, rows: QuerySet[Visit], person: Person, by: Viewer, now: datetime) -> None:
-        """Delete the notifications about the visits; the visits themselves go with their pairs."""
-        private_notices.delete_notifications_about([notices.build_notice_reference(visit) for visit in rows])
+        """Do nothing, as the visits go with their pairs."""
 
 
 @CARE.declare

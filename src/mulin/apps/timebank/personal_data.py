@@ -15,7 +15,7 @@ from mulin.apps.timebank.models import Application, Help, Holder, Posting, Signa
 from mulin.apps.timebank.queries.statement import EFFECTIVE_PHASES, build_card_statement
 from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.core.gate import Viewer
-from mulin.core.notifications import private_notices
+from mulin.core.notifications.models import Notification
 from mulin.core.people.data_sections import DataSection
 from mulin.core.people.merging import MergeRules
 from mulin.core.people.models import Person
@@ -178,10 +178,10 @@ class HelpData(PersonalModel[Help]):
             text = " ".join(part for part in parts if part)
             yield PersonalDataRow(help_session.asked_at, side, text, help_session.place_path)
 
+    def select_notices(self, rows: QuerySet[Help]) -> QuerySet[Notification]:
+        return Notification.objects.filter(about__in=list(map(notices.build_notice_reference, rows)))
+
     def erase(self, rows: QuerySet[Help], person: Person, by: Viewer, now: datetime) -> None:
-        # The notices to the other side contain the erased person's name.
-        references = [notices.build_notice_reference(help_session) for help_session in rows]
-        private_notices.delete_notifications_about(references)
         for help_session in rows.filter(state=State.PLANNED):
             _call_off_help_of_erased_person(help_session, person, by, now)
 

@@ -12,6 +12,7 @@ from django.utils.translation import gettext as _
 from mulin.core.dates import to_local_date
 from mulin.core.groups.models import OPEN_TO_GUESTS, Group, GroupKind, Membership, Office
 from mulin.core.groups.queries import list_office_holders
+from mulin.core.people.former_residents import build_taking_part_filter
 from mulin.core.people.life_events import DepartureContext, DepartureUndoContext
 from mulin.core.people.models import Departure, Person
 from mulin.core.people.models.residents import select_people_taking_part_after_move
@@ -60,7 +61,7 @@ def _list_people_to_notify_of_vacancy(group: Group, today: date) -> QuerySet[Per
     concerned = Q(pk__in=list_office_holders(group, today).values("person"))
     if group.kind in LEADER_DEPENDENT_KINDS:
         concerned |= Q(pk__in=group.memberships.filter(ends_on=None).values("person"))
-    return Person.objects.filter(concerned, left_on=None).order_by("pk")
+    return Person.with_guests.filter(concerned, build_taking_part_filter()).order_by("pk")
 
 
 def _open_find_successor_task(work: DepartureContext, group: Group, title: str) -> None:

@@ -29,7 +29,7 @@ class GroupKind(models.TextChoices):
     COLLECTIVE = "collective", _("集体经济组织")
 
 
-OPEN_TO_GUESTS = (GroupKind.ASSOCIATION, GroupKind.TEAM)  # their members need not live here
+OPEN_TO_GUESTS = (GroupKind.BRANCH, GroupKind.ASSOCIATION, GroupKind.TEAM)  # their members need not live here
 
 
 class EscalationLevel(models.IntegerChoices):

@@ -80,6 +80,9 @@ class DataSection:
 
         for declaration in reversed(self._declarations):
             erased_rows, _kept_rows = declaration.split_rows(person, to_local_date(now))
+            if (notices := declaration.select_notices(erased_rows)) is not None:
+                notices.delete()
+
             # By primary key, because erasing changes the columns by which the rows were found.
             row_ids = list(erased_rows.values_list("pk", flat=True))
             declaration.erase(declaration.select_by_ids(row_ids), person, by, now)

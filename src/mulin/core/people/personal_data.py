@@ -49,11 +49,13 @@ class ErasureResult:
 class ErasureOutcome:
     """The expected outcome of an erasure for some rows: deleted, or kept for the reason `stays`.
 
-    `rows` is a queryset, or a boolean that says whether there are any.
+    `rows` is a queryset, or a boolean that says whether there are any. With `is_whole` the rows go with all their text,
+    even if they are somebody else's.
     """
 
     rows: QuerySet[Any, Any] | bool
     stays: str = ""
+    is_whole: bool = False
 
 
 @dataclass(frozen=True)

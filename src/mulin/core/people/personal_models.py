@@ -137,6 +137,10 @@ class PersonalModel(Generic[Row]):
         """Return those of a person's rows to which `kept_because` applies."""
         return rows.filter(self.kept_when)
 
+    def select_notices(self, rows: QuerySet[Row]) -> QuerySet[Any] | None:
+        """Return the notifications about some rows, which name the person to others and are erased with them."""
+        return None
+
     def describe(self, rows: QuerySet[Row], person: Person) -> Iterable[PersonalDataRow]:
         """Return the lines of a person's copy for some of their rows; the caller adds why a row is kept."""
         raise NotImplementedError
@@ -186,6 +190,8 @@ class PersonalModel(Generic[Row]):
         """Yield what an erasure does; its preview and its report both count these rows."""
         erased_rows, kept_rows = self.split_rows(person, today)
         yield ErasureOutcome(erased_rows)
+        if (notices := self.select_notices(erased_rows)) is not None:
+            yield ErasureOutcome(notices, is_whole=True)
         if self.kept_because:
             yield ErasureOutcome(kept_rows, str(self.kept_because))
 

@@ -13,7 +13,7 @@ from mulin.core.access.participants import ParticipantQuestions
 from mulin.core.forms.fields import DayField, read_sent_day
 from mulin.core.gate import Viewer
 from mulin.core.groups.member_actions import MembershipDetails, NewMember, compute_membership_version
-from mulin.core.groups.models import Group, GroupKind, Membership
+from mulin.core.groups.models import OPEN_TO_GUESTS, Group, GroupKind, Membership
 from mulin.core.people.forms.disambiguation import describe_person_among_namesakes
 from mulin.core.people.guests import GuestDetails
 from mulin.core.people.matching.name_lists import ListedName, match_name_list
@@ -26,9 +26,10 @@ from mulin.core.workbench.pasting import PasteForm
 USUAL = "usual"  # the choice for a member who attends as usual
 
 
-def _ask_if_departed(entry: ListedName) -> ListedName:
+def _ask_if_departed(entry: ListedName, group: Group) -> ListedName:
     """Ask about somebody who has left since the day of joining, because her membership would have no end."""
-    if entry.is_certain and entry.candidates and has_departed(entry.candidates[0]):
+    as_guest = group.kind in OPEN_TO_GUESTS
+    if entry.is_certain and entry.candidates and has_departed(entry.candidates[0], as_guest=as_guest):
         return replace(entry, is_certain=False, question=describe_departure(entry.candidates[0]))
     return entry
 
@@ -59,7 +60,7 @@ class AddMembersForm(PasteForm):
                 self.pasted, viewer, within=within, preferred=self.members, on=day, with_guests=True
             )
         # A unit's name is the list's heading, and no member.
-        entries = [_ask_if_departed(entry) for entry in entries if not entry.is_unit]
+        entries = [_ask_if_departed(entry, group) for entry in entries if not entry.is_unit]
         self.questions = ParticipantQuestions(self, entries, viewer, keeps_bare_names=True)
 
     def require_names(self) -> None:

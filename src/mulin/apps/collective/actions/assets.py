@@ -11,7 +11,9 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.collective.actions.transaction import books_transaction
 from mulin.apps.collective.models import Asset, Books, Contract
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
+from mulin.core.people.named_people import require_named_people_present
 from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Refusal, require
 
@@ -107,6 +109,9 @@ def add_or_update_asset(*, books: Books, said: Mapping[str, Any], by: Viewer, no
     """Add an asset, or update the one with the same code or name, from `said`; empty fields keep their values."""
     with books_transaction(books, by=by, now=now):
         asset = AssetIndex(books).find_matching_asset(said["code"], said["name"], said["where"]) or Asset()
+        if (keeper := said.get("keeper")) and keeper != asset.keeper:
+            require_named_people_present(keeper, place_path=books.place_path, on=to_local_date(now), by=by)
+
         for name, value in said.items():
             if value:
                 setattr(asset, name, value)

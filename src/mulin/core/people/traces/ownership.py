@@ -22,6 +22,7 @@ class OwnRows:
         self._rows = rows
         self._person_pks = {record.pk for record in records}
         self._declared: set[RowKey] = set()
+        self._deleted_whole: set[RowKey] = set()
         self._keeping_reasons: dict[RowKey, str] = {}
 
         pks_by_model = group_pks_by_model(rows)
@@ -34,6 +35,8 @@ class OwnRows:
             loaded_rows = model._base_manager.filter(pk__in=pks_by_model[model])
             for pk in loaded_rows.filter(pk__in=outcome.rows.values("pk")).values_list("pk", flat=True):
                 self._declared.add((model, pk))
+                if outcome.is_whole:
+                    self._deleted_whole.add((model, pk))
                 if outcome.stays:
                     self._keeping_reasons[model, pk] = str(outcome.stays)
 
@@ -44,7 +47,7 @@ class OwnRows:
     def is_erased(self, trace: Trace) -> bool:
         """Return whether a trace goes with the person, by its app's doing or by an edit afterwards."""
         row = self._rows[trace.row_key]
-        if self._is_deleted(row):
+        if row.key in self._deleted_whole or self._is_deleted(row):
             return True
         if trace.model is Sealed:
             return any(self._loses_words(holder) for holder in row.parents)
