@@ -71,7 +71,7 @@ def test_every_purpose_and_verb_that_the_source_asks_is_in_a_table(table_questio
     """Where the model of a call is unknown, a table of the same app or of core must have the question."""
     calls = find_gate_calls()
     asked_questions = {(call.kind, call.word, call.model) for call in calls}
-    assert ("visible", "export", Visit) in asked_questions
+    assert ("visible", "made", Visit) in asked_questions
     assert ("may", "answer", Matter) in asked_questions
     # `find_gate_calls` searches for the function names in `SIGNATURES`, such as "gate.has_permission". It would miss
     # the calls of a function that has been renamed, so each name must still exist.

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import uuid
 from dataclasses import replace
-from datetime import datetime, timedelta
+from datetime import date, datetime, timedelta
 
 import pytest
 from django.http import Http404
@@ -21,8 +21,10 @@ from mulin.apps.timebank.actions.helping import HelpPlan
 from mulin.apps.timebank.models import Account, Help, Holder
 from mulin.apps.timebank.queries.rules import summarise_rule_set
 from mulin.apps.timebank.queries.statement import build_card_statement
+from mulin.apps.timebank.queries.totals import HoursTotal, add_up_totals, compute_totals_by_home
 from mulin.core import events
-from mulin.core.gate import Viewer
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.people.actions import move_person
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal
 from tests.apps.care.town import enlist_as_helper, pair_everybody, record_need
@@ -93,6 +95,16 @@ def list_findings() -> list[str]:
     # A check yields its findings and, between them, numbers that report its progress.
     steps = [*checks._verify_ledger(), *checks._verify_each_day_has_rules(), *checks._verify_credited_help()]
     return [step.what for step in steps if not isinstance(step, int)]
+
+
+def test_hours_stay_in_the_community_that_a_helper_leaves(world: World) -> None:
+    claims.approve_help(row=create_confirmed_help(world), by=world.colleague, now=later(hours=30))
+
+    move_person(person=world.li, to=world.yx, by=SYSTEM, now=later(days=30))
+
+    totals = compute_totals_by_home(date(2026, 1, 1), date(2026, 12, 31))
+    assert add_up_totals(totals, world.gh.path) == HoursTotal(times=1, minutes=120, helpers=1)
+    assert add_up_totals(totals, world.yx.path) == HoursTotal()
 
 
 def test_help_between_neighbours_becomes_minutes_on_the_card(world: World) -> None:

@@ -51,7 +51,7 @@ def _update_completion_times(resolution: Resolution, writer: RegisterWriter) -> 
     for entry in writer.list_thread_entries(resolution.thread):
         if entry.verb == "duty_done" and "on" in entry.payload:
             done_at = to_act_moment(date.fromisoformat(entry.payload["on"]), entry.at)
-            resolution.duties.filter(uuid=entry.payload["duty"]).update(done_at=done_at)
+            resolution.duties.filter(uuid=entry.payload["duty"], done_at__isnull=False).update(done_at=done_at)
 
 
 def _postpone_duties_after_date_correction(
