@@ -150,6 +150,7 @@ NO_POLICY = {
     "voice.EmergencyPhones": "its one page asks for the verb and the place",
     "voice.RateRule": "public rules with their source, shown to everybody",
     "reports.MonthNote": "what the office writes about a month; its pages ask for the verb and the place",
+    "reports.MonthSubmission": "the figures of a month; its pages ask for the verb and the place",
     "rounds.Attempt": "reached only from its stop, which has a policy",
     "rounds.Answer": "reached only from its stop, which has a policy",
     "voice.Round": "reached only from its matter, which has a policy",

@@ -28,6 +28,8 @@ AUTHOR_OR_OFFICE = "author and brief.write or office.see and brief.write"
         brief.publish_brief: AUTHOR_OR_OFFICE,
         brief.record_brief_answer: AUTHOR_OR_OFFICE,
         month.save_monthly_report_comment: "community.see",
+        month.mark_month_report_submitted: "community.see",
+        month.undo_month_report_submission: "community.see",
     }
 )
 def test_briefs_and_the_month(s: Scene) -> None:
@@ -43,3 +45,5 @@ def test_briefs_and_the_month(s: Scene) -> None:
     do(brief.record_brief_answer, text="列入明年的计划", on=s.today)
     note = {"month": Month(202603, place.path), "section": "heard", "text": "比上月多", "version": 0}
     s.do(month.save_monthly_report_comment, **note, within=place.path, by=s.clerk)
+    s.do(month.mark_month_report_submitted, month=Month(202602, place.path), within=place.path, by=s.clerk)
+    s.do(month.undo_month_report_submission, month=Month(202602, place.path), within=place.path, by=s.clerk)

@@ -71,7 +71,7 @@ def test_what_is_judged_merged_or_moved_later_changes_no_figure(world: World, cl
     late_figures = {row["what"]: row["n"] for row in report_before.figures if row["section"] == "late"}
     assert late_figures == {"late": "4"}  # all but `solved_matter`: one broken promise, and three never answered
 
-    # In April every matter and voice of March is touched, and a paper from March is typed in.
+    # In April every matter and voice of March is touched.
     in_april = later(days=35)
     evaluations.reopen_closed_matter(
         voice=solved_matter, text="又坏了", by=Viewer(slips=frozenset({solved_matter})), now=in_april
@@ -90,9 +90,6 @@ def test_what_is_judged_merged_or_moved_later_changes_no_figure(world: World, cl
     )
     unit_actions.propose_commitment_date(
         number=late_matter, due=date(2026, 5, 1), text="没货", by=world.unit, now=in_april
-    )
-    intake.record_voice(
-        by=world.worker, now=in_april, heard_at=later(days=3), words="纸条", channel="paper", place=world.door
     )
     assert Matter.objects.get(thread__number=solved_matter).round == 2
 

@@ -1,4 +1,4 @@
-"""Models for briefs (建议, 社情民意), the office's comments on monthly reports, and hot topics."""
+"""Models for briefs (建议, 社情民意), monthly reports' comments and submissions, and hot topics."""
 
 from __future__ import annotations
 
@@ -90,6 +90,16 @@ class MonthNote(models.Model):
     class Meta:
         db_table = "voice_monthnote"
         constraints = [models.UniqueConstraint(fields=["month", "place_path", "section"], name="note_of_section")]
+
+
+class MonthSubmission(models.Model):
+    """One handing in (上报) of a place's monthly report. `month` is a number such as 202610."""
+
+    month = models.PositiveIntegerField()
+    place_path = models.CharField(max_length=120)
+    numbers = models.JSONField()  # by figure, the register numbers of the rows that it counted
+    by = models.CharField(max_length=60)
+    at = models.DateTimeField()
 
 
 class Topic(models.Model):

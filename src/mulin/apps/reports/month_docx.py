@@ -18,6 +18,7 @@ from docx.shared import Mm, Pt
 from mulin.apps.reports import bar_picture
 from mulin.apps.reports import month_summary as summary
 from mulin.apps.reports.queries.month_report import MonthReport, ReportLine
+from mulin.apps.reports.queries.submissions import Correction, list_month_corrections
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.month import Month
 from mulin.apps.voice.rules.rates import RateKind
@@ -147,6 +148,23 @@ def add_month_report(document: Document, report: MonthReport, *, place_name: str
         heading = summary.mark_report_month(_("各社区"), report)
         _add_numbered_heading(document, heading, number=len(report.sections) + 2)
         _add_community_table(document, report, site)
+
+    for correction in list_month_corrections(report.month, report.made_at):
+        if correction.changes:
+            _add_correction_table(document, correction)
+
+
+def _add_correction_table(document: Document, correction: Correction) -> None:
+    """Add the figures that changed after the report was handed in, with the records that account for it."""
+    document.add_paragraph(style=SMALL)
+    document.add_heading(_("%(day)s上报后的更正") % {"day": _format_full_date(correction.since)}, level=1)
+
+    rows = []
+    for change in correction.changes:
+        causes = [*(record.label for record in change.records), change.further_label]
+        texts = (change.label, str(change.was), str(change.now), _("；").join(filter(None, causes)))
+        rows.append(tuple(map(DocxCell, texts)))
+    add_table(document, [_("指标"), _("上报数"), _("更正后"), _("相关记录")], rows, widths=(4, 2, 2, 7), small=True)
 
 
 def _add_report_section_details(document: Document, report: MonthReport, code: str, site: str) -> None:

@@ -10,6 +10,7 @@ from django.db.models import Q, QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.models import Commitment, Matter, Voice
+from mulin.apps.voice.queries.act_days import match_done_between
 from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
 from mulin.apps.voice.rules.matter import Phase
 from mulin.apps.voice.rules.state import RoundResult
@@ -51,15 +52,16 @@ def _list_threads_of_solved_matters(place: str, since: date, until: date) -> Que
     return Thread.objects.filter(matter__in=matters)
 
 
+def _count_reopenings(place: str, since: date, until: date) -> int:
+    reopenings = Entry.objects.filter(thread__kind="matter", verb="reopened", thread__place_path__below=place)
+    in_period = match_done_between(start_of_day(since), end_of_day(until))
+    return exclude_undone_verdicts(reopenings.filter(in_period)).count()
+
+
 def register_figures() -> None:
     heard = Voice.objects.exclude(state__in=Voice.GONE)
     delivered = Commitment.with_unpromised.all()  # the default manager leaves out those that were never promised
-    reopenings = exclude_undone_verdicts(Entry.objects.filter(thread__kind="matter", verb="reopened"))
-    reopened = QuotableFigure(
-        "reopened",
-        _("未解决重办次数"),
-        _build_row_counter(reopenings, "at", "thread__place_path"),
-    )
+    reopened = QuotableFigure("reopened", _("未解决重办次数"), _count_reopenings)
     # `against` names the figure to show beside one that would look too good alone.
     for figure in (
         QuotableFigure("heard", _("收到的反映"), _build_row_counter(heard, "heard_at", "place_path")),

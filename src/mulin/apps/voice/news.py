@@ -23,7 +23,7 @@ from mulin.core.dates import to_deadline_day, to_local_date
 from mulin.core.publications import news
 from mulin.core.publications.news import DEEDS, NewsPeriod, Story, StoryTable, format_chinese_count, format_chinese_date
 from mulin.core.records.models import Attachment, Entry
-from mulin.core.records.writing import EntryData, parse_entry_rows
+from mulin.core.records.writing import EntryData, apply_date_corrections, parse_entry_rows
 
 NEWSWORTHY_EVENT_TYPES = (
     "promised",
@@ -78,7 +78,7 @@ def _build_matter_stories(span: NewsPeriod) -> Iterator[Story]:
         photos[photo.thread_id][photo.sha256] = photo
 
     for matter in matters:
-        history = parse_entry_rows(entries_by_thread[matter.thread_id])
+        history = apply_date_corrections(parse_entry_rows(entries_by_thread[matter.thread_id]))
         # If the matter's only news was a result that has been taken back, nothing is left to tell.
         has_news_to_tell = any(entry.verb in NEWSWORTHY_EVENT_TYPES for entry in _list_lines_to_retell(history))
         if has_news_to_tell:

@@ -218,7 +218,7 @@ def render_large_print_matter(page: MatterPage, *, today: date) -> HttpResponse:
 
     latest_lines = [
         _("%(day)s %(who)s：%(what)s")
-        % {"day": format_short_date(to_local_date(event.at)), "who": event.who, "what": event.what}
+        % {"day": event.late_days or format_short_date(to_local_date(event.at)), "who": event.who, "what": event.what}
         for event in page.story[-_LATEST_EVENTS_PRINTED:]
     ]
     blocks += [typeset.Heading(_("最新动态")), *(typeset.Paragraph(line) for line in latest_lines)]

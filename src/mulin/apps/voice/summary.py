@@ -7,9 +7,9 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from datetime import date, timedelta
 
-from django.db.models import Case, Q, QuerySet, When
+from django.db.models import Q, QuerySet
 
-from mulin.apps.voice.models import Channel, Matter, Voice, VoiceLink
+from mulin.apps.voice.models import Matter, Voice, VoiceLink
 from mulin.apps.voice.queries.categories import get_category_name
 from mulin.apps.voice.rules.state import JUDGING, LIVE, Phase
 from mulin.core.publications import work_summary
@@ -19,10 +19,9 @@ TOP_CATEGORIES = 3
 
 
 def _list_reports(scope: SummaryScope) -> QuerySet[Voice]:
-    """Return a scope's reports, dated as in the monthly report: by the day of entry, unless they were imported."""
-    counted_at = Case(When(channel=Channel.IMPORT, then="heard_at"), default="recorded_at")
-    chosen = scope.build_filter(at="counted_at", path="place_path", actor=Q(recorded_by=scope.viewer.ref))
-    return Voice.objects.alias(counted_at=counted_at).filter(chosen).exclude(state=Voice.State.MISTAKE)
+    """Return a scope's reports, dated as in the monthly report: by the day on which they were heard."""
+    chosen = scope.build_filter(at="heard_at", path="place_path", actor=Q(recorded_by=scope.viewer.ref))
+    return Voice.objects.filter(chosen).exclude(state=Voice.State.MISTAKE)
 
 
 def _list_matters_of_reports(reports: QuerySet[Voice]) -> list[Matter]:

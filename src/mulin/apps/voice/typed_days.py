@@ -1,7 +1,7 @@
-"""Correctable dates of a voice: when it was heard, and when a petition's letters were served.
+"""Correctable dates of a voice or matter: when it was heard, and when each step on it happened.
 
 The dates are stored in register entries, and a correction is a further entry. Once that is added, the source's `follow`
-is called to update whatever was derived from the date. It is passed the old values, which are not needed here.
+is called to update whatever was derived from the date.
 """
 
 from __future__ import annotations
@@ -13,10 +13,11 @@ from typing import Any
 
 from django.utils.translation import gettext_lazy as _
 
+from mulin.apps.voice.actions import step_days
 from mulin.apps.voice.actions.intake import clean_voice_received_time
-from mulin.apps.voice.models import Petition, Voice
+from mulin.apps.voice.models import Matter, Petition, Voice
 from mulin.apps.voice.queries.petitions import HANDLE_PERMISSION
-from mulin.apps.voice.rules import petition
+from mulin.apps.voice.rules import act_times, petition
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.records.day_corrections import (
@@ -31,6 +32,8 @@ from mulin.core.records.writing import RegisterWriter, load_thread_entries
 
 # By the verb of an entry: the key of a date in its payload, and that date's label.
 HEARD: dict[str, tuple[str, Text]] = {"heard": ("heard_at", _("反映日期"))}
+_VOICE_STEP_LABELS: dict[str, Text] = {"answered": _("答复日期"), "referred": _("转办日期"), "passed_on": _("转办日期")}
+_LETTER_LABELS: dict[str, Text] = dict.fromkeys(petition.LETTERS, _("出具日期"))
 
 
 def _list_correctable_received_date(voice: Voice) -> list[CorrectableDate]:
@@ -41,17 +44,30 @@ def _list_correctable_received_date(voice: Voice) -> list[CorrectableDate]:
     return list(list_entry_dates(load_thread_entries(voice.thread), HEARD))
 
 
+def _list_correctable_voice_dates(voice: Voice) -> list[CorrectableDate]:
+    if voice.state in Voice.GONE:
+        return []
+    return [*_list_correctable_received_date(voice), *step_days.list_step_dates(voice.thread, _VOICE_STEP_LABELS)]
+
+
 def _sync_voice_received_date(voice: Voice, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
-    heard_entry = next(line for line in writer.list_thread_entries(voice.thread) if line.verb == "heard")
+    entries = writer.list_thread_entries(voice.thread)
+    heard_entry = next(line for line in entries if line.verb == "heard")
     voice.heard_at = clean_voice_received_time(datetime.fromisoformat(heard_entry.payload["heard_at"]), writer.now)
     voice.save(update_fields=["heard_at"])
+
+    for entry in entries:
+        is_step_on_voice = entry.verb in {*_VOICE_STEP_LABELS, "opened", "linked_to"}
+        if is_step_on_voice and act_times.DONE_AT in entry.payload:
+            act_times.require_after_hearing(act_times.get_act_day(entry), voice.heard_at)
 
 
 def _list_correctable_petition_dates(petition_record: Petition) -> list[CorrectableDate]:
     served = list_entry_dates(
         load_thread_entries(petition_record.voice.thread), {petition.SERVED: ("on", _("送达日期"))}
     )
-    return [*_list_correctable_received_date(petition_record.voice), *served]
+    issued = step_days.list_step_dates(petition_record.voice.thread, _LETTER_LABELS)
+    return [*_list_correctable_received_date(petition_record.voice), *issued, *served]
 
 
 def _sync_petition_dates(petition_record: Petition, old_dates: Mapping[str, Any], writer: RegisterWriter) -> None:
@@ -76,9 +92,9 @@ register(
     CorrectableDateSource(
         # A complaint may be about the community, so its day is the office's to correct.
         may_correct=lambda voice, by: gate.has_permission(by, "voice.record", voice) and not hasattr(voice, "petition"),
-        list_days=_list_correctable_received_date,
+        list_days=_list_correctable_voice_dates,
         follow=_sync_voice_received_date,
-        note=_("统计按更正后的日期计算；办理时限仍从登记时起算。"),
+        note=_("统计按更正后的日期计算；办理时限不变。"),
         thread=attrgetter("thread"),
     ),
 )
@@ -91,5 +107,15 @@ register(
         note=_("告知期限和复查期限随之重新计算。"),
         thread=attrgetter("voice.thread"),
         parent=attrgetter("voice"),
+    ),
+)
+register(
+    Matter,
+    CorrectableDateSource(
+        may_correct=lambda matter, by: gate.has_permission(by, "matter.open", matter),
+        list_days=step_days.list_matter_step_dates,
+        follow=step_days.follow_corrected_matter_days,
+        note=_("办理时限和统计随之重新计算，早于录入日的步骤公开标为补记。"),
+        thread=attrgetter("thread"),
     ),
 )

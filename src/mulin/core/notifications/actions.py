@@ -8,15 +8,17 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
-from datetime import datetime
+from datetime import date, datetime
 from functools import cache
 from typing import Any, NamedTuple
 
 from django.db import transaction
-from django.db.models import F, Q, QuerySet
+from django.db.models import F, Q, QuerySet, Value
+from django.db.models.functions import Greatest
 from django.http import Http404
 from django.utils.translation import gettext as _
 
+from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.events import ConsentWithdrawn
 from mulin.core.gate import Viewer
 from mulin.core.notifications import backends, delivery_records, kinds, rules
@@ -334,12 +336,30 @@ def _mark_shown_messages_delivered(
     return len(shown_notifications)
 
 
-def record_contact_attempt(*, numbers: Sequence[str], reached: bool, by: Viewer, now: datetime, said: str = "") -> int:
+def _record_earlier_delivery(notifications: QuerySet[Notification], day: date, by: Viewer, now: datetime) -> int:
+    """Mark the messages that were pending on an earlier day as told on that day, and return how many."""
+    pending_ids = list(notifications.filter(done_at=None, at__lt=end_of_day(day)).values_list("pk", flat=True))
+    if not pending_ids:
+        raise Refusal(_("所选居民的消息都是这一天之后才产生的，请核对日期。"))
+
+    told = Notification.objects.filter(pk__in=pending_ids)
+    with transaction.atomic():
+        told.update(tries=F("tries") + 1)
+        # The apps' hooks start a time to answer. They get the present, or a late entry would cost somebody her seat.
+        delivery_records.mark_pending_as_delivered(told, outcome=Notification.Outcome.TOLD, by_ref=by.ref, now=now)
+        told.filter(outcome=Notification.Outcome.TOLD).update(done_at=Greatest("at", Value(start_of_day(day))))
+    return len(pending_ids)
+
+
+def record_contact_attempt(
+    *, numbers: Sequence[str], reached: bool, by: Viewer, now: datetime, said: str = "", on: date | None = None
+) -> int:
     """Record a call or visit: mark the recipients' pending messages as delivered, or count a failed try.
 
     `numbers` identify the recipients, and `reached` says whether the worker spoke to them. `said` holds the ids of
     the messages on the worker's page, from `encode_shown_message_ids`. With it, only those messages are marked, and
-    one that came meanwhile stays pending. Return the number of messages that changed.
+    one that came meanwhile stays pending. `on` is the day of the contact, if not today; it cannot cover a message of a
+    later day. Return the number of messages that changed.
     """
     shown_ids = said
     manual_notifications = Notification.objects.filter(build_worker_scope_filter(by), way__in=MANUAL_CHANNELS)
@@ -349,6 +369,9 @@ def record_contact_attempt(*, numbers: Sequence[str], reached: bool, by: Viewer,
     person_ids = set(candidates.filter(number__in=numbers).values_list("person", flat=True)) - {None}
     # The same call or visit also covers these people's messages under other numbers.
     covered = manual_notifications.filter(Q(number__in=numbers) | Q(person__in=person_ids))
+
+    if reached and on and on < to_local_date(now):
+        return _record_earlier_delivery(covered, on, by, now)
 
     with transaction.atomic():
         if reached and shown_ids:

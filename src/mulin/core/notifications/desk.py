@@ -11,6 +11,7 @@ from functools import partial
 from typing import Any
 from uuid import UUID
 
+from django import forms
 from django.contrib import messages
 from django.db.models import QuerySet
 from django.http import Http404, HttpResponse
@@ -27,7 +28,7 @@ from mulin.core.exports.disclosure import Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.i18n.language import is_english_active
 from mulin.core.notifications import actions, queries
-from mulin.core.notifications.forms import NotificationPreferenceForm
+from mulin.core.notifications.forms import NotificationPreferenceForm, ResidentsToldForm
 from mulin.core.notifications.models import Channel
 from mulin.core.notifications.profile import CHANNEL_LABELS
 from mulin.core.notifications.queries import RecipientRow
@@ -68,9 +69,10 @@ def _build_bulk_contact_outcome_action(request: Request, lines: list[RecipientRo
 
     return Action(
         label,
-        lambda _form: actions.record_contact_attempt(
-            numbers=numbers, reached=reached, by=request.viewer, now=timezone.now()
+        lambda form: actions.record_contact_attempt(
+            numbers=numbers, reached=reached, by=request.viewer, now=timezone.now(), **form.cleaned_data
         ),
+        ResidentsToldForm if reached else forms.Form,
         note=note,
     )
 

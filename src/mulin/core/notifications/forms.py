@@ -7,6 +7,7 @@ from typing import Any
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.notifications.backends import find_channel_backend, find_wechat_oauth_backend, list_available_channels
 from mulin.core.notifications.models import Channel, Pace
 from mulin.core.notifications.profile import CHANNEL_LABELS
@@ -30,3 +31,9 @@ class NotificationPreferenceForm(forms.Form):
             self.fields["address"].help_text = _("选择邮件通知时填写")
             if find_channel_backend(Channel.EMAIL) is None:
                 self.fields["address"].widget = forms.HiddenInput()
+
+
+class ResidentsToldForm(forms.Form):
+    """Form for the day on which several residents were told."""
+
+    on = ActDayField(label=_("通知日期"))

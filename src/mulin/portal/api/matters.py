@@ -133,7 +133,7 @@ def get_matter_json(params: Mapping[str, Any], now: datetime) -> ApiResult:
         "timeline": [
             {
                 "seq": entry.seq,
-                "at": format_local_timestamp(entry.at),
+                "at": format_local_timestamp(entry.typed_at or entry.at),
                 "verb": entry.verb,
                 "who": entry.who,
                 "what": entry.what,

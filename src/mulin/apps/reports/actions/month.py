@@ -1,4 +1,4 @@
-"""Saving comments on the monthly report. Comments can be rewritten, so they are not register entries."""
+"""Commenting on the monthly report and marking it as handed in. Both can be changed, so they write no entry."""
 
 from __future__ import annotations
 
@@ -8,11 +8,12 @@ from django.db import transaction
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.apps.reports.models import MonthNote
+from mulin.apps.reports.models import MonthNote, MonthSubmission
+from mulin.apps.reports.queries.submissions import collect_counted_numbers, list_month_submissions
 from mulin.apps.reports.rules.month import LONGEST_NOTE, SECTIONS
 from mulin.apps.voice.rules.month import Month
 from mulin.core.gate import Viewer
-from mulin.core.refusals import Changed, Refusal
+from mulin.core.refusals import Changed, Refusal, require
 
 
 def save_monthly_report_comment(
@@ -51,3 +52,28 @@ def save_monthly_report_comment(
         note.save()
 
     return note
+
+
+def mark_month_report_submitted(*, month: Month, within: str, by: Viewer, now: datetime) -> None:
+    """Keep what a month's report counts as it is handed in; doing so again with the same figures changes nothing."""
+    if not by.can("community.see", within):
+        raise Http404
+    require(month.end <= now, _("本月尚未结束，不能标为已上报。"))
+
+    numbers = collect_counted_numbers(month, now)
+    last_submission = list_month_submissions(month).last()
+    if last_submission is None or last_submission.numbers != numbers:
+        MonthSubmission.objects.create(month=month.number, place_path=month.place, numbers=numbers, by=by.ref, at=now)
+
+
+def undo_month_report_submission(*, month: Month, within: str, by: Viewer, now: datetime) -> None:
+    """Take back the last mark that a report was handed in, unless that would hide a change to its figures."""
+    if not by.can("community.see", within):
+        raise Http404
+
+    last_submission = list_month_submissions(month).last()
+    if last_submission is None:
+        return
+    is_unchanged = last_submission.numbers == collect_counted_numbers(month, now)
+    require(is_unchanged, _("上报后数字已有变化，不能撤销标记。"))
+    last_submission.delete()

@@ -17,7 +17,11 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.reports import month_docx
 from mulin.apps.reports import month_summary as summary
-from mulin.apps.reports.actions.month import save_monthly_report_comment
+from mulin.apps.reports.actions.month import (
+    mark_month_report_submitted,
+    save_monthly_report_comment,
+    undo_month_report_submission,
+)
 from mulin.apps.reports.by_community import render_community_comparison_rows, render_community_rows
 from mulin.apps.reports.desk.figure_rows import build_overview_link
 from mulin.apps.reports.desk.row_columns import ROW_KINDS
@@ -33,6 +37,7 @@ from mulin.apps.reports.queries.month_report import (
     list_visible_report_sections,
 )
 from mulin.apps.reports.queries.overview import COMMUNITY
+from mulin.apps.reports.queries.submissions import list_month_corrections
 from mulin.apps.voice.models import Channel, Voice
 from mulin.apps.voice.queries.categories import get_category_name
 from mulin.apps.voice.queries.public_data import format_local_timestamp
@@ -55,6 +60,8 @@ from mulin.core.workbench import Action, ActionSubject, Export, Link, Listing, s
 from mulin.core.workbench.action_pages import get_requested_action
 
 _MAX_KEY_LENGTH = 40  # of a breakdown key in the query string
+_SUBMIT = "submit"
+_UNDO_SUBMISSION = "unsubmit"
 
 
 def parse_report_month_and_place(request: Request, text: str) -> tuple[Month, Place, list[Place]]:
@@ -170,12 +177,33 @@ def _serve_section_comment_form(request: Request, month: Month, place: Place) ->
     return serve_action(request, subject, action, "note")
 
 
+def _serve_submission_form(request: Request, month: Month, place: Place, action_name: str) -> HttpResponse:
+    arguments: dict[str, Any] = {"month": month, "within": place.path, "by": request.viewer, "now": timezone.now()}
+    actions = {
+        _SUBMIT: Action(
+            _("标为已上报"),
+            lambda _form: mark_month_report_submitted(**arguments),
+            note=_("系统保存现在的数字，供以后对照。不会向上级发送月报。"),
+        ),
+        _UNDO_SUBMISSION: Action(
+            _("撤销上报标记"),
+            lambda _form: undo_month_report_submission(**arguments),
+            note=_("仅撤销最近一次标记。"),
+        ),
+    }
+    link = build_month_report_link(month, place)
+    return serve_action(request, ActionSubject(title=link.label, url=link.href), actions[action_name], action_name)
+
+
 @declare_page_access(verb=COMMUNITY, post=True)
 def show_month_report(request: Request, text: str) -> HttpResponse:
-    """Show the monthly report, or the form for the comment on one section."""
+    """Show the monthly report, or the form for the comment on one section or for marking it as handed in."""
     month, place, communities = parse_report_month_and_place(request, text)
     viewer = request.viewer
-    if request.method == "POST" or get_requested_action(request):
+    action_name = get_requested_action(request)
+    if action_name in {_SUBMIT, _UNDO_SUBMISSION}:
+        return _serve_submission_form(request, month, place, action_name)
+    if request.method == "POST" or action_name:
         return _serve_section_comment_form(request, month, place)
 
     report = build_month_report(month, communities, viewer, now=timezone.now())
@@ -206,6 +234,7 @@ def show_month_report(request: Request, text: str) -> HttpResponse:
         "title": build_month_report_link(month, place).label,
         "parent": build_overview_link(viewer),
         "report": report,
+        "corrections": list_month_corrections(month, report.made_at) if report.has_month_ended else [],
         "place": place,
         "communities": [community for community in communities if viewer.can(COMMUNITY, community.path)],
         "sees_street": viewer.can(COMMUNITY, subdistrict_path),

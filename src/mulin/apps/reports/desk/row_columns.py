@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import date
 from typing import Any, NamedTuple
 
 from django.db.models import Model
@@ -53,6 +54,11 @@ def _build_meeting_cell(title: str, meeting: Meeting, note: str = "") -> Cell:
         href=reverse("deliberation:meeting", args=[number]),
         note=note or number,
     )
+
+
+def _get_day_of_step(entry: Any) -> date:
+    """Return the day that staff gave an entry (the annotation `given_day`), or else the day on which it was typed."""
+    return min(date.fromisoformat(entry.given_day), to_local_date(entry.at))
 
 
 def _build_number_column(lookup: str) -> Column:
@@ -144,7 +150,7 @@ ROW_KINDS: dict[type[Model], RowListSpec] = {
             ),
             _build_number_column("thread__number"),
             _build_community_column("thread__place_path"),
-            _build_day_column(_("日期"), "at"),
+            Column(_("日期"), _get_day_of_step, sort="at"),
         ],
     ),
     Meeting: RowListSpec(

@@ -1,6 +1,6 @@
 """The figures of a month, counted in one query, and the rows behind each figure.
 
-The figures of a past month never change: see `as_of`.
+A past month's figures change only if something that happened in it is entered late or corrected: see `as_of`.
 """
 
 from __future__ import annotations
@@ -13,8 +13,9 @@ from typing import Any, NamedTuple
 from django.db.models import CharField, Count, F, Q, QuerySet, Value
 from django.db.models.expressions import Combinable
 
-from mulin.apps.voice.models import Channel, Commitment, Matter, Round, Voice
+from mulin.apps.voice.models import Commitment, Matter, Round, Voice
 from mulin.apps.voice.queries import as_of
+from mulin.apps.voice.queries.act_days import match_done_between, select_given_day
 from mulin.apps.voice.queries.cached_counts import get_cached_count, select_community_path
 from mulin.apps.voice.rules.matter import LIVE
 from mulin.apps.voice.rules.month import Month
@@ -44,15 +45,12 @@ def _build_within_month_filter(column: str, month: Month) -> Q:
 
 
 def build_voices_in_month_filter(month: Month) -> Q:
-    """Return the filter for the residents' reports (voices) that count in a month.
+    """Return the filter for the residents' reports (voices) that were heard in a month."""
+    return _build_within_month_filter("heard_at", month) & ~Q(state=Voice.State.MISTAKE)
 
-    A paper report entered after its month has ended counts in the month of entry; an import from another
-    system keeps its own dates.
-    """
-    imported = Q(channel=Channel.IMPORT)
-    heard_in_month = imported & _build_within_month_filter("heard_at", month)
-    recorded_in_month = ~imported & _build_within_month_filter("recorded_at", month)
-    return (heard_in_month | recorded_in_month) & ~Q(state=Voice.State.MISTAKE)
+
+def _list_steps_done_in_month(verb: str, month: Month) -> QuerySet[Entry]:
+    return Entry.objects.filter(match_done_between(month.start, month.end), verb=verb)
 
 
 def _list_month_voices(month: Month, _now: datetime) -> QuerySet[Voice]:
@@ -130,14 +128,14 @@ FIGURE_TYPES = {
         order="at",
     ),
     "urged": FigureType(
-        rows=lambda month, _now: Entry.objects.filter(_build_within_month_filter("at", month), verb="urged"),
+        rows=lambda month, _now: _list_steps_done_in_month("urged", month),
         path="thread__place_path",
         breakdown_by="",
         order="at",
     ),
     "watched": FigureType(
         rows=lambda month, _now: Matter.objects.filter(
-            thread__in=Entry.objects.filter(_build_within_month_filter("at", month), verb="watched").values("thread")
+            thread__in=_list_steps_done_in_month("watched", month).values("thread")
         ),
         path="place_path",
         breakdown_by="",
@@ -175,6 +173,8 @@ def list_records_counted_in_month(figure_name: str, month: Month, key: str, *, n
         records = records.annotate(key=kind.build_breakdown_key(month)).filter(key=key)
     # Selected again by primary key, so that a row that a join repeats is listed once.
     records = records.model._default_manager.filter(pk__in=records.values("pk"))
+    if records.model is Entry:
+        records = records.annotate(given_day=select_given_day())
     ordering = kind.order if figure_name == "late" else f"-{kind.order}"
     ordered_records: QuerySet[Any] = records.order_by(ordering, "-pk")
     return ordered_records

@@ -21,6 +21,7 @@ from mulin.apps.reports.queries.topics import annotate_public_title
 from mulin.apps.reports.rules.month import SECTIONS
 from mulin.apps.voice.models import Channel, Matter
 from mulin.apps.voice.queries import as_of, categories, rates, reminders
+from mulin.apps.voice.queries.act_days import match_done_before
 from mulin.apps.voice.queries.cached_counts import get_cached_count
 from mulin.apps.voice.queries.rates import RateScope, RateSet
 from mulin.apps.voice.rules.month import Month
@@ -249,7 +250,9 @@ def _list_overdue_with_follow_up(report_month: Month, now: datetime) -> list[Mat
 
     For a past month, return the matters that were overdue at its end, in their state at that time.
     """
-    reminder_entries = Entry.objects.filter(thread=OuterRef("thread"), verb="urged", at__lt=report_month.end)
+    reminder_entries = Entry.objects.filter(
+        match_done_before(report_month.end), thread=OuterRef("thread"), verb="urged"
+    )
     reminder_count = reminder_entries.values("thread").annotate(n=Count("pk")).values("n")
     matters = (
         month_queries.list_records_counted_in_month("late", report_month, key="", now=now)

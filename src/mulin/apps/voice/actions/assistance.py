@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import datetime
+from datetime import date, datetime
 
 from django.http import Http404
 from django.utils.translation import gettext as _
@@ -77,6 +77,7 @@ def report_assistance(
     done: bool = True,
     photos: Sequence[Photo] = (),
     key: str = "",
+    on: date | None = None,
 ) -> Matter:
     """Record an assisting unit's report on its part, which a worker may enter for it.
 
@@ -85,7 +86,7 @@ def report_assistance(
     BadFile
         A photo is invalid.
     """
-    with matter_transaction(number, "work", by=by, now=now, key=key) as locked:
+    with matter_transaction(number, "work", by=by, now=now, key=key, on=on) as locked:
         if str(unit.uuid) not in by.groups:
             gate.require_permission(by, "matter.open", locked.matter)
             locked.writer.on_behalf_of = f"unit:{unit.uuid}"

@@ -22,6 +22,7 @@ from mulin.apps.voice.actions.projection import save_commitment_dates
 from mulin.apps.voice.actions.transition import MatterTransaction
 from mulin.apps.voice.models import Commitment
 from mulin.apps.voice.rules import handovers
+from mulin.apps.voice.rules.act_times import get_act_time
 from mulin.apps.voice.rules.commitments import NEAREST_DEADLINE_MARKER
 from mulin.apps.voice.rules.matter import CommitmentState, Phase
 from mulin.core import gate
@@ -54,7 +55,7 @@ def create_commitment(
         owner=owner,
         what=what,
         due_on=due,
-        promised_at=now,
+        promised_at=locked.acted_at,
     )
     publish_event(MatterPromised(number, owner.name, what, due, now))
 
@@ -81,7 +82,7 @@ def _get_first_commitment_day(locked: MatterTransaction, now: datetime) -> date:
             # A meeting's resolution can impose a commitment. Its date was named by the meeting, not by the unit.
             is_imposed_by_meeting = "resolution" in entry.payload
             if not is_imposed_by_meeting:
-                first_named_at = entry.at
+                first_named_at = get_act_time(entry)
 
     return to_local_date(first_named_at or now)
 
@@ -145,30 +146,30 @@ def compute_max_date_without_approval(locked: MatterTransaction, now: datetime) 
 
 
 def add_or_reschedule_commitment(
-    locked: MatterTransaction, *, what: str, due: date, now: datetime, is_appointment: bool = False
+    locked: MatterTransaction, *, what: str, due: date, is_appointment: bool = False
 ) -> None:
     """Add a commitment of the responsible unit, or change the date of its open one with the same wording.
 
     An appointment promises no result, so it cannot put the deadline off without the community's approval.
     """
-    clean_due_date(due, now)  # only to refuse an invalid date
+    clean_due_date(due, locked)  # only to refuse an invalid date
     holder = locked.matter.holder
     typed_wording = what
     what = locked.withhold_details(typed_wording)
     for commitment in locked.state.open_commitments:
         is_repeated = is_same_wording(commitment.what, what) or is_same_wording(commitment.what, typed_wording)
         if commitment.owner == str(holder.uuid) and is_repeated:
-            reschedule_commitment(locked, commitment, due, text="", now=now)
+            reschedule_commitment(locked, commitment, due, text="")
             return
 
     commitment_id = str(uuid.uuid4())
-    latest_allowed = compute_max_date_without_approval(locked, now)
+    latest_allowed = compute_max_date_without_approval(locked, locked.acted_at)
     if is_appointment and locked.state.due is not None:
         latest_allowed = min(latest_allowed, to_deadline_day(locked.state.due))
 
     # The commitment is recorded with a date that needs no approval, which for a late unit is the day that it missed.
     # "late" makes the matter's news say that the unit committed itself only after that day.
-    is_late = latest_allowed < to_local_date(now)
+    is_late = latest_allowed < to_local_date(locked.acted_at)
     marks = {"late": True} if is_late else {}
     if is_appointment:
         marks["appointment"] = True
@@ -177,18 +178,16 @@ def add_or_reschedule_commitment(
     if due > latest_allowed:  # the date that the unit wants becomes a request
         reason = _("已超过办理时限") if is_late else _("超出单位可自行承诺的期限")
         new_promise = locked.state.commitments[-1]
-        reschedule_commitment(locked, new_promise, due, reason, now)
+        reschedule_commitment(locked, new_promise, due, reason)
 
 
-def reschedule_commitment(
-    locked: MatterTransaction, promise: CommitmentState, due: date, text: str, now: datetime
-) -> None:
+def reschedule_commitment(locked: MatterTransaction, promise: CommitmentState, due: date, text: str) -> None:
     """Bring a commitment's due date forward, or request a later one."""
     payload = {
         "id": promise.id,
         "what": promise.what,
         "was": promise.due.isoformat(),
-        "due": clean_due_date(due, now),
+        "due": clean_due_date(due, locked),
         "text": text,
     }
 

@@ -37,10 +37,13 @@ from mulin.core.refusals import Refusal
 MAX_DUE_DISTANCE = timedelta(days=3 * 366)
 
 
-def clean_due_date(day: date, now: datetime) -> str:
-    """Return a due date in ISO form for an entry; refuse one in the past or more than three years ahead."""
-    today = to_local_date(now)
-    if day < today:
+def clean_due_date(day: date, locked: MatterTransaction) -> str:
+    """Return a due date in ISO form for an entry; refuse one before its step or more than three years ahead."""
+    today = to_local_date(locked.writer.now)
+    named_on = to_local_date(locked.acted_at)
+    if day < named_on < today:
+        raise Refusal(_("期限不能早于发生日期（%(day)s）。") % {"day": format_short_date(named_on, today)})
+    if day < named_on:
         raise Refusal(
             _("%(day)s已过，请填写今天（%(today)s）或之后的日期。")
             % {"day": format_short_date(day, today), "today": format_short_date(today, today)}
@@ -118,27 +121,29 @@ def _compute_dates_after_pause(locked: MatterTransaction, until: date, now: date
     return dates
 
 
-def pause_matter_clock(*, number: str, reason: str, until: date, text: str, by: Viewer, now: datetime) -> Matter:
+def pause_matter_clock(
+    *, number: str, reason: str, until: date, text: str, by: Viewer, now: datetime, on: date | None = None
+) -> Matter:
     """Pause a matter's clock until a date, for a listed reason; the reason, date and actor are public."""
     if reason not in PAUSE_REASONS:
         raise Refusal(_("请从列表中选择挂起理由。"))
 
-    with matter_transaction(number, "matter.open", by=by, now=now) as locked:
+    with matter_transaction(number, "matter.open", by=by, now=now, on=on) as locked:
         responsible_units = {locked.state.holder, *(commitment.owner for commitment in locked.state.open_commitments)}
         if by.groups & responsible_units or is_viewer_of_unit(by, locked.matter.holder):
             raise Refusal(_("承办单位不能自行挂起，请联系社区办理。"))
 
-        payload: dict[str, Any] = {"reason": reason, "until": clean_due_date(until, now), "text": text.strip()}
-        payload |= _compute_dates_after_pause(locked, until, now)
+        payload: dict[str, Any] = {"reason": reason, "until": clean_due_date(until, locked), "text": text.strip()}
+        payload |= _compute_dates_after_pause(locked, until, locked.acted_at)
         locked.apply_entry("paused", payload)
         save_commitment_dates(locked.matter, locked.state)
         return locked.save_and_notify()
 
 
-def resume_matter_clock(*, number: str, by: Viewer, now: datetime) -> Matter:
+def resume_matter_clock(*, number: str, by: Viewer, now: datetime, on: date | None = None) -> Matter:
     """Resume the paused clock of a matter."""
-    with matter_transaction(number, "matter.open", by=by, now=now) as locked:
-        resume_locked_matter_clock(locked, now)
+    with matter_transaction(number, "matter.open", by=by, now=now, on=on) as locked:
+        resume_locked_matter_clock(locked, locked.acted_at)
         return locked.save_and_notify()
 
 
@@ -267,7 +272,9 @@ def _escalate_overdue_matter_one_level(locked: MatterTransaction, now: datetime)
         return 0
     thresholds = _get_escalation_threshold_hours(get_matter_response_class(locked))
     steps_passed = _count_steps_passed(state.escalation_steps, matter.holder.kind)
-    if not deadlines.is_escalation_due(state.due, steps_passed, thresholds, now=now):
+    # Whoever enters a matter late needs time to enter the rest of it, so the waits count from then.
+    overdue_since = max(state.due, state.entered_late_at) if state.due and state.entered_late_at else state.due
+    if not deadlines.is_escalation_due(overdue_since, steps_passed, thresholds, now=now):
         return 0
 
     step = steps_passed + 1

@@ -12,6 +12,7 @@ from contextlib import AbstractContextManager
 from datetime import date, datetime, timedelta
 
 from django.db import transaction
+from django.db.models import Max
 from django.http import Http404
 from django.utils.translation import gettext as _
 
@@ -22,7 +23,11 @@ from mulin.apps.voice.actions.locking import get_represented_speaker, lock_voice
 from mulin.apps.voice.actions.photos import Photo, store_resident_photos
 from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter
 from mulin.apps.voice.models import Correction, Evaluation, Matter, Voice, VoiceLink
-from mulin.apps.voice.queries.assessment_deadlines import is_evaluation_window_over, map_voices_to_evaluation_deadlines
+from mulin.apps.voice.queries.assessment_deadlines import (
+    compute_evaluation_window_end,
+    is_evaluation_window_over,
+    map_voices_to_evaluation_deadlines,
+)
 from mulin.apps.voice.queries.calling import find_departed_speaker
 from mulin.apps.voice.queries.conflicts_of_interest import (
     is_sender_barred_from_evaluating,
@@ -30,7 +35,9 @@ from mulin.apps.voice.queries.conflicts_of_interest import (
     is_viewer_in_responsible_unit,
 )
 from mulin.apps.voice.queries.voices import claims_registered_speaker_identity
+from mulin.apps.voice.rules import act_times
 from mulin.apps.voice.rules.attachment_roles import ADDITION_RECORDING, EVALUATION_RECORDING
+from mulin.apps.voice.rules.corrections import RESULT_EVENT_TYPES
 from mulin.apps.voice.rules.matter import JUDGING, MEETING_LEVEL, Outcome, Phase
 from mulin.apps.voice.rules.rounds import PAPER_DAYS, RECURRENCE_DAYS, Verdict, compute_joint_evaluation_verdict
 from mulin.apps.voice.rules.state import MatterState
@@ -121,13 +128,33 @@ def _refuse_recorder_of_voice(by: Viewer, voice: Voice, channel: str) -> None:
         raise Refusal(_("该诉求由您登记，请交由其他同事回访。"))
 
 
+def _date_evaluation(locked: MatterTransaction, day: date | None) -> None:
+    """Put an evaluation on the day on which a worker heard it; None stands for today."""
+    reported_at = locked.state.reported_at or locked.state.clock_start
+    locked.done_at = act_times.place_on_day(day, after=reported_at, now=locked.writer.now)
+    if day and locked.done_at:
+        act_times.require_after_result(day, reported_at)
+
+
+def compute_verdict_time(matter: Matter, state: MatterState, now: datetime) -> datetime:
+    """Return when a round would have been decided if every step had been typed on its day.
+
+    That is with the last speaker's evaluation or, if one of them says nothing, when the time to evaluate ran out.
+    """
+    evaluations = Evaluation.objects.filter(matter=matter, round=state.round)
+    moments = [evaluations.aggregate(last=Max("at"))["last"]]
+    if len(state.evaluations_by_speaker) < len(state.speakers) or not state.speakers:
+        moments.append(compute_evaluation_window_end(state.reported_at or now))
+    return min(max(filter(None, moments), default=now), now)
+
+
 def _check_late_evaluation_allowed(
     locked: MatterTransaction, voice_number: str, channel: str, filled_on: date | None
 ) -> dict[str, object]:
     """Return the excuse for an evaluation after the matter's evaluation period, as part of its entry's payload.
 
     There are two excuses: "told_late" for a speaker whose own deadline is still running, and "filled_on" for a paper
-    form that was completed in time. The result is empty if the evaluation is in time, and also if it is late without an
+    form or a call that was in time. The result is empty if the evaluation is in time, and also if it is late without an
     excuse. In that case `apply_entry` refuses the evaluation if the matter is closed.
     """
     now = locked.writer.now
@@ -142,6 +169,10 @@ def _check_late_evaluation_allowed(
     if channel == Evaluation.How.PAPER:
         last_day = to_deadline_day(own_deadline.ends)
         return {"filled_on": _clean_paper_form_day(filled_on, last_day, now).isoformat()}
+
+    is_recent = now - own_deadline.ends <= timedelta(days=RECURRENCE_DAYS)
+    if locked.done_at and locked.done_at < own_deadline.ends and is_recent:
+        return {"filled_on": to_local_date(locked.done_at).isoformat()}
     return {}
 
 
@@ -210,6 +241,7 @@ def record_evaluation(
     for_unit: bool = False,
     filled_on: date | None = None,
     key: str = "",
+    on: date | None = None,
 ) -> Matter:
     """Record a resident's evaluation of a matter: whether it was solved and, optionally, heard and satisfied.
 
@@ -217,6 +249,7 @@ def record_evaluation(
     a worker records it who is neither in the unit nor the voice's recorder. `for_unit` means the speaker was told
     beforehand that the unit reads the comment. An evaluation after the window still counts, and the outcome is
     recomputed, if the speaker's own deadline has not passed or a paper form was `filled_on` a day within it.
+    So does one that a worker heard `on` such a day.
     """
     if satisfied is not None and not 1 <= satisfied <= 5:
         raise Refusal(_("满意度请选择 1 至 5。"))
@@ -236,9 +269,11 @@ def record_evaluation(
 
         require_active_voice(locked_voice)
         _require_may_evaluate(by, locked_voice, locked, how)
+        if how not in Evaluation.SELF_GIVEN:
+            _date_evaluation(locked, on)
         late_payload = _check_late_evaluation_allowed(locked, voice, how, filled_on)
         if how not in {*Evaluation.SELF_GIVEN, Evaluation.How.MEETING}:  # a meeting has asked at the sign-in
-            require_speaker_present(locked_voice, filled_on or to_local_date(now), by)
+            require_speaker_present(locked_voice, filled_on or to_local_date(locked.acted_at), by)
 
         sealed, comment_ref = store_sealed_text(comment_text) if comment_text else (None, None)
         via_worker = how not in Evaluation.SELF_GIVEN
@@ -260,13 +295,13 @@ def record_evaluation(
                 "how": how,
                 "comment": comment_ref,
                 **late_payload,
-                **store_resident_photos(locked_voice.thread, photos, role="judged", now=now),
+                **store_resident_photos(locked_voice.thread, photos, role="judged", now=locked.acted_at),
                 **recordings.build_recording_payload(checked_recording),
             },
             on_behalf_of=on_behalf_of,
         )
 
-        Evaluation.objects.create(
+        evaluation = Evaluation.objects.create(
             matter=locked.matter,
             voice=locked_voice,
             round=locked.state.round,
@@ -277,7 +312,7 @@ def record_evaluation(
             for_unit=for_unit,
             how=how,
             by=by.ref,
-            at=now,
+            at=locked.acted_at,
         )
 
         _note_evaluation_words(
@@ -293,11 +328,15 @@ def record_evaluation(
         if late_payload:
             notifying.cancel_late_evaluation_invitation(locked.matter, locked.state, voice, now)
 
+        if locked.done_at:
+            locked.done_at = compute_verdict_time(locked.matter, locked.state, now)
         recompute_matter_outcome(locked)
         locked.store_result(matter_number)
         matter = locked.save_and_notify()
         # Stored last: a rollback after a refusal would leave the file behind.
-        recordings.store_audio_recording(locked_voice.thread, checked_recording, role=EVALUATION_RECORDING, now=now)
+        recordings.store_audio_recording(
+            locked_voice.thread, checked_recording, role=EVALUATION_RECORDING, now=evaluation.at
+        )
         return matter
 
 
@@ -407,7 +446,7 @@ def _reopen_and_escalate_matter(locked: MatterTransaction) -> None:
         holder = get_community_committee(matter.place_path)
     else:
         holder = get_unit_of_last_resort(matter.place_path)
-    due = compute_response_deadline(get_matter_response_class(locked), now)
+    due = compute_response_deadline(get_matter_response_class(locked), locked.acted_at)
 
     locked.apply_entry(
         "reopened",
@@ -437,6 +476,7 @@ def reopen_closed_matter(
     for_unit: bool = False,
     urgent: bool = False,
     key: str = "",
+    on: date | None = None,
 ) -> Matter:
     """Reopen a closed matter one level higher because a speaker says it is not, or no longer, solved.
 
@@ -461,7 +501,10 @@ def reopen_closed_matter(
         closed_at = locked.state.closed_at
         if locked.state.phase is not Phase.CLOSED or closed_at is None:
             raise Refusal(_("这件事还在办理或评价中。"))
-        if now - closed_at > timedelta(days=RECURRENCE_DAYS):
+        if on and gate.has_permission(by, "voice.record", locked_voice):
+            locked.done_at = act_times.place_on_day(on, after=closed_at, now=now)
+            act_times.require_not_before(on, closed_at, _("日期不能早于结案日期（%(day)s）。"))
+        if locked.acted_at - closed_at > timedelta(days=RECURRENCE_DAYS):
             raise Refusal(_("这件事结案已超过 %(days)s 天，请重新反映。") % {"days": RECURRENCE_DAYS})
 
         sealed, text_ref = store_sealed_text(clean_text)
@@ -469,7 +512,7 @@ def reopen_closed_matter(
             **store_resident_photos(locked_voice.thread, photos, role="added", now=now),
             **recordings.build_recording_payload(checked_recording),
         }
-        payload = {"voice": voice, "text": text_ref, **files}
+        payload = {"voice": voice, "text": text_ref, **files, **act_times.build_act_payload(locked.done_at)}
         Correction.objects.create(voice=locked_voice, words=sealed, at=now, by=by.ref, again=True, for_unit=for_unit)
 
         attention.note_later_words(
@@ -488,6 +531,18 @@ def reopen_closed_matter(
         return matter
 
 
+def _date_end_of_window(locked: MatterTransaction, window_ends: datetime) -> None:
+    """Date a verdict back if its window ends later only because the result was typed late."""
+    entries = locked.writer.list_thread_entries(locked.thread)
+    last_result = next(entry for entry in reversed(entries) if entry.verb in RESULT_EVENT_TYPES)
+    if not act_times.is_entered_late(last_result):
+        return
+
+    decided_at = compute_verdict_time(locked.matter, locked.state, locked.writer.now)
+    if decided_at < window_ends:
+        locked.done_at = decided_at
+
+
 def close_evaluation_windows(*, now: datetime) -> int:
     """Conclude each matter whose evaluation window is over; return how many. Runs every minute; safe to repeat."""
     count = 0
@@ -498,6 +553,7 @@ def close_evaluation_windows(*, now: datetime) -> int:
             window_ends = locked.state.window_ends
             # Checked again under the lock: an evaluation may have decided the matter since the query.
             if locked.state.phase in JUDGING and window_ends is not None and window_ends <= now:
+                _date_end_of_window(locked, window_ends)
                 _close_or_reopen_matter(locked, window_over=True)
                 matter = locked.save_and_notify()
                 if matter.phase == Phase.CLOSED:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import uuid
 from collections.abc import Collection, Sequence
-from datetime import datetime
+from datetime import date, datetime
 from typing import Any
 
 from django.utils.translation import gettext as _
@@ -41,6 +41,7 @@ def finish_matter(
     without_photo: bool = False,
     commitments: Collection[uuid.UUID] = (),
     relayed: RelayedAnswer | None = None,
+    on: date | None = None,
 ) -> Matter:
     """Report a unit's work as done; once nobody owes anything more, the speakers are asked to evaluate.
 
@@ -55,7 +56,7 @@ def finish_matter(
     require(text.strip(), _("请填写办理结果。"))
     require(photos or without_photo, _("请上传照片或单据；如没有，请勾选“不附照片”。"))
 
-    with matter_transaction(number, "finish", by=by, now=now, key=key) as locked:
+    with matter_transaction(number, "finish", by=by, now=now, key=key, on=on) as locked:
         if locked.is_replay:
             return locked.matter
 
@@ -73,10 +74,9 @@ def finish_matter(
             # An entry is written on behalf of one party only. Of several owners, the first is named.
             locked.writer.on_behalf_of = f"unit:{owners[0]}"
 
-        done_at = now
         if relayed and is_entered_by_worker:  # a unit cannot date its own report back
-            done_at = _clean_completion_time(locked, relayed)
-            payload |= {**relayed.build_payload(now), "done_at": done_at.isoformat()}
+            locked.relay_answer(relayed)
+        done_at = locked.acted_at
 
         payload["text"] = text.strip()
         payload["photos"] = store_public_photos(locked.matter, photos, role="after", now=now)
@@ -130,14 +130,6 @@ def _identify_unpromised_work(locked: MatterTransaction, unit: Group) -> dict[st
     due = to_deadline_day(locked.state.due) if locked.state.due else to_local_date(locked.writer.now)
     work = {"owner": str(unit.uuid), "owner_name": unit.name, "due": due.isoformat()}
     return {"id": str(uuid.uuid4()), "unpromised": work}
-
-
-def _clean_completion_time(locked: MatterTransaction, relayed: RelayedAnswer) -> datetime:
-    """Return when relayed work counts as done: as the worker says, within the current round."""
-    round_start = locked.state.clock_start
-    require(to_local_date(relayed.at) >= to_local_date(round_start), _("办结日期不能早于反映或重办日期，请核对。"))
-    not_before_round = max(relayed.at, round_start)
-    return min(not_before_round, locked.writer.now)
 
 
 def _create_unpromised_work(locked: MatterTransaction, unit: Group, done_at: datetime) -> None:

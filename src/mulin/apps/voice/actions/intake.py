@@ -5,7 +5,7 @@ from __future__ import annotations
 import uuid
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
-from datetime import datetime, timedelta
+from datetime import date, datetime, timedelta
 from typing import Any, NamedTuple
 
 from django.utils.translation import gettext as _
@@ -28,6 +28,7 @@ from mulin.apps.voice.models import Channel, Correction, Posted, Voice, VoiceKin
 from mulin.apps.voice.public_texts import request_review_of_matters
 from mulin.apps.voice.queries.corrections import list_sealed_correction_texts
 from mulin.apps.voice.queries.petitions import list_sealed_letter_texts
+from mulin.apps.voice.rules import act_times
 from mulin.apps.voice.rules.attachment_roles import ADDITION_RECORDING, REPORT_RECORDING
 from mulin.apps.voice.rules.text_cleaning import (
     RECORDING_PLACEHOLDER,
@@ -428,24 +429,34 @@ def confirm_transcribed_voice_text(*, number: str, by: Viewer, now: datetime) ->
 
 
 def close_waiting_voice(
-    writer: RegisterWriter, voice: Voice, state: str, event_type: str, payload: dict[str, object]
+    writer: RegisterWriter,
+    voice: Voice,
+    state: str,
+    event_type: str,
+    payload: dict[str, object],
+    *,
+    on: date | None = None,
 ) -> Voice:
     """Move an already locked, unhandled report (voice) to its final state and write the register entry."""
     if voice.state != Voice.State.WAITING:
         raise Refusal(_("该诉求已处理：%(state)s。") % {"state": voice.get_state_display()})
+
+    done_at = act_times.date_step_on_voice(on, heard_at=voice.heard_at, now=writer.now)
 
     voice.state = state
     voice.due_at = None
     voice.save(update_fields=["state", "due_at"])
     attention.end_tasks_on_triage(voice)
 
-    entry = writer.add_entry(voice.thread, event_type, payload)
+    entry = writer.add_entry(voice.thread, event_type, payload | act_times.build_act_payload(done_at))
     writer.update_thread(voice.thread, state=state, due=None)
     notifying.notify_voice_speaker(voice, entry, writer)
     return voice
 
 
-def answer_voice_directly(*, number: str, text: str, by: Viewer, now: datetime, in_bulk: bool = False) -> Voice:
+def answer_voice_directly(
+    *, number: str, text: str, by: Viewer, now: datetime, in_bulk: bool = False, on: date | None = None
+) -> Voice:
     """Answer a resident's report at once, opening no matter; the resident reads the answer with the receipt."""
     if not text.strip():
         raise Refusal(_("请填写答复内容，反映人可凭回执查看。"))
@@ -456,17 +467,17 @@ def answer_voice_directly(*, number: str, text: str, by: Viewer, now: datetime, 
         if in_bulk:
             attention.require_nothing_to_attend(voice)
         _sealed, text_ref = store_sealed_text(text.strip())
-        return close_waiting_voice(writer, voice, Voice.State.ANSWERED, "answered", {"text": text_ref})
+        return close_waiting_voice(writer, voice, Voice.State.ANSWERED, "answered", {"text": text_ref}, on=on)
 
 
-def refer_voice_elsewhere(*, number: str, where: str, by: Viewer, now: datetime) -> Voice:
+def refer_voice_elsewhere(*, number: str, where: str, by: Viewer, now: datetime, on: date | None = None) -> Voice:
     """Refer a voice to a body outside the sub-district (a court, another city) and record where."""
     if not where.strip():
         raise Refusal(_("请填写转办部门、联系人和电话。"))
     with write_to_register(by=by, now=now) as writer:
         voice = lock_voice(number)
         gate.require_permission(by, "matter.open", voice)
-        return close_waiting_voice(writer, voice, Voice.State.REFERRED, "referred", {"where": where.strip()})
+        return close_waiting_voice(writer, voice, Voice.State.REFERRED, "referred", {"where": where.strip()}, on=on)
 
 
 def _erase_withdrawn_voice(writer: RegisterWriter, voice: Voice, *, by: Viewer, now: datetime) -> None:

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from contextlib import suppress
-from datetime import datetime
+from datetime import date, datetime
 from typing import Any
 
 from django.utils.translation import gettext as _
@@ -27,10 +27,11 @@ from mulin.apps.voice.actions.receipts import Receipt
 from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter
 from mulin.apps.voice.models import Matter, Voice, VoiceLink
 from mulin.apps.voice.queries.voices import list_identical_voices
-from mulin.apps.voice.rules import deadlines
+from mulin.apps.voice.rules import act_times, deadlines
 from mulin.apps.voice.rules.deadlines import TimeAllowance
 from mulin.apps.voice.rules.matter import JUDGING, LIVE, UNANSWERED
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.places.queries import get_community_path
 from mulin.core.records.models import Thread
@@ -51,11 +52,14 @@ def build_voice_link_payload(
     `find_repeat_speakers`: by a voice's number, the number of the same person's first voice in this matter.
     """
     number = voice.thread.number
+    clock_start = act_times.compute_clock_start(
+        heard_at=voice.heard_at, recorded_at=voice.recorded_at, accepted_at=locked.done_at
+    )
     payload = {
         "voice": number,
-        "recorded_at": voice.recorded_at.isoformat(),
+        "recorded_at": clock_start.isoformat(),
         "reason": reason,
-        "due": compute_deadline_with_older_voice(locked, voice.recorded_at),
+        "due": compute_deadline_with_older_voice(locked, clock_start),
     }
 
     marks: dict[str, Any] = {}
@@ -113,12 +117,16 @@ def attach_voices_to_matter(
     follower_ids = {voice.pk for voice in voices if herself and is_speaker_unverified(voice)}
     repeat_speakers = find_repeat_speakers(locked, [voice for voice in voices if voice.pk not in follower_ids])
     for voice in voices:
+        if locked.done_at:
+            act_times.require_after_hearing(to_local_date(locked.done_at), voice.heard_at)
         payload = build_voice_link_payload(locked, voice, reason, repeat_speakers, follows=voice.pk in follower_ids)
         locked.apply_entry("linked", payload | build_hotline_deadline_payload(voice.hotline_limit))
-        entry = writer.add_entry(voice.thread, "linked_to", {"matter": number})
+        entry = writer.add_entry(
+            voice.thread, "linked_to", {"matter": number, **act_times.build_act_payload(locked.done_at)}
+        )
         notifying.notify_voice_speaker(voice, entry, writer)
 
-    create_voice_links(locked.matter, voices, by=writer.by, now=writer.now, reason=reason)
+    create_voice_links(locked.matter, voices, by=writer.by, now=locked.acted_at, reason=reason)
     Thread.objects.filter(pk__in=[voice.thread_id for voice in voices]).update(
         state=Voice.State.LINKED, due=None, continues_in=number, changed_at=writer.now
     )
@@ -126,7 +134,7 @@ def attach_voices_to_matter(
 
 
 def link_voice_to_matter(
-    *, voice: str, matter: str, by: Viewer, now: datetime, reason: str = "", same: bool = False
+    *, voice: str, matter: str, by: Viewer, now: datetime, reason: str = "", same: bool = False, on: date | None = None
 ) -> Matter:
     """Link a waiting report (voice) to an existing matter; the deadline counts from the older of the two.
 
@@ -141,6 +149,7 @@ def link_voice_to_matter(
         if is_other_community and not gate.has_permission(by, "matter.open", locked.matter):
             raise Refusal(_("该事项属于其他社区。请将诉求转给该社区，或请街道办合并。"))
         _require_voice_still_waiting(locked_voice)
+        locked.date_steps(on)
 
         identical_voices = lock_voices_to_link_together(locked_voice, by=by, same=same)
         return attach_voices_to_matter(writer, locked, [locked_voice, *identical_voices], reason)

@@ -7,7 +7,7 @@ it matches no known door. The problem is located by `where`, in the speaker's wo
 from __future__ import annotations
 
 from dataclasses import dataclass
-from datetime import datetime
+from datetime import date, datetime
 from typing import Any
 
 from django.utils.translation import gettext as _
@@ -18,6 +18,7 @@ from mulin.apps.voice.actions.locking import get_represented_speaker, lock_voice
 from mulin.apps.voice.actions.transition import forbid_publishing_speaker_addresses
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries.location import find_place_by_description
+from mulin.apps.voice.rules import act_times
 from mulin.apps.voice.rules.text_cleaning import clean_limited_text
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -110,7 +111,9 @@ def set_voice_location(*, number: str, text: str, at_home: bool, by: Viewer, now
     return voice
 
 
-def transfer_voice_to_community(*, number: str, community: Place, text: str, by: Viewer, now: datetime) -> Voice:
+def transfer_voice_to_community(
+    *, number: str, community: Place, text: str, by: Viewer, now: datetime, on: date | None = None
+) -> Voice:
     """Transfer a waiting voice to another community and notify its speaker.
 
     The speaker's address is kept as text, because the original door lies outside the new community.
@@ -125,6 +128,7 @@ def transfer_voice_to_community(*, number: str, community: Place, text: str, by:
             raise Refusal(_("请选择其他社区或村。"))
 
         payload = {"from": old_community_path, "to": community.path, "to_name": community.name, "text": text.strip()}
+        payload |= act_times.build_act_payload(act_times.date_step_on_voice(on, heard_at=voice.heard_at, now=now))
         forbid_publishing_speaker_addresses(payload, Voice.objects.filter(pk=voice.pk))
 
         if voice.place.path != old_community_path:

@@ -23,6 +23,7 @@ from mulin.apps.voice.models import Matter, Voice, VoiceLink
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries.location import find_place_in_location
 from mulin.apps.voice.queries.urgency import DANGER_CLASS
+from mulin.apps.voice.rules import act_times
 from mulin.apps.voice.rules.matter import Phase
 from mulin.apps.voice.rules.text_cleaning import clean_limited_text
 from mulin.apps.voice.rules.titles import LONGEST_TITLE
@@ -84,12 +85,13 @@ def create_matter(
     *,
     holder: Group,
     level: int = 0,
+    done_at: datetime | None = None,
     **extra_payload: Any,
 ) -> MatterTransaction:
     """Create a matter under the first voice's number and return it locked; the caller saves it.
 
-    The clock starts when that voice was recorded. `holder` is the responsible unit, and `level` says how far the
-    matter has been escalated; 0 means not at all.
+    `holder` is the responsible unit, and `level` says how far the matter has been escalated; 0 means not at all.
+    `done_at` is when the matter was accepted, if that was on an earlier day.
 
     `extra_payload` is added to the first entry. Splitting a matter passes it, and three of its keys are also read here:
 
@@ -98,8 +100,12 @@ def create_matter(
     - `reason`: why the voices are linked to this matter. It is stored on their links too.
     """
     first_voice = voices[0]
-    response_class = get_response_class_on_date(text.klass, to_local_date(writer.now))
-    due = compute_response_deadline(response_class, first_voice.recorded_at)
+    opened_at = done_at or writer.now
+    clock_start = act_times.compute_clock_start(
+        heard_at=first_voice.heard_at, recorded_at=first_voice.recorded_at, accepted_at=done_at
+    )
+    response_class = get_response_class_on_date(text.klass, to_local_date(opened_at))
+    due = compute_response_deadline(response_class, clock_start)
     numbers = [voice.thread.number for voice in voices]
     voice_deadlines = {voice.thread.number: voice.hotline_limit for voice in voices if voice.hotline_limit}
     hotline_deadlines = extra_payload.pop("limits", voice_deadlines)  # its datetimes enter the payload as text below
@@ -115,10 +121,11 @@ def create_matter(
         "class_from": response_class.starts_on.isoformat(),
         "pause_days": response_class.pause_days,
         "due": due.isoformat(),
-        "clock_start": first_voice.recorded_at.isoformat(),
+        "clock_start": clock_start.isoformat(),
         "holder": str(holder.uuid),
         "level": level,
         "voices": numbers,
+        **act_times.build_act_payload(done_at),
         **extra_payload,
     }
     if hotline_deadlines:
@@ -145,22 +152,23 @@ def create_matter(
         place=public_place,
         place_path=public_place.path,
         where=text.where,
-        opened_at=writer.now,
+        opened_at=opened_at,
         klass=text.klass,
         klass_from=response_class.starts_on,
         phase=Phase.OPEN,
         level=level,
         holder=holder,
-        clock_start=first_voice.recorded_at,
+        clock_start=clock_start,
         due_at=due,
     )
 
     search_index.index_search_texts(search.MATTER, [search.build_matter_search_text(matter)])
     if first_voice.state == Voice.State.WAITING:
         attention.end_tasks_on_triage(first_voice)
-    create_voice_links(matter, voices, by=writer.by, now=writer.now, reason=link_reason)
+    create_voice_links(matter, voices, by=writer.by, now=opened_at, reason=link_reason)
 
     locked = lock_matter(writer, first_voice.thread.number)
+    locked.done_at = done_at
     # `save_and_notify` writes only what differs from `saved_rounds` (the rounds of work) and `saved_marks` (who may
     # evaluate). `lock_matter` takes both to be stored already, but a new matter has neither, so they are emptied.
     locked.saved_rounds = ()

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from datetime import datetime
+from datetime import date, datetime
 from uuid import UUID
 
 from django.utils.translation import gettext as _
@@ -22,6 +22,7 @@ from mulin.apps.voice.actions.released_words import propose_public_words, store_
 from mulin.apps.voice.actions.transition import MatterTransaction, matter_transaction
 from mulin.apps.voice.models import CallRequest, Matter, Voice
 from mulin.apps.voice.queries.routes import AssignmentReason
+from mulin.apps.voice.rules import act_times
 from mulin.apps.voice.rules.commitments import NEAREST_DEADLINE_MARKER
 from mulin.apps.voice.rules.matter import HANDOVER_PHASES, Phase
 from mulin.apps.voice.rules.text_cleaning import clean_limited_text
@@ -59,10 +60,11 @@ def open_matter(
     together: Sequence[str] = (),
     same: bool = False,
     key: str = "",
+    on: date | None = None,
 ) -> Matter:
     """Open a matter from a waiting voice, under the voice's number, and optionally assign it to a unit.
 
-    `ask` is that unit and `why` the ground for choosing it. The clock started when the voice was recorded.
+    `ask` is that unit and `why` the ground for choosing it. `on` is the day of acceptance, if not today.
     `suggested` is the proposed category; the suggestions learn from the worker's own choice. `where` is
     public. Other waiting voices may be linked at once: those in `together` and, with `same`, all in the
     community with identical text. `dispatch_text` is what the units read of the voice's words; they also see
@@ -83,7 +85,8 @@ def open_matter(
         store_dispatch_text(writer, voice, ReleasedContent(dispatch_text, withholds_photos))
         if voice.has_released_words and reviews_words:
             store_words_review(writer, voice, propose_public_words(voice) if public_words is None else public_words)
-        locked = create_matter(writer, [voice], text, holder=get_community_committee(voice.place_path))
+        done_at = act_times.date_step_on_voice(on, heard_at=voice.heard_at, now=now)
+        locked = create_matter(writer, [voice], text, holder=get_community_committee(voice.place_path), done_at=done_at)
         record_category_decision(locked.matter, category, suggested=suggested, by=by, now=now)
         if ask is not None:
             _apply_unit_assignment(locked, ask, message, why)
@@ -167,9 +170,10 @@ def assign_matter_to_unit(
     message: str = "",
     why: AssignmentReason | None = None,
     key: str = "",
+    on: date | None = None,
 ) -> Matter:
     """Ask a unit to take on a matter; a returned matter is reassigned by the sub-district office only."""
-    with matter_transaction(number, None, by=by, now=now, key=key) as locked:
+    with matter_transaction(number, None, by=by, now=now, key=key, on=on) as locked:
         is_returned = locked.state.phase is Phase.RETURNED
         permission = "matter.steer" if is_returned else "matter.open"
         gate.require_permission(by, permission, locked.matter)
@@ -183,7 +187,14 @@ def assign_matter_to_unit(
 
 
 def decide_extension_request(
-    *, number: str, by: Viewer, now: datetime, agreed: bool, text: str = "", commitment: UUID | None = None
+    *,
+    number: str,
+    by: Viewer,
+    now: datetime,
+    agreed: bool,
+    text: str = "",
+    commitment: UUID | None = None,
+    on: date | None = None,
 ) -> Matter:
     """Approve or refuse the later date that a unit requested.
 
@@ -192,7 +203,7 @@ def decide_extension_request(
 
     The unit cannot decide, and the worker who made the request for it cannot approve.
     """
-    with matter_transaction(number, "matter.open", by=by, now=now) as locked:
+    with matter_transaction(number, "matter.open", by=by, now=now, on=on) as locked:
         if by.groups & locked.state.involved_units:
             raise Refusal(_("单位不能审核自己的延期申请。"))
         pending = commitments.find_extension_request(locked, commitment)  # the commitment's state; None for a milestone
@@ -213,17 +224,19 @@ def decide_extension_request(
         return locked.save_and_notify()
 
 
-def record_call_outcome(*, request: CallRequest, outcome: str, by: Viewer, now: datetime) -> CallRequest:
+def record_call_outcome(
+    *, request: CallRequest, outcome: str, by: Viewer, now: datetime, on: date | None = None
+) -> CallRequest:
     """Record the outcome of calling a speaker at a unit's request."""
     if not outcome.strip():
         raise Refusal(_("请填写联系结果。"))
 
-    with matter_transaction(request.matter.thread.number, "voice.record", by=by, now=now) as locked:
+    with matter_transaction(request.matter.thread.number, "voice.record", by=by, now=now, on=on) as locked:
         call_request = CallRequest.objects.select_for_update().get(pk=request.pk)
         if call_request.done_at is not None:
             raise Refusal(_("该请求已被处理。"))
 
-        call_request.done_at = now
+        call_request.done_at = locked.acted_at
         call_request.outcome = outcome.strip()[:300]
         call_request.save(update_fields=["done_at", "outcome"])
         locked.apply_entry("called", {})

@@ -18,6 +18,7 @@ from mulin.apps.voice.actions.locking import lock_voice, require_active_voice
 from mulin.apps.voice.actions.notifying import APP
 from mulin.apps.voice.models import Petition, PetitionRule, Voice
 from mulin.apps.voice.queries import petitions as queries
+from mulin.apps.voice.rules import act_times
 from mulin.apps.voice.rules import petition as rules
 from mulin.core import gate
 from mulin.core.dates import to_local_date
@@ -105,6 +106,7 @@ def issue_petition_letter(
     authority: str = "",
     days: int = 0,
     key: str = "",
+    on: date | None = None,
 ) -> None:
     """Issue one of the official letters on a petition, as listed in `rules.LETTERS`.
 
@@ -126,6 +128,7 @@ def issue_petition_letter(
             "authority": authority.strip(),
             "days": days,
             "sender": get_subdistrict_office().name,
+            **act_times.build_act_payload(act_times.date_step_on_voice(on, heard_at=petition.voice.heard_at, now=now)),
         }
         _apply_petition_entry(writer, petition, verb, payload)
         _notify_petitioner(petition.voice, "街道办有一份文书将送达给您，也可凭回执查看。", now)

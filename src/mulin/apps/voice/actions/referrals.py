@@ -21,7 +21,9 @@ def can_refer_matter_outside(matter: Matter) -> bool:
     return matter.holder.kind == GroupKind.COMMITTEE and matter.phase in UNANSWERED
 
 
-def refer_matter_outside(*, number: str, where: str, due: date, by: Viewer, now: datetime, key: str = "") -> Matter:
+def refer_matter_outside(
+    *, number: str, where: str, due: date, by: Viewer, now: datetime, key: str = "", on: date | None = None
+) -> Matter:
     """Record to whom a matter was handed, as the committee's commitment to report the result by a day.
 
     The matter stays open, so its clock runs and its speakers judge the result.
@@ -35,8 +37,8 @@ def refer_matter_outside(*, number: str, where: str, due: date, by: Viewer, now:
         # In these phases the committee holds the matter only because no unit is assigned: none was chosen yet, or the
         # chosen one declined. The committee is recorded as the assigned unit before it makes its commitment.
         if locked.matter.phase in {Phase.OPEN, Phase.RETURNED}:
-            assign_matter_to_unit(number=number, unit=locked.matter.holder, by=by, now=now)
+            assign_matter_to_unit(number=number, unit=locked.matter.holder, by=by, now=now, on=on)
         locked.store_result(number)
         return make_commitment(
-            number=number, what=f"已转{where.strip()}办理，社区跟进并反馈结果", due=due, by=by, now=now
+            number=number, what=f"已转{where.strip()}办理，社区跟进并反馈结果", due=due, by=by, now=now, on=on
         )

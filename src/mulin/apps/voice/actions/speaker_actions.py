@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from datetime import datetime
+from datetime import date, datetime
 
 from django.db import models
 from django.utils.translation import gettext as _
@@ -33,7 +33,15 @@ WITH_WORDS = frozenset({SpeakerAction.MORE, SpeakerAction.AGAIN})
 
 
 def run_action_on_own_voice(
-    *, number: str, what: str, text: str, by: Viewer, now: datetime, for_unit: bool = False, key: str = ""
+    *,
+    number: str,
+    what: str,
+    text: str,
+    by: Viewer,
+    now: datetime,
+    for_unit: bool = False,
+    key: str = "",
+    on: date | None = None,
 ) -> None:
     """Run a resident's action on their own report; `for_unit` means they were told the unit reads the text."""
     if what in WITH_WORDS and not text.strip():
@@ -43,7 +51,7 @@ def run_action_on_own_voice(
     if by.can_somewhere("voice.record"):
         voice = Voice.objects.filter(thread__number=number).first()
         if voice and gate.has_permission(by, "voice.record", voice):
-            evaluations.require_speaker_present(voice, to_local_date(now), by)
+            evaluations.require_speaker_present(voice, on or to_local_date(now), by)
 
     actions: dict[str, Callable[[], object]] = {
         SpeakerAction.MORE: lambda: intake.add_voice_supplement(
@@ -51,7 +59,7 @@ def run_action_on_own_voice(
         ),
         SpeakerAction.CONFIRM: lambda: intake.confirm_transcribed_voice_text(number=number, by=by, now=now),
         SpeakerAction.AGAIN: lambda: evaluations.reopen_closed_matter(
-            voice=number, text=text, for_unit=for_unit, by=by, now=now, key=key
+            voice=number, text=text, for_unit=for_unit, by=by, now=now, key=key, on=on
         ),
         SpeakerAction.SHOW: lambda: intake.set_voice_publication_consent(number=number, public=True, by=by, now=now),
         SpeakerAction.HIDE: lambda: intake.set_voice_publication_consent(number=number, public=False, by=by, now=now),

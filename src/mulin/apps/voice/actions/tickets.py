@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from datetime import datetime, timedelta
+from datetime import date, datetime, timedelta
 
 from django.http import Http404
 from django.utils.translation import gettext as _
@@ -17,6 +17,7 @@ from mulin.apps.voice.actions.locking import lock_voice, require_active_voice
 from mulin.apps.voice.actions.transition import MatterTransaction
 from mulin.apps.voice.models import Channel, Voice
 from mulin.apps.voice.queries.location import find_place_by_description
+from mulin.apps.voice.rules import act_times
 from mulin.apps.voice.rules.tickets import TICKET_DUE_SET, TICKET_REPLY_SAVED, normalise_ticket_number
 from mulin.core import gate
 from mulin.core.dates import to_local_date
@@ -212,7 +213,9 @@ def save_ticket_reply(*, number: str, text: str, by: Viewer, now: datetime, key:
     return voice
 
 
-def mark_ticket_replied(*, number: str, by: Viewer, now: datetime, replied: bool = True) -> Voice:
+def mark_ticket_replied(
+    *, number: str, by: Viewer, now: datetime, replied: bool = True, on: date | None = None
+) -> Voice:
     """Mark a ticket's reply as sent to the hotline, which lifts the hotline's deadline, or undo that."""
     with write_to_register(by=by, now=now) as writer:
         locked = speakers.lock_matter_of_voice(writer, number)
@@ -220,8 +223,12 @@ def mark_ticket_replied(*, number: str, by: Viewer, now: datetime, replied: bool
         was_replied = voice.replied_at is not None
         if replied != was_replied:
             previous_limit = voice.hotline_limit
-            voice.replied_at = now if replied else None
+            done_at = act_times.date_step_on_voice(on, heard_at=voice.heard_at, now=now) if replied else None
+            voice.replied_at = (done_at or now) if replied else None
+            if locked and done_at:  # the hotline may have had its reply before the matter was accepted
+                locked.done_at = max(done_at, locked.state.clock_start)
+
             verb = "ticket_replied" if replied else "ticket_reply_taken_back"
-            writer.add_entry(voice.thread, verb, {})
+            writer.add_entry(voice.thread, verb, act_times.build_act_payload(done_at))
             _save_voice_with_hotline_deadline(writer, voice, locked, previous_limit)
     return voice

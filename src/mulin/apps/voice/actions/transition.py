@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from contextlib import AbstractContextManager
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
 from dataclasses import dataclass, field
-from datetime import datetime
+from datetime import date, datetime
+from functools import partial
 from typing import Any
 
 from django.db.models import QuerySet
@@ -17,6 +18,7 @@ from mulin.apps.voice.actions.dispatch_projection import save_matter_dispatches
 from mulin.apps.voice.actions.projection import save_matter_state
 from mulin.apps.voice.actions.withheld_texts import withhold_personal_details
 from mulin.apps.voice.models import Matter, Voice
+from mulin.apps.voice.rules import act_times
 from mulin.apps.voice.rules import matter as rules
 from mulin.apps.voice.rules.door_numbers import (
     collect_public_texts,
@@ -24,9 +26,11 @@ from mulin.apps.voice.rules.door_numbers import (
     find_doors_in_payload,
     find_mentioned_speaker_door,
 )
+from mulin.apps.voice.rules.relayed_answers import RelayedAnswer
 from mulin.apps.voice.rules.speakers import SpeakerMark, compute_evaluator_flags
 from mulin.apps.voice.rules.state import RoundState
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Kind
 from mulin.core.places.queries import list_plate_paths
@@ -66,6 +70,7 @@ class MatterTransaction(FoldedTransaction[rules.MatterState]):
     matter: Matter
     new_entries: list[EntryData] = field(default_factory=list)
     relayed: Mapping[str, Any] = field(default_factory=dict)  # who in the unit answered, if a worker records it
+    done_at: datetime | None = None  # when the steps happened, if that was before they are typed
     # The rounds and speaker marks as the database has them, so that `save_and_notify` can tell what changed.
     # A voice's mark (its evaluator flags) says whether it may evaluate and which voice by the same speaker it repeats.
     saved_rounds: tuple[RoundState, ...] = field(init=False)
@@ -82,14 +87,33 @@ class MatterTransaction(FoldedTransaction[rules.MatterState]):
         """Return the matter's thread."""
         return self.matter.thread
 
+    @property
+    def acted_at(self) -> datetime:
+        """Return when the steps of this transaction happened."""
+        return self.done_at or self.writer.now
+
+    def date_steps(self, day: date | None) -> None:
+        """Put this transaction's steps on the day on which they happened; None stands for today."""
+        self.done_at = act_times.place_on_day(day, after=self.state.clock_start, now=self.writer.now)
+        if day and self.done_at:
+            act_times.require_within_round(day, self.state.clock_start)
+
+    def relay_answer(self, answer: RelayedAnswer) -> None:
+        """Note who in the unit gave the answer that a worker records, and count it from the time that she gives."""
+        self.relayed = answer.build_payload(self.writer.now)
+        act_times.require_within_round(to_local_date(answer.at), self.state.clock_start)
+        not_before_round = max(answer.at, self.state.clock_start)
+        self.done_at = min(not_before_round, self.writer.now)
+
     def apply_entry(
         self, event_type: str, payload: dict[str, Any], *, on_behalf_of: str | None = None
     ) -> rules.MatterState:
-        """Apply an entry to the matter, adding who in the unit gave the answer if a worker relayed it."""
+        """Apply an entry to the matter, adding who in the unit gave a relayed answer, and when it happened."""
         texts = collect_public_texts(payload)
         texts.pop("what", None)  # a commitment's wording is checked once, when it is made; later entries repeat it
         public_texts = {name: self.withhold_details(text) for name, text in texts.items()}
-        return super().apply_entry(event_type, {**payload, **public_texts, **self.relayed}, on_behalf_of=on_behalf_of)
+        circumstances = {**self.relayed, **act_times.build_act_payload(self.done_at)}
+        return super().apply_entry(event_type, {**payload, **public_texts, **circumstances}, on_behalf_of=on_behalf_of)
 
     def withhold_details(self, text: str) -> str:
         """Return what becomes public of the actor's text: a unit's loses its personal details."""
@@ -153,13 +177,21 @@ def lock_matter(writer: RegisterWriter, number: str) -> MatterTransaction:
     return MatterTransaction(writer, state, matter)
 
 
+@contextmanager
 def matter_transaction(
-    number: str, permission: str | None, *, by: Viewer, now: datetime, key: str = ""
-) -> AbstractContextManager[MatterTransaction]:
-    """Lock a matter for somebody who has the permission on it; with None the caller checks who may act."""
+    number: str, permission: str | None, *, by: Viewer, now: datetime, key: str = "", on: date | None = None
+) -> Iterator[MatterTransaction]:
+    """Lock a matter for somebody who has the permission on it; with None the caller checks who may act.
+
+    `on` is the day on which the steps happened. It is ignored for a unit, which cannot date its own steps back.
+    """
 
     def require_permission(locked: MatterTransaction) -> None:
         if permission is not None:
             gate.require_permission(by, permission, locked.matter)
 
-    return action_transaction(lambda writer: lock_matter(writer, number), require_permission, by=by, now=now, key=key)
+    lock = partial(lock_matter, number=number)
+    with action_transaction(lock, require_permission, by=by, now=now, key=key) as locked:
+        if not locked.is_replay and by.can("matter.open", locked.matter.place_path):
+            locked.date_steps(on)
+        yield locked

@@ -52,6 +52,7 @@ def _lock_matter_for_unit(
     permission: str = "answer",
     *,
     relayed: RelayedAnswer | None = None,
+    on: date | None = None,
 ) -> Iterator[MatterTransaction]:
     """Lock a matter for a unit's answer, which a worker may record on its behalf.
 
@@ -59,13 +60,14 @@ def _lock_matter_for_unit(
     the community's workers. "owe" belongs to them too, and also to any other unit that promised a part of the work.
     `relayed` says who in the holding unit gave the answer, and when, where a worker records it for the unit.
     """
-    with matter_transaction(number, permission, by=by, now=now, key=key) as locked:
+    with matter_transaction(number, permission, by=by, now=now, key=key, on=on) as locked:
         is_in_holding_unit = str(locked.matter.holder.uuid) in by.groups
         # An outsider with "answer" is a worker. One who has only "owe" speaks for their own unit, not for the holder.
         is_worker_acting_for_holder = not is_in_holding_unit and gate.has_permission(by, "answer", locked.matter)
         if is_worker_acting_for_holder:
             locked.writer.on_behalf_of = f"unit:{locked.matter.holder.uuid}"
-            locked.relayed = relayed.build_payload(now) if relayed else {}
+        if is_worker_acting_for_holder and relayed and not locked.is_replay:
+            locked.relay_answer(relayed)
         yield locked
         locked.store_result(number)
 
@@ -77,21 +79,27 @@ def _require_non_blank_text(text: str, error_message: str) -> str:
 
 
 def accept_matter(
-    *, number: str, by: Viewer, now: datetime, text: str = "", relayed: RelayedAnswer | None = None
+    *,
+    number: str,
+    by: Viewer,
+    now: datetime,
+    text: str = "",
+    relayed: RelayedAnswer | None = None,
+    on: date | None = None,
 ) -> Matter:
     """Record that the assigned unit accepts responsibility for a matter."""
-    with _lock_matter_for_unit(number, by, now, relayed=relayed) as locked:
+    with _lock_matter_for_unit(number, by, now, relayed=relayed, on=on) as locked:
         note_unit_words(locked, text)
         locked.apply_entry("accepted", {"text": text.strip()})
         return locked.save_and_notify()
 
 
 def decline_matter(
-    *, number: str, reason: str, by: Viewer, now: datetime, relayed: RelayedAnswer | None = None
+    *, number: str, reason: str, by: Viewer, now: datetime, relayed: RelayedAnswer | None = None, on: date | None = None
 ) -> Matter:
     """Decline a matter with a reason; it returns to the unit of last resort at once and its deadline stays."""
     clean_reason = _require_non_blank_text(reason, _("请填写退单理由，并尽量注明应由哪个单位办理。"))
-    with _lock_matter_for_unit(number, by, now, relayed=relayed) as locked:
+    with _lock_matter_for_unit(number, by, now, relayed=relayed, on=on) as locked:
         office = get_unit_of_last_resort(locked.matter.place_path)
         if locked.matter.holder_id == office.pk and is_community_alone():
             raise Refusal(_("社区不能退单。如无法办理，请使用“转外部门”。"))
@@ -103,7 +111,7 @@ def decline_matter(
         )
         note_unit_words(locked, clean_reason, needs_others=True)
         appointments = Commitment.objects.filter(uuid__in=locked.state.released_commitment_ids, dropped_at=None)
-        appointments.update(dropped_at=now)
+        appointments.update(dropped_at=locked.acted_at)
         return locked.save_and_notify()
 
 
@@ -117,6 +125,7 @@ def make_commitment(
     key: str = "",
     relayed: RelayedAnswer | None = None,
     is_appointment: bool = False,
+    on: date | None = None,
 ) -> Matter:
     """Record a unit's commitment to do something by a date; the same wording again reschedules that commitment.
 
@@ -124,30 +133,36 @@ def make_commitment(
     permitted date applies.
     """
     clean_text = _require_non_blank_text(what, _("请填写承诺内容。"))[:300]
-    with _lock_matter_for_unit(number, by, now, key, relayed=relayed) as locked:
+    with _lock_matter_for_unit(number, by, now, key, relayed=relayed, on=on) as locked:
         if locked.is_replay:
             return locked.matter
         note_unit_words(locked, what)
-        commitments.add_or_reschedule_commitment(
-            locked, what=clean_text, due=due, now=now, is_appointment=is_appointment
-        )
+        commitments.add_or_reschedule_commitment(locked, what=clean_text, due=due, is_appointment=is_appointment)
         return locked.save_and_notify()
 
 
 def propose_commitment_date(
-    *, number: str, due: date, text: str, by: Viewer, now: datetime, key: str = "", commitment: uuid.UUID | None = None
+    *,
+    number: str,
+    due: date,
+    text: str,
+    by: Viewer,
+    now: datetime,
+    key: str = "",
+    commitment: uuid.UUID | None = None,
+    on: date | None = None,
 ) -> Matter:
     """Propose a new date for a commitment: an earlier one applies at once, a later one when a worker agrees.
 
     A reason is required. Without `commitment`, the one that is due last is meant.
     """
     clean_reason = _require_non_blank_text(text, _("请填写延期原因。"))
-    with _lock_matter_for_unit(number, by, now, key, permission="owe") as locked:
+    with _lock_matter_for_unit(number, by, now, key, permission="owe", on=on) as locked:
         if locked.is_replay:
             return locked.matter
         promise = commitments.get_commitment_to_reschedule(locked, commitment, by)
         note_unit_words(locked, clean_reason)
-        commitments.reschedule_commitment(locked, promise, due, clean_reason, now)
+        commitments.reschedule_commitment(locked, promise, due, clean_reason)
         return locked.save_and_notify()
 
 
@@ -174,6 +189,7 @@ def set_next_milestone(
     key: str = "",
     relayed: RelayedAnswer | None = None,
     later: str = "",
+    on: date | None = None,
 ) -> Matter:
     """Mark a matter as planned and record its next milestone with a due date.
 
@@ -181,10 +197,10 @@ def set_next_milestone(
     the community approves it.
     """
     clean_text = _require_non_blank_text(text, _("请填写下一步安排。"))[:300]
-    with _lock_matter_for_unit(number, by, now, key, relayed=relayed) as locked:
+    with _lock_matter_for_unit(number, by, now, key, relayed=relayed, on=on) as locked:
         if locked.is_replay:
             return locked.matter
-        payload: dict[str, Any] = {"text": clean_text, "due": clean_due_date(due, now)}
+        payload: dict[str, Any] = {"text": clean_text, "due": clean_due_date(due, locked)}
         later_lines = [collapse_whitespace(line) for line in later.splitlines()]
         later_steps = "；".join(line for line in later_lines if line)
         if later_steps:
@@ -195,7 +211,7 @@ def set_next_milestone(
         if is_under_resolution:
             payload["under_resolution"] = True
         else:
-            latest_allowed = _find_latest_day_without_approval(locked, clean_text, now)
+            latest_allowed = _find_latest_day_without_approval(locked, clean_text, locked.acted_at)
             needs_approval = due > latest_allowed
             if needs_approval:
                 payload["until"] = latest_allowed.isoformat()  # the deadline that applies until `due` is approved
@@ -206,7 +222,14 @@ def set_next_milestone(
 
 
 def report_matter_progress(
-    *, number: str, text: str, by: Viewer, now: datetime, photos: Sequence[Photo] = (), key: str = ""
+    *,
+    number: str,
+    text: str,
+    by: Viewer,
+    now: datetime,
+    photos: Sequence[Photo] = (),
+    key: str = "",
+    on: date | None = None,
 ) -> Matter:
     """Record a progress note on a matter, with optional photos.
 
@@ -216,7 +239,7 @@ def report_matter_progress(
         A photo is invalid.
     """
     clean_text = _require_non_blank_text(text, _("请填写进展情况。"))
-    with _lock_matter_for_unit(number, by, now, key, permission="owe") as locked:
+    with _lock_matter_for_unit(number, by, now, key, permission="owe", on=on) as locked:
         if not locked.is_replay:
             photo_hashes = store_public_photos(locked.matter, photos, role="before", now=now)
             note_unit_words(locked, clean_text)
@@ -257,26 +280,30 @@ def deliver_commitment(
     )
 
 
-def explain_why_matter_unsolvable(*, number: str, text: str, ground: str, by: Viewer, now: datetime) -> Matter:
+def explain_why_matter_unsolvable(
+    *, number: str, text: str, ground: str, by: Viewer, now: datetime, on: date | None = None
+) -> Matter:
     """Record why a matter cannot be resolved, and on what ground; its speakers may object."""
     clean_reason = _require_non_blank_text(text, _("请用通俗的语言说明无法办理的原因。"))
     clean_ground = _require_non_blank_text(ground, _("请填写依据（相关规定或实际情况）。"))
-    with _lock_matter_for_unit(number, by, now) as locked:
+    with _lock_matter_for_unit(number, by, now, on=on) as locked:
         note_unit_words(locked, f"{clean_reason}\n{clean_ground}", needs_others=True)
         window_ends = compute_evaluation_window_end(now)
         locked.apply_entry(
             "explained", {"text": clean_reason, "ground": clean_ground, "window_ends": window_ends.isoformat()}
         )
         Commitment.objects.filter(matter=locked.matter, delivered_at__isnull=True, dropped_at__isnull=True).update(
-            dropped_at=now
+            dropped_at=locked.acted_at
         )
         return locked.save_and_notify()
 
 
-def reply_to_evaluation(*, number: str, text: str, by: Viewer, now: datetime, key: str = "") -> Matter:
+def reply_to_evaluation(
+    *, number: str, text: str, by: Viewer, now: datetime, key: str = "", on: date | None = None
+) -> Matter:
     """Publish a unit's reply to the evaluations; a unit that held the matter before escalation may reply too."""
     clean_text = _require_non_blank_text(text, _("请填写答复内容。"))
-    with matter_transaction(number, permission=None, by=by, now=now, key=key) as locked:
+    with matter_transaction(number, permission=None, by=by, now=now, key=key, on=on) as locked:
         involved_units = by.groups & locked.state.involved_units  # the actor's units that ever accepted or promised
         if involved_units:
             unit = Group.objects.get(uuid=min(involved_units))
@@ -356,12 +383,14 @@ def undo_matter_acceptance(*, number: str, by: Viewer, now: datetime) -> int:
         )
 
 
-def propose_matter_handover(*, number: str, unit: Group, text: str, by: Viewer, now: datetime, key: str = "") -> Matter:
+def propose_matter_handover(
+    *, number: str, unit: Group, text: str, by: Viewer, now: datetime, key: str = "", on: date | None = None
+) -> Matter:
     """Ask another unit to take a matter over; until it agrees, the present unit and deadline stay."""
     if not unit.answers or unit.ended_on is not None:
         raise Refusal(_("%(unit)s目前不承接事项，请选择其他单位。") % {"unit": unit.title})
 
-    with matter_transaction(number, "answer", by=by, now=now, key=key) as locked:
+    with matter_transaction(number, "answer", by=by, now=now, key=key, on=on) as locked:
         if locked.is_replay:
             return locked.matter
         holder = locked.matter.holder
@@ -375,9 +404,11 @@ def propose_matter_handover(*, number: str, unit: Group, text: str, by: Viewer, 
         return locked.save_and_notify()
 
 
-def accept_or_refuse_handover(*, number: str, agreed: bool, text: str, by: Viewer, now: datetime) -> Matter:
+def accept_or_refuse_handover(
+    *, number: str, agreed: bool, text: str, by: Viewer, now: datetime, on: date | None = None
+) -> Matter:
     """Accept or refuse a proposed handover; a refused matter stays with the unit now responsible."""
-    with matter_transaction(number, permission=None, by=by, now=now) as locked:
+    with matter_transaction(number, permission=None, by=by, now=now, on=on) as locked:
         if not locked.state.handover:
             raise Refusal(_("该事项没有待处理的转派申请。"))
         gate.require_permission(by, "take", locked.matter)

@@ -12,6 +12,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import assistance
 from mulin.apps.voice.actions.photos import read_uploaded_photos
+from mulin.apps.voice.desk.act_days import add_act_day_field
 from mulin.apps.voice.desk.matter_progress import NextStep
 from mulin.apps.voice.forms.corrections import AssistanceReportForm, AssistingUnitForm
 from mulin.apps.voice.models import Matter
@@ -47,7 +48,7 @@ def build_assistance_actions(matter: Matter, viewer: Viewer, now: datetime) -> d
         form = AssistanceReportForm(*form_args, units=units, label=_("协办情况（公开）"))
         if len(units) == 1 and not is_worker:
             form.fields["unit"].widget = forms.HiddenInput()
-        return form
+        return add_act_day_field(form) if is_worker else form
 
     def save_report(form: AssistanceReportForm) -> None:
         data = form.cleaned_data | {"photos": read_uploaded_photos(form.cleaned_data)}

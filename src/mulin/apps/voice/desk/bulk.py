@@ -12,6 +12,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions.bulk import run_bulk_action
+from mulin.apps.voice.desk.act_days import with_act_day
 from mulin.apps.voice.queries.voices import MAX_BATCH_SIZE
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure
@@ -37,6 +38,7 @@ def build_bulk_action(
     step: Callable[[str, dict[str, Any], datetime], object],
     *,
     note: str,
+    asks_day: bool = False,
 ) -> Action:
     """Build an action that applies one step to all the given rows in one transaction, or to none."""
 
@@ -51,7 +53,8 @@ def build_bulk_action(
     success = _("%(what)s：已处理 %(n)s 项。") % {"what": label, "n": len(rows)}
     if len(rows) == MAX_BATCH_SIZE:
         note += _("已达单次处理上限，其余仍在列表中。")
-    return Action(label, run_on_ticked_rows, form, note=note, success=success, intro="voice/ticked_numbers.html")
+    action = Action(label, run_on_ticked_rows, form, note=note, success=success, intro="voice/ticked_numbers.html")
+    return with_act_day(action) if asks_day else action
 
 
 def render_ticked_rows_pdf(

@@ -233,6 +233,7 @@ def build_matter_correction_action(request: Request, matter: Matter, now: dateti
 
     links = list(_list_speaker_links(matter)) if viewer.can("voice.record", matter.place_path) else []
     if is_worker:
+        links.append(Link(_("日期"), f"?do={CORRECT_DAY}"))
         links.append(Link(_("隐去公开内容"), reverse("takedown", args=[matter.thread.number])))
     return _build_correction_action(request, parts, entries, links)
 

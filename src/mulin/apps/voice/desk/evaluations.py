@@ -16,6 +16,7 @@ from mulin.apps.voice.actions.evaluations import record_call_attempt
 from mulin.apps.voice.actions.photos import read_uploaded_photos
 from mulin.apps.voice.actions.speaker_corrections import STAFF_RECORDED_METHODS, is_evaluation_removable
 from mulin.apps.voice.desk import saved_phrases
+from mulin.apps.voice.desk.act_days import with_act_day
 from mulin.apps.voice.desk.attention import warn_of_new_danger, warn_of_possible_danger
 from mulin.apps.voice.forms import StaffEvaluationForm, WordsForm, build_single_textarea_form
 from mulin.apps.voice.forms.evaluations import CallAttemptForm
@@ -106,6 +107,7 @@ def record_follow_up_call(request: Request, number: str) -> HttpResponse:
                 by=viewer,
                 now=now,
                 key=data["key"],
+                on=data["on"],
             )
             messages.success(request, f"{number} " + _("回访已登记。"))
             warn_of_new_danger(request, number)
@@ -137,14 +139,16 @@ def _build_follow_up_context(
     work_lines = []
     has_conflict_of_interest = False
     asks_for_evaluation = False
+    takes_earlier_call = False
     if matter is not None:
         work_lines = _list_work_since_reopening(matter)
         # The voice is filtered out if the viewer recorded it for the speaker, or if the work was the viewer's own.
         has_conflict_of_interest = not list_voices_for_follow_up(request.viewer, matter, [voice])
         # A speaker who was told of the unit's result late may evaluate even after the matter's window has closed.
         can_be_evaluated = matter.phase in JUDGING or speaker_page.told_late
-        works_for_responsible_unit = speaker_page.is_unit_staff
-        asks_for_evaluation = can_be_evaluated and not speaker_page.evaluation and not works_for_responsible_unit
+        has_yet_to_evaluate = not speaker_page.evaluation and not speaker_page.is_unit_staff
+        takes_earlier_call = has_yet_to_evaluate and not can_be_evaluated and speaker_page.may_say_again
+        asks_for_evaluation = has_yet_to_evaluate and (can_be_evaluated or takes_earlier_call)
 
     has_phone_number = bool(voice.telephone)
     # An evaluation that a worker entered may have come from somebody other than the speaker, so the page offers
@@ -155,6 +159,7 @@ def _build_follow_up_context(
         "has_departed": find_departed_speaker(voice) is not None,
         "barred": has_conflict_of_interest,
         "asks": asks_for_evaluation,
+        "takes_earlier_call": takes_earlier_call,
         "work": history.sort_newest_first(history.build_entry_timeline(work_lines)),
         "rings": has_phone_number,
         "refuses_calls": voices.find_person_refusing_calls(voice, now=timezone.now()) is not None,
@@ -247,7 +252,11 @@ def _get_return_url(request: Request, number: str) -> str:
 def _build_record_call_outcome_action(request: Request, call: CallRequest) -> Action:
     def save_call_outcome(form: WordsForm) -> None:
         matter_actions.record_call_outcome(
-            request=call, outcome=form.cleaned_data["text"], by=request.viewer, now=timezone.now()
+            request=call,
+            outcome=form.cleaned_data["text"],
+            by=request.viewer,
+            now=timezone.now(),
+            on=form.cleaned_data["on"],
         )
 
     action = Action(
@@ -258,7 +267,7 @@ def _build_record_call_outcome_action(request: Request, call: CallRequest) -> Ac
         button=_("保存"),
         intro="voice/call_request.html",
     )
-    return saved_phrases.with_saved_replies(request, action)
+    return saved_phrases.with_saved_replies(request, with_act_day(action))
 
 
 def _list_speakers_to_call(matter: Matter) -> list[Voice]:

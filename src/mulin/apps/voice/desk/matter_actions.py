@@ -19,6 +19,7 @@ from mulin.apps.voice.actions import deadlines, finishing, matters, referrals, r
 from mulin.apps.voice.actions.photos import read_uploaded_photos
 from mulin.apps.voice.actions.withheld_texts import is_writing_as_unit
 from mulin.apps.voice.desk import matter_forms, relayed_answers
+from mulin.apps.voice.desk.act_days import add_act_day_field
 from mulin.apps.voice.desk.matter_editing import build_editing_actions
 from mulin.apps.voice.desk.relayed_answers import read_who_answered_and_when
 from mulin.apps.voice.desk.saved_phrases import with_saved_replies
@@ -42,6 +43,13 @@ ACTIONS_WITH_SAVED_REPLIES = ("reply", "report", "decline", "explain")  # saved 
 # These set a date that a hotline's deadline overrules.
 DATE_SETTING_ACTIONS = ("promise", "plan", "propose", "agree", "pause")
 ACTIONS_WITH_RESULTS = (*ACTIONS_WITH_SAVED_REPLIES, "deliver", "promise")  # a unit may well name a resident in these
+# These record something that happened, perhaps on an earlier day. The others take effect by being typed.
+DATED_ACTIONS = frozenset(
+    {
+        *("urge", "watch", "look", "unwatch", "reply", "ask", "refer", "agree", "pause", "resume", "accept"),
+        *("promise", "deliver", "report", "propose", "plan", "handover", "decline", "explain", "take"),
+    }
+)
 FREQUENT = ("urge", "deliver", "reply", "ask", "report", "propose", "handover", "decline")  # shown outside the menu too
 Actions = dict[str, Action]
 
@@ -57,7 +65,8 @@ class MatterActions:
         self.kwargs: dict[str, Any] = {"number": matter.thread.number, "by": request.viewer, "now": now}
         self.is_holder = str(matter.holder.uuid) in self.viewer.groups  # the holder is the responsible unit
         # A worker outside that unit records its answers for it, under a menu heading that says so.
-        self.for_unit = not self.is_holder and self.viewer.can("matter.open", matter.place_path)
+        self.is_worker = self.viewer.can("matter.open", matter.place_path)
+        self.for_unit = not self.is_holder and self.is_worker
         self.unit_group = _("代单位录入") if self.for_unit else _("办理")
 
     def build_permitted_actions(self) -> Actions:
@@ -106,7 +115,9 @@ class MatterActions:
 
         def build_form(*data: Any) -> Any:
             # A worker who records a unit's answer for it is also asked who in the unit gave it, and when.
-            return relayed_answers.add_who_answered_fields(action.form(*data), name, self.matter, self.viewer)
+            form = relayed_answers.add_who_answered_fields(action.form(*data), name, self.matter, self.viewer)
+            asks_day = self.is_worker and name in DATED_ACTIONS and "told_at" not in form.fields
+            return add_act_day_field(form) if asks_day else form
 
         hotline_due = self.matter.ticket_due_at
         note = action.note
@@ -131,6 +142,10 @@ class MatterActions:
         )
         return with_saved_replies(self.request, wrapped) if name in ACTIONS_WITH_SAVED_REPLIES else wrapped
 
+    def _read_arguments(self, form: Any) -> dict[str, Any]:
+        """Return the keywords that every action takes, with the day of the step if the form asked for it."""
+        return self.kwargs | {"on": form.cleaned_data["on"]} if "on" in form.fields else self.kwargs
+
     def _run_with_all_fields(self, action: Callable[..., object]) -> Callable[[Any], object]:
         """Return a callback that calls an action with all of a form's fields as keywords."""
         return lambda form: action(**self.kwargs, **form.cleaned_data)
@@ -143,7 +158,7 @@ class MatterActions:
         def call_with_fields(form: Any) -> object:
             data = form.cleaned_data
             relayed_kwargs = {"relayed": read_who_answered_and_when(data)} if relayed else {}
-            return action(**self.kwargs, **{name: data[name] for name in names}, **relayed_kwargs)
+            return action(**self._read_arguments(form), **{name: data[name] for name in names}, **relayed_kwargs)
 
         return call_with_fields
 
@@ -260,7 +275,7 @@ class MatterActions:
         def save_commitment(form: Any) -> None:
             data = form.cleaned_data
             unit_actions.make_commitment(
-                **self.kwargs,
+                **self._read_arguments(form),
                 what=data["text"],
                 due=data["due"],
                 key=data["key"],
@@ -300,7 +315,7 @@ class MatterActions:
         def finish_matter(form: Any) -> None:
             data = form.cleaned_data
             finishing.finish_matter(
-                **self.kwargs,
+                **self._read_arguments(form),
                 commitments=data["commitment"],
                 text=data["text"],
                 photos=read_uploaded_photos(data),
@@ -326,7 +341,12 @@ class MatterActions:
 
         def read_text_and_photos(form: Any) -> dict[str, Any]:
             data = form.cleaned_data
-            return {"text": data["text"], "photos": read_uploaded_photos(data), "key": data["key"], **self.kwargs}
+            return {
+                "text": data["text"],
+                "photos": read_uploaded_photos(data),
+                "key": data["key"],
+                **self._read_arguments(form),
+            }
 
         return {
             "report": unit_action(
@@ -376,7 +396,7 @@ class MatterActions:
             "decline": unit_action(
                 _("退单"),
                 lambda form: unit_actions.decline_matter(
-                    **self.kwargs,
+                    **self._read_arguments(form),
                     reason=form.cleaned_data["text"],
                     relayed=read_who_answered_and_when(form.cleaned_data),
                 ),
@@ -399,7 +419,9 @@ class MatterActions:
     def _build_handover_answer_action(self) -> Action:
         def save_handover_answer(form: Any) -> None:
             data = form.cleaned_data
-            unit_actions.accept_or_refuse_handover(**self.kwargs, agreed=data["agreed"] == "yes", text=data["text"])
+            unit_actions.accept_or_refuse_handover(
+                **self._read_arguments(form), agreed=data["agreed"] == "yes", text=data["text"]
+            )
 
         # In a handover, the responsible (current) unit asks another (receiving) unit to take the matter over. Community
         # workers may answer for the receiving unit, but are not offered that if they belong only to the current one.

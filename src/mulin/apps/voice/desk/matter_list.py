@@ -83,8 +83,9 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
             _("派单"),
             partial(BulkAssignForm, rows=ticked),
             lambda number, data, now: matters.assign_matter_to_unit(
-                number=number, unit=data["unit"], message=data["message"], by=by, now=now
+                number=number, unit=data["unit"], message=data["message"], by=by, now=now, on=data["on"]
             ),
+            asks_day=True,
             note=_("所选事项均派给该单位，办理时限不变。"),
         )
 
@@ -95,8 +96,9 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
             _("催办"),
             UrgeForm,
             lambda number, data, now: reminders.remind_responsible_unit(
-                number=number, text=data["text"], due=data["due"], by=by, now=now
+                number=number, text=data["text"], due=data["due"], by=by, now=now, on=data["on"]
             ),
+            asks_day=True,
             note=_("催办内容将公开，并列入各承办单位的待办，直至单位回复。"),
         )
 

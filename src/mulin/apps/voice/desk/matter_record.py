@@ -291,6 +291,7 @@ def _serve_matter(request: Request, number: str, action_name: str, url_name: str
         # Beside 复制到微信, the button for the residents' group would be pressed by mistake.
         group_post=number if is_staff_page and not dispatches.find_main_button() else "",
         facts="voice/matter_side.html",
+        dated=matter if gate.has_permission(viewer, "matter.open", matter) else None,
         context=lambda: _build_matter_context(request, matter, next_step, dispatches, now) | {"actions": actions},
     )
 

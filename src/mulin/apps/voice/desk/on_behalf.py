@@ -49,7 +49,14 @@ def act_on_behalf_of_speaker(request: Request, number: str) -> HttpResponse:
         # `for_unit` states that the speaker knows that the responsible unit will read the text. The form's help text
         # asks the worker to tell them so.
         speaker_actions.run_action_on_own_voice(
-            number=number, what=data["what"], text=data["text"], for_unit=True, by=viewer, now=now, key=data["key"]
+            number=number,
+            what=data["what"],
+            text=data["text"],
+            for_unit=True,
+            by=viewer,
+            now=now,
+            key=data["key"],
+            on=data["on"],
         )
         message = _("已按本人意愿保存：%(what)s") % {"what": speaker_actions.SpeakerAction(data["what"]).label}
         # The tag tells the browser to discard its draft of this form.

@@ -145,6 +145,7 @@ def _record_evaluation_from_paper(request: Request, sheet: Sheet, form: Any, vie
         for_unit=sheet.for_unit,
         how=Evaluation.How.PAPER,
         filled_on=filled_on,
+        on=filled_on if data["filled_on"] else None,
         by=viewer,
         now=now,
     )
@@ -155,7 +156,7 @@ def _record_speaker_action_from_paper(request: Request, sheet: Sheet, form: Any,
     data = form.cleaned_data
     number = parse_register_number(data["number"])
     speaker_actions.run_action_on_own_voice(
-        number=number, what=data["what"], text=data["text"], for_unit=sheet.for_unit, by=viewer, now=now
+        number=number, what=data["what"], text=data["text"], for_unit=sheet.for_unit, by=viewer, now=now, on=data["on"]
     )
     return number
 

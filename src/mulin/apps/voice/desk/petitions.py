@@ -186,14 +186,15 @@ def _build_petition_timeline(petition: Petition, letters: Sequence[queries.Petit
     for order, letter in enumerate(letters, 1):
         href = reverse("voice:petition_letter", args=[number, order])
         text = "\n".join(letter.paragraphs)
-        items.append(TimelineItem(letter.day, letter.title, text=text, href=href, icon="file-text"))
+        items.append(TimelineItem(letter.day, letter.title, letter.issue_note, text=text, href=href, icon="file-text"))
         if letter.served_on:
             late_text = ""
             if letter.late:
                 late_text = ngettext("逾期 %(n)s 天", "逾期 %(n)s 天", letter.late) % {"n": letter.late}
             tone = "warm" if letter.late else ""
             served = _("已送达")
-            items.append(TimelineItem(letter.served_on, served, who=letter.way, text=late_text, icon="send", tone=tone))
+            way = " · ".join(filter(None, (letter.way, letter.service_note)))
+            items.append(TimelineItem(letter.served_on, served, who=way, text=late_text, icon="send", tone=tone))
     return items[::-1]
 
 

@@ -75,7 +75,7 @@ def build_ticket_actions(viewer: Viewer, voice: Voice, now: datetime) -> dict[st
         old_wording = current_reply.text if current_reply.edited else ""
         if new_wording.split() != old_wording.split():  # a change of spacing alone is not saved
             tickets.save_ticket_reply(**arguments, text=new_wording, key=data["key"])
-        tickets.mark_ticket_replied(**arguments, replied=data["replied"])
+        tickets.mark_ticket_replied(**arguments, replied=data["replied"], on=data["on"])
 
     return {
         "ticket_reply": Action(
@@ -129,7 +129,10 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
             rows,
             _("记为已回复"),
             TokenForm,
-            lambda number, _data, now: tickets.mark_ticket_replied(number=number, by=request.viewer, now=now),
+            lambda number, data, now: tickets.mark_ticket_replied(
+                number=number, by=request.viewer, now=now, on=data["on"]
+            ),
+            asks_day=True,
             note=_("所选工单不再按热线时限计时，未办结的事项继续办理。"),
         )
 

@@ -16,6 +16,7 @@ from django.utils.translation import pgettext
 
 from mulin.apps.voice.actions import attention, intake, linking, location, matters
 from mulin.apps.voice.desk.acceptance import OMIT_WORDS, USE_WORDS, Acceptance
+from mulin.apps.voice.desk.act_days import with_act_day
 from mulin.apps.voice.desk.attention import read_seen_additions
 from mulin.apps.voice.desk.bulk import read_selected_reference_numbers
 from mulin.apps.voice.desk.dispatches import describe_new_dispatch
@@ -220,7 +221,7 @@ class VoiceActions:
         into = parse_register_number(data["number"])
         by = self.viewer
         linking.link_voice_to_matter(
-            voice=self.number, matter=into, reason=data["reason"], same=data["same"], by=by, now=self.now
+            voice=self.number, matter=into, reason=data["reason"], same=data["same"], by=by, now=self.now, on=data["on"]
         )
         message = _("%(number)s 已合并到 %(into)s。") % {"number": self.number, "into": into}
         return _TriageResult(message, reverse("voice:matter_desk", args=[into]))
@@ -230,11 +231,13 @@ class VoiceActions:
         return reverse("group-post", args=[self.number]) if is_pasted_from_group(self.voice) else reverse("voice:pile")
 
     def _answer_directly(self, data: dict[str, Any]) -> _TriageResult:
-        intake.answer_voice_directly(number=self.number, text=data["text"], by=self.viewer, now=self.now)
+        intake.answer_voice_directly(number=self.number, text=data["text"], by=self.viewer, now=self.now, on=data["on"])
         return _TriageResult(_("%(number)s 已答复。") % {"number": self.number}, self._get_url_after_reply())
 
     def _refer_elsewhere(self, data: dict[str, Any]) -> _TriageResult:
-        intake.refer_voice_elsewhere(number=self.number, where=data["text"], by=self.viewer, now=self.now)
+        intake.refer_voice_elsewhere(
+            number=self.number, where=data["text"], by=self.viewer, now=self.now, on=data["on"]
+        )
         return _TriageResult(_("%(number)s 已转外部门。") % {"number": self.number}, self._get_url_after_reply())
 
     def _transfer_to_community(self, data: dict[str, Any]) -> _TriageResult:
@@ -263,7 +266,7 @@ class VoiceActions:
             icon="log-out",
         )
 
-        return {
+        actions = {
             "open": triage_action(
                 _("受理"),
                 self._wrap_triage_action_with_redirect(self._open_matter),
@@ -295,6 +298,7 @@ class VoiceActions:
             ),
             "refer": with_saved_replies(self.request, refer),
         }
+        return {name: with_act_day(action) for name, action in actions.items()}
 
     def build_permitted_actions(self) -> dict[str, Action]:
         """Return the actions on the voice that the viewer is permitted."""

@@ -97,8 +97,9 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
             _("合并到已有事项"),
             BulkLinkForm,
             lambda number, data, now: linking.link_voice_to_matter(
-                voice=number, matter=data["number"], reason=data["reason"], by=by, now=now
+                voice=number, matter=data["number"], reason=data["reason"], by=by, now=now, on=data["on"]
             ),
+            asks_day=True,
             note=_("所选诉求均合并到该事项，办理时限以最早的诉求为准。"),
         )
 
@@ -109,8 +110,9 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
             _("批量答复"),
             build_single_textarea_form(_("答复内容（不公开）")),
             lambda number, data, now: intake.answer_voice_directly(
-                number=number, text=data["text"], by=by, now=now, in_bulk=True
+                number=number, text=data["text"], by=by, now=now, in_bulk=True, on=data["on"]
             ),
+            asks_day=True,
             note=_("各反映人可凭回执查看同一答复。所选诉求随即结案，不能撤回。"),
         )
         return with_saved_replies(request, action)

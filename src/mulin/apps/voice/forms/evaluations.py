@@ -15,6 +15,7 @@ from mulin.apps.voice.forms.fields import (
 )
 from mulin.apps.voice.models import Evaluation, Matter
 from mulin.apps.voice.rules.matter import Outcome, Phase
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import MomentField, TokenForm
 from mulin.core.forms.recording_field import RecordingField
 
@@ -108,6 +109,7 @@ class StaffEvaluationForm(EvaluationForm):
         choices=[(Evaluation.How.PHONE, _("电话回访")), (Evaluation.How.COUNTER, _("窗口或上门当面"))],
         widget=forms.RadioSelect,
     )
+    on = ActDayField(label=_("回访日期"))
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

@@ -14,6 +14,7 @@ from mulin.apps.voice.forms.evaluations import EvaluationForm
 from mulin.apps.voice.forms.fields import TELL_SPEAKER_FIRST, WordsField
 from mulin.apps.voice.forms.intake import IntakeForm
 from mulin.apps.voice.models import Sheet
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import DayField, TokenForm, WholeNumberField
 from mulin.core.places.form_mixins import limit_place_choices
 from mulin.core.places.models import Place
@@ -71,7 +72,7 @@ class EvaluationSheetForm(EvaluationForm):
     """A form for typing in an evaluation from the paper sheet 请您评一评."""
 
     number = forms.CharField(label=_("编号"), max_length=40)
-    filled_on = DayField(label=_("填表日期"), required=False, help_text=_("仅在评价期结束后补录时填写"))
+    filled_on = DayField(label=_("填表日期"), required=False, help_text=_("不是今天填的表，请注明日期"))
     field_order = ("number", "solved", "heard", "satisfied", "comment")
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
@@ -90,6 +91,7 @@ class SpeakerActionForm(TokenForm):
         help_text=format_lazy("{} {}", _("仅“补充情况”和“问题又出现了”需要填写。"), TELL_SPEAKER_FIRST),
         widget=forms.Textarea(attrs={"rows": 3}),
     )
+    on = ActDayField(label=_("反映日期"), help_text=_("仅用于“问题又出现了”，其他项目从保存时起生效。"))
 
 
 class SpeakerActionSheetForm(SpeakerActionForm):

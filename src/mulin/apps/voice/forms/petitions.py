@@ -10,6 +10,7 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.rules import petition as rules
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import DayField, TokenForm, WholeNumberField
 
 
@@ -38,6 +39,7 @@ class AcceptPetitionForm(TokenForm):
 
     title = _("出具受理告知书")
     text = _build_textarea_field(_("其他告知内容"), required=False)
+    on = ActDayField(label=_("出具日期"))
 
 
 class DeclinePetitionForm(TokenForm):
@@ -46,6 +48,7 @@ class DeclinePetitionForm(TokenForm):
     title = _("出具不予受理告知书")
     text = _build_textarea_field(_("不予受理的理由"))
     authority = forms.CharField(label=_("有权处理的机关"), max_length=80)
+    on = ActDayField(label=_("出具日期"))
 
 
 class ExtendPetitionForm(TokenForm):
@@ -55,6 +58,7 @@ class ExtendPetitionForm(TokenForm):
     days = WholeNumberField(label=_("延长天数"), min_value=1, max_value=rules.STATUTORY.extra_days)
     text = _build_textarea_field(_("延期理由"))
     authority = forms.CharField(label=_("批准人（填写职务）"), max_length=80)
+    on = ActDayField(label=_("出具日期"))
 
 
 class AnswerPetitionForm(TokenForm):
@@ -63,6 +67,7 @@ class AnswerPetitionForm(TokenForm):
     title = _("出具处理意见书")
     text = _build_textarea_field(_("查明的情况、处理意见和依据"))
     authority = forms.CharField(label=_("受理复查的上一级机关"), max_length=80)
+    on = ActDayField(label=_("出具日期"))
 
 
 class ServeLetterForm(TokenForm):

@@ -12,6 +12,7 @@ from mulin.apps.voice.actions.tickets import LONGEST_NUMBER, HotlineTicket
 from mulin.apps.voice.forms.fields import LocationField, NameField, WordsField
 from mulin.apps.voice.models import Voice
 from mulin.core.dates import ZONE, end_of_day, to_deadline_day
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import ClockField, DayField, MomentField, PhoneField, TokenForm
 from mulin.core.places.form_mixins import limit_place_choices
 from mulin.core.places.models import Place
@@ -98,3 +99,4 @@ class TicketReplyForm(TokenForm):
         help_text=_("已根据办理记录生成，可修改。清空后保存即恢复为自动生成的内容。"),
     )
     replied = forms.BooleanField(label=_("已回复热线，不再按热线时限计时"), required=False)
+    on = ActDayField(label=_("回复日期"))

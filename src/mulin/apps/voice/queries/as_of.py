@@ -1,6 +1,7 @@
-"""The state of matters at the end of a past month, so that a report reads the same whenever it is opened.
+"""The state of matters at the end of a past month.
 
-Later changes (new evaluations, merges, recategorisations, recurrences) are left out.
+What happened later (new evaluations, merges, recategorisations, recurrences) is left out. What happened by then counts,
+however late it was typed.
 """
 
 from __future__ import annotations
@@ -29,14 +30,18 @@ from django.db.models.fields.json import KeyTextTransform
 from django.db.models.functions import Cast, Coalesce, Greatest
 
 from mulin.apps.voice.models import Evaluation, Matter, Round
+from mulin.apps.voice.queries.act_days import match_done_before
 from mulin.apps.voice.queries.cached_counts import get_cached_count
 from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
+from mulin.apps.voice.rules.act_times import get_act_time
+from mulin.apps.voice.rules.corrections import list_steps
 from mulin.apps.voice.rules.matter import LIVE, compute_matter_state_from_entries
 from mulin.apps.voice.rules.rounds import SATISFIED_THRESHOLD
-from mulin.apps.voice.rules.state import RoundResult
+from mulin.apps.voice.rules.state import MatterState, RoundResult
 from mulin.core.groups.models import Group
 from mulin.core.records.models import Entry
-from mulin.core.records.writing import group_entries_by_thread
+from mulin.core.records.writing import EntryData, group_entries_by_thread
+from mulin.core.refusals import Refusal
 
 OverdueByThread = dict[int, tuple[datetime, str]]
 
@@ -105,9 +110,9 @@ def select_past_round_result(until: datetime) -> Combinable:
 
 def _select_last_closing_outcome(until: datetime) -> Subquery:
     """Return a subquery for the outcome with which a round's matter was last closed, or recounted, before a moment."""
-    closures = Entry.objects.filter(thread__matter=OuterRef("matter"), verb__in=("settled", "recounted"), at__lt=until)
+    closures = Entry.objects.filter(thread__matter=OuterRef("matter"), verb__in=("settled", "recounted"))
     # A closure (a "verdict") is undone when a resident takes back the evaluation that led to it.
-    standing_closures = exclude_undone_verdicts(closures)
+    standing_closures = exclude_undone_verdicts(closures.filter(match_done_before(until)))
     return _select_first_payload_value(standing_closures.order_by("-seq"), "outcome")
 
 
@@ -126,7 +131,9 @@ def select_past_matter_category(until: datetime, matter: str = "") -> Combinable
 
 def select_past_voice_place(until: datetime) -> Combinable:
     """Return an expression for a voice's place at a past moment, before any later transfer."""
-    later_transfers = Entry.objects.filter(thread=OuterRef("thread"), verb="passed_on", at__gte=until).order_by("seq")
+    later_transfers = Entry.objects.filter(
+        ~match_done_before(until), thread=OuterRef("thread"), verb="passed_on"
+    ).order_by("seq")
     return Coalesce(_select_first_payload_value(later_transfers, "from"), F("place_path"), output_field=CharField())
 
 
@@ -148,17 +155,32 @@ def find_matters_overdue_at_times(ends: Sequence[datetime]) -> list[OverdueByThr
     return [get_matters_overdue_at_time(until) for until in ends]
 
 
+def _compute_past_state(entries: Sequence[EntryData], until: datetime) -> MatterState | None:
+    """Return a matter's state after the steps that had happened by a moment."""
+    # A step that was typed and taken back afterwards never stood, whatever day it was given.
+    positions = [
+        position
+        for position, step in enumerate(list_steps(entries))
+        if get_act_time(step.entry) < until and not (step.undone and step.entry.at >= until)
+    ]
+    try:
+        return compute_matter_state_from_entries(entries[position] for position in positions)
+    except Refusal:
+        # A step that was dated back rests on one that was not, which must therefore have happened by then too.
+        return compute_matter_state_from_entries(entries[: positions[-1] + 1])
+
+
 def _compute_overdue_matters_from_entries(ends: Sequence[datetime]) -> dict[datetime, OverdueByThread]:
     was_running = Q()
     for until in ends:
         was_running |= (Q(ended_at=None) | Q(ended_at__gte=until)) & Q(started_at__lt=until)
     running_matters = Round.objects.filter(was_running).values("matter")
-    running_entries = Entry.objects.filter(thread__matter__in=running_matters, at__lt=max(ends))
+    running_entries = Entry.objects.filter(thread__matter__in=running_matters)
 
     overdue: dict[datetime, OverdueByThread] = {until: {} for until in ends}
     for thread, entries in group_entries_by_thread(running_entries):
         for until in ends:
-            state = compute_matter_state_from_entries([entry for entry in entries if entry.at < until])
+            state = _compute_past_state(entries, until)
             if state is None or state.phase not in LIVE:
                 continue
             if state.due is not None and state.due <= until:

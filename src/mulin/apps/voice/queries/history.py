@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
-from datetime import date
+from datetime import date, datetime, timedelta
 from typing import Any, NamedTuple
 
 from django.urls import reverse
@@ -19,8 +19,10 @@ from mulin.apps.voice.queries.timeline import HistoryLine
 from mulin.apps.voice.rules import deadlines
 from mulin.apps.voice.rules.corrections import CORRECTION_EVENT_TYPES
 from mulin.apps.voice.rules.pausing import PAUSE_REASONS
+from mulin.core.dates import end_of_day, to_local_date
 from mulin.core.groups.queries import NAMES
 from mulin.core.i18n.language import format_short_date
+from mulin.core.records.day_corrections import mark_late_entry
 from mulin.core.records.models import Thread
 from mulin.core.workbench import TimelineItem
 
@@ -153,10 +155,12 @@ def build_entry_timeline(
             text = "\n".join(filter(None, [text, *corrections.describe(line.facts)]))
             photos += corrections.list_removed_photos(line.facts)
 
-        yield TimelineItem(line.at, title, line.who, text, icon=wording.icon, tone=wording.tone, photos=tuple(photos))
+        at = to_local_date(line.at) if line.typed_at else line.at  # a late entry rarely knows its hour
+        who = mark_late_entry(line.who, line.at, line.typed_at)
+        yield TimelineItem(at, title, who, text, icon=wording.icon, tone=wording.tone, photos=tuple(photos))
         for attachment, url in files:
             if attachment.content_type != "image/jpeg":
-                yield TimelineItem(line.at, _("单据（PDF）"), line.who, href=url, icon="file-text")
+                yield TimelineItem(at, _("单据（PDF）"), who, href=url, icon="file-text")
 
 
 def build_supplement_timeline(added: Iterable[Supplement], *, linked: bool) -> Iterator[TimelineItem]:
@@ -200,7 +204,14 @@ def build_original_words_timeline(voices: Iterable[Voice], *, staff: bool) -> It
         )
 
 
+def _get_sorting_time(item: TimelineItem) -> datetime:
+    """Return an item's time; one with only a day was typed after everything else of that day."""
+    if isinstance(item.at, datetime):
+        return item.at
+    return end_of_day(item.at or date.min) - timedelta(microseconds=1)
+
+
 def sort_newest_first(items: Iterable[TimelineItem]) -> list[TimelineItem]:
     """Sort timeline items newest first; items with the same time end up in reverse input order."""
-    oldest_first = sorted(items, key=lambda item: item.at or date.min)
+    oldest_first = sorted(items, key=_get_sorting_time)
     return oldest_first[::-1]

@@ -18,6 +18,7 @@ from mulin.core.access.models import RoleGrant
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
 from mulin.core.places.queries import list_path_prefixes
+from mulin.core.records.day_corrections import mark_late_entry
 from mulin.core.records.models import Sealed
 from mulin.core.records.writing import EntryData
 
@@ -75,6 +76,8 @@ class PetitionLetter:
     served_on: date | None = None
     way: str = ""
     late: int = 0
+    issue_note: str = ""  # when the letter was entered, if on a later day than it bears
+    service_note: str = ""  # the same for its service
 
 
 def _build_letter_paragraphs(entry: EntryData, text: str, state: rules.PetitionState) -> list[str]:
@@ -131,12 +134,14 @@ def build_petition_letters(lines: Sequence[EntryData]) -> list[PetitionLetter]:
                 day=state.since,
                 paragraphs=paragraphs,
                 due_on=state.due_on,
+                issue_note=mark_late_entry("", state.since, entry.at),
             )
             letters.append(letter)
         elif entry.verb == rules.SERVED:
             letter = letters[-1]  # what is served is the latest letter
             day = date.fromisoformat(entry.payload["on"])
             letter.served_on = day
+            letter.service_note = mark_late_entry("", day, entry.at)
             letter.way = str(rules.SERVICE_METHODS[entry.payload["way"]])
             letter.late = max(0, (day - letter.due_on).days) if letter.due_on else 0
     return letters

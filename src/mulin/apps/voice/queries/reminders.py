@@ -9,6 +9,7 @@ from django.db.models import Exists, JSONField, OuterRef, QuerySet
 from django.db.models.fields.json import KeyTextTransform
 from django.db.models.functions import Cast
 
+from mulin.apps.voice.queries.act_days import match_done_before
 from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
 from mulin.apps.voice.rules.matter import UNIT_ANSWER_EVENT_TYPES
 from mulin.core.records.models import Entry
@@ -26,7 +27,7 @@ def select_payload_value(name: str) -> KeyTextTransform:
 
 def _list_unsuperseded_entries(verb: str, ends: Collection[str], until: datetime | None = None) -> QuerySet[Entry]:
     """Return each thread's last entry of a type, unless an entry of one of the `ends` types followed it."""
-    entries = Entry.objects.filter(at__lt=until) if until else Entry.objects.all()
+    entries = Entry.objects.filter(match_done_before(until)) if until else Entry.objects.all()
     later = entries.filter(thread=OuterRef("thread"), seq__gt=OuterRef("seq"), verb__in=sorted({verb, *ends}))
     if "settled" in ends:  # a closure that was taken back ends nothing
         later = exclude_undone_verdicts(later)

@@ -14,6 +14,7 @@ from django.utils import translation
 from mulin.apps.voice.models import Evaluation, Matter, Voice, VoiceLink
 from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
 from mulin.apps.voice.rules import corrections
+from mulin.apps.voice.rules.act_times import get_act_day
 from mulin.apps.voice.rules.matter import JUDGING, LIVE, Phase
 from mulin.apps.voice.rules.rounds import SATISFIED_THRESHOLD
 from mulin.apps.voice.rules.tickets import TICKET_REPLY_SAVED
@@ -22,7 +23,7 @@ from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records.models import Entry, Sealed
-from mulin.core.records.writing import parse_entry_rows
+from mulin.core.records.writing import DAY_CORRECTED, apply_date_corrections, parse_entry_rows
 
 _VOICE_EVENT_TYPES = ("answered", "referred", "withdrawn", "petition_received", TICKET_REPLY_SAVED)
 _MATTER_EVENT_TYPES = (
@@ -192,7 +193,7 @@ def _read_steps_by_thread(
     entry_rows: Sequence[Entry], threads: set[int], verbs: Sequence[str]
 ) -> dict[int, list[_ReplyStep]]:
     """Return each thread's steps of these types, as they stand after its corrections."""
-    verbs_with_corrections = {*verbs, *corrections.CORRECTION_EVENT_TYPES}
+    verbs_with_corrections = {*verbs, *corrections.CORRECTION_EVENT_TYPES, DAY_CORRECTED}
     rows_by_thread: dict[int, list[Entry]] = defaultdict(list)
     for row in entry_rows:
         if row.thread_id in threads and row.verb in verbs_with_corrections:
@@ -200,9 +201,11 @@ def _read_steps_by_thread(
 
     steps_by_thread = {}
     for thread_id, rows in rows_by_thread.items():
+        seqs = [row.seq for row in rows if row.verb != DAY_CORRECTED]
+        entries = apply_date_corrections(parse_entry_rows(rows))
         steps_by_thread[thread_id] = [
-            _ReplyStep(rows[position].seq, entry.verb, entry.actor, to_local_date(entry.at), entry.payload)
-            for position, entry in corrections.iter_standing_entries(parse_entry_rows(rows))
+            _ReplyStep(seqs[position], entry.verb, entry.actor, get_act_day(entry), entry.payload)
+            for position, entry in corrections.iter_standing_entries(entries)
             if entry.verb in verbs
         ]
     return steps_by_thread
@@ -241,7 +244,7 @@ class _ReplyData:
         # A matter shares the thread of its first voice, so the types tell their entries apart.
         voice_threads = {voice.thread_id for voice in voices}
         matter_threads = {matter.thread_id for matter in matters}
-        verbs = {*_VOICE_EVENT_TYPES, *_MATTER_EVENT_TYPES, *corrections.CORRECTION_EVENT_TYPES}
+        verbs = {*_VOICE_EVENT_TYPES, *_MATTER_EVENT_TYPES, *corrections.CORRECTION_EVENT_TYPES, DAY_CORRECTED}
         entries = Entry.objects.filter(thread__in=voice_threads | matter_threads, verb__in=verbs)
         entry_rows = list(exclude_undone_verdicts(entries).order_by("seq"))
         self.voice_steps_by_thread = _read_steps_by_thread(entry_rows, voice_threads, _VOICE_EVENT_TYPES)

@@ -17,24 +17,28 @@ from django.utils.translation import ngettext, pgettext
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries.corrections import describe_correction
 from mulin.apps.voice.queries.routes import describe_assignment_reason
-from mulin.apps.voice.rules import corrections, deadlines
+from mulin.apps.voice.rules import act_times, corrections, deadlines
 from mulin.apps.voice.rules.pausing import PAUSE_REASONS
 from mulin.apps.voice.rules.relayed_answers import UNIT_ROLES
 from mulin.apps.voice.rules.second_thoughts import find_undone_entries
 from mulin.core.access.actor_names import get_public_actor_names
-from mulin.core.dates import ZONE
+from mulin.core.dates import ZONE, to_local_date
 from mulin.core.groups.queries import NAMES
 from mulin.core.i18n.language import format_deadline, format_short_date
 from mulin.core.places.queries import NAMES as PLACE_NAMES
 from mulin.core.places.queries import is_community_alone
+from mulin.core.records.day_corrections import mark_late_entry
 from mulin.core.records.entry_text import get_resident_label
 from mulin.core.records.models import Attachment, Entry, Thread
-from mulin.core.records.writing import EntryData, parse_entry_rows
+from mulin.core.records.writing import DAY_CORRECTED, EntryData, apply_date_corrections, parse_entry_rows
 
 
 @dataclass(frozen=True)
 class HistoryLine:
-    """One line of a voice's or matter's history: when, who, what, and its details."""
+    """One line of a voice's or matter's history: when, who, what, and its details.
+
+    `typed_at` is set if the step was typed on a later day (补记), and `at` is then when it happened.
+    """
 
     at: datetime
     who: str
@@ -43,8 +47,16 @@ class HistoryLine:
     verb: str = ""
     seq: int = 0
     photos: tuple[Attachment, ...] = field(default_factory=tuple)
-    heard_at: datetime | None = None  # of words that were typed in later, it lies before `at`
+    heard_at: datetime | None = None
     facts: dict[str, Any] = field(default_factory=dict)
+    typed_at: datetime | None = None
+
+    @property
+    def late_days(self) -> str:
+        """Return both days of a late entry, or "" for any other."""
+        return (
+            mark_late_entry(format_short_date(to_local_date(self.at)), self.at, self.typed_at) if self.typed_at else ""
+        )
 
 
 def _format_iso_day(text: str) -> str:
@@ -486,7 +498,8 @@ def build_thread_history(thread: Thread, *, private: bool = False, unabridged: b
     speaker, who is also addressed as 您; `unabridged` is for staff.
     """
     rows = list(Entry.objects.filter(thread=thread).order_by("seq"))
-    entries = parse_entry_rows(rows)
+    entries = apply_date_corrections(parse_entry_rows(rows))
+    rows = [row for row in rows if row.verb != DAY_CORRECTED]  # one for each entry again
     photos_by_hash = _load_public_photos(thread, entries)
     actor_names = _load_actor_names(entries)
 
@@ -511,9 +524,10 @@ def build_thread_history(thread: Thread, *, private: bool = False, unabridged: b
         photo_hashes = entry.payload.get("photos", ())
         photos = tuple(photos_by_hash[sha256] for sha256 in photo_hashes if sha256 in photos_by_hash)
         heard_at = datetime.fromisoformat(entry.payload["heard_at"]) if "heard_at" in entry.payload else None
+        is_late = act_times.is_entered_late(entry)
         history.append(
             HistoryLine(
-                at=entry.at,
+                at=act_times.get_act_time(entry) if is_late else entry.at,
                 who=who,
                 what=headline,
                 text=text,
@@ -522,6 +536,7 @@ def build_thread_history(thread: Thread, *, private: bool = False, unabridged: b
                 photos=photos,
                 heard_at=heard_at,
                 facts=entry.payload,
+                typed_at=entry.at if is_late else None,
             )
         )
     return history

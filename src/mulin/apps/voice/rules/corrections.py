@@ -18,7 +18,7 @@ from typing import NamedTuple
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.rules import tickets, unit_answers
+from mulin.apps.voice.rules import act_times, tickets, unit_answers
 from mulin.apps.voice.rules.assistance import ASSISTANCE_REPORTED
 from mulin.apps.voice.rules.second_thoughts import EVALUATION_UNDONE
 from mulin.apps.voice.rules.state import (
@@ -138,15 +138,22 @@ def list_current_reports(entries: Sequence[EntryData]) -> list[Step]:
     return reports[::-1]
 
 
-def _remember_result(before: MatterState, after: MatterState, verb: str) -> MatterState:
+def _remember_result(before: MatterState, after: MatterState, entry: EntryData) -> MatterState:
     """Add a reported result to the state, with all that is needed to take it back."""
+    verb = entry.verb
     newly_delivered_ids = frozenset(
         commitment.id
         for commitment in after.commitments
         if commitment.delivered and commitment not in before.commitments
     )
     nth = before.result_counts.get(verb, 0)
-    result = ReportedResult(verb, nth, commitments=newly_delivered_ids, before=replace(before, results=()))
+    result = ReportedResult(
+        verb,
+        nth,
+        commitments=newly_delivered_ids,
+        before=replace(before, results=()),
+        done_at=act_times.get_act_time(entry),
+    )
     return replace(after, results=(*before.results, result), result_counts={**before.result_counts, verb: nth + 1})
 
 
@@ -165,7 +172,7 @@ def _hold_round_to_missed_deadline(state: MatterState) -> MatterState:
 def track_corrections(before: MatterState | None, after: MatterState, entry: EntryData) -> MatterState:
     """Remember what a reported result replaced, and hold a round to a deadline that it missed before a correction."""
     if before is not None and entry.verb in RESULT_EVENT_TYPES:
-        after = _remember_result(before, after, entry.verb)
+        after = _remember_result(before, after, entry)
     elif entry.verb == "reopened":  # the results of an earlier round cannot be taken back
         after = replace(after, results=())
     return _hold_round_to_missed_deadline(after)

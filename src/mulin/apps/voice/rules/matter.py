@@ -14,6 +14,7 @@ from typing import Any
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.rules import (
+    act_times,
     assistance,
     commitments,
     corrections,
@@ -91,6 +92,7 @@ def _apply_matter_opened(_state: None, entry: EntryData) -> MatterState:
         klass_from=parse_entry_date(payload["class_from"]) if "class_from" in payload else FIRST_RULES,
         pause_limit=payload.get("pause_days"),
         hotline_deadlines={voice: parse_entry_datetime(due) for voice, due in payload.get("limits", {}).items()},
+        entered_late_at=entry.at if act_times.is_entered_late(entry) else None,
     )
 
 
@@ -276,6 +278,8 @@ def _apply_evaluation(state: MatterState, entry: EntryData) -> MatterState:
     )
     is_in_window = state.window_ends is not None and entry.at < state.window_ends
     require(is_late or is_in_window, _("本轮评价已结束。"))
+    if act_times.DONE_AT in payload and state.reported_at:
+        act_times.require_after_result(act_times.get_act_day(entry), state.reported_at)
 
     evaluation = EvaluationAnswers(payload["heard"], payload["solved"], payload["satisfied"])
     return replace(state, evaluations_by_voice={**state.evaluations_by_voice, payload["voice"]: evaluation})
@@ -289,14 +293,17 @@ def _apply_matter_closed(state: MatterState, entry: EntryData) -> MatterState:
         outcome=Outcome(entry.payload["outcome"]),
         due=None,
         window_ends=None,
-        closed_at=entry.at,
+        closed_at=act_times.get_act_time(entry),
         watched=False,
     )
 
 
 def _apply_outcome_recounted(state: MatterState, entry: EntryData) -> MatterState:
     require(state.phase is Phase.CLOSED, _("该事项尚未结案，无需重新统计。"))
-    return replace(state, outcome=Outcome(entry.payload["outcome"]))
+    closed_at = state.closed_at
+    if closed_at and act_times.DONE_AT in entry.payload:
+        closed_at = min(closed_at, act_times.get_act_time(entry))
+    return replace(state, outcome=Outcome(entry.payload["outcome"]), closed_at=closed_at)
 
 
 def _apply_matter_reopened(state: MatterState, entry: EntryData) -> MatterState:
@@ -305,6 +312,7 @@ def _apply_matter_reopened(state: MatterState, entry: EntryData) -> MatterState:
     level = payload["level"]
     require(level > state.level or level == MEETING_LEVEL, _("重办的事项须由上一级办理。"))
 
+    reopened_at = act_times.get_act_time(entry)
     return replace(
         state,
         phase=Phase.MEETING if level == MEETING_LEVEL else Phase.OPEN,
@@ -312,7 +320,8 @@ def _apply_matter_reopened(state: MatterState, entry: EntryData) -> MatterState:
         level=level,
         holder=payload["holder"],
         due=parse_entry_datetime(payload["due"]),
-        clock_start=entry.at,
+        clock_start=reopened_at,
+        entered_late_at=entry.at if act_times.is_entered_late(entry) else None,
         commitments=(),
         evaluations_by_voice={},
         window_ends=None,
@@ -322,7 +331,7 @@ def _apply_matter_reopened(state: MatterState, entry: EntryData) -> MatterState:
         **NO_PAUSE,
         paused_days=0,
         # Expired deadlines are dropped.
-        hotline_deadlines={voice: end for voice, end in state.hotline_deadlines.items() if end > entry.at},
+        hotline_deadlines={voice: end for voice, end in state.hotline_deadlines.items() if end > reopened_at},
     )
 
 
@@ -468,11 +477,13 @@ def _apply_entry_with_hotline_deadline(state: MatterState | None, entry: EntryDa
 
 
 def _require_entry_in_order(state: MatterState | None, entry: EntryData) -> None:
-    """Refuse an entry before the matter is opened, and a second opening."""
+    """Refuse an entry before the matter is opened, a second opening, and a step that is dated before its round."""
     if state is None and entry.verb != "opened":
         raise Refusal(_("该事项尚未受理。"))
     if state is not None and entry.verb == "opened":
         raise Refusal(_("该事项已受理。"))
+    if state is not None and act_times.DONE_AT in entry.payload:
+        act_times.require_within_round(act_times.get_act_day(entry), state.clock_start)
 
 
 def _drop_outdated_handover(before: MatterState | None, after: MatterState, entry: EntryData) -> MatterState:

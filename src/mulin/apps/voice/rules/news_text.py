@@ -12,9 +12,9 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any, Literal, NamedTuple
 
+from mulin.apps.voice.rules.act_times import get_act_day
 from mulin.apps.voice.rules.matter import LIVE, compute_matter_state_from_entries
 from mulin.apps.voice.rules.state import parse_entry_date
-from mulin.core.dates import to_local_date
 from mulin.core.publications.news import choose_wording, ensure_full_stop, format_chinese_count, format_chinese_date
 from mulin.core.records.writing import EntryData
 
@@ -251,7 +251,7 @@ def _narrate_entries(key: str, entries: Sequence[EntryData]) -> list[str]:
     sentences: list[str] = []
     for entry in entries:
         if entry.verb in NARRATORS:
-            sentences.append(NARRATORS[entry.verb](key, to_local_date(entry.at), entry.payload))
+            sentences.append(NARRATORS[entry.verb](key, get_act_day(entry), entry.payload))
         ends_paragraph = entry.verb in PARAGRAPH_ENDING_EVENT_TYPES or len(sentences) == _SENTENCES_PER_PARAGRAPH
         if sentences and ends_paragraph:
             paragraphs.append("".join(sentences))
@@ -279,7 +279,7 @@ def write_matter_story(
     commitments; it defaults to `lines`.
     """
     opened = next(entry for entry in lines if entry.verb == "opened")
-    opened_on = to_local_date(opened.at)
+    opened_on = get_act_day(opened)
     paragraphs = [_write_opening_paragraph(key, description, opened_on, voices), *_narrate_entries(key, lines)]
 
     turning_point = next(entry for entry in reversed(lines) if entry.verb in DECK_BUILDERS)
@@ -304,7 +304,7 @@ def _describe_current_status(
     turning_point: EntryData, history: Sequence[EntryData], *, opened_on: date, today: date, overdue: bool
 ) -> tuple[str, int]:
     """Return the subheading and weight of the matter's latest turn, unless it is overdue or has an open commitment."""
-    days_taken = (to_local_date(turning_point.at) - opened_on).days
+    days_taken = (get_act_day(turning_point) - opened_on).days
     deck, weight = DECK_BUILDERS[turning_point.verb](turning_point.payload, days_taken)
     if overdue:
         overdue_deck = f"{deck}，再次逾期" if turning_point.verb == "reopened" else "已逾期，尚未办好"

@@ -10,6 +10,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.rules import deadlines
+from mulin.apps.voice.rules.act_times import DONE_AT, get_act_day, get_act_time, require_not_before
 from mulin.apps.voice.rules.state import ANSWERING, LIVE, MatterState, parse_entry_date, parse_entry_datetime
 from mulin.core.dates import end_of_day
 from mulin.core.records.writing import EntryData
@@ -52,22 +53,23 @@ def apply_clock_paused(state: MatterState, entry: EntryData) -> MatterState:
         raise Refusal(_("该事项当前未在计时。"))
     require(state.paused_until is None, _("该事项已挂起。"))
 
+    paused_at = get_act_time(entry)
     until = parse_entry_date(entry.payload["until"])
-    require(end_of_day(until) > entry.at, _("挂起截止日期不能早于今天。"))
+    require(end_of_day(until) > paused_at, _("挂起截止日期不能早于今天。"))
 
-    pause_length = deadlines.count_pause_days(entry.at, until)
+    pause_length = deadlines.count_pause_days(paused_at, until)
     _require_pause_within_limit(state, until, pause_length)
 
     if "due" in entry.payload:
         extended_due = parse_entry_datetime(entry.payload["due"])
         require(extended_due >= due, _("挂起不能使办理时限提前。"))
     else:
-        extended_due = deadlines.extend_legacy_deadline(due, at=entry.at, until=until)
+        extended_due = deadlines.extend_legacy_deadline(due, at=paused_at, until=until)
 
     return replace(
         _reschedule_matter(state, entry, matter_due=extended_due),
         paused_until=until,
-        paused_at=entry.at,
+        paused_at=paused_at,
         paused_days=state.paused_days + pause_length,
         unpaused_due=due,
         escalation_steps=0,  # no level above has been told that the new deadline was missed
@@ -138,20 +140,26 @@ def apply_clock_resumed(state: MatterState, entry: EntryData) -> MatterState:
     """
     require(state.paused_until, _("该事项未挂起。"))
 
-    until = state.paused_until or entry.at.date()  # the fallback is only for the type checker
-    is_early = end_of_day(until) > entry.at
+    resumed_at = get_act_time(entry)
+    until = state.paused_until or resumed_at.date()  # the fallback is only for the type checker
+    if DONE_AT in entry.payload and state.paused_at:
+        require_not_before(get_act_day(entry), state.paused_at, _("日期不能早于挂起日期（%(day)s）。"))
+
+    is_early = end_of_day(until) > resumed_at
     if state.due is None or not is_early:  # there is nothing to give back
         return replace(_reschedule_matter(state, entry, matter_due=state.due), **NO_PAUSE)
 
     shortened_due = _compute_deadline_after_early_resume(state, entry, paused_due=state.due, until=until)
-    unused_days = _count_unused_pause_days(state, until, resumed_at=entry.at)
+    unused_days = _count_unused_pause_days(state, until, resumed_at=resumed_at)
     rescheduled = _reschedule_matter(state, entry, matter_due=shortened_due)
     return replace(rescheduled, **NO_PAUSE, paused_days=state.paused_days - unused_days)
 
 
 def apply_overdue_escalated(state: MatterState, entry: EntryData) -> MatterState:
     """Record that an overdue matter was reported to the next level up."""
-    require(state.phase in LIVE and state.due and state.due <= entry.at, _("该事项未逾期。"))
+    # The entry names the deadline that was reported, since a corrected day may have moved it afterwards.
+    due = parse_entry_datetime(entry.payload["due"]) if entry.payload.get("due") else state.due
+    require(state.phase in LIVE and due and due <= entry.at, _("该事项未逾期。"))
     next_step = state.escalation_steps + entry.payload.get("skipped", 0) + 1  # levels not above the responsible unit
     require(entry.payload["step"] == next_step, _("逾期须逐级上报，不能重复或越级。"))
     return replace(state, escalation_steps=next_step)

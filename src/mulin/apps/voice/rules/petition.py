@@ -12,6 +12,7 @@ from typing import NamedTuple
 
 from django.utils.translation import gettext_lazy as _
 
+from mulin.apps.voice.rules.act_times import DONE_AT, get_act_day
 from mulin.core import laws
 from mulin.core.dates import to_local_date
 from mulin.core.laws import Provision
@@ -129,7 +130,11 @@ def apply_petition_entry(state: PetitionState, entry: EntryData) -> PetitionStat
     if entry.verb == SERVED:
         return _apply_petition_letter_delivered(state, entry)
 
-    after = replace(state, stage=entry.verb, since=to_local_date(entry.at), unserved=True)
+    issued_on = get_act_day(entry)
+    is_in_order = DONE_AT not in entry.payload or issued_on >= state.since
+    require(is_in_order, _("出具日期不能早于收到日期或上一份文书的日期。"))
+
+    after = replace(state, stage=entry.verb, since=issued_on, unserved=True)
     if entry.verb == ACCEPTED:
         return replace(after, answer_by=after.since + timedelta(days=state.limits.answer_days))
     if entry.verb == EXTENDED:

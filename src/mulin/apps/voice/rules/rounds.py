@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping
 from dataclasses import replace
-from datetime import datetime
 from enum import StrEnum
 
-from mulin.apps.voice.rules.state import MatterState, RoundResult, RoundState, parse_entry_datetime
+from mulin.apps.voice.rules.act_times import DONE_AT, get_act_time
+from mulin.apps.voice.rules.state import MatterState, RoundResult, RoundState
 from mulin.core.records.writing import EntryData
 
 ANSWER_EVENT_TYPES = frozenset({"promised", "milestone", "delivered", "explained"})
@@ -32,7 +32,7 @@ def _end_matter_round(last: RoundState, before: MatterState, entry: EntryData, r
     ratings = [evaluation.satisfied for evaluation in evaluations if evaluation.satisfied is not None]
     return replace(
         last,
-        ended_at=entry.at,
+        ended_at=get_act_time(entry),
         result=result,
         asked=len(before.speakers),
         judged=len(evaluations),
@@ -40,6 +40,14 @@ def _end_matter_round(last: RoundState, before: MatterState, entry: EntryData, r
         pleased=sum(rating >= SATISFIED_THRESHOLD for rating in ratings),
         unrated=len(evaluations) - len(ratings),
     )
+
+
+def _recount_matter_round(last: RoundState, before: MatterState, entry: EntryData, result: RoundResult) -> RoundState:
+    """Count an ended round again; it keeps the time it ended, unless its speakers turn out to have decided sooner."""
+    recounted = _end_matter_round(last, before, entry, result)
+    if DONE_AT not in entry.payload or last.ended_at is None:
+        return replace(recounted, ended_at=last.ended_at)
+    return replace(recounted, ended_at=min(last.ended_at, get_act_time(entry)))
 
 
 def _end_round_on_reopening(last: RoundState, before: MatterState, entry: EntryData) -> RoundState:
@@ -52,17 +60,11 @@ def _end_round_on_reopening(last: RoundState, before: MatterState, entry: EntryD
         return _end_matter_round(last, before, entry, RoundResult.NOT_SOLVED)
 
     has_late_evaluation = len(before.evaluations_by_speaker) > last.judged
-    if has_late_evaluation:  # it overturned the verdict: the round is counted again, but keeps the time it ended
-        recounted = _end_matter_round(last, before, entry, RoundResult.NOT_SOLVED)
-        return replace(recounted, ended_at=last.ended_at)
+    if has_late_evaluation:  # it overturned the verdict
+        return _recount_matter_round(last, before, entry, RoundResult.NOT_SOLVED)
 
     # No new evaluation caused the reopening, so the problem is taken to have come back.
     return replace(last, result=RoundResult.AGAIN)
-
-
-def _get_answer_time(entry: EntryData) -> datetime:
-    """Return when a unit answered; work that a worker entered later counts from when it was done."""
-    return parse_entry_datetime(entry.payload["done_at"]) if "done_at" in entry.payload else entry.at
 
 
 def _update_running_round(last: RoundState, before: MatterState, after: MatterState, entry: EntryData) -> RoundState:
@@ -70,7 +72,7 @@ def _update_running_round(last: RoundState, before: MatterState, after: MatterSt
     if last.answered_at is not None:
         return replace(last, unit=after.holder)
 
-    answered_at = _get_answer_time(entry) if entry.verb in ANSWER_EVENT_TYPES else None
+    answered_at = get_act_time(entry) if entry.verb in ANSWER_EVENT_TYPES else None
     # An answer may move the deadline, so it is measured against the one that stood before.
     due = before.due if answered_at else after.due
     return replace(last, unit=after.holder, answered_at=answered_at, answer_due=due, started_at=after.clock_start)
@@ -90,10 +92,9 @@ def update_matter_rounds_for_entry(
     if entry.verb == "settled":
         last = _end_matter_round(last, before, entry, RoundResult(entry.payload["outcome"]))
     elif entry.verb == "recounted":
-        recounted = _end_matter_round(last, before, entry, RoundResult(entry.payload["outcome"]))
-        last = replace(recounted, ended_at=last.ended_at)
+        last = _recount_matter_round(last, before, entry, RoundResult(entry.payload["outcome"]))
     elif entry.verb == "merged":
-        last = replace(last, ended_at=entry.at, result=RoundResult.MERGED)
+        last = replace(last, ended_at=get_act_time(entry), result=RoundResult.MERGED)
     elif entry.verb in {"met", "unmerged"}:  # after a meeting, or an undone merge, the same round runs again
         last = replace(_start_matter_round(after), started_at=last.started_at, answered_at=last.answered_at)
     elif last.ended_at is None:

@@ -156,6 +156,7 @@ class ReportedResult:
     nth: int
     commitments: frozenset[str]
     before: MatterState
+    done_at: datetime
 
 
 @dataclass(frozen=True)
@@ -214,6 +215,7 @@ class MatterState:
     result_counts: Mapping[str, int] = field(default_factory=dict)  # by entry type, over all rounds
     assistants: Mapping[str, AssistanceState] = field(default_factory=dict)  # by the unit's uuid
     watched: bool = False  # supervised by the sub-district office (督办)
+    entered_late_at: datetime | None = None  # when the start of this round was typed, if that was on a later day
     hotline_deadlines: Mapping[str, datetime] = field(default_factory=dict)  # by voice
     uncapped_due: datetime | None = None  # when its own clock runs out, while a hotline's deadline is earlier
 
@@ -226,6 +228,11 @@ class MatterState:
             if voice in self.voices and voice not in self.withdrawn_voices
         )
         return min(ends, default=None)
+
+    @property
+    def reported_at(self) -> datetime | None:
+        """Return when the last of this round's results came about."""
+        return max((result.done_at for result in self.results), default=None)
 
     @property
     def own_due(self) -> datetime | None:

@@ -1,0 +1,353 @@
+"""Reports count a step on the day on which it happened, however late it was typed, and show what came late."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator
+from datetime import date, datetime, time, timedelta
+from typing import Any
+from uuid import uuid4
+
+import pytest
+from django.core.cache import cache
+from django.db import transaction
+from django.test import Client
+from django.utils import timezone
+from time_machine import TimeMachineFixture
+
+from mulin.apps.reports.queries.overview import Period
+from mulin.apps.voice import distances
+from mulin.apps.voice.actions.deadlines import escalate_overdue_matters, resume_expired_pauses
+from mulin.apps.voice.actions.evaluations import close_evaluation_windows
+from mulin.apps.voice.models import Commitment, Matter, Voice
+from mulin.apps.voice.queries.tickets import build_ticket_replies
+from mulin.core.dates import ZONE
+from mulin.core.notifications.models import Notification
+from mulin.core.records.indicator_definitions import MonthRange
+from mulin.core.records.models import Entry
+from mulin.district.street.counting import compute_monthly_matter_statistics
+from tests.browsers import signed_in
+from tests.browsing import Page
+from tests.new_street import list_verify_findings, read_word_text
+from tests.world import World
+
+pytestmark = pytest.mark.django_db
+
+MARCH = "/office/month/2026-03/"
+FIVE_WEEKS_LATE = date(2026, 5, 6)
+
+
+def march(day: int) -> date:
+    return date(2026, 3, day)
+
+
+class Desk:
+    """The community's staff and the office at their pages, with a clock that runs the timed work as it moves."""
+
+    def __init__(self, world: World, time_machine: TimeMachineFixture) -> None:
+        self.world = world
+        self.time_machine = time_machine
+        self.numbers: dict[str, str] = {}
+        self._clients: dict[str, Client] = {}
+        self.time_machine.move_to(datetime.combine(march(2), time(14), ZONE), tick=True)
+
+    def go_to(self, day: date) -> None:
+        while timezone.localdate() < day:
+            self.time_machine.shift(timedelta(days=1))
+            self._clients.clear()
+            self.run_timed_work()
+
+    def run_timed_work(self) -> None:
+        for work in (resume_expired_pauses, close_evaluation_windows, escalate_overdue_matters):
+            work(now=timezone.now())
+
+    def open(self, url: str, login: str = "gh-worker") -> Page:
+        if login not in self._clients:
+            role, place = ("office", self.world.street) if login == "office-1" else ("worker", self.world.gh)
+            self._clients[login] = signed_in(login, role, place)
+        cache.clear()
+        return Page(self._clients[login], url)
+
+    def hear(self, name: str, day: date) -> str:
+        fields = {
+            "community": "BG/GH/",
+            "heard_on": day,
+            "channel": "counter",
+            "words": name,
+            "phone": "13800001111" if name == "长凳" else "",
+            "key": uuid4().hex,
+        }
+        self.open("/desk/say/").client.post("/desk/say/", fields)
+        self.numbers[name] = Voice.objects.get(words__text=name).thread.number
+        return self.numbers[name]
+
+    def open_voice(self, name: str, action: str) -> Page:
+        return self.open(f"/desk/voice/{self.numbers[name]}/?do={action}")
+
+    def open_matter(self, name: str, action: str, login: str = "gh-worker") -> Page:
+        return self.open(f"/desk/matter/{self.numbers[name]}/?do={action}", login)
+
+    def accept(self, name: str, day: date, unit: str = "桂花新村物业") -> None:
+        self.open_voice(name, "open").submit(title=name, category="shared", klass="ordinary", ask=unit, on=day)
+
+    def step(self, name: str, action: str, day: date, login: str = "gh-worker", **typed: Any) -> Page:
+        """Send a matter's form with the day, in whichever of its two fields the form has."""
+        page = self.open_matter(name, action, login)
+        if page.main.xpath('.//input[@name="told_at"]'):
+            return page.send(told_by="duty", told_at=f"{day}T13:00", **typed)
+        assert page.main.xpath('.//input[@name="on"]'), action
+        return page.send(on=day, **typed)
+
+    def finish(self, name: str, day: date) -> Page:
+        return self.step(name, "deliver", day, without_photo="on", text="修好了")
+
+    def call_back(self, name: str, day: date, solved: str = "yes") -> Page:
+        page = self.open(f"/desk/judge/{self.numbers[name]}/", "gh-colleague")
+        return page.press("保存回访", solved=solved, satisfied="4" if solved == "yes" else "2", how="phone", on=day)
+
+    def correct_days(self, name: str, **days: date) -> Page:
+        return self.open_matter(name, "correct").follow("日期").send(**days)
+
+    def read_month(self, month: str = "2026-03") -> dict[str, Any]:
+        report = self.open(f"/office/month/{month}/month.json", "office-1").response.json()
+        totals = [row for row in report["figures"] if not row["by"] and row["section"] != "places"]
+        rates = {name: (rate["good"], rate["n"]) for name, rate in report["rates"].items()}
+        return {row["what"]: row["n"] for row in totals if row["n"]} | {"rates": rates}
+
+
+@pytest.fixture
+def desk(world: World, time_machine: TimeMachineFixture) -> Desk:
+    return Desk(world, time_machine)
+
+
+def list_steps_of_march(desk: Desk) -> Iterator[tuple[int, Callable[[date], object]]]:
+    """Yield the month's work in order, each step with its day."""
+    for name in ("长凳", "路灯", "井盖", "树枝", "电梯", "水管"):
+        yield 3, lambda day, name=name: desk.hear(name, day)
+        yield 3, lambda day, name=name: desk.accept(name, day, "" if name == "树枝" else "桂花新村物业")
+    yield 3, lambda day: desk.hear("办证", day)
+    yield 4, lambda day: desk.open_voice("办证", "answer").submit(text="请带身份证", on=day)
+    yield 4, lambda day: desk.hear("长凳也坏", day)
+    yield 4, lambda day: desk.open_voice("长凳也坏", "link").submit(number=desk.numbers["长凳"], on=day)
+    yield 4, lambda day: desk.step("长凳", "accept", day)
+    yield 4, lambda day: desk.step("长凳", "promise", day, text="换凳腿", due="2026-03-15")
+    yield 4, lambda day: desk.step("井盖", "promise", day, text="换井盖", due="2026-03-20")
+    yield 4, lambda day: desk.step("水管", "pause", day, reason="material", until="2026-04-01")
+    yield 5, lambda day: desk.finish("路灯", day)
+    yield 5, lambda day: desk.finish("树枝", day)  # the committee's own work, and nobody rates it
+    yield 5, lambda day: desk.step("电梯", "explain", day, text="等大修", ground="维修计划")
+    yield 6, lambda day: desk.call_back("路灯", day, solved="no")
+    yield 6, lambda day: desk.call_back("电梯", day)
+    yield 12, lambda day: desk.finish("长凳", day)
+    yield 13, lambda day: desk.call_back("长凳", day)
+    yield 16, lambda day: desk.call_back("长凳也坏", day)
+    yield 23, lambda day: desk.step("井盖", "urge", day, "office-1", text="请尽快", due="2026-03-25")
+    yield 24, lambda day: desk.step("井盖", "watch", day, "office-1", text="月底前办结", due="2026-03-31")
+
+
+def read_every_report(desk: Desk) -> dict[str, Any]:
+    """Return March in each report, without the escalations, which Mulin makes itself when it learns of a delay."""
+    month = desk.open(f"{MARCH}month.json", "office-1").response.json()
+    overview = desk.open("/office/office.json", "office-1").response.json()
+    span = MonthRange(march(1), march(31))
+    voices = list(Voice.objects.select_related("thread").order_by("pk"))
+    return {
+        "month": [row for row in month["figures"] if row["what"] != "raised"],
+        "rates": month["rates"],
+        "overview": {name: value for name, value in overview.items() if name != "made_at"},
+        "public rates": desk.open("/rates/?month=202603").text,
+        "district": compute_monthly_matter_statistics(Period.ending_this_month(timezone.now(), 3), timezone.now()),
+        "answered": list(distances._measure_matters_answered_in_time(span)),
+        "solved": list(distances._measure_matters_solved(span)),
+        "hotline": [(reply.text, reply.finished_on, reply.asked_on) for reply in build_ticket_replies(voices)],
+    }
+
+
+def type_march(desk: Desk, typed_on: date | None) -> dict[str, Any]:
+    """Type the month day by day, or all on one day; return the reports of late May, and leave no record behind."""
+    with transaction.atomic():
+        for day_number, type_step in list_steps_of_march(desk):
+            desk.go_to(typed_on or march(day_number))
+            answer = type_step(march(day_number))
+            assert not isinstance(answer, Page) or answer.status == 200, answer.text
+            desk.run_timed_work()
+
+        desk.go_to(date(2026, 5, 25))
+        assert list_verify_findings() == []
+        reports = read_every_report(desk) | {"totals": desk.read_month()}
+        transaction.set_rollback(True)
+    return reports
+
+
+@pytest.mark.full
+def test_a_month_typed_five_weeks_late_gives_the_same_figures(world: World, time_machine: TimeMachineFixture) -> None:
+    at_once = type_march(Desk(world, time_machine), None)
+    late = type_march(Desk(world, time_machine), FIVE_WEEKS_LATE)
+
+    assert at_once.pop("totals").pop("raised") == 6
+    assert late.pop("totals") == {
+        "heard": 8,
+        "opened": 6,
+        "promised": 2,
+        "delivered": 3,
+        "solved": 1,
+        "not_solved": 2,
+        "unjudged": 1,
+        "reopened": 1,
+        "late": 2,
+        "urged": 1,
+        "watched": 1,
+        "rates": {"answered": (5, 6), "solved": (1, 3), "satisfied": (2, 3)},
+    }
+    for name, report in at_once.items():
+        assert late[name] == report, name
+
+
+def open_bench_matter(desk: Desk) -> str:
+    desk.go_to(march(10))
+    number = desk.hear("长凳", march(10))
+    desk.accept("长凳", march(10))
+    return number
+
+
+def test_work_done_in_time_and_typed_next_month_is_not_overdue_and_shows_both_days(desk: Desk) -> None:
+    number = open_bench_matter(desk)
+    desk.go_to(date(2026, 4, 2))
+    assert desk.read_month()["late"] == 1
+
+    staff_page = desk.finish("长凳", march(12))
+
+    figures = desk.read_month()
+    assert (figures["delivered"], figures.get("late")) == (1, None)
+    assert timezone.localdate(Entry.objects.get(verb="delivered").at) == date(2026, 4, 2)
+    assert re.search("办结 .*4月2日补记 3月12日", staff_page.text)
+    for url in (f"/t/{number}/", f"/t/{number}/large/"):
+        assert "3月12日 · 4月2日补记" in Page(Client(), url).text
+
+
+def test_a_late_result_that_is_taken_back_leaves_the_month_as_it_was(desk: Desk) -> None:
+    open_bench_matter(desk)
+    desk.go_to(date(2026, 4, 2))
+    before = desk.read_month()
+    desk.finish("长凳", march(12))
+
+    desk.open_matter("长凳", "correct&part=delivered_0").submit(how="back", reason="记错了事项")
+
+    assert desk.read_month() == before
+
+
+def test_a_submitted_figure_changes_only_with_a_visible_correction(desk: Desk) -> None:
+    number = open_bench_matter(desk)
+    assert "上报情况" not in desk.open(MARCH, "office-1").text
+    desk.go_to(date(2026, 4, 1))
+    assert "此后数字没有变化" in desk.open(MARCH, "office-1").follow("标为已上报").submit().text
+
+    desk.go_to(date(2026, 4, 2))
+    desk.finish("长凳", march(12))
+
+    report = desk.open(MARCH, "office-1")
+    assert f"单位办结 0 1 计入 {number}" in report.text
+    assert f"月底逾期 1 0 不再计入 {number}" in report.text
+    assert "4月2日补记" in report.follow(f"计入 {number}").text
+    assert f"月底逾期|1|0|不再计入 {number}" in read_word_text(report.open("month.docx").content)
+    assert "不能撤销标记" in report.open("?do=unsubmit").send().text
+    assert "标为已上报" in report.open("?place=BG/GH/").text  # the community hands in its own report
+
+    resubmitted = report.follow("标为已重新上报").submit()
+    assert "4月2日已上报，此后数字没有变化" in resubmitted.text
+    assert f"月底逾期 1 0 不再计入 {number}" in resubmitted.text
+    assert "4月1日上报后，以下数字" in resubmitted.follow("撤销上报标记").submit().text
+
+
+@pytest.mark.both_databases
+def test_days_that_were_left_at_today_can_be_corrected(desk: Desk) -> None:
+    today = date(2026, 4, 8)
+    desk.go_to(today)
+    number = desk.hear("长凳", march(3))
+    desk.accept("长凳", today)
+    assert "不能早于受理或重办日期（4月8日）" in desk.finish("长凳", march(5)).text
+    desk.step("长凳", "urge", today, "office-1", text="请尽快", due=today)
+    desk.finish("长凳", today)
+    desk.call_back("长凳", today)
+    assert "不能早于反映日期（3月3日）" in desk.correct_days("长凳", opened_0=march(2)).text
+
+    days = {"opened_0": march(3), "asked_0": march(3), "urged_0": march(4), "delivered_0": march(5)}
+    assert "不能早于办结日期" in desk.correct_days("长凳", **days, judged_0=march(4)).text
+    corrected = desk.correct_days("长凳", **days, judged_0=march(6))
+
+    assert "日期已更正" in corrected.tree.text_content()
+    assert desk.read_month() == {
+        **dict.fromkeys(("heard", "opened", "delivered", "solved", "urged"), 1),
+        "rates": dict.fromkeys(("answered", "solved", "satisfied"), (1, 1)),
+    }
+    assert list(desk.read_month("2026-04")) == ["rates"]
+    assert "3月4日" in desk.open(f"{MARCH}rows/urged/", "office-1").text
+    assert Commitment.with_unpromised.get().due_on == march(10)
+    assert "3月5日 · 4月8日补记" in Page(Client(), f"/t/{number}/").text
+    assert list_verify_findings() == []
+
+
+def test_an_acceptance_dated_too_early_can_be_corrected_after_its_escalation(desk: Desk) -> None:
+    desk.go_to(date(2026, 4, 8))
+    desk.hear("长凳", march(3))
+    desk.accept("长凳", march(3))
+    desk.run_timed_work()
+    assert not Entry.objects.filter(verb="late_told").exists()  # she is still typing
+    desk.go_to(date(2026, 4, 10))
+    assert Entry.objects.filter(verb="late_told").exists()
+
+    desk.correct_days("长凳", opened_0=date(2026, 4, 8), asked_0=date(2026, 4, 8))
+
+    assert Matter.objects.get().due_at > timezone.now()
+    assert "late" not in desk.read_month()
+    assert list_verify_findings() == []
+
+
+def test_a_call_back_made_in_time_can_be_entered_after_the_matter_closed(desk: Desk) -> None:
+    number = open_bench_matter(desk)
+    desk.go_to(march(27))
+    desk.finish("长凳", march(27))
+    desk.go_to(march(30))
+    tell_form = desk.open(f"/desk/told/?do=told&id={number}")
+    assert "都是这一天之后才产生的" in tell_form.send(on=march(9)).text
+    tell_form.submit(on=march(28))
+    told_times = Notification.objects.filter(outcome="told").values_list("done_at", flat=True)
+    assert {timezone.localdate(told_at) for told_at in told_times} == {march(28)}
+    desk.go_to(date(2026, 5, 6))
+    assert desk.read_month("2026-04")["unjudged"] == 1
+
+    desk.call_back("长凳", march(30))
+
+    assert desk.read_month()["solved"] == 1
+    assert "unjudged" not in desk.read_month("2026-04")
+    assert list_verify_findings() == []
+
+
+def test_a_unit_is_not_asked_for_a_day_and_cannot_send_one(desk: Desk) -> None:
+    number = open_bench_matter(desk)
+    desk.go_to(march(25))
+    form = Page(signed_in("unit-gh-property", None, desk.world.gh), f"/unit/matter/{number}/?do=deliver")
+    assert not form.main.xpath('.//input[@name="on"]')
+
+    form.submit(without_photo="on", text="修好了", on=march(12))
+
+    assert timezone.localdate(Commitment.with_unpromised.get().delivered_at) == march(25)
+
+
+def test_a_petitions_letter_and_a_hotline_reply_take_their_day(desk: Desk) -> None:
+    desk.go_to(date(2026, 4, 8))
+    number = desk.hear("征地补偿", march(3))
+    desk.open_voice("征地补偿", "ticket").submit(ticket="12345-1", due_on="2026-03-09")
+    desk.open_voice("征地补偿", "ticket_reply").submit(replied="on", on=march(6))
+    assert timezone.localdate(Voice.objects.get().replied_at) == march(6)
+
+    desk.open(f"/desk/voice/{number}/").follow("登记为信访事项").submit()
+    petition = desk.open(f"/desk/voice/{number}/", "office-1").follow("办理信访事项")
+    assert "不能早于反映日期" in petition.open("?do=petition_accepted").send(on=march(2)).text
+    petition.open("?do=petition_accepted").submit(on=march(10))
+    served = petition.open("?do=petition_served").submit(on=march(11), way="hand")
+
+    assert Voice.objects.get().petition.due_on == date(2026, 5, 9)
+    assert "逾期" not in served.text
+    assert "4月8日补记" in served.text
+    assert list_verify_findings() == []
