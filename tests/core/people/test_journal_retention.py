@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from datetime import date
 from importlib import import_module
 from types import SimpleNamespace
@@ -13,14 +14,26 @@ from django.apps import apps
 from django.db import connection
 from django.utils import timezone
 
+from mulin.core.people import actions
 from mulin.core.people.actions.marks import add_resident_mark
 from mulin.core.people.changes import former_values
-from mulin.core.people.models import Change, Edit
+from mulin.core.people.models import Change, Edit, Merge
 from tests.core.people.test_journal import act, get_door, move, read_changes, remove_expired
 from tests.new_street import street as street  # noqa: PLC0414 - a fixture
 from tests.roll_pages import get_person, open_record
 
 pytestmark = pytest.mark.usefixtures("street")
+
+
+def migrate_former_values(rows: list[SimpleNamespace]) -> None:
+    old_table = MagicMock()  # the table itself is gone
+    old_table.objects.using().order_by.return_value = rows
+
+    def get_model(app: str, name: str):
+        return old_table if name == "FormerValue" else apps.get_model(app, name)
+
+    migration = import_module("mulin.core.people.migrations.0019_former_values_into_journal")
+    migration.move_former_values(SimpleNamespace(get_model=get_model), SimpleNamespace(connection=connection))
 
 
 def test_a_tags_history_goes_when_the_tag_does():
@@ -44,16 +57,10 @@ def test_former_values_are_moved_with_nothing_added(street):
     person = get_person("贺敏")
     shared = {"person_id": person.pk, "replaced_at": timezone.now(), "by_hand": False}
     stored = {"name": "贺闵", "place_path": get_door("103").path, "phone": "0123456789abcdef", "mark.alone": ""}
-    old_table = MagicMock()  # the table itself is gone
-    old_table.objects.using().order_by.return_value = [
-        SimpleNamespace(uuid=uuid4(), field=field, value=value, **shared) for field, value in stored.items()
-    ]
-    old_apps = SimpleNamespace(
-        get_model=lambda app, name: old_table if name == "FormerValue" else apps.get_model(app, name)
-    )
-    migration = import_module("mulin.core.people.migrations.0019_former_values_into_journal")
 
-    migration.move_former_values(old_apps, SimpleNamespace(connection=connection))
+    migrate_former_values(
+        [SimpleNamespace(pk=0, uuid=uuid4(), field=field, value=value, **shared) for field, value in stored.items()]
+    )
 
     assert Edit.objects.filter(source=Edit.Source.UPGRADE).count() == 1
     assert set(Change.objects.filter(edit__by="").values_list("on", "new", "new_place")) == {(None, "", None)}
@@ -64,3 +71,18 @@ def test_former_values_are_moved_with_nothing_added(street):
     assert "日期不详 姓名 贺闵 未记录" in page.text
     assert "0123456789abcdef" not in page.text
     assert "撤销" not in page.text
+
+
+def test_an_earlier_merge_that_moved_former_values_can_still_be_undone():
+    kept = get_person("贺敏")
+    other = act(actions.add_person, name="贺闵", place=kept.place)
+    act(actions.merge_people, keep=kept, other=other)
+    step = ["people.FormerValue", "person", str(kept.pk), [[str(other.pk), [7]]]]
+    Merge.objects.update(steps=json.dumps([step, *json.loads(Merge.objects.get().steps)]))
+    values = {"field": "name", "value": "贺明", "replaced_at": timezone.now(), "by_hand": True}
+
+    migrate_former_values([SimpleNamespace(pk=7, uuid=uuid4(), person_id=kept.pk, **values)])
+    assert [row["record"] for row in former_values.select_renamed_ids(["贺明"])] == [kept.pk]
+
+    act(actions.unmerge_people, merge=Merge.objects.get())
+    assert [row["record"] for row in former_values.select_renamed_ids(["贺明"])] == [other.pk]
