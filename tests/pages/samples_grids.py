@@ -34,6 +34,8 @@ def with_grid() -> dict[str, Any]:
 page("grids", with_grid, sign_in=as_worker, desk=True)
 page("grid", make_grid, sign_in=as_worker, desk=True)
 page("grid", make_grid, query="?do=edit", sign_in=as_office, desk=True)
+page("population", with_grid, sign_in=as_worker, desk=True)
+page("population", with_grid, query="?group=mark.dibao%3Dyes&term=closing", sign_in=as_office, desk=True)
 page("grid-new", sign_in=as_office, desk=True)
 page("grid-new", query="?community=BG/GH/", sign_in=as_office, desk=True)
 page("people:list", with_grid, query="?age=60..&sex=female&mark=alone&on=2026-06-30", sign_in=as_worker, desk=True)

@@ -22,6 +22,7 @@ from mulin.portal import (
     takedowns,
 )
 from mulin.portal.grids import views as grids
+from mulin.portal.population import views as population
 from mulin.portal.practices.views import show_feature_switches
 
 urlpatterns = [
@@ -43,6 +44,7 @@ urlpatterns = [
     path("desk/menu/", navigation.show_full_menu, name="menu"),
     path("desk/menu/counts/", navigation.serve_menu_task_counts, name="menu-counts"),
     path("desk/practices/", show_feature_switches, name="practices"),
+    path("desk/people/population/", population.show_population_change, name="population"),
     path("desk/grids/", grids.list_grids_with_counts, name="grids"),
     path("desk/grids/new/", grids.create_grid, name="grid-new"),
     path("desk/grids/<uuid:uuid>/", grids.show_grid, name="grid"),

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
+from itertools import islice
 
 from django.db.models import QuerySet
 
@@ -13,6 +14,7 @@ from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path, list_communities
 
 PERSON_HEADINGS = ("姓名", "社区", "门牌")
+_BATCH = 2000
 
 
 class PersonColumns:
@@ -27,10 +29,20 @@ class PersonColumns:
         return person.name, community, (at or person.place).exported_address
 
 
-def build_resident_export_rows(rows: QuerySet[Person]) -> Iterator[tuple[object, ...]]:
+Rewind = Callable[[Iterable[Person]], list[Person]]
+
+
+def _iter_people(rows: QuerySet[Person], rewind: Rewind) -> Iterator[Person]:
+    people = rows.select_related("place").iterator(chunk_size=_BATCH)
+    while batch := rewind(islice(people, _BATCH)):
+        yield from batch
+
+
+def build_resident_export_rows(rows: QuerySet[Person], rewind: Rewind = list) -> Iterator[tuple[object, ...]]:
     """Yield the heading and rows of the residents' export, with masked telephones that an import ignores.
 
     Sex, grid and departures get a column only if there are any, and birth dates replace birth years if there are any.
+    `rewind` gives people the values of an earlier day.
     """
     person_columns = PersonColumns()
     grids = GridMap()
@@ -47,7 +59,7 @@ def build_resident_export_rows(rows: QuerySet[Person]) -> Iterator[tuple[object,
     birth_heading = "出生日期" if has_birth_dates else "出生年份"
     yield *PERSON_HEADINGS, "电话", birth_heading, "编号", *extra_columns
 
-    for person in rows.select_related("place").iterator(chunk_size=2000):
+    for person in _iter_people(rows, rewind):
         birth = person.birth_date or person.birth_year or ""
         yield (
             *person_columns.get_cells(person),

@@ -46,6 +46,7 @@ from mulin.core import gate
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.exports.disclosure import NOBODY, Disclosure, mark_as_download
 from mulin.core.exports.form_gaps import FormGap, GappedForm, GapRound, get_gap_filler
+from mulin.core.people.models import Person
 from mulin.core.places.models import Kind
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, render_record, serve_record
@@ -137,7 +138,10 @@ class FillPage:
     def build_gapped_form(self) -> GappedForm:
         """Return the description of this form and its gaps from which a round is started."""
         opened = self.opened
-        people = self.plan.listed_residents
+        # The plan has the homes of the reference date, and a round goes to the present ones.
+        listed_ids = [person.pk for person in self.plan.listed_residents]
+        present_people = gate.filter_visible(Person.objects.all(), self.viewer, "list").in_bulk(listed_ids)
+        people = [present_people[pk] for pk in listed_ids if pk in present_people]
         # `heads` are a column's headings; one without any is not counted.
         visible_columns = [slot for slot in opened.slots if slot.column and slot.heads and not slot.column.hidden]
         # The people of a sheet that came with rows are those in the file, not the result of a query.

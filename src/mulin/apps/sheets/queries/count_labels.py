@@ -16,6 +16,7 @@ from functools import cached_property
 from django.http import QueryDict
 
 from mulin.apps.sheets.queries.count_areas import Areas, list_community_and_grid_conditions
+from mulin.apps.sheets.queries.count_changes import asks_for_changes
 from mulin.apps.sheets.queries.form_loading import OpenForm, list_columns_or_blanks
 from mulin.apps.sheets.rules import labels
 from mulin.apps.sheets.rules.labels import Measure
@@ -24,6 +25,7 @@ from mulin.apps.sheets.rules.setup import AS_LABELLED, COUNT, FACT, SERIAL, Slot
 from mulin.core.people.facts import Condition, Selection
 
 HOUSEHOLDS = "households"  # in the query of a count
+FIGURE = "figure"  # likewise, for a figure of population change
 _AREA_NAME = re.compile(".+(?:社区|村|居委会|村委会|网格)|网格.+")
 _NARROWING_HINT = re.compile("[仅只指限岁级]|不含|不包括|除外")
 _UNIT_HINT = re.compile(r"[(（]?(?:单位[:：])?(?P<unit>.{1,2}?)[)）]?")  # such as （户） or 单位：人
@@ -37,6 +39,7 @@ class LabelReader:
         self.opened = opened
         self.vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
         self.areas = Areas(opened.place)
+        self.asks_for_changes = asks_for_changes(opened)
 
     @cached_property
     def wholes(self) -> dict[str, Whole]:
@@ -80,7 +83,7 @@ class LabelReader:
         if source.startswith(COUNT):  # a worker has chosen whom it counts, as in "count:age=60.."
             query = QueryDict(source.removeprefix(COUNT))
             counts_households = True if HOUSEHOLDS in query else None
-            return Measure(Selection.from_query(query).conditions, households=counts_households)
+            return Measure(Selection.from_query(query).conditions, counts_households, query.get(FIGURE, ""))
 
         is_section = slot.row_number and slot.heading.endswith("情况")  # a heading between the rows
         if source != AS_LABELLED or is_section:
@@ -148,7 +151,7 @@ class LabelReader:
             elif labels.TOTAL.fullmatch(text):
                 text_measure = Measure()
             else:
-                text_measure = labels.parse_count_table_label(text, self.vocabulary)
+                text_measure = labels.parse_count_table_label(text, self.vocabulary, changes=self.asks_for_changes)
 
             if text_measure is None:
                 return None

@@ -118,6 +118,7 @@ def plan_count_table(formatter: CellFormatter) -> None:
         _plan_submitted_rows(formatter, table.rows)
     else:  # the form names no rows, so it gets one for each area
         _plan_area_rows(formatter, row_counter)
+    formatter.plan.questions += row_counter.counter.changes.list_questions()
 
 
 def _list_counted_columns(opened: OpenForm) -> list[Slot]:

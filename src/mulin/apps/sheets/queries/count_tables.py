@@ -7,13 +7,14 @@ The roll is the register of residents.
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import NamedTuple
 
 from django.utils.translation import gettext as _
 
 from mulin.apps.sheets.queries.count_areas import AREAS, Areas, list_community_and_grid_conditions
+from mulin.apps.sheets.queries.count_changes import ChangeCounter, describe_figure
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.rules.labels import Measure
 from mulin.core import gate
@@ -55,19 +56,19 @@ class ResidentCounter:
     def __init__(self, opened: OpenForm, areas: Areas) -> None:
         self.opened = opened
         self.areas = areas
+        self.changes = ChangeCounter(opened)
         self._matches_cache: dict[Condition, _Matches | None] = {}
 
     @cached_property
     def _homes(self) -> dict[int, _Home]:
         """Return the community, grid and household of each resident at the place on the reference date, by id."""
-        people = self.opened.select_residents().run(self.opened.viewer, self.opened.now).people
+        homes = self.opened.select_residents().run(self.opened.viewer, self.opened.now).load_homes()
         grid_map = grids.GridMap()
-        locations = people.values_list("pk", "place_path", "household", "place", "place__kind")
         return {
             pk: _Home(
                 get_community_path(path), grid_map.get_filter_value(path), build_household_key(household, place, kind)
             )
-            for pk, path, household, place, kind in locations
+            for pk, (path, place, kind, household) in homes.items()
         }
 
     @cached_property
@@ -79,8 +80,10 @@ class ResidentCounter:
 
     def count_cell(self, measure: Measure | None) -> CountCell:
         """Count the residents for one table cell; unknown, not 0, if its area has no residents or no such data."""
-        if measure is None:
+        if measure is None or (measure.unit and not measure.figure):
             return CountCell(blank_reason=_("无法识别统计内容，或档案中没有此项"))
+        if measure.figure:
+            return self._count_change(measure)
 
         if self.areas.is_elsewhere(measure):
             return CountCell(blank_reason=_("不在本次填报范围内"), is_elsewhere=True)
@@ -99,6 +102,16 @@ class ResidentCounter:
             return CountCell(blank_reason=_("档案中没有该区域的居民"))
 
         return self._count_within_area(measure, area_ids, matches_by_condition)
+
+    def _count_change(self, measure: Measure) -> CountCell:
+        """Count a figure of population change, unless these residents cannot be counted at all."""
+        residents = self.count_cell(replace(measure, figure="", unit=""))
+        if residents.count is None:
+            return residents
+
+        with catch_refusal() as attempt:
+            return CountCell(self.changes.count(measure))
+        return CountCell(blank_reason=attempt.why.removesuffix("。"))
 
     def _count_within_area(
         self, measure: Measure, area_ids: set[int], matches_by_condition: dict[Condition, _Matches]
@@ -211,5 +224,7 @@ def describe_measure(opened: OpenForm, measure: Measure | None) -> str:
         return ""
     with catch_refusal():
         description = Selection(measure.conditions).run(opened.viewer, opened.now).describe()
+        if measure.figure:
+            description = _("%(act)s：%(subject)s") % {"act": describe_figure(measure.figure), "subject": description}
         return _("%(who)s（按户统计）") % {"who": description} if measure.households else description
     return _("不在本次填报范围内")  # the selection was refused

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from dataclasses import replace
 
 from mulin.apps.sheets.queries.count_areas import AREAS
 from mulin.apps.sheets.queries.form_loading import OpenForm
@@ -93,4 +94,5 @@ def build_cell_counting_criteria(
     label_keys = {condition.key for condition in label_conditions}
     title_conditions = (condition for condition in title_measure.conditions if condition.key not in label_keys)
     conditions = tuple(dict.fromkeys((*title_conditions, *label_conditions)))
-    return Measure(conditions, households=bool(row_measure.households or column_measure.households))
+    households = bool(row_measure.households or column_measure.households)
+    return replace(row_measure.combine_with(column_measure), conditions=conditions, households=households)

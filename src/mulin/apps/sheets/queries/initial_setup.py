@@ -21,6 +21,7 @@ from itertools import pairwise, takewhile
 from django.db.models import QuerySet
 
 from mulin.apps.sheets.models import Fill, RememberedForm
+from mulin.apps.sheets.queries.count_changes import asks_for_changes
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.rules import labels, titles
 from mulin.apps.sheets.rules.headings.contacts import drop_contacts_of_notice, propose_contacts_of_emergency_list
@@ -34,6 +35,7 @@ from mulin.apps.sheets.rules.headings.people_words import is_about_third_party
 from mulin.apps.sheets.rules.headings.proposals import propose_data_sources_for_fields
 from mulin.apps.sheets.rules.headings.records import map_form_fields_to_record_fields
 from mulin.apps.sheets.rules.headings.single_slots import FindFact
+from mulin.apps.sheets.rules.population_words import strip_population_words
 from mulin.apps.sheets.rules.setup import (
     AS_LABELLED,
     BY_ROW,
@@ -186,6 +188,8 @@ def propose_resident_query(opened: OpenForm, *candidates: str, counting: bool = 
     """Return the resident query implied by the first title that can be understood, or None."""
     vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
     place_names = list(Place.objects.filter(kind__in=(Kind.STREET, *COMMUNITIES)).values_list("name", flat=True))
+    if asks_for_changes(opened):
+        candidates = tuple(map(strip_population_words, candidates))
     parsed_titles = (
         labels.parse_title_conditions(title, vocabulary, place_names, counting=counting) for title in candidates
     )
@@ -339,6 +343,8 @@ def _infer_form_row_meaning(
     """Infer what one row of a form stands for; `has_source` says that its columns fit another app's records."""
     if has_source:
         return RowMode.RECORDS
+    if opened.layout and asks_for_changes(opened):
+        return RowMode.COUNTS
     if opened.layout is None:  # without a table, the form either asks for figures or is about one person
         return RowMode.COUNTS if _asks_for_counts(opened, slots, proposed) else RowMode.ONE
 

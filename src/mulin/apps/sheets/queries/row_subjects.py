@@ -320,7 +320,8 @@ def load_person_or_household_rows(
     has_household_number_column = HOUSEHOLD_SERIAL in _list_sources(opened)
     if has_household_number_column:
         return _load_rows_grouped_by_household(opened, people, only_given_people=True, log=log)
-    return load_person_rows(opened, sort_in_roll_order(people), log=log)
+    people_on_day = facts.FactContext(opened.viewer, opened.now, opened.day).rewind(people)
+    return load_person_rows(opened, sort_in_roll_order(people_on_day), log=log)
 
 
 def _load_rows_grouped_by_household(

@@ -5,10 +5,11 @@ from __future__ import annotations
 from django.utils.translation import gettext as _
 
 from mulin.apps.sheets.queries.count_areas import Areas
-from mulin.apps.sheets.queries.count_labels import HOUSEHOLDS
+from mulin.apps.sheets.queries.count_labels import FIGURE, HOUSEHOLDS
 from mulin.apps.sheets.queries.count_tables import describe_measure
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.rules.labels import Measure
+from mulin.apps.sheets.rules.population_words import TERMS_BY_FIGURE
 from mulin.apps.sheets.rules.setup import (
     AS_LABELLED,
     BY_ROW,
@@ -48,7 +49,10 @@ _AGE_BANDS = (
 
 
 def _list_offered_measures(opened: OpenForm) -> list[Measure]:
-    """Return what can be counted: all people, people by flag, sex or age; all households, households by flag."""
+    """Return what can be counted: all people, people by flag, sex or age; all households, households by flag.
+
+    The figures of population change come last.
+    """
     flags = [Condition(key, ("yes",)) for key, fact in opened.catalogue.items() if fact.type == FactType.YES_NO]
     sexes = [Condition("sex", (choice.code,)) for choice in opened.catalogue["sex"].choices]
     age_bands = [Condition.between("age", youngest, oldest) for youngest, oldest in _AGE_BANDS]
@@ -57,6 +61,7 @@ def _list_offered_measures(opened: OpenForm) -> list[Measure]:
     measures += [Measure((condition,)) for condition in (*flags, *sexes, *age_bands)]
     measures.append(Measure(households=True))
     measures += [Measure((condition,), households=True) for condition in flags]
+    measures += [Measure(figure=figure) for figure in TERMS_BY_FIGURE]
     return measures
 
 
@@ -67,6 +72,8 @@ def _list_resident_count_choices(opened: OpenForm) -> Choices:
         query = Selection(measure.conditions).to_query()
         if measure.households:
             query[HOUSEHOLDS] = "1"
+        if measure.figure:
+            query[FIGURE] = measure.figure
         choices.append((COUNT + query.urlencode(), describe_measure(opened, measure)))
 
     for area, community, grid in (*areas.list_area_rows(by_grid=False), *areas.list_area_rows(by_grid=True)):

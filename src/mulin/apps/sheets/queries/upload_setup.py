@@ -21,6 +21,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.sheets.models import Collection, Fill, RememberedForm
 from mulin.apps.sheets.queries import initial_setup, other_sheets, submissions
+from mulin.apps.sheets.queries.count_changes import find_named_day
 from mulin.apps.sheets.queries.form_loading import OpenForm, parse_form_file
 from mulin.apps.sheets.rules.setup import AS_LABELLED, LISTS, FormSetup, RowMode, SlotAssignment, strip_dates_from_title
 from mulin.core.dates import to_local_date
@@ -113,7 +114,8 @@ def propose_uploaded_form(opened: OpenForm, file_title: str, *, is_stored_blank:
     else:
         is_own_list = _is_own_list(same_form, last_fill)
 
-    reference_date = initial_setup.propose_next_reference_date(proposed.parsed.day, last_fill, proposed.now)
+    named_day = find_named_day(proposed, title)
+    reference_date = initial_setup.propose_next_reference_date(named_day, last_fill, proposed.now)
     proposed = replace(proposed, day=reference_date)
     if is_own_list or is_stored_blank:
         proposed = _follow_last_fill_in_all_sheets(proposed, last_fill, is_stored_blank=is_stored_blank)

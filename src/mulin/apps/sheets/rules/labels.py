@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
+from mulin.apps.sheets.rules.population_words import match_population_word
 from mulin.apps.sheets.rules.setup import strip_dates_from_title
 from mulin.core.parsing import normalize_input
 from mulin.core.parsing.numerals import convert_chinese_numerals
@@ -79,15 +80,21 @@ TOTAL = re.compile("[合总小]计|全(?:街道|社区|镇|村)|总数")
 
 @dataclass(frozen=True)
 class Measure:
-    """The criteria for whom a table label counts; `households` is None if it says neither people nor homes."""
+    """The criteria for whom a table label counts; `households` is None if it says neither people nor homes.
+
+    `figure` asks for a figure of population change, such as the births, and `unit` names the length of its period.
+    """
 
     conditions: tuple[Condition, ...] = ()
     households: bool | None = None
+    figure: str = ""
+    unit: str = ""
 
     def combine_with(self, other: Measure) -> Measure:
         """Combine two labels' counting criteria; `other`, the nearer one, decides whether households are counted."""
         households = self.households if other.households is None else other.households
-        return Measure(tuple(dict.fromkeys((*self.conditions, *other.conditions))), households)
+        conditions = tuple(dict.fromkeys((*self.conditions, *other.conditions)))
+        return Measure(conditions, households, other.figure or self.figure, other.unit or self.unit)
 
 
 def _is_usable_in_label(spelling: str) -> bool:
@@ -149,7 +156,9 @@ def _normalize_label(label: str) -> str:
     )
 
 
-def _read_label_words(text: str, vocabulary: Mapping[str, Condition], *, is_title: bool) -> Measure | None:
+def _read_label_words(
+    text: str, vocabulary: Mapping[str, Condition], *, is_title: bool, changes: bool
+) -> Measure | None:
     """Take one word after another from the start of a text and combine what they say; None at an unknown word.
 
     Ages and known words are tried before fillers, because they may begin with one. For example, 中共党员 begins with
@@ -157,6 +166,7 @@ def _read_label_words(text: str, vocabulary: Mapping[str, Condition], *, is_titl
     """
     measure = Measure()
     age_words = []
+    figures = set()
     while text:
         word = next((candidate for candidate in (*vocabulary, *_AGE_WORDS) if text.startswith(candidate)), "")
         if age_range := _parse_age_range(text):
@@ -168,6 +178,10 @@ def _read_label_words(text: str, vocabulary: Mapping[str, Condition], *, is_titl
         elif word:
             measure = measure.combine_with(Measure((vocabulary[word],)))
             length = len(word)
+        elif changes and (population_word := match_population_word(text)):
+            figure, unit, length = population_word
+            figures.add(figure)
+            measure = measure.combine_with(Measure(figure=figure, unit=unit))
         elif match := _match_filler(text, is_title=is_title):
             length = match.end()
         elif match := _HOUSEHOLDS.match(text):
@@ -185,12 +199,18 @@ def _read_label_words(text: str, vocabulary: Mapping[str, Condition], *, is_titl
     if age_words and not any(condition.key == "age" for condition in measure.conditions):
         youngest, oldest = _AGE_WORDS[age_words[0]]
         measure = measure.combine_with(Measure((Condition.between("age", youngest, oldest),)))
-    return measure
+    names_several_figures = len(figures - {""}) > 1  # 迁入迁出
+    return None if names_several_figures else measure
 
 
-def parse_count_table_label(label: str, vocabulary: Mapping[str, Condition], *, title: bool = False) -> Measure | None:
-    """Parse a table label into conditions on residents; None if any word is unknown, such as "empty-nest"."""
-    measure = _read_label_words(_normalize_label(label), vocabulary, is_title=title)
+def parse_count_table_label(
+    label: str, vocabulary: Mapping[str, Condition], *, title: bool = False, changes: bool = False
+) -> Measure | None:
+    """Parse a table label into conditions on residents; None if any word is unknown, such as "empty-nest".
+
+    With `changes`, the table is one of population change, whose words such as 出生 are known too.
+    """
+    measure = _read_label_words(_normalize_label(label), vocabulary, is_title=title, changes=changes)
     if measure is None:
         return None
 

@@ -19,6 +19,7 @@ from mulin.core.people.desk.cells import build_last_visit_cell, describe_age, ge
 from mulin.core.people.facts.marks import load_visible_resident_mark_kinds
 from mulin.core.people.models import MarkKind, Person
 from mulin.core.people.models.residence import Dwelling
+from mulin.core.people.past.roll import is_out_of_sight
 from mulin.core.people.queries import mark_kinds
 from mulin.core.people.queries.list_query import ResidentQuery
 from mulin.core.people.queries.marks import read_column_values
@@ -47,10 +48,13 @@ class ResidentRow:
     badges: list[Badge]  # the coloured tags that share the one column named "marks"
     marks: dict[str, str]  # by the code of each kind of mark, the value for its own column "mark.<code>"
     dwelling: Dwelling | None
+    is_out_of_sight: bool  # in the list of a past day: she has since moved out of the viewer's place
 
 
 def _build_name_cell(row: ResidentRow) -> Cell:
     person = row.person
+    if row.is_out_of_sight:
+        return Cell(person.name, tags=((_("已迁出"), ""),))
     tags = ((person.departure_label, ""),) if person.left_on else ()
     return Cell(person.name, href=reverse("people:person", args=[person.uuid]), tags=tags)
 
@@ -71,7 +75,7 @@ class ResidentColumns:
         self.query = query
         self.viewer = query.viewer
         self.today = to_local_date(query.now)
-        self.may_edit = self.viewer.can_somewhere("people.edit")
+        self.may_edit = self.viewer.can_somewhere("people.edit") and query.reading.past is None
         self.kinds = list(query.reading.load_once(load_visible_resident_mark_kinds).values())  # the kinds of mark
 
         self.parameters = query.request.GET
@@ -114,7 +118,7 @@ class ResidentColumns:
 
         return [
             Column(_("姓名"), _build_name_cell),
-            basic_column(_("门牌"), self._build_door_cell, sort="place_path", name="door"),
+            basic_column(_("门牌"), self._build_door_cell, sort=self.query.home_column, name="door"),
             self._build_detail_column("sex", BASICS, shown=True),
             basic_column(_("年龄"), lambda row: describe_age(row.person, day), sort="birth_year", name="age"),
             basic_column(
@@ -210,13 +214,15 @@ class ResidentColumns:
         """Load what the shown columns need, so that nothing is logged as seen that is not on the screen."""
         viewer = self.viewer
         now = self.query.now
+        reading = self.query.reading
+        people = reading.rewind(people)
         communities = {place.path: place.title for place in list_communities()}
         visits = self._load_visit_cells(people)
         badges = {}
         if "marks" in self.shown_names:
-            badges = list_resident_badges(people, viewer, now, self.query.selection.day)
+            badges = list_resident_badges(people, viewer, now, reading.named_day)
         kinds = [kind for kind in self.kinds if f"mark.{kind.code}" in self.shown_names]
-        marks = read_column_values(people, kinds, viewer=viewer, now=now)
+        marks = read_column_values(people, kinds, viewer=viewer, now=now, on=reading.named_day)
 
         dwellings = {}
         if self.shown_names & {"use", "owner"}:
@@ -231,6 +237,7 @@ class ResidentColumns:
                 badges=badges.get(person.pk, []),
                 marks=marks[person.pk],
                 dwelling=None if person.left_on else dwellings.get(person.place_id),
+                is_out_of_sight=is_out_of_sight(person, viewer),
             )
             for person in people
         ]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Any
 
 from django.http import HttpResponse
@@ -54,6 +55,7 @@ def list_more_resident_views(viewer: Viewer) -> list[ListTab]:
     views = [
         ListTab(_("60 岁及以上"), f"{url}?age=60&age=70&age=80"),
         ListTab(_("下月满 80 岁"), f"{url}?birthday=80-next"),
+        ListTab(_("本月迁入"), f"{url}?arrived=month"),
         ListTab(_("迁出或去世"), f"{url}?state={LEFT}"),
     ]
     if viewer.can_somewhere("people.edit"):
@@ -76,6 +78,7 @@ def _build_resident_bulk_actions(viewer: Viewer) -> dict[str, BulkAction]:
 
 def _list_toolbar_links(viewer: Viewer) -> list[Link]:
     links = {
+        "people.read": Link(_("人口变动"), reverse("population"), "history"),
         "people.edit": Link(pgettext("button", "导入"), reverse("imports:people"), "upload"),
         SENSITIVE: Link(_("标签设置"), reverse("people:mark_kinds"), "wrench"),
     }
@@ -93,7 +96,7 @@ def _build_listing(query: ResidentQuery) -> Listing:
     viewer = request.viewer
     columns = ResidentColumns(query)
     by_door = any(request.GET.get(name) for name in ("building", "grid"))
-    order: list[Any] = [NaturalOrder("place_path")] if by_door else ["name_key", "place_path"]
+    order: list[Any] = [NaturalOrder(query.home_column)] if by_door else ["name_key", query.home_column]
 
     main_filters = []
     more_filters = []
@@ -105,7 +108,7 @@ def _build_listing(query: ResidentQuery) -> Listing:
 
     export = Export(
         lambda people: Disclosure(iter_column_uuids(people, "uuid"), "resident", gettext_noop("导出居民名单")),
-        build_resident_export_rows,
+        partial(build_resident_export_rows, rewind=query.reading.rewind),
         job=LIST_NAME,
     )
 
@@ -137,5 +140,10 @@ def register_export() -> None:
 def list_residents(request: Request) -> HttpResponse:
     """List the residents, without telephone numbers; the call button (拨打) logs each view of one."""
     query = ResidentQuery(request, timezone.now())
-    context = {"refusal": query.refusal, "uncounted": query.count_with_missing_data()}
+    context = {
+        "refusal": query.refusal,
+        "uncounted": query.count_with_missing_data(),
+        "past_day": query.reading.day if query.reading.past else None,
+        "limits": query.list_limits_of_day(),
+    }
     return serve_list(request, _build_listing(query), "people/list.html", context)

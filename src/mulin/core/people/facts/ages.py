@@ -48,7 +48,7 @@ def _compute_age_if_certain(person: Person, day: date) -> int | None:
     return age if has_reached_age(person, age, day) else None
 
 
-def _parse_age_range(value: str) -> tuple[int | None, int | None] | None:
+def parse_age_range(value: str) -> tuple[int | None, int | None] | None:
     """Return the lowest and highest age of a band's code or of a range such as "60..79"; None if it is neither."""
     return BANDS.get(value) or parse_number_range(value)
 
@@ -72,7 +72,7 @@ def _build_age_filter(value: str, context: FactContext) -> ConditionMatch:
         return ConditionMatch(_NO_YEAR)
 
     day = context.day
-    low, high = _parse_age_range(value) or (None, None)
+    low, high = parse_age_range(value) or (None, None)
     if high is not None and high < (low or 0):
         return ConditionMatch(NOBODY)
 
@@ -105,7 +105,7 @@ def _merge_age_ranges(values: list[str], context: FactContext) -> list[str]:
     certainly in the merged range. A band puts such a person on one side, so bands need no merging.
     """
     unmerged = [value for value in values if value == UNKNOWN or _is_band_as_listed(value, context)]
-    parsed = [_parse_age_range(value) for value in values if value not in unmerged]
+    parsed = [parse_age_range(value) for value in values if value not in unmerged]
     spans = [(low or 0, OLDEST if high is None else high) for low, high in filter(None, parsed)]
 
     merged: list[tuple[int, int]] = []
@@ -120,7 +120,7 @@ def _merge_age_ranges(values: list[str], context: FactContext) -> list[str]:
 
 
 def _describe_age_range(value: str, _context: FactContext) -> str:
-    span = _parse_age_range(value)
+    span = parse_age_range(value)
     if not span:
         return _("不详") if value == UNKNOWN else ""
 

@@ -19,6 +19,8 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.facts.masks import Mask, hide_value
 from mulin.core.people.models import Person
+from mulin.core.people.past.roll import PastRoll
+from mulin.core.people.queries.sensitive_reads import get_present_path
 from mulin.core.places.normalization import build_name_key, collapse_whitespace
 from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import Refusal
@@ -87,10 +89,20 @@ class FactContext:
         """The day on which residents' ages and marks are evaluated."""
         return self.named_day or to_local_date(self.now)
 
+    @property
+    def past(self) -> PastRoll | None:
+        """The roll on the day, if that is over; otherwise the present records hold."""
+        return PastRoll(self.day) if self.day < to_local_date(self.now) else None
+
+    def rewind(self, people: Iterable[Person]) -> list[Person]:
+        """Return people with the homes and details that they had on the day."""
+        return self.past.rewind(people, self.viewer) if self.past else list(people)
+
     @cached_property
     def communities(self) -> Q:
-        """A `Q` for everybody who lives in the same community as one of `people`."""
-        paths = sorted({get_community_path(person.place_path) for person in self.people})
+        """A `Q` for everybody who lives in the same community as one of `people`, on the day or at present."""
+        homes = {path for person in self.people for path in (person.place_path, get_present_path(person))}
+        paths = sorted(set(map(get_community_path, homes)))
         return reduce(or_, (Q(place_path__below=path) for path in paths), NOBODY)
 
     def build_people_filter(self, column: str = "person") -> Q:

@@ -5,8 +5,18 @@ from __future__ import annotations
 from django.db.models import Q
 from django.utils.translation import gettext_lazy
 
+from mulin.core import gate
 from mulin.core.people.facts import masks
-from mulin.core.people.facts.catalogue import ConditionMatch, Criterion, Fact, FactChoice, FactContext, FactType, Value
+from mulin.core.people.facts.catalogue import (
+    MOST_KEYS,
+    ConditionMatch,
+    Criterion,
+    Fact,
+    FactChoice,
+    FactContext,
+    FactType,
+    Value,
+)
 from mulin.core.people.models import Person
 from mulin.core.people.models.residence import Dwelling
 from mulin.core.people.rules.choices import DoorUse
@@ -21,10 +31,9 @@ USES = tuple(FactChoice(use.value, use.label, tuple(words.split())) for use, wor
 
 
 def _load_dwellings(context: FactContext) -> dict[int, Dwelling]:
-    homes = Person.objects.filter(context.build_people_filter("pk")).values("place")
-    dwellings = {
-        dwelling.door_id: dwelling for dwelling in Dwelling.objects.filter(door__in=homes).select_related("owner")
-    }
+    doors = {person.place_id for person in context.people}
+    rows = Dwelling.objects.filter(door__in=doors) if len(doors) <= MOST_KEYS else Dwelling.objects.all()
+    dwellings = {dwelling.door_id: dwelling for dwelling in rows.select_related("owner")}
     return {person.pk: dwellings[person.place_id] for person in context.people if person.place_id in dwellings}
 
 
@@ -39,7 +48,8 @@ def _load_owner_names(context: FactContext) -> dict[int, Value]:
 
 def _load_household_numbers(context: FactContext) -> dict[int, Value]:
     people = Person.objects.filter(context.build_people_filter("pk"), household__number__gt="")
-    return dict(people.values_list("pk", "household__number"))
+    # The number follows a household that moves, so the present one is given for any day.
+    return dict(gate.filter_visible(people, context.viewer, "list").values_list("pk", "household__number"))
 
 
 def _build_door_use_filter(value: str, _context: FactContext) -> ConditionMatch:

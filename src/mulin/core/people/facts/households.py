@@ -7,16 +7,15 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import date, datetime
 
-from django.db.models import Q, QuerySet
+from django.db.models import Q
 from django.utils import timezone
 from django.utils.translation import gettext_lazy
 
-from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.facts import masks
 from mulin.core.people.facts.catalogue import MOST_KEYS, Fact, FactContext, FactType, Value
+from mulin.core.people.facts.roll import adapt_to_day, select_residents
 from mulin.core.people.models import Person
-from mulin.core.people.queries import list_current_residents
 from mulin.core.people.rules.choices import Relation
 from mulin.core.places.models import Kind
 from mulin.core.places.normalization import build_natural_sort_key
@@ -66,19 +65,15 @@ def get_member_sort_key(person: Person) -> tuple[int, date, int]:
     return relation_rank, born, person.pk
 
 
-def _list_residents_at_same_doors(context: FactContext) -> QuerySet[Person]:
-    """Return the visible residents at the doors of the context's people; of their communities if those are many.
-
-    `context.named_day` is the day that the user asked about, or None. With None, whoever has a `left_on` is left out.
-    Births are compared with `context.day`, which is the named day or else today.
-    """
+def _list_residents_at_same_doors(context: FactContext) -> list[Person]:
+    """Return the visible residents at the doors of the context's people; of their communities if those are many."""
     people = context.people
     if len(people) <= MOST_KEYS:
         lives_nearby = Q(place__in={person.place_id for person in people})
     else:
         lives_nearby = context.communities  # a `Q` for everybody in the same communities
-    residents = list_current_residents(context.named_day).filter(lives_nearby, place__kind=Kind.DOOR)
-    return gate.filter_visible(residents, context.viewer, "list").exclude(birth_date__gt=context.day)
+    lives_at_door = adapt_to_day(lives_nearby & Q(place__kind=Kind.DOOR), context)
+    return context.rewind(select_residents(context).filter(lives_at_door))
 
 
 def _get_home_key(person: Person) -> HouseholdKey:
@@ -118,7 +113,9 @@ def group_households(
     people: Iterable[Person], *, viewer: Viewer, day: date | None = None, now: datetime | None = None
 ) -> list[HouseholdRow]:
     """Group people into households in door order; a person who has no door or has left is a separate row."""
-    return _build_household_rows(FactContext(viewer, now or timezone.now(), day, list(people)))
+    context = FactContext(viewer, now or timezone.now(), day)
+    context.people = context.rewind(people)
+    return _build_household_rows(context)
 
 
 def _load_household_head_names(context: FactContext) -> dict[int, Value]:

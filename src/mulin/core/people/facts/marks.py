@@ -13,7 +13,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 from functools import partial
 
-from django.db.models import Q
+from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
@@ -21,6 +21,7 @@ from mulin.core import gate
 from mulin.core.people.facts.catalogue import ConditionMatch, Criterion, Fact, FactContext, FactType, Value
 from mulin.core.people.facts.criteria import build_flag_criterion
 from mulin.core.people.models import SENSITIVE, Mark, MarkKind
+from mulin.core.people.past.roll import annotate_entry_days
 from mulin.core.people.queries import mark_kinds
 from mulin.core.people.rules.phone import parse_imported_phone
 
@@ -75,9 +76,23 @@ DETAIL_HEADINGS = {
 }
 
 
+def _select_visible_marks(context: FactContext) -> QuerySet[Mark]:
+    """Return the marks that the viewer may list, and for a past day those of people who have moved away since."""
+    marks = gate.filter_visible(Mark.objects.in_use(), context.viewer, "list")
+    if context.past is None:
+        return marks
+
+    from_here = context.past.build_moved_from_filter(context.viewer, SENSITIVE, "person")
+    # An undated mark that the new community entered says nothing about her time here.
+    former_marks = annotate_entry_days(Mark.objects.filter(from_here)).filter(
+        Q(starts_on__isnull=False) | Q(entered_on=None) | Q(entered_on__lte=context.day)
+    )
+    return marks | Mark.objects.filter(pk__in=former_marks.values("pk"))
+
+
 def _load_resident_marks_by_kind(context: FactContext) -> dict[str, dict[int, Mark]]:
     """Return, by kind and person, the resident's mark in force on the day, or else one that has ended."""
-    marks = gate.filter_visible(Mark.objects.in_use().filter(context.build_people_filter()), context.viewer, "list")
+    marks = _select_visible_marks(context).filter(context.build_people_filter())
     marks_by_kind = defaultdict[str, dict[int, Mark]](dict)
     begun = marks.exclude(starts_on__gt=context.day).order_by("checked_on", "pk")
     # Marks in force sort last, so they overwrite those that have ended.
@@ -123,9 +138,8 @@ def _load_mark_names_per_resident(context: FactContext) -> dict[int, Value]:
 
 
 def _build_residents_with_mark_filter(code: str, context: FactContext) -> ConditionMatch:
-    in_force = Mark.objects.in_use().in_force_on(context.day).filter(kind=code)
-    marks = gate.filter_visible(in_force, context.viewer, "list")
-    return ConditionMatch(Q(pk__in=marks.values("person")))
+    in_force = Mark.objects.in_force_on(context.day).filter(kind=code) & _select_visible_marks(context)
+    return ConditionMatch(Q(pk__in=in_force.values("person")))
 
 
 def _build_community_mark_filter(kind: MarkKind, context: FactContext) -> ConditionMatch:

@@ -32,7 +32,9 @@ from mulin.core.people.facts import masks
 from mulin.core.people.facts.catalogue import ConditionMatch, Criterion, Fact, FactChoice, FactContext, FactType, Value
 from mulin.core.people.facts.criteria import build_flag_criterion
 from mulin.core.people.facts.details import build_column_loader, build_detail_fact
+from mulin.core.people.facts.roll import build_on_roll_filter
 from mulin.core.people.models import SENSITIVE, Consent, Departure, IdentityNumber, Person, Purpose
+from mulin.core.people.past.roll import build_absence_filter
 from mulin.core.people.queries.sensitive_reads import split_into_batches
 from mulin.core.people.rules import phone
 from mulin.core.people.rules.choices import ETHNICITIES, OTHER_ETHNICITIES, HukouArea, HukouKind, Relation, Sex
@@ -155,9 +157,10 @@ def _build_resident_or_departed_filter(value: str, context: FactContext) -> Cond
     `LEFT` is everybody who is not `HERE`, so it includes `MOVED` and `DIED`. `context.named_day` is the day that the
     user asked about, or None; somebody who left after that day was still here.
     """
-    here = build_presence_filter(context.named_day)
-    has_died = Q(pk__in=Departure.objects.filter(died=True).values("person"))
-    has_moved = Q(pk__in=Departure.objects.values("person")) & ~has_died
+    here = build_on_roll_filter(context)
+    came_back = build_presence_filter(context.named_day) & ~here
+    has_died = Q(pk__in=Departure.objects.filter(died=True).values("person")) & ~came_back
+    has_moved = (Q(pk__in=Departure.objects.values("person")) | came_back) & ~has_died
     conditions = {HERE.code: here, LEFT.code: ~here, MOVED.code: ~here & has_moved, DIED.code: ~here & has_died}
     return ConditionMatch(conditions[value])
 
@@ -170,10 +173,15 @@ def _load_residence_states(context: FactContext) -> dict[int, Value]:
     # Deaths come last, so that they replace a move of the same person in `states`.
     departures = Departure.objects.filter(context.build_people_filter()).order_by("died")
     states = {person_id: DIED if died else MOVED for person_id, died in departures.values_list("person", "died")}
+    came_back = set()
+    if context.past:
+        came_back = set(Person.objects.filter(build_absence_filter(context.day)).values_list("pk", flat=True))
 
     def get_state(person: Person) -> FactChoice:
         if not has_departed(person, context.day):
             return HERE
+        if person.pk in came_back:
+            return MOVED
         return states.get(person.pk, LEFT)
 
     return {person.pk: get_state(person).code for person in context.people}

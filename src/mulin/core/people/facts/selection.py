@@ -13,13 +13,14 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
-from mulin.core import gate, parsing
+from mulin.core import parsing
 from mulin.core.gate import Viewer
 from mulin.core.people.access_log import log_person_access
 from mulin.core.people.facts.catalogue import EVERYBODY, ConditionMatch, Criterion, Fact, FactContext, get_facts
 from mulin.core.people.facts.households import build_household_key
+from mulin.core.people.facts.roll import adapt_to_day, load_homes, select_residents
 from mulin.core.people.models import Person
-from mulin.core.people.queries import list_current_residents
+from mulin.core.people.past.roll import Home
 from mulin.core.refusals import Refusal
 
 # parameters beside the facts' keys
@@ -159,10 +160,8 @@ class Selection:
             for condition in self.conditions
         ]
 
-        if among is None:
-            among = Person.objects.all() if STATE in facts else list_current_residents(self.day)
-            among = among.exclude(birth_date__gt=context.day).exclude(birth_year__gt=context.day.year)
-        return SelectionResult(self, context, gate.filter_visible(among, viewer, "search"), checked)
+        residents = select_residents(context, among=among, include_departed=STATE in facts)
+        return SelectionResult(self, context, residents, checked)
 
 
 @dataclass(frozen=True)
@@ -186,9 +185,10 @@ class CheckedCondition:
         unknown = reduce(or_, (match.unknown for match in value_matches))
 
         permitted = reading.viewer.build_scope_filter(self.fact.verb) if self.fact.verb else Q()
-        if not permitted:  # an empty `Q`, which restricts nothing
-            return ConditionMatch(yes, unknown)
-        return ConditionMatch(yes & permitted, unknown | ~permitted)
+        if permitted:  # an empty `Q` restricts nothing
+            yes &= permitted
+            unknown |= ~permitted
+        return ConditionMatch(adapt_to_day(yes, reading), adapt_to_day(unknown, reading))
 
 
 def validate_resident_filter_condition(
@@ -230,7 +230,7 @@ class SelectionResult:
 
         for field, verb in verbs_by_field.items():
             # Being in a list filtered by a sensitive fact discloses that fact, so it counts as an access.
-            disclosed = people.filter(viewer.build_scope_filter(verb)) if verb else people
+            disclosed = people.filter(adapt_to_day(viewer.build_scope_filter(verb), self.reading)) if verb else people
             subjects = disclosed.values_list("uuid", flat=True)
             log_person_access(subjects, field=field, purpose=PURPOSE, viewer=viewer, now=self.reading.now)
         return people
@@ -262,12 +262,16 @@ class SelectionResult:
         lacks_data = reduce(or_, (match.unknown for match in self._condition_filters))
         return self.among.filter(lacks_data, fails_none).exclude(pk__in=self._people_meeting_conditions.values("pk"))
 
+    def load_homes(self) -> dict[int, Home]:
+        """Return where each of `people` lived on the day, by primary key."""
+        return load_homes(self.people, self.reading)
+
     def count(self, *, households: bool = False) -> SelectionCount:
         """Count the selected people, or their households; a person without a door is in no household."""
         number = self.people.count()
         uncounted = self.uncounted.count()
         if households:
-            keys = [build_household_key(*row) for row in self.people.values_list("household", "place", "place__kind")]
+            keys = [build_household_key(home.household, home.place, home.kind) for home in self.load_homes().values()]
             number = len(set(keys) - {None})
             uncounted += keys.count(None)  # the people who are in no household
         return SelectionCount(number, uncounted, self.selection.url, self.selection.uncounted_url)

@@ -11,13 +11,25 @@ from mulin.core.people.facts.catalogue import Fact, FactContext, FactType, Value
 from mulin.core.people.facts.households import HouseholdRow
 from mulin.core.people.facts.selection import PURPOSE
 from mulin.core.people.models import Person
+from mulin.core.people.queries.sensitive_reads import get_present_path
 
 
 def _keep_people_with_readable_attribute(people: Sequence[Person], fact: Fact, viewer: Viewer) -> Sequence[Person]:
+    """Keep those whose value the viewer may read; `people` have the homes of the day that was asked for."""
+    if fact.of_household:  # a former home in another community is that community's to know
+        people = [person for person in people if _may_see_home(person, viewer)]
     if not fact.verb:
         return people
+
     paths = tuple(grant.path for grant in viewer.grants if grant.verb == fact.verb)
-    return [person for person in people if person.place_path.startswith(paths)]
+    # A tag is of the day, so the home on that day decides. A value such as a telephone number is the present one.
+    if fact.type == FactType.YES_NO:
+        return [person for person in people if person.place_path.startswith(paths)]
+    return [person for person in people if get_present_path(person).startswith(paths)]
+
+
+def _may_see_home(person: Person, viewer: Viewer) -> bool:
+    return person.place_path == get_present_path(person) or viewer.can("people.read", person.place_path)
 
 
 def load_fact_values(
@@ -37,7 +49,8 @@ def load_fact_values(
     is logged for each person, with or without a value; only a caller that shows none of the values, or logs
     by itself, may turn that off.
     """
-    context = FactContext(viewer, now, day, list(people))
+    context = FactContext(viewer, now, day)
+    context.people = context.rewind(people)
     fact_keys = list(keys)
     values: dict[int, dict[str, Value]] = {person.pk: dict.fromkeys(fact_keys) for person in context.people}
 

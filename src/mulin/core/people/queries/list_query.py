@@ -5,18 +5,21 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import replace
 from datetime import datetime
-from functools import cached_property
+from functools import cached_property, reduce
+from operator import or_
 from typing import Any
 
 from django import forms
 from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 
+from mulin.core.dates import end_of_day, to_local_date
 from mulin.core.forms.fields import DayField, WholeNumberField
 from mulin.core.people import facts, queries
 from mulin.core.people.facts import Condition, FactContext, Selection, SelectionResult
 from mulin.core.people.facts.ages import OLDEST
 from mulin.core.people.facts.marks import load_visible_resident_mark_kinds
+from mulin.core.people.facts.roll import adapt_to_day
 from mulin.core.people.facts.selection import (
     AGE_FROM,
     AGE_TO,
@@ -28,11 +31,13 @@ from mulin.core.people.facts.selection import (
     validate_resident_filter_condition,
 )
 from mulin.core.people.models import Person
+from mulin.core.people.past.limits import list_journal_limits
+from mulin.core.people.past.roll import HOME_PATH
 from mulin.core.places.grid_filters import PARAMETER as GRID
 from mulin.core.places.grid_filters import GridListing
 from mulin.core.places.list_filters import build_compound_filters
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.normalization import build_natural_sort_key
+from mulin.core.places.normalization import build_name_key, build_natural_sort_key
 from mulin.core.places.queries import list_permitted_communities
 from mulin.core.refusals import Refusal, catch_refusal
 from mulin.core.web.pages import Request
@@ -44,7 +49,7 @@ READ = "people.read"
 MARK = "mark"
 # The keys of the filters that are shown before and after the one for an exact age and day.
 BEFORE_DAY = ("age",)
-AFTER_DAY = ("birthday", "sex", "hukou", "hukou_area", MARK, "door_use", "last_visit", "lacks", STATE)
+AFTER_DAY = ("birthday", "sex", "hukou", "hukou_area", MARK, "door_use", "arrived", "last_visit", "lacks", STATE)
 
 
 def _leave_rows_unfiltered(rows: QuerySet[Person], _ticked: list[str]) -> QuerySet[Person]:
@@ -78,7 +83,6 @@ class ResidentQuery:
         self.request = request
         self.viewer = request.viewer
         self.now = now
-        self.grids = GridListing(request, READ)
 
         self.selection = Selection()
         self.result = None
@@ -87,6 +91,8 @@ class ResidentQuery:
             self.result = self.selection.run(self.viewer, now)
         self.refusal = attempt.refusal
         self.reading = self.result.reading if self.result else FactContext(self.viewer, now)
+        self.home_column = HOME_PATH if self.reading.past else "place_path"
+        self.grids = GridListing(request, READ, self.home_column)
 
     @cached_property
     def rows(self) -> QuerySet[Person]:
@@ -124,7 +130,26 @@ class ResidentQuery:
         filters_by_state = any(condition.key == STATE for condition in self.selection.conditions)
         includes_departed = self.selection.day is not None or filters_by_state
         matches = queries.search_people(text, viewer=self.viewer, include_departed=includes_departed)
-        return rows.filter(pk__in=matches.order_by().values("pk"))
+        is_match = Q(pk__in=matches.order_by().values("pk"))
+        if self.reading.past and (name_key := build_name_key(text)):  # the search knows nobody who has moved elsewhere
+            is_match |= Q(name_key__contains=name_key)
+        return rows.filter(is_match)
+
+    def _filter_by_grids(self, rows: QuerySet[Person], ticked: list[str]) -> QuerySet[Person]:
+        lives_in_grid = reduce(or_, map(self.grids.map.build_condition, ticked))
+        return rows.filter(adapt_to_day(lives_in_grid, self.reading))
+
+    def list_limits_of_day(self) -> list[str]:
+        """Return sentences that say what the list of a past day cannot know."""
+        if self.reading.past is None:
+            return []
+
+        day = self.reading.day
+        sentences = list_journal_limits(day, to_local_date(self.now))
+        entered_later = self.select_people().filter(arrived_on=None, added_at__gte=end_of_day(day)).count()
+        if entered_later:
+            sentences.append(_("其中 %(n)s 人是此后补录的，迁入日期不详，按当时在住计入。") % {"n": entered_later})
+        return sentences
 
     def select_people(self) -> QuerySet[Person]:
         """Return the people in the residents' list with all filters applied."""
@@ -250,7 +275,7 @@ class ResidentQuery:
         grid_filter = self.grids.build_filter()
         if self._shows_people_lacking_data:  # `rows` has applied the grids already
             return replace(grid_filter, apply=_leave_rows_unfiltered, count=None)
-        return grid_filter
+        return replace(grid_filter, apply=self._filter_by_grids)
 
     def _build_compound_filters(self) -> list[Filter]:
         compound_filters = build_compound_filters(self.viewer, READ)

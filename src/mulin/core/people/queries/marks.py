@@ -35,11 +35,13 @@ def read_resident_marks(
 
 
 def read_column_values(
-    people: Sequence[Person], kinds: Sequence[MarkKind], *, viewer: Viewer, now: datetime
+    people: Sequence[Person], kinds: Sequence[MarkKind], *, viewer: Viewer, now: datetime, on: date | None = None
 ) -> dict[int, dict[str, str]]:
-    """Return today's values of some kinds of mark, by person and code; a look is logged for those who have any."""
+    """Return the values of some kinds of mark on a day (default today), by person and code, logging who has any."""
     values: dict[int, dict[str, str]] = {person.pk: {} for person in people}
-    in_force = Mark.objects.in_use().in_force_on(to_local_date(now)).filter(kind__in=[kind.code for kind in kinds])
+    in_force = (
+        Mark.objects.in_use().in_force_on(on or to_local_date(now)).filter(kind__in=[kind.code for kind in kinds])
+    )
     marks = gate.filter_visible(in_force, viewer, "list").order_by("checked_on", "pk")
     wanted_ids = list(values) if kinds else []
     for person_ids in split_into_batches(wanted_ids):

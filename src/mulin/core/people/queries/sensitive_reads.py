@@ -16,6 +16,11 @@ BATCH = 10_000  # keys in one query; SQLite takes 32,766
 Item = TypeVar("Item")
 
 
+def get_present_path(person: Person) -> str:
+    """Return the path of a person's present home, also of a copy that `PastRoll.rewind` gave an earlier one."""
+    return getattr(person, "present_path", person.place_path)
+
+
 def may_see_sensitive_data(viewer: Viewer, person: Person) -> bool:
     """Return whether the viewer has the sensitive data permission where the person is registered."""
     return viewer.can(SENSITIVE, person.place_path)
@@ -29,7 +34,7 @@ def authorize_sensitive_read(
     `field` is one of `FIELDS`. `purpose` is a set phrase marked with `gettext_noop`, and names no mark.
     """
     paths = tuple(grant.path for grant in viewer.grants if grant.verb == SENSITIVE)
-    allowed_by_pk = {person.pk: person for person in people if person.place_path.startswith(paths)}  # each once
+    allowed_by_pk = {person.pk: person for person in people if get_present_path(person).startswith(paths)}  # each once
     allowed = list(allowed_by_pk.values())
     log_person_access([person.uuid for person in allowed], field=field, purpose=purpose, viewer=viewer, now=now)
     return allowed

@@ -1,0 +1,138 @@
+"""The cells of a count table that ask for figures of population change, such as 出生 or 上月末人数.
+
+Their period is the month, quarter or year of the form's reference date, and ends on that date.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import date, timedelta
+from functools import cached_property
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.sheets.queries.form_loading import OpenForm
+from mulin.apps.sheets.rules import labels, population_words
+from mulin.apps.sheets.rules.labels import Measure
+from mulin.core.dates import choose_default_month, to_local_date
+from mulin.core.people.facts import UNKNOWN, Condition, SelectionCount
+from mulin.core.people.population import Balance, Population
+from mulin.core.people.rules.population import DECREASES, INCREASES, Term
+from mulin.core.refusals import Refusal, require
+from mulin.core.worklog.periods import MONTH, get_period_of_day
+
+_ENDS = (Term.OPENING, Term.CLOSING)
+
+
+def _list_change_labels(opened: OpenForm) -> list[Measure]:
+    """Return the form's headings that name a figure of change, as measures."""
+    vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
+    heads = dict.fromkeys(head for slot in opened.slots for head in slot.heads)
+    measures = (labels.parse_count_table_label(head, vocabulary, changes=True) for head in heads)
+    return [measure for measure in measures if measure and measure.figure]
+
+
+def asks_for_changes(opened: OpenForm) -> bool:
+    """Return whether a form has no column of names, and asks for several figures of population change."""
+    has_names = any(slot.column and "姓名" in slot.label for slot in opened.slots)
+    return not has_names and len({measure.figure for measure in _list_change_labels(opened)}) > 1
+
+
+def find_named_day(opened: OpenForm, title: str) -> date | None:
+    """Return the day that a form names. A report of changes is about its title's period, or the usual month."""
+    printed_day = opened.parsed.day
+    if not asks_for_changes(opened):
+        return printed_day
+
+    today = to_local_date(opened.now)
+    period = population_words.find_title_period(title, today)
+    if printed_day and (period is None or period.first <= printed_day <= period.last):
+        return printed_day
+    if period is None and population_words.find_title_unit(title) == MONTH:
+        period = get_period_of_day(choose_default_month(today, lambda _first: True), MONTH)
+    return period.last if period else None
+
+
+def describe_figure(figure: str) -> str:
+    """Return the name of a figure of change."""
+    sums = {population_words.INCREASE: _("增加合计"), population_words.DECREASE: _("减少合计")}
+    return sums.get(figure) or str(Term(figure).label)
+
+
+class ChangeCounter:
+    """A counter of one form's figures of change, which remembers what a worker has to know about them."""
+
+    def __init__(self, opened: OpenForm) -> None:
+        self.opened = opened
+        self.population = Population(opened.viewer, opened.now)
+        self._balances: dict[int, Balance] = {}  # those that were used, by identity
+        self._asked_terms: set[Term] = set()
+        self._first_days: dict[tuple[Condition, ...], date | None] = {}
+
+    @cached_property
+    def _usual_unit(self) -> str:
+        """The unit for labels that name none: that of the figure at the start, or else the title's."""
+        opening_units = (measure.unit for measure in _list_change_labels(self.opened) if measure.figure == Term.OPENING)
+        return next(opening_units, "") or population_words.find_title_unit(self.opened.parsed.title)
+
+    def _compute_balance(self, measure: Measure) -> Balance:
+        unit = measure.unit or self._usual_unit
+        require(unit, _("只能按月、季度或年统计人口变动"))
+        conditions = self.opened.select_residents(*measure.conditions).conditions
+        return self.population.compute_balance(
+            get_period_of_day(self.opened.day, unit).first, self.opened.day, conditions
+        )
+
+    def _require_roll_by(self, day: date, balance: Balance) -> None:
+        if balance.area not in self._first_days:
+            self._first_days[balance.area] = self.population.find_first_day(balance)
+        first_day = self._first_days[balance.area]
+        require(first_day and first_day <= day, _("当时尚未建立居民档案"))
+
+    def count(self, measure: Measure) -> SelectionCount:
+        """Count a cell's figure; raise a `Refusal` with the reason if it cannot be known."""
+        terms = population_words.TERMS_BY_FIGURE[measure.figure]
+        balance = self._compute_balance(measure)
+        needed_day = balance.first - timedelta(days=1) if Term.OPENING in terms else balance.last
+        self._require_roll_by(needed_day, balance)
+        self._balances[id(balance)] = balance
+        self._asked_terms.update(terms)
+
+        url = balance.build_url(*terms)
+        if measure.households:
+            if terms[0] not in _ENDS:
+                raise Refusal(_("人口增减只能按人统计"))
+            return SelectionCount(*self.population.count_households(balance, terms[0]), url, url)
+
+        lacking = self._compute_balance_of_lacking(measure)
+        if lacking is None:
+            return SelectionCount(balance.count(*terms), 0, url, url)
+        return SelectionCount(balance.count(*terms), lacking.count(*terms), url, lacking.build_url(*terms))
+
+    def _compute_balance_of_lacking(self, measure: Measure) -> Balance | None:
+        """Return the balance of those whose sex or age is unknown, if the cell asks for either."""
+        tested = next((condition for condition in measure.conditions if condition.key in {"sex", "age"}), None)
+        if tested is None:
+            return None
+        others = [condition for condition in measure.conditions if condition.key != tested.key]
+        return self._compute_balance(replace(measure, conditions=(*others, Condition(tested.key, (UNKNOWN,)))))
+
+    def list_questions(self) -> list[str]:
+        """Return what a worker has to confirm about the figures that were counted."""
+        balances = list(self._balances.values())
+        if not balances:
+            return []
+
+        earliest = min(balances, key=lambda balance: balance.first)
+        questions = self.population.list_limits(earliest)
+        last_day = min(self.opened.day, self.population.today)
+        if last_day < get_period_of_day(self.opened.day, self._usual_unit or MONTH).last:
+            question = _("人口变动只统计到 %(day)s，本期尚未结束。如需填报其他时段，请在“范围和日期”中修改。")
+            questions.append(question % {"day": last_day})
+
+        unasked_terms = [term for term in (*INCREASES, *DECREASES) if term not in self._asked_terms]
+        missing = [str(term.label) for term in unasked_terms if any(balance.count(term) for balance in balances)]
+        if missing and self._asked_terms.issuperset(_ENDS):
+            question = _("本期还有%(terms)s的居民，表中没有对应栏目，期初加减后与期末不符。请在“人口变动”中核对。")
+            questions.append(question % {"terms": _("、").join(missing)})
+        return questions

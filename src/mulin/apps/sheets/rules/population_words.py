@@ -1,0 +1,73 @@
+"""The words by which a form asks for figures of population change, and the period that its title names."""
+
+from __future__ import annotations
+
+import re
+from datetime import date
+
+from mulin.apps.sheets.rules.titles import find_title_month
+from mulin.core.people.rules.population import DECREASES, INCREASES, Term
+from mulin.core.worklog.periods import MONTH, QUARTER, YEAR, Period, get_period_of_day
+
+INCREASE = "increase"
+DECREASE = "decrease"
+TERMS_BY_FIGURE = {term.value: (term,) for term in Term} | {INCREASE: INCREASES, DECREASE: DECREASES}
+_UNITS = {"月": MONTH, "季": QUARTER, "年": YEAR, "期": ""}
+_UNIT = "(?P<unit>[月季年期])度?"
+_PATTERNS = (
+    (f"上{_UNIT}[末底]", Term.OPENING),
+    (f"[本当]?{_UNIT}初", Term.OPENING),
+    (f"[本当]?{_UNIT}[末底]", Term.CLOSING),
+    (f"[本当]{_UNIT}(?:累计)?", ""),
+    ("出生", Term.BORN),
+    ("迁入", Term.MOVED_IN),
+    ("死亡", Term.DIED),
+    ("迁出", Term.MOVED_OUT),
+    ("补录", Term.ENTERED),
+    ("核减", Term.REMOVED),
+    ("新纳入", Term.GAINED),
+    ("退出", Term.LOST),
+    ("增加|新增", INCREASE),
+    ("减少", DECREASE),
+    ("变动", ""),
+)
+_TITLE_WORDS = re.compile("变动|变化|增减|[季年]度?(?=报)")
+_OTHER_PERIOD = re.compile(r"半年|[周日]报|\d月?[-~至—]\d+月")
+_YEAR_ALONE = re.compile(r"(20\d\d) ?年")
+
+
+def match_population_word(text: str) -> tuple[str, str, int] | None:
+    """Return the figure and the unit of the period that a text begins with, either perhaps "", and the word's length.
+
+    >>> match_population_word("上月末人数"), match_population_word("本年累计出生")
+    (('opening', 'month', 3), ('', 'year', 4))
+    """
+    for pattern, figure in _PATTERNS:
+        if match := re.match(pattern, text):
+            return str(figure), _UNITS[match.groupdict().get("unit", "期")], match.end()
+    return None
+
+
+def strip_population_words(title: str) -> str:
+    """Return a title without the words that only say that it reports changes."""
+    return _TITLE_WORDS.sub("", title)
+
+
+def find_title_unit(title: str) -> str:
+    """Return whether a report covers a month, a quarter or a year; "" for any other period."""
+    if _OTHER_PERIOD.search(title):
+        return ""
+    if "季" in title:
+        return QUARTER
+    return YEAR if "年" in title and "月" not in title else MONTH
+
+
+def find_title_period(title: str, today: date) -> Period | None:
+    """Return the month, quarter or year that a title names."""
+    unit = find_title_unit(title)
+    if unit == YEAR:
+        year = _YEAR_ALONE.search(title)
+        return get_period_of_day(date(int(year[1]), 1, 1), YEAR) if year else None
+
+    month = find_title_month(title, today)
+    return get_period_of_day(month, unit) if month and unit else None

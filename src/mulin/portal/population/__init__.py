@@ -1,0 +1,1 @@
+"""The page of population change (人口变动)."""

@@ -1,0 +1,76 @@
+"""Forms that ask for population change, or for the roll of a past day; `tests.sample_month` has the story."""
+
+from __future__ import annotations
+
+import pytest
+
+from mulin.core.people.actions import add_person
+from tests.apps.sheets.form_filling import build_sheet, read_rows
+from tests.sample_month import TYPED, type_june
+
+HEADS = "社区 上月末人数 出生 迁入 死亡 迁出 本月末人数 本月末户数"
+
+
+@pytest.fixture(autouse=True)
+def june(world, roll):
+    type_june(world, roll)
+
+
+def test_a_monthly_report_gets_the_figures_of_its_title(worker):
+    worker.upload(build_sheet("2026年6月人口变动月报表", HEADS))
+    assert read_rows(worker.download()) == ["桂花新村社区 10 1 2 1 2 10 5"]
+
+
+def test_the_office_counts_a_move_for_both_communities_and_not_in_the_total(office):
+    rows = [f"{name} _ _ _ _ _ _ _" for name in ("桂花新村社区", "河埠头", "合计")]
+    office.upload(build_sheet("2026年6月人口变动情况统计表", HEADS, *rows, free=0))
+
+    assert read_rows(office.download()) == [
+        "桂花新村社区 10 1 2 1 2 10 5",
+        "河埠头 1 0 1 0 0 2 _",
+        "合计 11 1 2 1 1 12 5",
+    ]
+
+
+def test_group_heads_and_sexes_narrow_the_figures(worker):
+    sheet = build_sheet(
+        "2026年第二季度人口变动表",
+        "性别 期初人数 本期增加 _ _ 本期减少 期末人数",
+        "_ _ 小计 出生 迁入 _ _",
+        "男 _ _ _ _ _ _",
+        "女 _ _ _ _ _ _",
+        free=0,
+        merges=("A2:A3", "B2:B3", "C2:E2", "F2:F3", "G2:G3"),
+    )
+    worker.upload(sheet)
+    assert read_rows(worker.download(), first=4) == ["男 5 1 0 1 3 3", "女 5 1 1 0 0 6"]
+
+
+def test_a_tag_in_the_title_narrows_the_figures_and_a_missing_term_is_asked_about(worker):
+    page = worker.upload(build_sheet("2026年6月低保人员变动月报表", "社区 上月末人数 死亡 迁出 本月末人数"))
+
+    assert "本期还有新纳入的居民，表中没有对应栏目" in page
+    assert read_rows(worker.download()) == ["桂花新村社区 4 1 1 3"]
+
+
+def test_a_start_before_the_roll_stays_empty(worker):
+    page = worker.upload(build_sheet("2026年3月人口变动月报表", "社区 上月末人数 死亡 本月末人数"))
+
+    assert "当时尚未建立居民档案" in page
+    assert read_rows(worker.download()) == ["桂花新村社区 _ 0 10"]
+
+
+def test_a_list_of_a_past_day_has_the_people_and_doors_of_that_day(world, roll, worker):
+    add_person(name="钱阿大", place=roll["lu"].place, birth_year=1940, arrival="moved_in", by=world.worker, now=TYPED)
+
+    worker.upload(build_sheet("60岁以上老年人花名册", "姓名 房号", free=8, note="统计到2026年6月11日。"))
+
+    assert read_rows(worker.download()) == [
+        "沈桂英 101",
+        "陆阿根 102",
+        "顾秀珍 102",
+        "周德明 201",
+        "吴月娥 201",
+        "沈桂英 301",
+        "蒋宝林 302",
+    ]
