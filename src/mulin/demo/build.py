@@ -6,7 +6,7 @@ import gc
 import json
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date, datetime, timedelta
 from pathlib import Path
 from typing import Any
@@ -28,6 +28,7 @@ from mulin.demo import (
     neighbourhood,
     people,
     personal_details,
+    population,
     routine_repairs,
     sheets,
     staff,
@@ -204,6 +205,11 @@ def seed_database(options: DemoOptions, *, progress: Progress = _ignore_progress
         now = stage.end
         progress("档案和台账 · records and work log", 84)
         personal_details.seed_resident_details(stage, seed=options.seed, now=now)
+        if options.showcase:
+            community = demo_places.communities[people.SHOWCASE_COMMUNITY]
+            worker = stage.staff.get_worker(people.SHOWCASE_COMMUNITY, turn=0)
+            population.seed_population_changes(community, worker, start=start, today=options.today, seed=options.seed)
+            info = replace(info, residents=Person.objects.count())
         settle_old_attention_marks(now)
         settle_unanswered_dispatches(now)
         grids.seed_grids_and_saved_lists(stage, now)
