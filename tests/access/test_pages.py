@@ -39,6 +39,7 @@ AUDIENCES = {
     "care.work": EVERY_STAFF,
     "collective.keep": HEADS,
     "community.see": HEADS,
+    "data.export": HEADS,
     "election.run": HEADS,
     "hours.keep": EVERY_STAFF,
     "map.edit": EVERY_STAFF,

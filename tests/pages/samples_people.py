@@ -19,6 +19,7 @@ from mulin.core.people.models.residence import RecordReview
 from mulin.core.places.actions import add_place
 from mulin.core.places.models import Place
 from tests.pages.samples import not_a_page, page
+from tests.pages.samples_meetings import as_secretary
 from tests.pages.samples_voice import as_worker
 from tests.world import NOON
 
@@ -218,4 +219,6 @@ page("people:household", get_shared_door_arguments, query="?do=use", sign_in=as_
 page("people:review", get_widow_review_arguments, sign_in=as_worker, desk=True)
 page("people:doors", sign_in=as_worker, desk=True)
 page("people:add_column", sign_in=as_worker, desk=True)
+page("full_export", sign_in=as_secretary, desk=True)
+not_a_page("full_export_file", "a ZIP file")
 not_a_page("list_export", "a spreadsheet")

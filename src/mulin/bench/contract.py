@@ -11,6 +11,7 @@ REQUIRED_FIGURES: dict[str, tuple[str, ...]] = {
     "budget": ("ticks.same_winners", "ticks.cpu_s", "shares.same_winners", "shares.cpu_s"),
     "culture": ("draw10000.script_cpu_s", "draw10000.equal", "roll40.cpu_ms", "phones30.longer_ms"),
     "danger": ("dangers.noticed", "letters.advised", "letters.asked", "titles.advised", "titles.asked"),
+    "export": ("job.cpu_s", "peak.mb"),
     "names": ("lines1000.queries", "lines1000.wrong", "lines1000.cpu_s"),
     "sharing": ("import.s", "import.broken_named", "find.cpu_ms", "loan.cpu_ms", "loan.queries"),
     "tally": ("polls.equal", "count5000.cpu_s"),

@@ -21,6 +21,7 @@ from mulin.portal import (
     sitemaps,
     takedowns,
 )
+from mulin.portal.full_export import views as full_export
 from mulin.portal.grids import views as grids
 from mulin.portal.population import views as population
 from mulin.portal.practices.views import show_feature_switches
@@ -40,6 +41,8 @@ urlpatterns = [
     path("sitemap.xml", sitemaps.serve_sitemap, name="sitemap"),
     re_path(r"^size/(?P<value>m|l|xl)/$", preferences.set_text_size, name="set-size"),
     re_path(r"^language/(?P<value>zh-hans|en)/$", preferences.set_language, name="set-language"),
+    path("desk/exports/all/", full_export.edit_full_export, name="full_export"),
+    path("desk/exports/all/<uuid:job>/", full_export.download_full_export, name="full_export_file"),
     path("desk/exports/<uuid:job>/", list_exports.download_list_export, name="list_export"),
     path("desk/menu/", navigation.show_full_menu, name="menu"),
     path("desk/menu/counts/", navigation.serve_menu_task_counts, name="menu-counts"),

@@ -13,7 +13,15 @@ from django.db import Error as DatabaseError
 
 from mulin import __version__, operating_system
 from mulin.district import command as district
-from mulin.operations import command_errors, create_admin, gateway_check, migrating, reindexing, settings_file
+from mulin.operations import (
+    command_errors,
+    create_admin,
+    exporting,
+    gateway_check,
+    migrating,
+    reindexing,
+    settings_file,
+)
 from mulin.operations.backup import command as backup
 from mulin.operations.checking import command as checking
 from mulin.operations.desktop import command as desktop
@@ -25,7 +33,7 @@ from mulin.operations.serving import command as serving
 from mulin.project import optional_commands
 
 # The other commands check the database themselves.
-COMMANDS_NEEDING_DATABASE = {"backup", "district", "import", "move", "reindex", "steward", "verify"}
+COMMANDS_NEEDING_DATABASE = {"backup", "district", "export", "import", "move", "reindex", "steward", "verify"}
 
 
 class RedactingParser(argparse.ArgumentParser):
@@ -70,6 +78,7 @@ def parser() -> argparse.ArgumentParser:
     optional_commands.add_demo_parser(commands)
     serving.add_serving_parsers(commands)
     import_parsers.add_import_parser(commands)
+    exporting.add_export_parser(commands)
     return main_parser
 
 

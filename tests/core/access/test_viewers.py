@@ -30,6 +30,7 @@ VERBS_OF_ROLES = """
     people.sensitive      x        x         x        .        .       .         .          .
     marks.approve         .        x         x        .        .       .         .          .
     people.erase          .        x         x        .        .       .         .          .
+    data.export           .        x         x        .        .       .         .          .
     places.edit           .        x         x        .        .       x         .          .
     map.edit              x        x         x        .        .       .         .          .
     meeting.call          .        x         x        .        .       .         .          .

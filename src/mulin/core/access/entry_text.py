@@ -10,6 +10,7 @@ _SENTENCES = {
     "card.issued": _("已发放邻里卡"),
     "card.revoked": _("已停用邻里卡"),
     "card.unlocked": _("已解锁邻里卡"),
+    "data.exported": _("已导出社区全部数据"),
     "key.made": _("已向外部系统签发接口密钥"),
     "key.revoked": _("已作废接口密钥"),
     "link.made": _("已为单位生成一次性登录链接"),

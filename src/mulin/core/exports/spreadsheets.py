@@ -99,6 +99,7 @@ def _build_header_cells(sheet: WriteOnlyWorksheet, names: Sequence[object]) -> l
 
     cells = [WriteOnlyCell(sheet, str(name)) for name in names]
     for cell in cells:
+        cell.data_type = "s"  # users name their own columns
         cell.font = Font(bold=True)
     return list(cells)
 

@@ -1,4 +1,4 @@
-"""Exporting a staff list: the columns on the screen, or its complete file; a long list is made by a job."""
+"""Exporting a staff list as it is on the screen, or as the file of its former address; a job makes a long one."""
 
 from __future__ import annotations
 
@@ -199,11 +199,13 @@ def list_export_links(list_request: ListRequest, row_count: int) -> list[tuple[L
     xlsx_parameters = {PARAMETER: JOB_ACTION} if by_job else {"save": "xlsx"}
     is_xlsx_download = not by_job
     as_shown = {AS_SHOWN: "1"}
-    return [
+    links = [
         (Link("Excel / WPS", list_request.build_url(**xlsx_parameters, **as_shown)), is_xlsx_download),
         (Link("CSV", list_request.build_url(save="csv", **as_shown)), True),
-        (Link(_("完整表格（Excel）"), list_request.build_url(**xlsx_parameters)), is_xlsx_download),
     ]
+    if cast("Request", list_request.request).viewer.can_somewhere("data.export"):
+        links.append((Link(_("社区全部数据"), reverse("full_export")), False))
+    return links
 
 
 def find_export_job_action(list_request: ListRequest, name: str) -> Action | None:

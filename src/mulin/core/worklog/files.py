@@ -67,7 +67,8 @@ def hold_uploads(uploads: Mapping[str, Sequence[UploadedFile]], token: str, owne
     return problems
 
 
-def _delete_temporary_files(files: Iterable[TemporaryFile], now: datetime) -> None:
+def delete_temporary_files(files: Iterable[TemporaryFile], now: datetime) -> None:
+    """Delete some temporary files; their content goes when the transaction commits."""
     for file in files:
         file_removal.delete_files_on_commit(file.path, now=now)
         file.delete()
@@ -97,7 +98,7 @@ def attach_held_uploads(writeup: Writeup, token: str, owner: Viewer, now: dateti
         attached_files.add((role, attachment.sha256))
         hashes.append(attachment.sha256)
 
-    _delete_temporary_files(held_files, now)
+    delete_temporary_files(held_files, now)
     return hashes
 
 
@@ -106,4 +107,4 @@ def delete_expired_temporary_files(*, now: datetime) -> None:
     expired_files = TemporaryFile.objects.filter(stored_at__lt=now - LIFETIME)
     if expired_files.exists():
         with transaction.atomic():
-            _delete_temporary_files(expired_files, now)
+            delete_temporary_files(expired_files, now)

@@ -95,6 +95,7 @@ def read_household_columns(draft: ImportDraft, finder: FactColumnFinder) -> None
     number_columns = finder.claim_columns_named(HOUSEHOLD_NUMBER.headings)
     if number_columns:
         _read_household_numbers(draft, number_columns[0])
+        _read_heads_without_number(draft, finder)
         return
 
     head_columns = finder.claim_columns_named(vocabulary.HEAD_NAME)
@@ -102,6 +103,23 @@ def read_household_columns(draft: ImportDraft, finder: FactColumnFinder) -> None
         _read_head_names(draft, head_columns[0])
     else:
         _ask_to_split_by_heads(draft)
+
+
+def _read_heads_without_number(draft: ImportDraft, finder: FactColumnFinder) -> None:
+    """In a list with both columns, tell a household that has no 户号 from its neighbours by its head's name."""
+    head_columns = finder.claim_columns_named(vocabulary.HEAD_NAME)
+    if not head_columns:
+        return
+
+    column = head_columns[0]
+    for lines in _group_lines_by_door(draft):
+        heads = {line.cells[column].text for line in lines}
+        names = {draft.get_row_text(line, "name") for line in lines}
+        for line in lines:
+            head = line.cells[column].text
+            if len(heads) > 1 and head in names and not draft.get_row_text(line, NUMBER):
+                draft.mark_columns_read(column)
+                draft.set_text(line.number, HEAD, head)
 
 
 def _read_head_names(draft: ImportDraft, column: int) -> None:

@@ -183,7 +183,7 @@ class _Door:
 
         if key.number:
             # No household at this door has the son's new 户号. If this one has a 户号 at all, that is the parents'.
-            return bool(household.number)
+            return bool(household.number) or household in self.assigned
 
         # With no 户号 to go by, it stays with the parents if they come first in the list, and so were assigned to it.
         return household in self.assigned

@@ -26,6 +26,7 @@ from django.utils.translation import gettext as _
 
 from mulin.core import parsing
 from mulin.core.imports.questions import ImportDraft
+from mulin.core.imports.roll import mark_records
 from mulin.core.imports.roll.fact_columns import (
     FactColumnFinder,
     ask_about_unknown_values,
@@ -75,6 +76,7 @@ class ImportedMark(NamedTuple):
     value: str = ""
     starts_on: str = ""
     ends_on: str = ""
+    is_past: bool = False  # an earlier period from `mark_records`, which leaves the current tag alone
 
 
 _MarksByText = dict[str, list[ImportedMark]]  # each distinct cell text of a column, with the marks that it states
@@ -366,13 +368,46 @@ def _parse_resident_mark_columns(
     return marks_by_column
 
 
+def _read_mark_records(draft: ImportDraft, finder: FactColumnFinder) -> dict[int, list[ImportedMark]]:
+    """Return by line the tags that a full export recorded, without those whose own column was edited since."""
+    columns = finder.claim_columns_named([mark_records.HEADING])
+    if not columns:
+        return {}
+
+    column = columns[0]
+    records_by_text = {}
+    unreadable_texts = []
+    for text in list_distinct_values(draft, column):
+        try:
+            records_by_text[text] = mark_records.parse_mark_records(text)
+        except Refusal:
+            unreadable_texts.append(text)
+    ask_about_dropped_values(draft, column, unreadable_texts)
+    draft.mark_columns_read(column)
+
+    marks_by_line = defaultdict(list)
+    for line in draft.sheet.lines:
+        cells = {heading: cell.text for heading, cell in zip(draft.sheet.head, line.cells, strict=False)}
+        for record in records_by_text.get(line.cells[column].text, ()):
+            if record.is_past or mark_records.is_cell_unedited(record, cells.get(record.name, "")):
+                marks_by_line[line.number].append(ImportedMark(applies=True, **record._asdict()))
+    return marks_by_line
+
+
+def _apply_mark_records(marks: Sequence[ImportedMark], records: Sequence[ImportedMark]) -> list[ImportedMark]:
+    """Return a row's earlier tags, then one current tag of each kind, for which a record counts before a cell."""
+    current_marks = {mark.name: mark for mark in (*marks, *records) if not mark.is_past}
+    return [*(record for record in records if record.is_past), *current_marks.values()]
+
+
 def read_resident_mark_columns(draft: ImportDraft, finder: FactColumnFinder, catalogue: Sequence[Fact]) -> list[int]:
     """Read all columns of residents' status tags; return the line numbers of those tagged as newcomers.
 
     Lists give 流动人口 (newcomer) among the tags, but it is stored as a kind of hukou, which the caller sets.
     """
+    records_by_line = _read_mark_records(draft, finder)
     marks_by_column = _parse_resident_mark_columns(draft, finder, catalogue)
-    if not marks_by_column:
+    if not marks_by_column and not records_by_line:
         return []
 
     newcomer_lines: list[int] = []
@@ -391,6 +426,7 @@ def read_resident_mark_columns(draft: ImportDraft, finder: FactColumnFinder, cat
             newcomer_lines.append(line.number)
 
         marks = [mark for mark in merged_marks if mark.name != NEWCOMER]
+        marks = _apply_mark_records(marks, records_by_line.get(line.number, ()))
         if marks:
             draft.set_text(line.number, MARKS, json.dumps(marks, ensure_ascii=False))
 

@@ -12,6 +12,7 @@ from mulin.core.gate import Viewer
 from mulin.core.imports.journal import ImportJournal
 from mulin.core.imports.place_index import ResolvedHome
 from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
+from mulin.core.imports.roll.arrival_records import parse_arrival
 from mulin.core.imports.roll.columns import PEOPLE
 from mulin.core.imports.roll.corrections import NewerCorrections
 from mulin.core.imports.roll.departures import Departure, read_departure
@@ -89,6 +90,7 @@ class _RowPlanner:
     ) -> None:
         self._parser = parser
         self._list_index = list_index
+        self._now = now
         self._today = to_local_date(now)
         self._listed_ids: set[int] = set()  # of the people who already have a row
         self._undated_count = 0  # rows that say somebody is gone, but not since when
@@ -232,6 +234,8 @@ class _RowPlanner:
         detail_changes = self._stored_details.compute_detail_changes(
             row, temporary_id, listed.name, home.path, self._corrections
         )
+        if arrival := parse_arrival(row, listed.birth_year, self._now):
+            detail_changes = replace(detail_changes, particulars=(*detail_changes.particulars, *arrival))
         branch = None if departure else self.changes.branches.find_branch(row, home.path, None)
 
         self._listed_ids.add(temporary_id)

@@ -264,7 +264,7 @@ class StoredDetails:
 
             own_marks = self._marks.get(person.pk, []) if person else []
             stored_marks = [mark for mark in own_marks if mark.kind == kind.code]
-            current_mark = self._find_current_mark(stored_marks)
+            current_mark = None if imported_mark.is_past else self._find_current_mark(stored_marks)
             mark = self._build_resident_mark(imported_mark, kind, current_mark)
             if mark is None or _is_stored_already(mark, stored_marks):
                 continue

@@ -139,8 +139,9 @@ def _parse_date_or_detail_heading(position: int, heading: str, vocabulary: Statu
         return None
 
     subject, date_word = match.groups()
-    ending = vocabulary.match_status_word(subject)
-    if not ending:
+    endings = [vocabulary.match_status_word(word) for word in subject.split("或")]  # 迁出或去世日期 names two
+    if not all(endings):
         return None
+    ending = endings[0]
     column_type = StatusColumnType.DAY if date_word else StatusColumnType.DETAIL
     return StatusColumn(position, column_type, ending)

@@ -10,12 +10,16 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from django.db import transaction
+from django.dispatch import Signal
 
 from mulin.core.gate import Viewer
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
 from mulin.core.people.personal_data import ErasureResult, PersonalDataStore
 from mulin.core.records import vacuum
+
+# Sent with `now`, in the erasure's transaction, for files that hold many people and cannot be searched.
+person_erased = Signal()
 
 
 @dataclass(frozen=True)
@@ -42,6 +46,7 @@ def erase_person(*, person: Person, by: Viewer, now: datetime) -> list[AppErasur
             total = personal_data.sum_erasure_results(store.erase(record, by, now) for record in records_to_erase)
             results.append(AppErasureResult(store, total))
 
+        person_erased.send(sender=Person, now=now)
         vacuum.optimize_fts_tables()
         # Deleted rows leave traces in the database file, which can be cleaned only after the commit.
         transaction.on_commit(vacuum.checkpoint_database_wal, robust=True)

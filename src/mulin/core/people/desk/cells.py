@@ -23,6 +23,12 @@ def describe_age(person: Person, today: date) -> str:
     return _("%(n)s 岁") % {"n": compute_age(person, today)}
 
 
+def build_age_cell(person: Person, today: date) -> Cell:
+    """Return a table cell with a person's age, which is exported as a number."""
+    text = describe_age(person, today)
+    return Cell(text, value=compute_age(person, today)) if text else Cell()
+
+
 def describe_days_ago(days: int) -> str:
     """Return "today", "yesterday" or "n days ago" for a number of days."""
     if days > 1:

@@ -15,7 +15,7 @@ from mulin.core.people import facts, profile
 from mulin.core.people.desk.badges import Badge, list_resident_badges
 from mulin.core.people.desk.call_button import build_call_cell
 from mulin.core.people.desk.cell_editors import build_detail_editor, build_door_use_editor, build_mark_editor
-from mulin.core.people.desk.cells import build_last_visit_cell, describe_age, get_home_url
+from mulin.core.people.desk.cells import build_age_cell, build_last_visit_cell, get_home_url
 from mulin.core.people.facts.marks import load_visible_resident_mark_kinds
 from mulin.core.people.models import MarkKind, Person
 from mulin.core.people.models.residence import Dwelling
@@ -120,7 +120,7 @@ class ResidentColumns:
             Column(_("姓名"), _build_name_cell),
             basic_column(_("门牌"), self._build_door_cell, sort=self.query.home_column, name="door"),
             self._build_detail_column("sex", BASICS, shown=True),
-            basic_column(_("年龄"), lambda row: describe_age(row.person, day), sort="birth_year", name="age"),
+            basic_column(_("年龄"), lambda row: build_age_cell(row.person, day), sort="birth_year", name="age"),
             basic_column(
                 _("出生日期"),
                 lambda row: str(row.person.birth_date or row.person.birth_year or ""),

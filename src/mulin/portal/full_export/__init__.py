@@ -1,0 +1,1 @@
+"""The export of all of one community's data: a ZIP of spreadsheets and attachments, with a description."""
