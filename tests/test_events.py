@@ -32,6 +32,7 @@ APPS = {
     "rounds",
     "sheets",
     "worklog",
+    "places",
 }
 EVENTS = {name: kind for name, kind in vars(events).items() if isinstance(kind, type) and is_dataclass(kind)}
 

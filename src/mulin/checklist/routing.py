@@ -48,9 +48,9 @@ class RoutingTable:
 
     def __init__(self, today: date) -> None:
         self.communities = list(list_communities())
-        building_parents = Place.objects.filter(kind=Kind.BUILDING).values_list("parent", flat=True)
+        building_parents = Place.objects.standing().filter(kind=Kind.BUILDING).values_list("parent", flat=True)
         self._ids_of_places_with_buildings = set(building_parents.distinct())
-        self._estates = list(Place.objects.filter(kind__in=[Kind.COMPOUND, Kind.HAMLET]).order_by("path"))
+        self._estates = list(Place.objects.standing().filter(kind__in=[Kind.COMPOUND, Kind.HAMLET]).order_by("path"))
         self._units = list(list_responsible_units().order_by("place_path", "name_key", "pk"))
         self._committees = {unit.place_path: unit for unit in self._units if unit.kind == GroupKind.COMMITTEE}
 

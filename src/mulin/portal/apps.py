@@ -17,12 +17,14 @@ class PortalConfig(AppConfig):
         from mulin.core.records import entry_text
         from mulin.portal import distances, form_errors, list_exports
         from mulin.portal.full_export.job import register_full_export
+        from mulin.portal.places import stragglers
         from mulin.portal.practices.catalogue import PRACTICES
 
         form_errors.install_plain_error_messages()
         distances.register_indicators()
         list_exports.register_export_job()
         register_full_export()
+        stragglers.subscribe_to_returns()
         registry.register(*PRACTICES)
         entry_text.register((actions.KIND,), actions.describe_feature_switch_entry)
         autodiscover_modules("menu")

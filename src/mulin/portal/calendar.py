@@ -236,7 +236,7 @@ def _find_requested_place(request: Request, places: list[Place]) -> Place | None
 def show_month_calendar(request: Request) -> HttpResponse:
     """Show one month of the public calendar, day by day."""
     today = to_local_date(timezone.now())
-    places = list(list_communities())
+    places = list(list_communities(ended=True))
     first = _parse_month_or_current(request.GET.get("month", ""), today)
     place = _find_requested_place(request, places)
     next_month = shift_month(first, 1)
@@ -298,7 +298,7 @@ def serve_calendar_feed(request: Request) -> HttpResponse:
     """Return the iCalendar feed of the sub-district or one community, the same for every caller."""
     requested_path = request.GET.get("place", "")
     now = timezone.now()
-    place = _find_requested_place(request, list(list_communities()))
+    place = _find_requested_place(request, list(list_communities(ended=True)))
     if requested_path and place is None:
         raise Http404
 

@@ -13,7 +13,7 @@ from urllib.parse import urlencode
 
 from django.db.models import FilteredRelation, Q, QuerySet
 from django.http import HttpResponse
-from django.shortcuts import render
+from django.shortcuts import redirect, render
 from django.template.loader import render_to_string
 from django.utils import timezone
 from django.utils.safestring import SafeString
@@ -42,7 +42,13 @@ from mulin.core.groups.models import Group, GroupKind
 from mulin.core.i18n.language import choose_localized_name, is_english_active
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
-from mulin.core.places.queries import CommunitySummary, find_subdistrict, get_community_or_404, get_community_phone
+from mulin.core.places.queries import (
+    CommunitySummary,
+    find_subdistrict,
+    find_successor_code,
+    get_community_or_404,
+    get_community_phone,
+)
 from mulin.core.places.walking_network import has_walking_network
 from mulin.core.practices.state import get_feature_switches
 from mulin.core.records.fragment_cache import get_cached_fragment
@@ -141,7 +147,11 @@ def list_public_phone_contacts(path: str, today: date) -> list[PhoneContact]:
 
 
 def _list_compounds_and_hamlets(path: str) -> QuerySet[Place]:
-    return Place.objects.filter(parent__path=path, kind__in=(PlaceKind.COMPOUND, PlaceKind.HAMLET)).order_by("path")
+    return (
+        Place.objects.standing()
+        .filter(parent__path=path, kind__in=(PlaceKind.COMPOUND, PlaceKind.HAMLET))
+        .order_by("path")
+    )
 
 
 def _list_public_matters_in_progress(now: datetime, *, within: str) -> QuerySet[Matter, tuple[object, ...]]:
@@ -278,6 +288,9 @@ def build_home_context(request: Request, place: CommunitySummary | None, *, own_
 @cache_public_page
 def show_community_home(request: Request, code: str) -> HttpResponse:
     """Show a community's home page, with its elected officers and its latest decisions."""
+    if successor_code := find_successor_code(code):
+        return redirect("community", successor_code)
+
     now = timezone.now()
     place = get_community_or_404(code)
     context = build_home_context(request, place, own_page=True) | {

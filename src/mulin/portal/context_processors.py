@@ -105,7 +105,7 @@ def get_site_contact() -> SiteContact:
     if cached_contact is not None:
         return cached_contact
 
-    all_places = Place.objects.filter(kind__in=(Kind.STREET, *COMMUNITIES)).order_by("pk")
+    all_places = Place.objects.standing().filter(kind__in=(Kind.STREET, *COMMUNITIES)).order_by("pk")
     places = list(all_places.only("kind", "code", "name", "name_en", "phone"))
     street = next((place for place in places if place.kind == Kind.STREET), None)
     if street is None:

@@ -200,7 +200,7 @@ def _get_requested_year(request: Request, today: date) -> int:
 
 
 def _list_viewer_places(viewer: Viewer) -> list[Place]:
-    return list(list_permitted_places(viewer, "meeting.call"))
+    return list(list_permitted_places(viewer, "meeting.call", ended=True))
 
 
 def _build_statistic_drilldown_url(name: str, year: int, place: Place | None = None) -> str:

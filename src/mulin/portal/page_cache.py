@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import wraps
+from http import HTTPStatus
 from typing import Any, TypeVar
 
 from django.conf import settings
@@ -53,6 +54,9 @@ def cache_public_page(view: View) -> View:
         if cached_page is None:
             with pin_latest_register_hash(register_hash):
                 response = view(request, *args, **kwargs)
+            if response.status_code != HTTPStatus.OK:  # a redirect
+                return response
+
             set_response_etag(response)
             cache.set(key, (response.headers["ETag"], response.content), fragment_cache.SECONDS)
             return response

@@ -105,7 +105,7 @@ def serve_sitemap(request: Request) -> HttpResponse:
 
 
 def _get_community_or_404(path: str) -> Place:
-    for place in list_communities():
+    for place in list_communities(ended=True):
         if place.path == path:
             return place
     raise Http404

@@ -23,6 +23,7 @@ from mulin.portal import (
 )
 from mulin.portal.full_export import views as full_export
 from mulin.portal.grids import views as grids
+from mulin.portal.places.views import show_place_changes
 from mulin.portal.population import views as population
 from mulin.portal.practices.views import show_feature_switches
 
@@ -51,6 +52,7 @@ urlpatterns = [
     path("desk/grids/", grids.list_grids_with_counts, name="grids"),
     path("desk/grids/new/", grids.create_grid, name="grid-new"),
     path("desk/grids/<uuid:uuid>/", grids.show_grid, name="grid"),
+    path("desk/places/<uuid:uuid>/changes/", show_place_changes, name="place-changes"),
     path("desk/groups/", groups.list_organisations, name="groups"),
     path("desk/groups/new/", groups.add_organisation, name="group-new"),
     path("desk/groups/<uuid:group>/", groups.show_organisation, name="group"),

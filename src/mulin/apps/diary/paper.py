@@ -166,6 +166,6 @@ def _describe_diary_issue_resolution(thing: DiaryThing) -> str:
 def _get_community_and_phone(entry: DiaryEntry) -> tuple[str, str]:
     """Return the name and the duty phone of a diary entry's community."""
     subdistrict = find_subdistrict()
-    community = list_communities().filter(path=get_community_path(entry.place.path)).first() or subdistrict
+    community = list_communities(ended=True).filter(path=get_community_path(entry.place.path)).first() or subdistrict
     name = community.title if community else ""
     return name, choose_duty_phone(community, subdistrict)

@@ -54,7 +54,7 @@ class DemandForm(SignForm, TokenForm):
 
     def __init__(self, *args: Any, place: Place, worker: bool, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        areas = Place.objects.filter(path__startswith=place.path).exclude(kind=Kind.DOOR).order_by("path")
+        areas = Place.objects.standing().filter(path__startswith=place.path).exclude(kind=Kind.DOOR).order_by("path")
         self.fields["area"] = forms.ModelChoiceField(
             areas,
             label=_("小区或楼栋（仅业主大会）"),

@@ -22,7 +22,7 @@ def build_facility_export_rows(rows: QuerySet[Facility]) -> Iterator[tuple[objec
     """Yield the header and one spreadsheet row per facility."""
     yield "名称", "哪一样", "社区", *POINT, "开放时间", "电话", "轮椅进得去", "英文名", "怎么知道的"
 
-    community_names = {place.path: place.name for place in list_communities()}
+    community_names = {place.path: place.name for place in list_communities(ended=True)}
     need_names = dict(Need.objects.order_by("starts_on").values_list("code", "name"))
     for facility in rows.iterator(chunk_size=2000):
         community = community_names.get(get_community_path(facility.place_path), "")

@@ -77,11 +77,12 @@ def build_overview_map(
     pins = _build_pins(named_buildings)
 
     if home:
-        regions = _build_regions([place for place in places.values() if place.kind in {Kind.COMPOUND, Kind.HAMLET}])
+        standing_places = [place for place in places.values() if place.ended_on is None]
+        regions = _build_regions([place for place in standing_places if place.kind in {Kind.COMPOUND, Kind.HAMLET}])
         if not any(region.shape for region in regions):  # no compound has an outline, so the community's is drawn
             regions.insert(0, Region("", home.shape, rural=home.kind in RURAL))
         house_points = [
-            convert_to_degrees(place.lon_e7, place.lat_e7) for place in places.values() if place.kind == Kind.BUILDING
+            convert_to_degrees(place.lon_e7, place.lat_e7) for place in standing_places if place.kind == Kind.BUILDING
         ]
     else:
         regions = _build_regions(communities)

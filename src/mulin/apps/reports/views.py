@@ -155,7 +155,7 @@ def show_records_behind_brief_figure(request: Request, number: str, what: str) -
 
     filter_labels: list[str] = []
     if place:
-        filter_labels += [community.title for community in list_communities().filter(path=place)]
+        filter_labels += [community.title for community in list_communities(ended=True).filter(path=place)]
     if category:
         filter_labels.append(categories.get_category_name(category))
     if month:

@@ -147,7 +147,7 @@ def render_questionnaires_pdf(
 ) -> HttpResponse:
     """Render one questionnaire per household; its code is in the QR link's fragment, which no server sees."""
     link = request.build_absolute_uri(reverse("surveys:answer", kwargs={"number": survey.thread.number}))
-    community_by_path = {place.path: place for place in list_communities()}
+    community_by_path = {place.path: place for place in list_communities(ended=True)}
     subdistrict = find_subdistrict()
     duty_phone = choose_duty_phone(subdistrict)
 

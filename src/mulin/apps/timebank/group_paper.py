@@ -128,7 +128,7 @@ def render_team_roster(team: Group, people: Sequence[Person], *, today: date) ->
 
 def render_settlement_pdf(settlement: Clearing) -> HttpResponse:
     """Render a settlement of who owes whom, for the communities to sign before it is posted."""
-    titles = {place.path: place.title for place in list_communities()}
+    titles = {place.path: place.title for place in list_communities(ended=True)}
     debts = community_balances.list_settlement_debts(settlement, titles)
     columns = [
         typeset.Column(_("应付社区"), share=4),

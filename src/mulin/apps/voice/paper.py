@@ -154,7 +154,7 @@ def build_receipt_url(request: HttpRequest, number: str) -> str:
 
 def render_receipts_pdf(request: HttpRequest, slips: Sequence[Receipt], paper: str) -> HttpResponse:
     """Render receipts as a PDF for an 80 mm roll, or in A5, two to a page."""
-    communities = {place.path: place for place in list_communities()}
+    communities = {place.path: place for place in list_communities(ended=True)}
     subdistrict = find_subdistrict()
     pieces = []
     subject_lines = get_receipt_subject_lines([slip.voice for slip in slips])
@@ -196,7 +196,7 @@ def render_large_print_matter(page: MatterPage, *, today: date) -> HttpResponse:
     """Render a matter as a large-print PDF, to be read aloud or taken home."""
     matter = page.matter
     subdistrict = find_subdistrict()
-    place = list_communities().filter(path=get_community_path(matter.place_path)).first() or subdistrict
+    place = list_communities(ended=True).filter(path=get_community_path(matter.place_path)).first() or subdistrict
 
     states = {"done": "done", "now": "now", "todo": "next"}
     blocks: list[typeset.Heading | typeset.Paragraph | typeset.Steps] = []
@@ -241,7 +241,7 @@ def render_work_order_pdf(
     matter: Matter, speaker_input: SpeakerInput, owed: Sequence[Commitment], *, today: date
 ) -> HttpResponse:
     """Render the PDF for whoever goes on site: location, task, commitments and the speakers' supplements."""
-    place = list_communities().filter(path=get_community_path(matter.place_path)).first()
+    place = list_communities(ended=True).filter(path=get_community_path(matter.place_path)).first()
     locations = [describe_matter_place(matter) if matter.where else ""]
     for spot in speaker_input.spots:
         locations += [spot.words, spot.place, spot.nearby_place, spot.point]

@@ -21,7 +21,7 @@ class PersonColumns:
     """The builder of the first columns of every export of people: name, community and door."""
 
     def __init__(self) -> None:
-        self._communities = {place.path: place.name for place in list_communities()}
+        self._communities = {place.path: place.name for place in list_communities(ended=True)}
 
     def get_cells(self, person: Person, at: Place | None = None) -> tuple[str, str, str]:
         """Return a person's name, community and door: today's, or those of the place of an act."""

@@ -18,7 +18,7 @@ from mulin.core.gate import Viewer
 from mulin.core.places import queries
 from mulin.core.places.gazetteer import load_gazetteer
 from mulin.core.places.grid_filters import GridListing
-from mulin.core.places.list_filters import build_compound_filters
+from mulin.core.places.list_filters import build_compound_filters, build_ended_filter, filter_standing_unless_asked
 from mulin.core.places.models import Kind, Place
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Cell, Column, Export, Link, Listing, ListTab, SearchFilter, serve_list
@@ -62,10 +62,10 @@ def _count_residents(buildings: list[Place]) -> list[BuildingRow]:
             distinct=True,
         ),
     )
-    rows = counted_places.values_list("pk", "parent", "kind", "residents", "families")
-    for place_id, parent_id, kind, resident_count, household_count in rows:
+    rows = counted_places.values_list("pk", "parent", "kind", "ended_on", "residents", "families")
+    for place_id, parent_id, kind, ended_on, resident_count, household_count in rows:
         if kind == Kind.DOOR:
-            door_counts[parent_id] += 1
+            door_counts[parent_id] += ended_on is None or resident_count > 0  # an ended door counts until it is empty
             resident_counts[parent_id] += resident_count
             household_counts[parent_id] += household_count
         else:  # residents who are recorded at the building itself
@@ -92,7 +92,7 @@ def list_buildings(request: Request) -> HttpResponse:
     """List the buildings by compound and in numerical order."""
     viewer = request.viewer
     permitted_buildings = Place.objects.filter(viewer.build_scope_filter("people.read", "path"), kind=Kind.BUILDING)
-    buildings = gate.filter_visible(permitted_buildings, viewer, "list")
+    buildings = gate.filter_visible(filter_standing_unless_asked(permitted_buildings, request), viewer, "list")
     buildings = buildings.select_related("parent").defer("shape", "parent__shape")
     grids = GridListing(request, "people.read", "path")
     links = []
@@ -109,6 +109,7 @@ def list_buildings(request: Request) -> HttpResponse:
             ),
             *build_compound_filters(viewer, "people.read", "path"),
             grids.build_filter(),
+            build_ended_filter(),
         ],
         prepare=_count_residents,
         columns=[

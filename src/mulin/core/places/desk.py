@@ -25,6 +25,7 @@ from mulin.core.i18n.language import is_english_active
 from mulin.core.places import actions, geometry, queries
 from mulin.core.places.building_list import list_place_tabs
 from mulin.core.places.forms import NewPlaceForm, PlaceForm
+from mulin.core.places.list_filters import build_ended_filter, filter_standing_unless_asked
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.table import build_place_table
 from mulin.core.web.pages import Request, declare_page_access
@@ -49,14 +50,31 @@ ROWS = 25
 RESIDENT_PAGE_NAMES = {Kind.BUILDING: "people:building", Kind.DOOR: "people:household"}
 
 
-def _get_editable_place_or_404(request: Request, uuid: UUID) -> Place:
+def get_editable_place_or_404(request: Request, uuid: UUID) -> Place:
+    """Return a place that the viewer may edit, or raise 404."""
     place = gate.get_visible_or_404(Place.objects.select_related("parent"), request.viewer, "read", uuid=uuid)
     gate.require_permission(request.viewer, "places.edit", place)
     return place
 
 
-def _get_place_url(place: Place) -> str:
+def get_place_url(place: Place) -> str:
+    """Return the address of a place's staff page."""
     return reverse(RESIDENT_PAGE_NAMES.get(Kind(place.kind), "places:place"), args=[place.uuid])
+
+
+def build_successor_link(place: Place, viewer: Viewer) -> Link | None:
+    """Return the link to what a moved or merged place became; without an address if the viewer may not open it."""
+    successor = place.successor
+    if successor is None:
+        return None
+
+    may_open = viewer.can("people.read" if successor.is_house else "places.edit", successor.path)
+    return Link(queries.format_full_address(successor), get_place_url(successor) if may_open else "")
+
+
+def build_changes_link(place: Place) -> Link:
+    """Return the link to the page on which a place is ended, moved or merged."""
+    return Link(_("变更登记"), reverse("place-changes", args=[place.uuid]), "history")
 
 
 @declare_page_access(verb="places.edit")
@@ -71,7 +89,7 @@ def list_places(request: Request) -> HttpResponse:
 
     listing = Listing(
         title=gettext_lazy("楼栋房屋"),
-        rows=places.order_by("path"),
+        rows=filter_standing_unless_asked(places, request).order_by("path"),
         views=list_place_tabs(viewer),
         filters=[
             SearchFilter(
@@ -80,9 +98,10 @@ def list_places(request: Request) -> HttpResponse:
                 storable=True,
             ),
             ChoiceFilter("kind", _("类别"), Kind.choices),
+            build_ended_filter(),
         ],
         columns=[
-            Column(_("名称"), lambda place: Cell(place.title, href=_get_place_url(place)), sort="name"),
+            Column(_("名称"), lambda place: Cell(place.title, href=get_place_url(place)), sort="name"),
             Column(_("类别"), lambda place: place.get_kind_display(), sort="kind"),
             Column(_("代号"), "path", sort="path"),
             Column(_("电话"), "phone"),
@@ -97,24 +116,25 @@ def list_places(request: Request) -> HttpResponse:
 
 def _build_place_detail_page(request: Request, place: Place) -> Record:
     def build_context() -> dict[str, Any]:
-        children = gate.filter_visible(place.children.all(), request.viewer, "list").order_by(
+        children = gate.filter_visible(place.children.filter(ended_on=place.ended_on), request.viewer, "list").order_by(
             "kind", Length("code"), "code"
         )
         page = Paginator(children, ROWS).get_page(request.GET.get("page"))
         point = geometry.format_degrees(place.lat_e7), geometry.format_degrees(place.lon_e7)
         return {
             "place": place,
+            "successor": build_successor_link(place, request.viewer),
             "point": point,
             "page": page,
-            "below": [(child, _get_place_url(child)) for child in page],
+            "below": [(child, get_place_url(child)) for child in page],
         }
 
     parent = Link(_("楼栋房屋"), reverse("places:list"))
     if place.parent and request.viewer.can("places.edit", place.parent.path):
-        parent = Link(place.parent.title, _get_place_url(place.parent))
+        parent = Link(place.parent.title, get_place_url(place.parent))
     return Record(
         title=place.title,
-        url=_get_place_url(place),
+        url=get_place_url(place),
         parent=parent,
         template="places/place.html",
         facts="places/place_facts.html",
@@ -127,8 +147,8 @@ def _build_place_detail_page(request: Request, place: Place) -> Record:
 def show_place(request: Request, uuid: UUID) -> HttpResponse:
     """Show, export or edit a place with its children; a building or door redirects to its residents' page."""
     viewer = request.viewer
-    place = _get_editable_place_or_404(request, uuid)
-    descendants = Place.objects.filter(path__startswith=place.path).exclude(pk=place.pk).order_by("path")
+    place = get_editable_place_or_404(request, uuid)
+    descendants = Place.objects.standing().filter(path__startswith=place.path).exclude(pk=place.pk).order_by("path")
     # This is None unless the URL asks for a download, as with `?save=xlsx`.
     export_response = build_spreadsheet_response(
         request,
@@ -156,7 +176,10 @@ def show_place(request: Request, uuid: UUID) -> HttpResponse:
     )
     add_link = Link(_("新增下级"), reverse("places:add", args=[uuid]), "plus")
     links = [Link(pgettext("button", "导入"), reverse("imports:places"), "upload")]
-    return serve_record(request, record, {"edit": edit_action}, next_step=add_link, links=links)
+    if place.kind != Kind.STREET:
+        links.append(build_changes_link(place))
+    next_step = "" if place.ended_on else add_link
+    return serve_record(request, record, {"edit": edit_action}, next_step=next_step, links=links)
 
 
 def _describe_edit(place: Place) -> str:
@@ -212,7 +235,7 @@ def _save_place_form(cleaned_data: dict[str, Any], place: Place, viewer: Viewer)
 @declare_page_access(verb="places.edit", post=True)
 def add_child_place(request: Request, uuid: UUID) -> HttpResponse:
     """Add a place below another."""
-    parent = _get_editable_place_or_404(request, uuid)
+    parent = get_editable_place_or_404(request, uuid)
 
     def add_place_from_form(form: NewPlaceForm) -> None:
         new_place = actions.add_place(parent=parent, by=request.viewer, now=timezone.now(), **form.cleaned_data)

@@ -139,9 +139,15 @@ class Gazetteer:
             return
 
         todays_names = {(get_community_path(path), place.name_key) for path, place in self.places_by_path.items()}
+        # The name of a merged community means the estate that its buildings formed, if there is one.
+        estates = [place for place in renamed_places if place.kind in (Kind.COMPOUND, Kind.HAMLET)]
+        names_of_estates = {name for estate in estates for name in estate.list_former_names()}
+
         for place in renamed_places:
             community_path = get_community_path(place.path)
             names = place.list_former_names()
+            if place.path == community_path:
+                names = [name for name in names if name not in names_of_estates]
             free_names = [name for name in names if (community_path, build_name_key(name)) not in todays_names]
             if place.kind == Kind.BUILDING:  # one with a number is found by that, however it is written
                 unnumbered_names = [name for name in free_names if not address.parse_building_number(name)]

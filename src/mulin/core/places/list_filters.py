@@ -6,8 +6,10 @@ from collections.abc import Iterable, Sequence
 from typing import Any
 
 from django.db.models import Q, QuerySet
+from django.http import HttpRequest
 from django.utils.functional import Promise
 from django.utils.translation import gettext as _
+from django.utils.translation import pgettext
 
 from mulin.core.gate import Viewer
 from mulin.core.places.gazetteer import load_gazetteer
@@ -41,6 +43,21 @@ def build_place_filter(
     return ChoiceFilter(name, label or _("社区"), choices, apply=keep_rows_below)
 
 
+def build_ended_filter() -> ChoiceFilter:
+    """Return the filter that shows places that were ended, moved or merged; see `filter_standing_unless_asked`."""
+    return ChoiceFilter(
+        "ended",
+        _("状态"),
+        [("1", pgettext("place change", "已停用"))],
+        apply=lambda places, _ticked: places.exclude(ended_on=None),
+    )
+
+
+def filter_standing_unless_asked(places: QuerySet[Place], request: HttpRequest) -> QuerySet[Place]:
+    """Filter a list's places to today's, unless the filter of `build_ended_filter` is ticked."""
+    return places if "1" in request.GET.getlist("ended") else places.filter(ended_on=None)
+
+
 def build_community_filter(viewer: Viewer, verb: str) -> ChoiceFilter:
     """Return a filter of the communities where the viewer holds the permission; no choices if only one."""
     communities = list(list_permitted_communities(viewer, verb))
@@ -56,7 +73,8 @@ def build_compound_filters(viewer: Viewer, verb: str, column: str = "place_path"
     if len(communities) > 1:
         return [build_place_filter(communities, column, name="community", label=_("社区"))]
 
-    compounds = Place.objects.filter(parent=communities[0], kind__in=[Kind.COMPOUND, Kind.HAMLET]).order_by("path")
+    estates = Place.objects.standing().filter(kind__in=[Kind.COMPOUND, Kind.HAMLET])
+    compounds = estates.filter(parent=communities[0]).order_by("path")
     if len(compounds) > 1:
         return [build_place_filter(compounds, column, name="compound", label=_("小区或自然村"))]
     return []
@@ -64,5 +82,5 @@ def build_compound_filters(viewer: Viewer, verb: str, column: str = "place_path"
 
 def build_exact_place_filters(viewer: Viewer, verb: str, column: str = "place_path") -> list[ChoiceFilter]:
     """Return a filter by exact place (the sub-district excludes its communities); none if there is one place."""
-    places = [(place.path, place.title) for place in list_permitted_places(viewer, verb)]
+    places = [(place.path, place.title) for place in list_permitted_places(viewer, verb, ended=True)]
     return [ChoiceFilter("place", _("社区"), places, column)] if len(places) > 1 else []

@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from django.core.cache import cache
 from django.db import connection
-from django.db.models import Q, QuerySet
+from django.db.models import F, Q, QuerySet
 from django.http import Http404
 from django.utils.translation import gettext as _
 
@@ -30,7 +30,7 @@ HOTLINE = "12345"  # the fallback while the sub-district has entered no number
 COMMUNITIES = (Kind.COMMUNITY, Kind.VILLAGE)
 NAMES = NameTranslator("mulin.places-in-english", lambda: Place.objects.exclude(kind__in=[Kind.BUILDING, Kind.DOOR]))
 FACILITY_NAMES = NameTranslator("mulin.facilities-in-english", Facility.objects.all)
-COMMUNITY_CACHE_KEY = "mulin.communities"
+COMMUNITY_CACHE_KEY = "mulin.community-rows"
 COMMUNITY_CACHE_SECONDS = 60
 DUTY_KEY = "mulin.duty"
 _MAX_PATH_LENGTH = 120  # of `Place.path`
@@ -53,15 +53,24 @@ def find_subdistrict() -> Place | None:
     return Place.objects.filter(kind=Kind.STREET).order_by("pk").first()
 
 
-def list_communities() -> QuerySet[Place]:
-    """Return all communities, then all villages, each in the order of their codes."""
-    return Place.objects.filter(kind__in=COMMUNITIES).order_by("kind", "path")
+def list_communities(*, ended: bool = False) -> QuerySet[Place]:
+    """Return all communities, then all villages, each in the order of their codes.
+
+    With `ended`, those that were merged into another are among them: records and figures of the past need them.
+    """
+    places = Place.objects.all() if ended else Place.objects.standing()
+    return places.filter(kind__in=COMMUNITIES).order_by("kind", "path")
 
 
-def list_permitted_places(viewer: Viewer, verb: str) -> QuerySet[Place]:
-    """Return the sub-district, communities and villages where the viewer holds the permission, by path."""
+def list_permitted_places(viewer: Viewer, verb: str, *, ended: bool = False) -> QuerySet[Place]:
+    """Return the sub-district, communities and villages where the viewer holds the permission, by path.
+
+    With `ended`, those that were merged into another follow at the end.
+    """
     kinds = COMMUNITIES if is_community_alone() else (Kind.STREET, *COMMUNITIES)
-    return Place.objects.filter(viewer.build_scope_filter(verb, "path"), kind__in=kinds).order_by("path")
+    places = Place.objects.all() if ended else Place.objects.standing()
+    permitted_places = places.filter(viewer.build_scope_filter(verb, "path"), kind__in=kinds)
+    return permitted_places.order_by(F("ended_on").asc(nulls_first=True), "path")
 
 
 def list_permitted_communities(viewer: Viewer, verb: str) -> QuerySet[Place]:
@@ -84,17 +93,24 @@ def find_community_of_path(path: str) -> Place | None:
     return Place.objects.filter(path=get_community_path(path)).first()
 
 
-def _get_cached_communities(path: str = "") -> dict[str, tuple[str, str, str]]:
-    """Return the name, English name and telephone of the sub-district and each community, by path.
+class _CachedCommunity(NamedTuple):
+    name: str
+    name_en: str
+    phone: str
+    successor_code: str | None
+
+
+def _get_cached_communities(path: str = "") -> dict[str, _CachedCommunity]:
+    """Return the names and telephone of the sub-district and each community, merged ones too, by path.
 
     They are cached for a minute, and reloaded if `path` is not among them.
     """
-    communities: dict[str, tuple[str, str, str]] = cache.get(COMMUNITY_CACHE_KEY) or {}
+    communities: dict[str, _CachedCommunity] = cache.get(COMMUNITY_CACHE_KEY) or {}
     is_new_path = bool(path) and path not in communities
     if not communities or is_new_path:
         places = Place.objects.filter(kind__in=(Kind.STREET, *COMMUNITIES)).order_by("kind", "path")
-        rows = places.values_list("path", "name", "name_en", "phone")
-        communities = {place_path: (name, name_en, phone) for place_path, name, name_en, phone in rows}
+        rows = places.values_list("path", "name", "name_en", "phone", "successor__code")
+        communities = {row[0]: _CachedCommunity(*row[1:]) for row in rows}
         cache.set(COMMUNITY_CACHE_KEY, communities, COMMUNITY_CACHE_SECONDS)
     return communities
 
@@ -107,15 +123,20 @@ def clear_community_cache() -> None:
 def get_community_title(path: str) -> str:
     """Return the name of the community in which a path lies, cached for up to a minute."""
     community_path = get_community_path(path)
-    name, name_en, _phone = _get_cached_communities(community_path)[community_path]
-    return choose_localized_name(name, name_en)
+    community = _get_cached_communities(community_path)[community_path]
+    return choose_localized_name(community.name, community.name_en)
 
 
 def get_community_phone(path: str) -> str:
     """Return the telephone of the community in which a path lies, or ""; cached for up to a minute."""
     community_path = get_community_path(path)
-    _name, _name_en, phone = _get_cached_communities(community_path)[community_path]
-    return phone
+    return _get_cached_communities(community_path)[community_path].phone
+
+
+def find_successor_code(code: str) -> str | None:
+    """Return the code of the community into which one was merged, or None; cached for up to a minute."""
+    communities = _get_cached_communities().items()
+    return next((community.successor_code for path, community in communities if path.endswith(f"/{code}/")), None)
 
 
 class CommunitySummary(NamedTuple):
@@ -126,30 +147,37 @@ class CommunitySummary(NamedTuple):
     title: str
 
 
-def list_cached_communities() -> list[CommunitySummary]:
-    """Return every community, then every village, cached for up to a minute."""
+def list_cached_communities(*, ended: bool = False) -> list[CommunitySummary]:
+    """Return every community, then every village, cached for up to a minute; for `ended` see `list_communities`."""
     summaries = []
-    for path, (name, name_en, _phone) in _get_cached_communities().items():
+    for path, (name, name_en, _phone, successor_code) in _get_cached_communities().items():
         _subdistrict_code, *codes = path.rstrip("/").split("/")
-        if codes:  # leaves out the sub-district
+        if codes and (ended or not successor_code):  # the sub-district has no further code
             summaries.append(CommunitySummary(path, codes[0], choose_localized_name(name, name_en)))
     return summaries
 
 
 def is_community_alone() -> bool:
     """Return whether one community runs this installation by itself; the top of the tree then bears its name."""
-    names = [name for name, _english, _phone in _get_cached_communities().values()]
+    names = [community.name for community in _get_cached_communities().values()]
     return len(names) == 2 and names[0] == names[1]  # the one community and the sub-district
 
 
 def get_community_or_404(code: str) -> CommunitySummary:
     """Return the cached summary of the community or village with this code, or raise Http404."""
     for _attempt in range(2):
-        community = next((summary for summary in list_cached_communities() if summary.code == code), None)
+        community = next((summary for summary in list_cached_communities(ended=True) if summary.code == code), None)
         if community:
             return community
         cache.delete(COMMUNITY_CACHE_KEY)  # it may be new
     raise Http404
+
+
+def find_latest_successor(place: Place) -> Place:
+    """Return what a place has become by moves and merges; without any, the place itself."""
+    while place.successor:
+        place = place.successor
+    return place
 
 
 def describe_ended_place(place: Place) -> str:

@@ -225,7 +225,7 @@ def _get_or_build_walking_network(version: str, survey_id: int, edits: tuple[Way
     raw = deserialize_walking_network(bytes(survey_data))
     net = reach.build(raw, [convert_map_edit_for_engine(edit) for edit in edits])
 
-    mapped_buildings = Place.objects.filter(kind=Kind.BUILDING, lat_e7__isnull=False).order_by("path")
+    mapped_buildings = Place.objects.standing().filter(kind=Kind.BUILDING, lat_e7__isnull=False).order_by("path")
     buildings = list(mapped_buildings.only("path", "lon_e7", "lat_e7"))
     doors = _snap_rows_to_walking_network(net, buildings)
 

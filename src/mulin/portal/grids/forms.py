@@ -81,7 +81,7 @@ class GridForm(TokenForm):
         ]
 
         if grid:
-            linked_places = _sort_places(Place.objects.filter(grid_link__grid=grid))
+            linked_places = _sort_places(Place.objects.standing().filter(grid_link__grid=grid))
             doors = [place for place in linked_places if place.kind == Kind.DOOR]
             self.linked_doors = {door.exported_address: door for door in doors}
             self.initial = self._build_initial_values(grid, linked_places)
@@ -89,7 +89,7 @@ class GridForm(TokenForm):
             self.initial = {"name": self._suggest_unused_grid_name()}
 
     def _list_places_above_doors(self) -> list[Place]:
-        places = Place.objects.filter(path__below=self.community.path).exclude(kind=Kind.DOOR)
+        places = Place.objects.standing().filter(path__below=self.community.path).exclude(kind=Kind.DOOR)
         return _sort_places(places.exclude(pk=self.community.pk).select_related("parent").defer("shape"))
 
     def _format_place_choice_label(self, place: Place, assigned_grid: Grid | None, grid: Grid | None) -> str:

@@ -189,7 +189,7 @@ def create_grid(request: Request) -> HttpResponse:
 def _list_grid_buildings_and_flats(grid: Grid) -> list[tuple[str, str]]:
     """Return a grid's buildings and individually assigned flats, each with its URL."""
     building_or_own_flat = Q(kind=Kind.BUILDING) | Q(kind=Kind.DOOR, grid_link__grid=grid)
-    grid_places = select_places_with_grid().filter(building_or_own_flat, in_grid=grid.pk)
+    grid_places = select_places_with_grid().filter(building_or_own_flat, in_grid=grid.pk, ended_on=None)
     places = sorted(
         grid_places.select_related("parent").defer("shape"), key=lambda place: build_natural_sort_key(place.path)
     )

@@ -109,7 +109,7 @@ class PlaceNames:
     """The names of the sub-district, its communities and their estates, as people write them in a question."""
 
     def __init__(self) -> None:
-        places = Place.objects.filter(kind__in=(Kind.STREET, *COMMUNITIES, Kind.COMPOUND, Kind.HAMLET))
+        places = Place.objects.standing().filter(kind__in=(Kind.STREET, *COMMUNITIES, Kind.COMPOUND, Kind.HAMLET))
         self.places = list(places.defer("shape").order_by("path"))
         self.communities = [place for place in self.places if place.kind in COMMUNITIES]
         self._short_names = {place.path: _PLACE_SUFFIX.sub("", place.name) for place in self.communities}

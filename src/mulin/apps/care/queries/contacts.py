@@ -122,7 +122,8 @@ def list_grid_workers(community: Place, home: str) -> list[tuple[Contact, str, s
 
     places_by_grid = defaultdict[int, list[Place]](list)
     home_grid = GridMap().find_grid(home)
-    for link in GridPlace.objects.filter(grid__community=community).select_related("place__parent__parent"):
+    links = GridPlace.objects.filter(grid__community=community, place__ended_on=None)
+    for link in links.select_related("place__parent__parent"):
         places_by_grid[link.grid_id].append(link.place)
 
     workers = list_grid_workers_as_contacts(grids.values())  # each of these contacts has its grid's uuid
@@ -177,7 +178,7 @@ def _load_doors_by_community() -> dict[str, list[str]]:
     doors_by_community: dict[str, list[str]] | None = cache.get(DOORS_CACHE_KEY)
     if doors_by_community is None:
         doors_by_community = defaultdict(list)
-        for path in Place.objects.filter(kind=Kind.DOOR).values_list("path", flat=True):
+        for path in Place.objects.standing().filter(kind=Kind.DOOR).values_list("path", flat=True):
             doors_by_community[get_community_path(path)].append(path)
         cache.set(DOORS_CACHE_KEY, dict(doors_by_community), DOORS_CACHE_SECONDS)
     return doors_by_community

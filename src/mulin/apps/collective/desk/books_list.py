@@ -47,9 +47,11 @@ def _build_books_list_actions(request: Request, rule: LocalRule) -> dict[str, Ac
     # Books belong to a collective or a homeowners' group. Opening books creates that group if it does not exist yet,
     # and creating a group requires "places.edit".
     if by.can_somewhere(KEEPER_PERMISSION) and by.can_somewhere("places.edit"):
-        places = Place.objects.filter(
-            by.build_scope_filter(KEEPER_PERMISSION, "path"), kind__in=bookkeeping.PLACES
-        ).order_by("path")
+        places = (
+            Place.objects.standing()
+            .filter(by.build_scope_filter(KEEPER_PERMISSION, "path"), kind__in=bookkeeping.PLACES)
+            .order_by("path")
+        )
         actions["open"] = components.build_form_action(
             request,
             _("建账"),

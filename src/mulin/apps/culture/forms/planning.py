@@ -176,7 +176,7 @@ class NewActivityForm(_DescriptionForm, _ScheduleForm):
 
         # What the choices of group and of place stand for, by their values.
         self.groups = {str(group.uuid): group for group in self._list_organising_groups(today)}
-        places = Place.objects.filter(kind__in=(PlaceKind.STREET, *COMMUNITIES)).order_by("path")
+        places = Place.objects.standing().filter(kind__in=(PlaceKind.STREET, *COMMUNITIES)).order_by("path")
         self.places_by_path = {place.path: place for place in places}
 
         self._set_kind_choices()

@@ -36,7 +36,7 @@ def list_public_meetings(request: Request) -> HttpResponse:
     """List all meetings, upcoming ones first."""
     state = request.GET.get("state", "")
     place_path = request.GET.get("place", "")
-    places = list(list_communities())
+    places = list(list_communities(ended=True))
     known_state = state if state in Meeting.State.values else ""
     known_path = place_path if place_path in {place.path for place in places} else ""
     meetings = queries.list_visible_meetings(request.viewer, state=known_state, within=known_path)

@@ -26,7 +26,7 @@ def get_resolution_or_404(request: Request, number: str) -> Resolution:
 def list_public_resolutions(request: Request) -> HttpResponse:
     """List all resolutions, latest first."""
     now = timezone.now()
-    places = list(list_communities())
+    places = list(list_communities(ended=True))
     state = request.GET.get("state", "")
     place_path = request.GET.get("place", "")
     known_state = state if state in {*Resolution.State.values, queries.LATE} else ""

@@ -25,7 +25,12 @@ MOST_AT_ONCE = 500
 def list_community_subplaces(file: ElectionFile) -> list[tuple[Place, str]]:
     """Return the community's compounds, hamlets and buildings, each with an unambiguous name."""
     community = file.row.place
-    places = Place.objects.filter(path__startswith=community.path).exclude(kind=Kind.DOOR).exclude(pk=community.pk)
+    places = (
+        Place.objects.standing()
+        .filter(path__startswith=community.path)
+        .exclude(kind=Kind.DOOR)
+        .exclude(pk=community.pk)
+    )
 
     ordered_places = sorted(places, key=lambda place: build_natural_sort_key(place.path))
     return [

@@ -24,7 +24,7 @@ from mulin.core.web.pages import Request, declare_page_access
 
 def get_community_or_404(request: Request, code: str) -> Place:
     """Return the community or village with this code."""
-    return gate.get_visible_or_404(list_communities(), request.viewer, "read", code=code)
+    return gate.get_visible_or_404(list_communities(ended=True), request.viewer, "read", code=code)
 
 
 @declare_page_access(everybody=True)
@@ -54,7 +54,7 @@ def show_community_governance(request: Request, code: str) -> HttpResponse:
     mandates = list_visible_records(Mandate)
     reviews = list_visible_records(Review)
     groups = Group.objects.filter(place=place, kind__in=[GroupKind.SUPERVISORS, GroupKind.DELEGATES], ended_on=None)
-    meetings_by_place = dict(queries.list_regular_meetings(list_communities().filter(pk=place.pk), today))
+    meetings_by_place = dict(queries.list_regular_meetings(list_communities(ended=True).filter(pk=place.pk), today))
     # A demand that lost its last signature has neither topic nor reason left to show.
     shown_demands = demands.filter(~Q(topic="") | ~Q(reason=""))
     is_anonymous = not viewer.ref

@@ -36,9 +36,11 @@ STEPS_TO_EDGE = 5  # from the centre of the map
 
 def _list_buildings_and_facilities(viewer: Viewer, today: date) -> list[Row]:
     """Return the viewer's buildings in house number order, then their facilities."""
-    buildings = Place.objects.filter(
-        viewer.build_scope_filter(MAP_EDIT_PERMISSION, "path"), kind=Kind.BUILDING
-    ).select_related("parent")
+    buildings = (
+        Place.objects.standing()
+        .filter(viewer.build_scope_filter(MAP_EDIT_PERMISSION, "path"), kind=Kind.BUILDING)
+        .select_related("parent")
+    )
     # Ordering by length first puts building 2 before building 10.
     buildings = buildings.defer("shape", "parent__shape").order_by("parent__path", Length("code"), "code")
     facilities = Facility.objects.filter(

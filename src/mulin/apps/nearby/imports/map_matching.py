@@ -50,7 +50,9 @@ def list_unregistered_facilities(map_facilities: Iterable[MapFacility]) -> list[
     for need, name, lon, lat in positioned:
         points_by_need_and_name[need, build_name_key(name)].append((lon or 0, lat or 0))  # `or 0` for the type checker
 
-    houses = list(Place.objects.filter(kind=Kind.BUILDING).exclude(lat_e7=None).select_related("parent").order_by("pk"))
+    houses = list(
+        Place.objects.standing().filter(kind=Kind.BUILDING).exclude(lat_e7=None).select_related("parent").order_by("pk")
+    )
     house_points = [(house.lon_e7 or 0, house.lat_e7 or 0) for house in houses]
 
     candidates = []
@@ -160,7 +162,7 @@ def match_map_buildings(map_buildings: Iterable[MapBuilding]) -> list[tuple[Plac
         if estate:
             map_buildings_by_key[build_estate_key(estate), home.building_number.upper()].append(map_building)
 
-    buildings = Place.objects.filter(kind=Kind.BUILDING).select_related("parent").order_by("path")
+    buildings = Place.objects.standing().filter(kind=Kind.BUILDING).select_related("parent").order_by("path")
     key_by_building = {
         building: (build_estate_key(building.parent.name), building.number)
         for building in buildings

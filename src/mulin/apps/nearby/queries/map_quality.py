@@ -25,9 +25,11 @@ class MapFault:
 
 def list_buildings_without_coordinates(viewer: Viewer) -> QuerySet[Place]:
     """Return the viewer's buildings that have no coordinates."""
-    return Place.objects.filter(
-        viewer.build_scope_filter("map.edit", "path"), kind=Kind.BUILDING, lat_e7=None
-    ).order_by("path")
+    return (
+        Place.objects.standing()
+        .filter(viewer.build_scope_filter("map.edit", "path"), kind=Kind.BUILDING, lat_e7=None)
+        .order_by("path")
+    )
 
 
 def list_disconnected_places(walking_map: WalkingMap, viewer: Viewer) -> list[MapFault]:

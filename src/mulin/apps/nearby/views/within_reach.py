@@ -94,7 +94,9 @@ def choose_home_building(request: Request) -> HttpResponse:
                 building, _address = resolve_address(community.path, door)
                 return redirect("nearby:building", building.uuid)
 
-        buildings = Place.objects.filter(kind=Kind.BUILDING, path__startswith=community.path, lat_e7__isnull=False)
+        buildings = Place.objects.standing().filter(
+            kind=Kind.BUILDING, path__startswith=community.path, lat_e7__isnull=False
+        )
         paginator = Paginator(buildings.select_related("parent").order_by("parent__path", "pk"), HOUSES_PER_PAGE)
         building_page = paginator.get_page(request.GET.get("page"))
         if has_map and building_page:

@@ -14,7 +14,7 @@ DOOR = re.compile(r"(?:.*-)?(\d{1,2})\d\d")  # 201 and 2-1203: the storey is wha
 
 def list_building_plates(place: Place) -> list[identity.House]:
     """Return a number plate for each of a community's buildings whose name is a number."""
-    buildings = Place.objects.filter(kind=Kind.BUILDING, path__below=place.path).select_related("parent")
+    buildings = Place.objects.standing().filter(kind=Kind.BUILDING, path__below=place.path).select_related("parent")
     sortable_plates = []
     for building in buildings.order_by("path"):
         match = NUMBERED.fullmatch(building.name)
@@ -38,7 +38,12 @@ def list_building_plates(place: Place) -> list[identity.House]:
 
 def list_floor_plates(place: Place, phone: str) -> list[identity.Floor]:
     """Return a floor-number sign for each storey up to a community's highest; a village of houses has none."""
-    codes = Place.objects.filter(kind=Kind.DOOR, path__below=place.path).order_by("code").values_list("code", flat=True)
+    codes = (
+        Place.objects.standing()
+        .filter(kind=Kind.DOOR, path__below=place.path)
+        .order_by("code")
+        .values_list("code", flat=True)
+    )
     storeys = [int(match[1]) for match in map(DOOR.fullmatch, codes.distinct()) if match]
     highest = max(storeys, default=0)
     return [identity.Floor(number, phone=phone) for number in range(1, highest + 1)]

@@ -63,7 +63,7 @@ def cluster_recent_voices(now: datetime) -> tuple[list[TopicCluster], list[Voice
     recent_voices = recent_voices.exclude(state__in=Voice.GONE).select_related("words").order_by("pk")
     voices = [voice for voice in recent_voices.iterator() if not voice.only_aloud]
 
-    place_names = dict(Place.objects.filter(kind__in=_NAMED_PLACE_KINDS).values_list("path", "name"))
+    place_names = dict(Place.objects.standing().filter(kind__in=_NAMED_PLACE_KINDS).values_list("path", "name"))
     gazetteer = Gazetteer({path: [name] for path, name in place_names.items()}) if place_names else None
 
     messages = [Message(voice.shown_words, get_distinct_reporter_key(voice), voice.heard_at) for voice in voices]

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import date
 from functools import cache
-from operator import attrgetter
 from urllib.parse import urlencode
 
 from django.http import Http404, HttpResponse
@@ -87,7 +86,7 @@ def show_work_summary(request: Request) -> HttpResponse:
         require(requested_period.first <= today, _("日期不能晚于今天。"))
         period = requested_period
 
-    places = sorted(list_permitted_places(viewer, COMMUNITY), key=attrgetter("path"))
+    places = list(list_permitted_places(viewer, COMMUNITY, ended=True))
     place = _get_requested_place(request, places)
     street = find_subdistrict()
     if street is None:

@@ -204,7 +204,9 @@ class StartPage:
 
         places = list(list_permitted_communities(self.viewer, ROUND_PERMISSION))
         if len(places) == 1:
-            places = list(Place.objects.filter(kind=Kind.BUILDING, path__below=places[0].path).defer("shape"))
+            places = list(
+                Place.objects.standing().filter(kind=Kind.BUILDING, path__below=places[0].path).defer("shape")
+            )
         names = {place.path: place.title for place in places}
         return [(path, names[path]) for path in sorted(names, key=build_natural_sort_key)]
 

@@ -93,7 +93,7 @@ def _run_selection(query: str, areas: Sequence[str], viewer: Viewer, now: dateti
 
 def _select_places(target: str, use: str, areas: Sequence[str], viewer: Viewer) -> QuerySet[Place]:
     kind = Kind.BUILDING if target == Round.Target.BUILDINGS else Kind.DOOR
-    places = Place.objects.filter(_build_area_filter(viewer, areas, "path"), kind=kind)
+    places = Place.objects.standing().filter(_build_area_filter(viewer, areas, "path"), kind=kind)
     if use:
         places = places.filter(dwelling__use=use)
     return gate.filter_visible(places, viewer, "list")

@@ -46,7 +46,7 @@ def list_loans_in_period(first: date, last: date) -> QuerySet[Loan]:
 
 def compute_annual_lending_totals(year: int) -> AnnualLendingTotals:
     """Compute a year's lending totals, with communities in the order of their codes, not ranked."""
-    places = list(list_communities().order_by("path"))
+    places = list(list_communities(ended=True).order_by("path"))
     villages = {place.path for place in places if place.kind == PlaceKind.VILLAGE}
     loans = Loan.objects.filter(
         Q(state__in=LENT_STATES, out_at__year=year) | Q(state=Loan.State.MISSED, closed_at__year=year)

@@ -49,7 +49,7 @@ class CommentConsentForm(TokenForm):
 
 
 def _submit_comment_as_voice(request: Request, row: SurveyWords, form: forms.Form) -> None:
-    place = list_communities().filter(path=row.answer.place_path).first()
+    place = list_communities(ended=True).filter(path=row.answer.place_path).first()
     if place is None:
         raise Http404
 

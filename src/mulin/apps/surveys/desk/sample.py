@@ -65,7 +65,7 @@ class PopulationFiguresForm(forms.Form):
 def _build_population_table(survey: Survey) -> dict[str, Any]:
     """Tabulate the population figures used for weighting, by community and age group, with their sources."""
     figures = survey_queries.list_population_figures(survey)
-    places = {place.path: place for place in list_communities()}
+    places = {place.path: place for place in list_communities(ended=True)}
     counts_by_place: dict[str, dict[str, int]] = {}
     for figure in figures:
         counts_by_place.setdefault(figure.place_path, {})[figure.age] = figure.count

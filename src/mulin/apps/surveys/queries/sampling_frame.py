@@ -27,7 +27,7 @@ _UUIDS_PER_QUERY = 500
 
 def build_sampling_frame(path: str, *, last: int = 0) -> dict[str, list[str]]:
     """Return the UUIDs of a place's households by stratum; with `last`, only those up to that id."""
-    households = Household.objects.filter(door__path__startswith=path)
+    households = Household.objects.filter(door__path__startswith=path, door__ended_on=None)
     if last:
         households = households.filter(pk__lte=last)
 

@@ -31,7 +31,7 @@ class CommunityBalance:
 
 def compute_community_balances() -> list[CommunityBalance]:
     """Return every community's balance of hours with the others; the open minutes sum to 0."""
-    communities = list(list_communities())
+    communities = list(list_communities(ended=True))
     community_paths = {community.path for community in communities}
 
     minutes_given = defaultdict[str, int](int)

@@ -114,7 +114,7 @@ def compute_yearly_help_totals(year: int) -> tuple[HoursTotal | None, list[tuple
     overall_total = add_up_totals(totals)
     community_totals = [
         (place.title, publishable_totals[place.path])
-        for place in list_communities()
+        for place in list_communities(ended=True)
         if place.path in publishable_totals
     ]
     return overall_total.publishable, community_totals

@@ -89,7 +89,7 @@ def _is_voice_at_door(voice: Voice, *, community: Place, door: str) -> bool:
 
 
 def _has_buildings(community: Place) -> bool:
-    return Place.objects.filter(kind=Kind.BUILDING, path__below=community.path).exists()
+    return Place.objects.standing().filter(kind=Kind.BUILDING, path__below=community.path).exists()
 
 
 def _prefill_form_from_mistyped_voice(voice: Voice) -> dict[str, Any]:

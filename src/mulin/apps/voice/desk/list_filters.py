@@ -39,7 +39,7 @@ class CompletionFilter(DateFilter):
 def build_place_filter(request: Request, verb: str = "voice.read") -> ChoiceFilter:
     """Build a place filter offering the viewer's communities, if several, and any place named in the URL."""
     requested_paths = {clean_public_place_path(path) for path in request.GET.getlist("place")}
-    places = list(list_permitted_places(request.viewer, verb))
+    places = list(list_permitted_places(request.viewer, verb, ended=True))
     if len(places) > 1:
         # The sub-district itself has no parent, and is offered only if the URL names it.
         offered_places = [place for place in places if place.parent_id or place.path in requested_paths]

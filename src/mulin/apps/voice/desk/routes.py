@@ -65,7 +65,9 @@ def list_assignment_routes(request: Request) -> HttpResponse:
     today = to_local_date(now)
     by = request.viewer
 
-    places = Place.objects.filter(kind__in=KINDS).filter(by.build_scope_filter(VERB, "path")).order_by("path")
+    places = (
+        Place.objects.standing().filter(kind__in=KINDS).filter(by.build_scope_filter(VERB, "path")).order_by("path")
+    )
     note = _("优先使用小区的分工，其次是社区、街道的分工。都未设置时，由街道办承办。")
     if is_community_alone():
         places = places.exclude(kind=Kind.STREET)

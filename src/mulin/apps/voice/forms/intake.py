@@ -110,7 +110,7 @@ class ResidentVoiceForm(TokenForm):
         posted_pk = self.data.get("community")
         posted_community = next((community for community in communities if str(community.pk) == posted_pk), None)
         community = posted_community or self.initial.get("community")
-        estates = Place.objects.filter(kind__in=[Kind.COMPOUND, Kind.HAMLET]).order_by("path")
+        estates = Place.objects.standing().filter(kind__in=[Kind.COMPOUND, Kind.HAMLET]).order_by("path")
         self.estates = {estate.path: estate for estate in estates.filter(parent=community)} if community else {}
         if len(self.estates) < 2:
             del self.fields["estate"]

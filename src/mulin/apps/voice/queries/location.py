@@ -14,6 +14,7 @@ from mulin.core.places.geometry import Point, is_point_in_polygons, parse_geojso
 from mulin.core.places.models import Facility, Kind, Place
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import (
+    find_latest_successor,
     find_place_by_address,
     format_full_address,
     get_community_path,
@@ -42,7 +43,7 @@ def find_place_by_description(community: str, text: str) -> Place | None:
 def describe_nearest_building(point: Point) -> str:
     """Return the address of the building nearest to a point, within about 100 metres, or ""."""
     lon, lat = point
-    buildings = Place.objects.filter(
+    buildings = Place.objects.standing().filter(
         kind=Kind.BUILDING,
         lat_e7__range=(lat - NEARBY_RADIUS, lat + NEARBY_RADIUS),
         lon_e7__range=(lon - NEARBY_RADIUS, lon + NEARBY_RADIUS),
@@ -108,7 +109,7 @@ def resolve_location(
         path = address_id.strip("/")[:119] + "/"  # a path has at most 120 characters
         place = gate.filter_visible(Place.objects.filter(path=path), ANONYMOUS, "read").first()
         if place is not None:
-            return place, LocationMatch.PLACE
+            return find_latest_successor(place), LocationMatch.PLACE
 
     community, door_address = _find_community_and_door_address(point, address)
     if community is not None:

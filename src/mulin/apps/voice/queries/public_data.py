@@ -33,7 +33,7 @@ def format_local_timestamp(at: datetime | None) -> str | None:
 
 def map_communities_by_path() -> dict[str, Place]:
     """Return the sub-district and its communities by place path."""
-    return {place.path: place for place in (find_subdistrict(), *list_communities()) if place is not None}
+    return {place.path: place for place in (find_subdistrict(), *list_communities(ended=True)) if place is not None}
 
 
 def _get_public_state(matter: Matter) -> str:

@@ -140,7 +140,7 @@ class _RateGroup(NamedTuple):
 def _describe_rate_groups(by: str, rates_by_group: dict[Any, RateSet]) -> dict[Any, _RateGroup]:
     """Return the groups by their key in `rates_by_group`; all communities come in order, and months latest first."""
     if by == "community":
-        return {place.path: _RateGroup(place.title, {"place": place.path}) for place in list_communities()}
+        return {place.path: _RateGroup(place.title, {"place": place.path}) for place in list_communities(ended=True)}
     if by == "unit":
         units = Group.objects.filter(pk__in=rates_by_group)
         return {unit.pk: _RateGroup(unit.title, {"unit": str(unit.uuid)}) for unit in units}

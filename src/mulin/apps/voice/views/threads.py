@@ -63,7 +63,7 @@ def show_public_matter_list(request: Request) -> HttpResponse:
         now = timezone.now()
         filters = parse_matter_filters(request)
         page = DeepPaginator(list_visible_matters(ANONYMOUS, filters, now=now), ROWS).get_page(request.GET.get("page"))
-        community_titles = {community.path: community.title for community in list_cached_communities()}
+        community_titles = {community.path: community.title for community in list_cached_communities(ended=True)}
         category_name = categories.get_current_category_names().get(filters.category) if filters.category else ""
         filter_labels = (
             filters.words,

@@ -26,7 +26,9 @@ def find_exact_community(text: str) -> Place | None:
 
 def find_mentioned_community(text: str) -> Place | None:
     """Return the one community that the text names, itself or by one of its compounds or hamlets."""
-    inner_places = Place.objects.filter(parent__in=list_communities()).exclude(kind__in=(Kind.BUILDING, Kind.DOOR))
+    inner_places = (
+        Place.objects.standing().filter(parent__in=list_communities()).exclude(kind__in=(Kind.BUILDING, Kind.DOOR))
+    )
     for places in (list_communities(), inner_places):
         community_paths = {
             get_community_path(path)

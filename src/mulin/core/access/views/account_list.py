@@ -46,7 +46,7 @@ COMMUNITY_AND_ABOVE = (Kind.STREET, Kind.COMMUNITY, Kind.VILLAGE)
 
 def list_managed_places(viewer: Viewer) -> QuerySet[Place]:
     """Return the street and communities whose accounts the viewer manages."""
-    places = Place.objects.filter(kind__in=COMMUNITY_AND_ABOVE)
+    places = Place.objects.standing().filter(kind__in=COMMUNITY_AND_ABOVE)
     return places.filter(viewer.build_scope_filter("access.manage", "path")).order_by("path")
 
 

@@ -202,7 +202,7 @@ def override_procedure_locally(
     source = _clean_basis_for_rule_change(source, starts_on, now)
     with transaction.atomic():
         # This also locks the community's row, so that its overrides are changed by one request at a time.
-        gate.get_visible_or_404(list_communities().select_for_update(), by, "read", pk=place.pk)
+        gate.get_visible_or_404(list_communities(ended=True).select_for_update(), by, "read", pk=place.pk)
 
         # The limit is the sub-district's rules on the override's first day. `get_procedure_in_force` also refuses a
         # procedure that is not in force then, or that consists of several meetings.

@@ -50,7 +50,7 @@ def _find_requested_community(request: Request) -> Place | None:
     viewer = request.viewer
     if "place" in request.GET:
         code = request.GET["place"].replace("\x00", "")
-        return gate.get_visible_or_404(list_communities(), viewer, "read", code=code) if code else None
+        return gate.get_visible_or_404(list_communities(ended=True), viewer, "read", code=code) if code else None
     return find_viewer_community(viewer)
 
 
@@ -236,7 +236,7 @@ def edit_procedure(request: Request, code: str) -> HttpResponse:
 @declare_page_access(verb="meeting.call", post=True)
 def edit_local_procedure(request: Request, code: str, community: str) -> HttpResponse:
     """Show and handle the form that changes a meeting procedure's rules for one community."""
-    place = gate.get_visible_or_404(list_communities(), request.viewer, "read", code=community)
+    place = gate.get_visible_or_404(list_communities(ended=True), request.viewer, "read", code=community)
     require_permission_at(request.viewer, rule_kinds.get_rule_kind(code).verb, place.path)
 
     newest_version = _list_rule_versions_or_404(code, place=None)[0]

@@ -130,7 +130,9 @@ def _build_schedule_form(
         "area": state.area or None,  # the total floor area of all owners
         "based_on": compute_meeting_version(meeting),
     }
-    parts = Place.objects.filter(path__startswith=meeting.place_path).exclude(kind=Kind.DOOR).order_by("path")
+    parts = (
+        Place.objects.standing().filter(path__startswith=meeting.place_path).exclude(kind=Kind.DOOR).order_by("path")
+    )
     # Without a path, these have the sub-district's figures. A community's own figures are applied on saving.
     procedures = queries.list_procedures_in_force(to_local_date(now))
     form = CallMeetingForm(

@@ -27,6 +27,7 @@ from mulin.core.people.models.residence import Dwelling
 from mulin.core.people.rules.choices import DoorUse
 from mulin.core.people.rules.floor_plan import arrange_doors_by_floor
 from mulin.core.places import address
+from mulin.core.places.desk import build_changes_link, build_successor_link
 from mulin.core.places.grids import GridMap, get_grid_title
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.normalization import build_natural_sort_key
@@ -104,6 +105,9 @@ def _build_door_cells(
     cells = []
     for door in gate.filter_visible(building.children.filter(kind=Kind.DOOR), viewer, "list").defer("shape"):
         household = residents_by_door.get(door.pk, [])
+        if door.ended_on != building.ended_on and not household:
+            continue
+
         visit_times = [times.get(person.pk) for times in (visits, household_visits) for person in household]
         last_visit = max(filter(None, visit_times), default=None)
         if last_visit:
@@ -181,6 +185,9 @@ def _count_households(cell: DoorCell) -> int:
 
 def list_place_action_links(place: Place, viewer: Viewer) -> tuple[Link | str, list[Link]]:
     """Return the primary button ("" for none) and the other action links of a building or door page."""
+    if place.ended_on:
+        return "", [build_changes_link(place)] if viewer.can("places.edit", place.path) else []
+
     links = []
     edit_url = reverse("places:place", args=[place.uuid])
     if viewer.can("people.edit", place.path):
@@ -191,6 +198,8 @@ def list_place_action_links(place: Place, viewer: Viewer) -> tuple[Link | str, l
         links.append(Link(_("编辑门牌") if is_door else _("编辑楼栋"), f"{edit_url}?do=edit", "pencil-line"))
         if not is_door:
             links.append(Link(_("新增门牌"), reverse("places:add", args=[place.uuid]), "door-open"))
+        changes_link = build_changes_link(place)
+        links += [Link(_("拆除或停用"), f"{changes_link.href}?do=end", "circle-x"), changes_link]
 
     if viewer.can("voice.record", place.path):
         return build_record_visit_link(place), links
@@ -222,12 +231,13 @@ def show_building(request: Request, uuid: UUID) -> HttpResponse:
     registered_here = [person for person in people if person.place_path.startswith(building.path)]
     grid = GridMap().find_grid(building.path)
     grid_link = Link(get_grid_title(grid), reverse("grid", args=[grid.uuid])) if grid else None
-    siblings = Place.objects.filter(
+    siblings = Place.objects.standing().filter(
         viewer.build_scope_filter("people.read", "path"), parent=building.parent, kind=Kind.BUILDING
     )
     context = {
         **_build_floor_plan_context(building, cells),
         "building": building,
+        "successor": build_successor_link(building, viewer),
         "by_marks": by_marks,
         "marks": _count_building_residents_by_badge(building, people, badges),
         "without_age": sum(person.birth_year is None for person in registered_here),

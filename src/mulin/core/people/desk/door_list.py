@@ -68,7 +68,9 @@ def _build_use_condition(use: str) -> Q:
 def list_doors(request: Request) -> HttpResponse:
     """List the doors whose residents the viewer may read."""
     viewer = request.viewer
-    doors = Place.objects.filter(viewer.build_scope_filter("people.read", "path"), kind=Kind.DOOR).defer("shape")
+    doors = (
+        Place.objects.standing().filter(viewer.build_scope_filter("people.read", "path"), kind=Kind.DOOR).defer("shape")
+    )
     may_edit = viewer.can_somewhere("people.edit")
     uses: list[tuple[str, Text]] = [*DoorUse.choices, (UNKNOWN, _("不详"))]
 

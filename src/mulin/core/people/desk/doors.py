@@ -29,6 +29,7 @@ from mulin.core.people.desk.households import build_dwelling_action, build_house
 from mulin.core.people.facts.households import get_member_sort_key
 from mulin.core.people.models import Household, Person
 from mulin.core.people.models.residence import Dwelling
+from mulin.core.places.desk import build_successor_link
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import format_full_address
 from mulin.core.web.pages import Request, declare_page_access
@@ -144,6 +145,7 @@ def _build_door_context(dwelling: Dwelling, residents: list[Person], viewer: Vie
     return {
         "door": door,
         "dwelling": dwelling,
+        "successor": build_successor_link(dwelling.door, viewer),
         "may_read_owner": owner is not None and gate.has_permission(viewer, "read", owner),
         "may_edit": viewer.can("people.edit", door.path),
         "has_unassigned": any(person.place_id == door.pk and not person.household_id for person in residents),

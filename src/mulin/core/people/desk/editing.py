@@ -157,7 +157,7 @@ def _save_new_resident(request: Request, form: NewPersonForm) -> str:
 def build_initial_from_query(request: Request) -> dict[str, object]:
     """Return the address of the place that the query names as `at`, or nothing."""
     uuid = parse_uuid(request.GET.get("at", ""))
-    places = Place.objects.filter(request.viewer.build_scope_filter("people.edit", "path"))
+    places = Place.objects.standing().filter(request.viewer.build_scope_filter("people.edit", "path"))
     place = places.filter(uuid=uuid).first() if uuid else None
     if place is None:
         return {}

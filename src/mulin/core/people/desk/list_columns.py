@@ -216,7 +216,7 @@ class ResidentColumns:
         now = self.query.now
         reading = self.query.reading
         people = reading.rewind(people)
-        communities = {place.path: place.title for place in list_communities()}
+        communities = {place.path: place.title for place in list_communities(ended=True)}
         visits = self._load_visit_cells(people)
         badges = {}
         if "marks" in self.shown_names:

@@ -47,7 +47,7 @@ from mulin.core.workbench import (
 
 
 def _list_places_with_marks(viewer: Viewer) -> QuerySet[Place]:
-    places = Place.objects.filter(kind__in=(Kind.STREET, Kind.COMMUNITY, Kind.VILLAGE))
+    places = Place.objects.standing().filter(kind__in=(Kind.STREET, Kind.COMMUNITY, Kind.VILLAGE))
     return places.filter(viewer.build_scope_filter(SENSITIVE, "path")).order_by("path")
 
 

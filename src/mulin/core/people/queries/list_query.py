@@ -250,7 +250,7 @@ class ResidentQuery:
         # PostgreSQL does not accept NUL characters in text.
         wanted = Q(path__in=[path for path in parameters.getlist("building") if "\0" not in path])
         if len(community_paths) == 1 and "\0" not in community_paths[0]:
-            wanted |= Q(path__startswith=community_paths[0])
+            wanted |= Q(path__startswith=community_paths[0], ended_on=None)
         places = Place.objects.filter(viewer.build_scope_filter(READ, "path"), wanted, kind=Kind.BUILDING)
 
         buildings = sorted(places, key=lambda place: build_natural_sort_key(place.path))

@@ -165,7 +165,7 @@ def list_work_log(request: Request) -> HttpResponse:
         summary_query = get_period_of_day(period.first, MONTH).query  # a summary is of one month
 
     events = queries.list_events(EventQuery(viewer=request.viewer, first_day=period.first, last_day=period.last))
-    places = list(list_permitted_places(request.viewer, queries.PERMISSION))
+    places = list(list_permitted_places(request.viewer, queries.PERMISSION, ended=True))
     listing = Listing(
         title=TITLE,
         subtitle=period.format_title_so_far(today),

@@ -1,0 +1,1 @@
+"""Ending, moving and merging places, which touches the rows of every app."""

@@ -1,0 +1,163 @@
+"""Which rows go along when a place moves or is merged.
+
+A model's columns that name a place are found by field. Every such model is in `FOLLOWING` or in `STAYING`; a test fails
+for one that is in neither.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from datetime import date
+from typing import Any, NamedTuple
+
+from django.apps import apps
+from django.db import models
+from django.db.models import Model, Q, QuerySet
+from django.utils.functional import Promise
+from django.utils.translation import pgettext_lazy
+
+from mulin.apps.voice.models import Voice
+from mulin.apps.voice.rules.state import Phase
+from mulin.core.groups.models import GroupKind
+from mulin.core.places.models import Place
+from mulin.core.places.queries import COMMUNITIES
+
+_FINISHED = (Phase.CLOSED, Phase.MERGED)
+_OPEN = [phase for phase in Phase if phase not in _FINISHED]
+# A merged community elects these anew, and a collective's property does not change hands with a merger.
+_BODIES_OF_A_COMMUNITY = (GroupKind.COMMITTEE, GroupKind.SUPERVISORS, GroupKind.DELEGATES, GroupKind.COLLECTIVE)
+
+
+class Scope(NamedTuple):
+    """The path of the place that changes, and the day; a double's past goes along too."""
+
+    path: str
+    on: date
+    is_double: bool = False
+
+
+def list_place_columns(model: type[Model]) -> list[models.Field[Any, Any]]:
+    """List a model's foreign keys to a place, and its texts that are named like a place's path."""
+    return [
+        field
+        for field in model._meta.concrete_fields
+        if field.related_model is Place
+        or (isinstance(field, models.CharField) and field.name.rpartition("_")[-1] in {"path", "place"})
+    ]
+
+
+@dataclass(frozen=True)
+class Following:
+    """The rows of a model that go along: those that meet `when`, or only a double's if that is None.
+
+    `past` names columns that say where something happened. `title` puts the number of rows into the preview.
+    """
+
+    label: str
+    when: Q | Callable[[Scope], Q] | None = None
+    past: tuple[str, ...] = ()
+    title: str | Promise = ""
+
+    @property
+    def model(self) -> type[Model]:
+        """The model."""
+        return apps.get_model(self.label)
+
+    def list_columns(self, scope: Scope) -> list[models.Field[Any, Any]]:
+        """List the columns that change."""
+        return [field for field in list_place_columns(self.model) if scope.is_double or field.name not in self.past]
+
+    def select_rows(self, scope: Scope) -> QuerySet[Any]:
+        """Return the rows that go along."""
+        in_scope = Q()
+        for field in self.list_columns(scope):
+            lookup = f"{field.name}__path__below" if field.is_relation else f"{field.name}__below"
+            in_scope |= Q((lookup, scope.path))
+        rows = self.model._base_manager.filter(in_scope)
+
+        if scope.is_double:
+            return rows
+        if self.when is None:
+            return rows.none()
+        return rows.filter(self.when if isinstance(self.when, Q) else self.when(scope))
+
+
+def _is_open_voice(scope: Scope) -> Q:
+    """Match the requests whose problem lies in the place; `Voice.place` is only where the speaker lives."""
+    is_waiting_here = Q(state=Voice.State.WAITING) & (Q(spot=None) | Q(spot__path__below=scope.path))
+    of_open_matters = Voice.objects.filter(
+        links__undone_at=None, links__matter__phase__in=_OPEN, links__matter__place_path__below=scope.path
+    )
+    return is_waiting_here | Q(pk__in=of_open_matters.values("pk"))
+
+
+ALL = Q()
+PEOPLE = Following("people.Person", lambda scope: Q(left_on=None) | Q(left_on__gt=scope.on))
+MATTERS = Following("voice.Matter", Q(phase__in=_OPEN), title=pgettext_lazy("place change", "事项"))
+FOLLOWING = (
+    PEOPLE,
+    Following("people.Household", ALL),
+    Following("people.Dwelling", ALL),
+    Following("people.MarkKind", ALL),
+    Following("people.Vacancy", ALL),
+    Following("people.DataRequest", Q(answered_at=None)),
+    Following("people.Change"),
+    Following("people.ContactRecord"),
+    Following("access.Login", ALL),
+    Following(
+        "groups.Group",
+        Q(ended_on=None) & ~Q(kind__in=_BODIES_OF_A_COMMUNITY),
+        title=pgettext_lazy("place change", "组织"),
+    ),
+    Following("notifications.Notification", Q(done_at=None)),
+    Following("notifications.Setback", Q(handled_at=None)),
+    Following("places.Facility", Q(ends_on=None), title=pgettext_lazy("place change", "设施")),
+    Following("places.WayEdit", ALL),
+    MATTERS,
+    Following("voice.Voice", _is_open_voice),
+    Following("voice.Round", Q(ended_at=None, matter__phase__in=_OPEN)),
+    Following("voice.Sheet", Q(voice=None)),
+    # The other community has routes of its own for the whole, and its own committee.
+    Following("voice.Route", ~Q(place__kind__in=COMMUNITIES) & ~Q(unit__kind=GroupKind.COMMITTEE)),
+    Following("care.Contact", ALL, title=pgettext_lazy("place change", "联系人")),
+    Following("care.Visit"),
+    Following("diary.DiaryEntry"),
+    Following("reporting.Report", Q(closed_at=None)),
+    Following("rounds.Round", Q(closed_at=None)),
+    Following(
+        "rounds.Stop",
+        lambda scope: Q(round__closed_at=None, round__place_path__below=scope.path),
+        past=("noted_place",),
+    ),
+    Following("nearby.HomeService", ALL),
+    Following("nearby.Report", Q(looked_at=None)),
+    Following("press.Sign", ALL),
+    Following("sharing.Station", ALL),
+    Following("sharing.Item", ALL),
+    Following("sharing.Copy", ALL),
+    Following("sharing.Loan", Q(closed_at=None)),
+)
+
+STAYING = {
+    "`succession` or `actions` has a rule of its own": """
+        places.Place places.PlaceChange places.Grid places.GridPlace records.Thread access.RoleGrant
+    """,
+    "it follows its person, on the event `PeopleMoved`": "timebank.Holder timebank.Application timebank.Help",
+    "the register or a hash covers it, or it is a figure of the past": """
+        records.Measured people.ContactCount people.Proof people.RecordReview imports.Import takedowns.Takedown
+        surveys.Survey surveys.Invitation surveys.SurveyAnswer surveys.PopulationFigure timebank.Signature
+        reports.Brief reports.MonthNote reports.MonthSubmission reports.Topic
+        sheets.Collection sheets.Fill sheets.Answer nearby.Study nearby.MapFile care.Run district.Offer
+    """,
+    "it is a proceeding or a publication of the community that began it": """
+        meetings.Meeting deliberation.Resolution deliberation.Series mediation.Case election.Election
+        election.Box_places governance.Demand governance.Mandate governance.Review culture.Activity culture.Lesson
+        press.Article press.Issue press.Method press.Permit
+    """,
+    "it is a collective's property": "collective.Books collective.Asset collective.Contract collective.Stake",
+    "it is a setting, and the other community has its own": """
+        meetings.LocalFigures voice.EmergencyPhones voice.WeChatMessage press.Identity
+    """,
+    "its path is that of a file or a page": "records.Attachment access.SavedView",
+}

@@ -1,0 +1,260 @@
+"""Ending, moving and merging places through their page, and taking that back."""
+
+from __future__ import annotations
+
+from datetime import date
+from typing import Any
+
+import pytest
+from django.utils import timezone
+
+from mulin.apps.voice.actions.intake import answer_voice_directly, record_voice
+from mulin.apps.voice.actions.matters import open_matter
+from mulin.apps.voice.models import Matter, Voice
+from mulin.core.access.actions.grids import create_grid
+from mulin.core.access.models import RoleGrant
+from mulin.core.access.viewers import build_login_viewer
+from mulin.core.gate import SYSTEM
+from mulin.core.groups.models import Group
+from mulin.core.imports.place_index import PlaceIndex
+from mulin.core.imports.plan import Wrong
+from mulin.core.people.actions import add_person, record_departure, undo_departure
+from mulin.core.people.models import Change, Dwelling, Person
+from mulin.core.people.rules.choices import DoorUse
+from mulin.core.places.actions import add_place
+from mulin.core.places.doors import group_doors_by_building
+from mulin.core.places.models import Grid, Place
+from mulin.core.places.queries import find_place_by_address, list_communities
+from mulin.core.records.indicator_definitions import MonthRange
+from mulin.core.records.models import Entry
+from tests.browsing import Page
+from tests.new_street import NewStreet, list_verify_findings
+from tests.new_street import street as street  # noqa: PLC0414 - a fixture
+from tests.roll_pages import get_person, import_list
+from tests.round_pages import start_round
+
+pytestmark = pytest.mark.both_databases
+
+
+def as_system() -> dict[str, Any]:
+    return {"by": SYSTEM, "now": timezone.now()}
+
+
+def get_place(path: str) -> Place:
+    return Place.objects.get(path=path)
+
+
+def add(parent: str, kind: str, code: str, name: str) -> Place:
+    return add_place(parent=get_place(parent), kind=kind, code=code, name=name, **as_system())
+
+
+def open_changes(street: NewStreet, path: str, role: str = "office") -> Page:
+    return street.open(f"/desk/places/{get_place(path).uuid}/changes/", role)
+
+
+def undo_last_change(street: NewStreet, path: str) -> Page:
+    return open_changes(street, path).follow("撤销变更").send()
+
+
+def report(street: NewStreet, door: str, *, answered: bool = False) -> Voice:
+    """Record a request at a door, and answer it at once or open a matter."""
+    worker = {"by": build_login_viewer(street.logins["worker"], today=timezone.localdate()), "now": timezone.now()}
+    record_voice(words="楼道灯不亮", channel="visit", place=get_place(door), **worker)
+    voice = Voice.objects.latest("pk")
+    if answered:
+        answer_voice_directly(number=voice.thread.number, text="已修好", **worker)
+    else:
+        texts = {"title": "楼道灯不亮", "description": "", "category": "other", "klass": "ordinary"}
+        open_matter(number=voice.thread.number, **texts, **worker)
+    return voice
+
+
+def count_doors(month: int) -> dict[str, int]:
+    span = MonthRange(date(2026, month, 1), date(2026, month, 30))
+    return {path: len(doors) for path, doors in group_doors_by_building(span).items()}
+
+
+@pytest.fixture
+def town(street: NewStreet) -> NewStreet:
+    """The new street with a second community, 荷塘社区."""
+    add("BG/", "community", "HT", "荷塘社区")
+    return street
+
+
+def test_an_ended_building_leaves_rounds_lists_and_counts_and_comes_back(street: NewStreet) -> None:
+    add("BG/GH/", "building", "1", "1幢")
+    preview = street.open("/desk/buildings/").follow("3幢").follow("拆除或停用")
+    assert "在住居民 11 门牌 11" in preview.text
+    preview.submit(on="2026-12-20")
+
+    assert "3幢" not in start_round(street, "inspection", targets="楼栋").text
+    assert "3幢" not in street.open("/desk/buildings/").text
+    assert (count_doors(11), count_doors(12)) == ({"BG/GH/3/": 11}, {})
+    assert "未找到 3 幢" in street.open("/desk/people/new/", "worker").send(name="贺丽", door="3幢101").text
+    old_page = street.open("/desk/buildings/?ended=1").follow("3幢")
+    assert "自 2026-12-20 起已拆除或停用" in old_page.text
+    assert "高立群" in old_page.text
+
+    undo_last_change(street, "BG/GH/3/")
+
+    assert not Place.objects.exclude(ended_on=None).exists()
+    assert list(Entry.objects.filter(thread__kind="places").order_by("seq").values_list("verb", flat=True)) == [
+        "place.ended",
+        "place.change_undone",
+    ]
+
+
+def test_a_list_builds_anew_on_a_freed_number_which_bars_the_way_back(street: NewStreet) -> None:
+    open_changes(street, "BG/GH/3/").follow("拆除或停用").submit()
+    add("BG/GH/", "building", "3", "3幢")
+
+    import_list(street, "姓名,门牌\n贺丽,3幢101")
+
+    assert get_person("贺丽").place_path == "BG/GH/3~2/101/"
+    assert "桂花社区已有3幢" in undo_last_change(street, "BG/GH/3/").text
+
+
+def test_nobody_is_filed_at_an_ended_door(street: NewStreet) -> None:
+    open_changes(street, "BG/GH/3/101/", "secretary").follow("拆除或停用").submit()
+
+    assert "3幢101已停用" in street.open("/desk/people/new/", "worker").send(name="贺丽", door="3-101").text
+    with pytest.raises(Wrong, match="3幢101已停用"):
+        PlaceIndex().resolve_address(street.community, "3-101", "door")
+
+
+def test_a_moved_building_takes_the_living_along_and_leaves_the_past(town: NewStreet) -> None:
+    running, answered = report(town, "BG/GH/3/101/"), report(town, "BG/GH/3/102/", answered=True)
+    for community, places in (("BG/GH/", [get_place("BG/GH/3/")]), ("BG/HT/", [])):
+        create_grid(community=get_place(community), name="第一网格", places=places, **as_system())
+    record_departure(person=get_person("孙国平"), on=date(2026, 12, 1), **as_system())
+    old_url = f"/desk/buildings/{get_place('BG/GH/3/').uuid}/"
+
+    preview = open_changes(town, "BG/GH/3/").follow("调整归属")
+    assert "在住居民 10 门牌 11 网格 1 在办事项 1" in preview.text
+    preview.submit(target="荷塘社区", on="2026-12-20")
+
+    her = get_person("贺敏")
+    assert (her.place_path, her.household.door.path) == ("BG/HT/3/102/", "BG/HT/3/102/")
+    move = Change.objects.get(person=her, field=Change.PLACE)
+    assert (move.old_place.path, move.on) == ("BG/GH/3/102/", date(2026, 12, 20))
+    assert get_person("孙国平").place_path == "BG/GH/3/303/"
+    assert list(Matter.objects.values_list("place_path", "thread__place_path")) == [("BG/HT/3/", "BG/HT/3/")]
+    assert Voice.objects.get(pk=running.pk).place_path == "BG/HT/3/101/"
+    assert Voice.objects.get(pk=answered.pk).place_path == "BG/GH/3/102/"
+    assert Grid.objects.get(links__place__path="BG/HT/3/", place_path="BG/HT/").name == "桂花社区第一网格"
+    assert (count_doors(11), count_doors(12)) == ({"BG/GH/3/": 11}, {"BG/HT/3/": 11})
+    assert "贺敏" in town.open(old_url, "office").follow("查看现地点").text
+    assert "自 2026-12-20 起为荷塘社区 3幢" in town.open(old_url, "worker").text
+    assert town.open(f"/desk/people/{her.uuid}/", "worker").status == 404
+    assert list_verify_findings() == []
+
+    undo_departure(person=get_person("孙国平"), **as_system())
+    assert get_person("孙国平").place_path == "BG/HT/3/303/"
+
+
+def test_an_undone_move_brings_back_what_was_entered_since(town: NewStreet) -> None:
+    report(town, "BG/GH/3/101/")
+    create_grid(community=town.community, name="第一网格", places=[get_place("BG/GH/3/")], **as_system())
+    open_changes(town, "BG/GH/3/").follow("调整归属").submit(target="荷塘社区")
+    add_person(name="贺丽", place=get_place("BG/HT/3/102/"), **as_system())
+    add_person(name="马兰", place=add("BG/HT/3/", "door", "501", "501"), **as_system())
+
+    assert undo_last_change(town, "BG/HT/3/").status == 200
+
+    assert not Person.objects.exclude(place_path__startswith="BG/GH/3/").exists()
+    assert get_person("贺丽").household == get_person("贺敏").household
+    assert get_person("马兰").place == find_place_by_address("BG/GH/", "3幢501")
+    assert not Change.objects.standing().filter(field=Change.PLACE, on__isnull=False).exists()
+    assert list(Place.objects.standing().filter(path__startswith="BG/HT/").values_list("name")) == [("荷塘社区",)]
+    assert Matter.objects.get().thread.place_path == "BG/GH/3/"
+    assert Grid.objects.get(links__place__path="BG/GH/3/").place_path == "BG/GH/"
+    assert list_verify_findings() == []
+
+    open_changes(town, "BG/GH/3/").follow("调整归属").submit(target="荷塘社区")
+    assert get_person("贺敏").place == find_place_by_address("BG/HT/", "3幢102")
+
+
+def test_a_move_is_refused_onto_a_namesake_twice_or_with_people_left_behind(town: NewStreet) -> None:
+    add("BG/HT/", "building", "3", "3幢")
+    add("BG/HT/", "compound", "DX", "稻香园")
+    form = open_changes(town, "BG/GH/3/").follow("调整归属")
+    assert "荷塘社区已有3幢" in form.send(target="荷塘社区").text
+
+    open_changes(town, "BG/GH/3/101/").follow("拆除或停用").submit()
+    assert "仍登记有居民（1 人）" in form.send(target="荷塘社区 稻香园").text
+
+    record_departure(person=get_person("高立群"), **as_system())
+    form.submit(target="荷塘社区 稻香园")
+    assert "3幢已停用" in form.send(target="荷塘社区 稻香园").text
+    assert get_person("贺敏").place.title == "稻香园3幢102"
+    assert "请先撤销此后的变更" in undo_last_change_of_kind(town, "BG/GH/3/101/", "拆除或停用").text
+    assert "调整归属" not in open_changes(town, "BG/GH/3/", "secretary").main.xpath(".//a//text()")
+
+
+def undo_last_change_of_kind(street: NewStreet, path: str, kind: str) -> Page:
+    page = open_changes(street, path)
+    return page.open(page.main.xpath(".//li[div/b=$kind]//a/@href", kind=kind)[0]).send()
+
+
+def test_a_double_is_merged_with_its_past_and_parted_again(street: NewStreet) -> None:
+    add("BG/GH/", "building", "J", "敬老楼")
+    for name, number in (("贺丽", "102"), ("马兰", "501")):
+        add_person(name=name, place=add("BG/GH/J/", "door", number, number), **as_system())
+    answered = report(street, "BG/GH/J/102/", answered=True)
+    for path, use in (("BG/GH/J/102/", DoorUse.LET), ("BG/GH/3/102/", DoorUse.OWNER_OCCUPIED)):
+        Dwelling.objects.create(door=get_place(path), use=use)
+
+    open_changes(street, "BG/GH/J/", "secretary").follow("合并重复登记").submit(target="3幢")
+
+    assert [get_person(name).place.name for name in ("贺丽", "马兰")] == ["3幢102", "3幢501"]
+    assert get_place("BG/GH/3/102/").dwelling.use == DoorUse.OWNER_OCCUPIED
+    assert get_person("贺丽").household.label == "第2户"
+    assert Voice.objects.get(pk=answered.pk).place_path == "BG/GH/3/102/"
+    assert find_place_by_address("BG/GH/", "敬老楼102").path == "BG/GH/3/102/"
+    assert not Change.objects.filter(field=Change.PLACE, on__isnull=False).exists()
+    assert list_verify_findings() == []
+    add_person(name="马小兰", place=get_place("BG/GH/3/501/"), **as_system())
+
+    undo_last_change(street, "BG/GH/3/")
+
+    homes = [get_person(name).place_path for name in ("贺敏", "贺丽", "马兰", "马小兰")]
+    assert homes == ["BG/GH/3/102/", "BG/GH/J/102/", "BG/GH/J/501/", "BG/GH/J/501/"]
+    assert Voice.objects.get(pk=answered.pk).place_path == "BG/GH/J/102/"
+    assert get_place("BG/GH/3/").former_names == ""
+    assert find_place_by_address("BG/GH/", "3幢501") is None
+
+
+def test_merged_communities_keep_their_numbers_and_staff_and_can_be_parted(
+    town: NewStreet, django_capture_on_commit_callbacks: Any
+) -> None:
+    add("BG/HT/", "building", "3", "3幢")
+    running, answered = report(town, "BG/GH/3/101/"), report(town, "BG/GH/3/102/", answered=True)
+    assert "社区合并" not in open_changes(town, "BG/GH/", "secretary").text
+
+    with django_capture_on_commit_callbacks(execute=True):
+        open_changes(town, "BG/GH/").follow("社区合并").submit(target="荷塘社区")
+
+    her = get_person("贺敏")
+    assert (her.place_path, her.place.title) == ("BG/HT/GH/3/102/", "原桂花社区3幢102")
+    assert [community.code for community in list_communities()] == ["HT"]
+    assert dict(Group.objects.filter(key__startswith="GH").values_list("kind", "place_path")) == {
+        "committee": "BG/GH/",
+        "branch": "BG/HT/",
+    }
+    assert Voice.objects.get(pk=answered.pk).place_path == "BG/GH/3/102/"
+    assert "贺敏" in town.open(f"/desk/people/{her.uuid}/", "worker").text
+    for voice in (running, answered):
+        assert voice.thread.number.startswith("GH-")
+        assert town.open(f"/desk/voice/{voice.thread.number}/", "worker").status == 200
+    assert town.open("/community/GH/", "").url == "/community/HT/"
+    import_list(town, "姓名,社区,门牌\n贺丽,桂花社区,桂花社区3幢102")
+    assert get_person("贺丽").place == her.place
+    assert list_verify_findings() == []
+
+    undo_last_change(town, "BG/HT/")
+
+    assert {get_person(name).place_path for name in ("贺敏", "贺丽")} == {"BG/GH/3/102/"}
+    assert [community.code for community in list_communities()] == ["GH", "HT"]
+    assert not RoleGrant.objects.filter(place__path="BG/HT/", ended_at=None).exists()
+    assert get_place("BG/HT/").former_names == ""
+    assert list_verify_findings() == []
