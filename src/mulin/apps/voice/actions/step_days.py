@@ -162,6 +162,10 @@ def _correct_verdict_days(writer: RegisterWriter, matter: Matter) -> None:
             write_date_correction_entry(writer, matter.thread, corrected, right_day)
 
 
+def _derive_unpromised_work(due_on: date, *, work: dict[str, str]) -> dict[str, Any]:
+    return {"unpromised": work | {"due": due_on.isoformat()}}
+
+
 def _correct_deadlines_of_unpromised_work(writer: RegisterWriter, matter: Matter) -> None:
     """Hold work that was finished without a promise to the deadline that the matter now turns out to have had."""
     state: MatterState | None = None
@@ -170,13 +174,12 @@ def _correct_deadlines_of_unpromised_work(writer: RegisterWriter, matter: Matter
         work = entry.payload.get("unpromised")
         if work and state and state.due and to_deadline_day(state.due).isoformat() != work["due"]:
             due_on = to_deadline_day(state.due)
-            facts: dict[str, Any] = {"unpromised": work | {"due": due_on.isoformat()}}
             deadline = CorrectableDate(
                 name="",
                 label=_("办理时限"),
                 value=date.fromisoformat(work["due"]),
                 entry=(entry.verb, counts[entry.verb], "unpromised"),
-                derive=lambda _day, facts=facts: facts,  # type: ignore[misc]
+                derive=partial(_derive_unpromised_work, work=work),
             )
             write_date_correction_entry(writer, matter.thread, deadline, due_on)
             Commitment.with_unpromised.filter(uuid=entry.payload["id"]).update(due_on=due_on)
