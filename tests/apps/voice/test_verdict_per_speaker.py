@@ -192,21 +192,6 @@ def test_typing_a_residents_name_and_phone_online_does_not_use_up_the_evaluation
     assert matter.round == 2
 
 
-def test_a_receipt_does_not_tell_that_a_typed_name_and_phone_are_an_employees(world: World) -> None:
-    add_group_member(group=world.property, person=world.wang, by=SYSTEM, now=later())
-    typed_speakers = [Speaker(name=name, phone=world.wang.phone) for name in (world.wang.name, "马兰")]
-    numbers = create_matter_of_speakers(world, typed_speakers)
-    Voice.objects.update(channel="web")
-
-    pages = [voices.build_speaker_page(voice, now=later(hours=30)) for voice in Voice.objects.order_by("pk")]
-    assert [(page.may_judge, page.is_barred_as_unit_staff) for page in pages] == [(True, False)] * 2
-    assert [page.is_unit_staff for page in pages] == [True, False], "staff are told"
-
-    with pytest.raises(Refusal, match="在承办单位任职"):
-        evaluate_voice(numbers[0], by=world.callback, how="phone")
-    evaluate_voice(numbers[0])
-
-
 def test_another_name_on_the_same_phone_is_another_speaker(world: World) -> None:
     mother = Speaker(person=world.wang)
     create_matter_of_speakers(world, [mother, Speaker(name="王小明", phone=world.wang.phone)])

@@ -29,11 +29,7 @@ from mulin.apps.voice.queries.assessment_deadlines import (
     map_voices_to_evaluation_deadlines,
 )
 from mulin.apps.voice.queries.calling import find_departed_speaker
-from mulin.apps.voice.queries.conflicts_of_interest import (
-    is_sender_barred_from_evaluating,
-    is_speaker_in_responsible_unit,
-    is_viewer_in_responsible_unit,
-)
+from mulin.apps.voice.queries.conflicts_of_interest import is_speaker_in_responsible_unit, is_viewer_in_responsible_unit
 from mulin.apps.voice.queries.voices import claims_registered_speaker_identity
 from mulin.apps.voice.rules import act_times
 from mulin.apps.voice.rules.attachment_roles import ADDITION_RECORDING, EVALUATION_RECORDING
@@ -68,12 +64,12 @@ def forbid_evaluation_by_answer_recorder(actor_ref: str, locked: MatterTransacti
 
 def _require_may_evaluate(by: Viewer, voice: Voice, locked: MatterTransaction, channel: str) -> None:
     """Refuse an evaluation that this viewer may not give or record for this voice."""
-    _refuse_conflict_of_interest(by, voice, locked, channel)
+    _refuse_conflict_of_interest(by, voice, locked)
     _require_access_through_channel(by, voice, locked.matter, channel)
     _refuse_recorder_of_voice(by, voice, channel)
 
 
-def _refuse_conflict_of_interest(by: Viewer, voice: Voice, locked: MatterTransaction, channel: str) -> None:
+def _refuse_conflict_of_interest(by: Viewer, voice: Voice, locked: MatterTransaction) -> None:
     """Refuse if the viewer or the speaker would be evaluating their own unit's work.
 
     The first and the last test are both about the viewer. The first looks at the units that the viewer is signed in
@@ -82,8 +78,7 @@ def _refuse_conflict_of_interest(by: Viewer, voice: Voice, locked: MatterTransac
     is_signed_in_for_unit = by.groups & locked.state.involved_units
     if is_signed_in_for_unit:
         raise Refusal(_("承办单位不能评价，也不能代他人登记评价。"))
-    is_barred = is_sender_barred_from_evaluating if channel in Evaluation.SELF_GIVEN else is_speaker_in_responsible_unit
-    if is_barred(voice, locked.matter, locked.state):
+    if is_speaker_in_responsible_unit(voice, locked.matter, locked.state):
         raise Refusal(_("反映人在承办单位任职，不参加评价。"))
     forbid_evaluation_by_answer_recorder(by.ref, locked)
     if is_viewer_in_responsible_unit(by, locked.matter, locked.state):

@@ -22,10 +22,7 @@ from mulin.apps.voice.queries.assessment_deadlines import (
     OwnDeadline,
     map_voices_to_evaluation_deadlines,
 )
-from mulin.apps.voice.queries.conflicts_of_interest import (
-    is_sender_barred_from_evaluating,
-    map_voices_to_people,
-)
+from mulin.apps.voice.queries.conflicts_of_interest import is_speaker_in_responsible_unit, map_voices_to_people
 from mulin.apps.voice.queries.receipt_tags import build_speaker_link
 from mulin.apps.voice.queries.resident_news import ANY_UNIT, ResidentNews, join_sentences, tell_entry_to_resident
 from mulin.apps.voice.queries.speaker_choices import can_receive_sms
@@ -204,7 +201,7 @@ def send_late_evaluation_invitations(matter: Matter, state: MatterState, now: da
     links = _map_voices_to_links(voices)
 
     messages = []
-    evaluators = (voice for voice in voices if not is_sender_barred_from_evaluating(voice, matter, state))
+    evaluators = (voice for voice in voices if not is_speaker_in_responsible_unit(voice, matter, state))
     for draft in build_speaker_notification_drafts(evaluators):
         time_limit_text, send_until = _plan_late_invitation(deadlines[draft.number], now)
         details = MessageDetails(

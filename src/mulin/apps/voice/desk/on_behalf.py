@@ -69,8 +69,7 @@ def act_on_behalf_of_speaker(request: Request, number: str) -> HttpResponse:
     # In a follow-up (回访), a worker records the speaker's evaluation of the matter. The speaker must therefore be
     # entitled to evaluate it now (`may_judge`), and the worker must have no conflict of interest.
     may_follow_up = False
-    may_be_asked = speaker_page.may_judge and not speaker_page.is_unit_staff
-    if may_be_asked and speaker_page.matter and not find_departed_speaker(voice):
+    if speaker_page.may_judge and speaker_page.matter and not find_departed_speaker(voice):
         may_follow_up = bool(list_voices_for_follow_up(viewer, speaker_page.matter, [voice]))
 
     # `SAY` is the form for a new report, which has no place on the page of an existing one.

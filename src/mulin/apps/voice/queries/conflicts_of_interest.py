@@ -68,16 +68,6 @@ def is_speaker_in_responsible_unit(voice: Voice, matter: Matter, state: rules.Ma
     return _has_conflict_of_interest(possible_authors, groups, matter, state)
 
 
-def is_sender_barred_from_evaluating(voice: Voice, matter: Matter, state: rules.MatterState | None = None) -> bool:
-    """Return `is_speaker_in_responsible_unit` as far as whoever holds the receipt may learn it.
-
-    Anybody can send any name and telephone online. Barring such a receipt would tell that they are an employee's, and
-    would stop no employee who sends other ones. Staff still record no evaluation for it.
-    """
-    is_unverified = not (voice.speaker_id or voice.speaker_group_id or voice.by_another_hand)
-    return not is_unverified and is_speaker_in_responsible_unit(voice, matter, state)
-
-
 def is_person_in_responsible_unit(person: str, matter: Matter, state: rules.MatterState) -> bool:
     """Return whether the person with this uuid works or recorded for a unit responsible for a matter."""
     if not person:

@@ -16,10 +16,7 @@ from django.shortcuts import get_object_or_404
 from mulin.apps.voice.models import CallRequest, Channel, Evaluation, Matter, Voice, VoiceLink
 from mulin.apps.voice.queries.assessment_deadlines import find_late_evaluation_deadline
 from mulin.apps.voice.queries.cached_counts import select_community_path
-from mulin.apps.voice.queries.conflicts_of_interest import (
-    is_sender_barred_from_evaluating,
-    is_speaker_in_responsible_unit,
-)
+from mulin.apps.voice.queries.conflicts_of_interest import is_speaker_in_responsible_unit
 from mulin.apps.voice.queries.corrections import read_voice_ending
 from mulin.apps.voice.queries.matters import PAGE_RELATIONS, can_report_recurrence, to_last_second
 from mulin.apps.voice.queries.speaker_input import Supplement, list_voice_supplements
@@ -253,8 +250,7 @@ class SpeakerPage:
     told_late: bool  # the window is over, but the speaker's own time is not
     evaluation: Evaluation | None  # the speaker's evaluation, given with any of their receipts
     only_follows: bool  # the speaker joined from an unverified telephone and may not evaluate yet
-    is_unit_staff: bool  # the speaker works for a responsible unit; for staff pages only
-    is_barred_as_unit_staff: bool  # what the receipt shows of that
+    is_unit_staff: bool  # the speaker works for a responsible unit and never evaluates
     needs_other_credential: bool  # the speaker has to use their card or another voice's receipt
     is_active: bool  # neither taken back nor entered by mistake
     may_judge: bool
@@ -348,7 +344,6 @@ class _EvaluationChance(NamedTuple):
 
     late_deadline: datetime | None = None  # the speaker's own last moment, after the matter's window is over
     is_staff: bool = False  # the speaker works for a responsible unit
-    is_barred: bool = False  # and the receipt may say so
     needs_other_credential: bool = False  # an unverified voice claims to be a registered speaker of the matter
     may_judge: bool = False
 
@@ -360,10 +355,9 @@ def _find_evaluation_chance(voice: Voice, matter: Matter, *, follows: bool, now:
         return _EvaluationChance()
 
     is_staff = is_speaker_in_responsible_unit(voice, matter)
-    is_barred = is_staff and is_sender_barred_from_evaluating(voice, matter)
-    needs_other_credential = not is_barred and claims_registered_speaker_identity(voice, matter)
-    may_judge = not (follows or is_barred or needs_other_credential)
-    return _EvaluationChance(late_deadline, is_staff, is_barred, needs_other_credential, may_judge)
+    needs_other_credential = not is_staff and claims_registered_speaker_identity(voice, matter)
+    may_judge = not (follows or is_staff or needs_other_credential)
+    return _EvaluationChance(late_deadline, is_staff, needs_other_credential, may_judge)
 
 
 def _find_active_link(voice: Voice) -> VoiceLink | None:
@@ -425,7 +419,6 @@ def build_speaker_page(voice: Voice, *, now: datetime) -> SpeakerPage:
         evaluation=evaluation,
         only_follows=follows,
         is_unit_staff=chance.is_staff,
-        is_barred_as_unit_staff=chance.is_barred,
         needs_other_credential=chance.needs_other_credential,
         is_active=live,
         may_judge=chance.may_judge,
