@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
-from datetime import date
+import re
+from datetime import date, timedelta
 from typing import Any
+from urllib.parse import urlencode
 
 import pytest
 from django.utils import timezone
@@ -150,6 +152,20 @@ def test_a_moved_building_takes_the_living_along_and_leaves_the_past(town: NewSt
 
     undo_departure(person=get_person("孙国平"), **as_system())
     assert get_person("孙国平").place_path == "BG/HT/3/303/"
+
+
+def test_a_merged_community_keeps_its_population_figures_up_to_its_last_day(town: NewStreet) -> None:
+    Person.objects.update(added_at=timezone.now() - timedelta(days=60))
+    open_changes(town, "BG/GH/").follow("社区合并").submit(target="荷塘社区", on="2026-12-20")
+
+    def read_first_and_last_figure(path: str) -> list[str]:
+        query = urlencode({"period": "2026-12-01..2026-12-28", "area": urlencode({"community": path})})
+        page = town.open(f"/desk/people/population/?{query}", "office")
+        first, *_changes, last = page.main.xpath("//ol[@class='balance']")[0]
+        return [re.findall(r"\d+", figure.text_content())[-1] for figure in (first, last)]
+
+    assert read_first_and_last_figure("BG/GH/") == ["11", "0"]
+    assert read_first_and_last_figure("BG/HT/") == ["0", "11"]
 
 
 def test_an_undone_move_brings_back_what_was_entered_since(town: NewStreet) -> None:

@@ -73,9 +73,9 @@ def list_permitted_places(viewer: Viewer, verb: str, *, ended: bool = False) -> 
     return permitted_places.order_by(F("ended_on").asc(nulls_first=True), "path")
 
 
-def list_permitted_communities(viewer: Viewer, verb: str) -> QuerySet[Place]:
-    """Return the communities and villages where the viewer holds the permission."""
-    return list_communities().filter(viewer.build_scope_filter(verb, "path"))
+def list_permitted_communities(viewer: Viewer, verb: str, *, ended: bool = False) -> QuerySet[Place]:
+    """Return the communities and villages where the viewer holds the permission; for `ended` see `list_communities`."""
+    return list_communities(ended=ended).filter(viewer.build_scope_filter(verb, "path"))
 
 
 def clean_public_place_path(text: str) -> str:

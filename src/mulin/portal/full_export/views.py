@@ -56,7 +56,7 @@ def edit_full_export(request: Request) -> HttpResponse:
     action = Action(
         _("导出全部数据"),
         start_export,
-        partial(FullExportForm, list_permitted_communities(request.viewer, PERMISSION)),
+        partial(FullExportForm, list_permitted_communities(request.viewer, PERMISSION, ended=True)),
         intro="portal/full_export_intro.html",
         note=_("文件含完整的电话和身份证号，请妥善保管。导出将记入台账，居民可在查阅记录中看到。文件保留一天。"),
         button=_("开始导出"),
@@ -70,7 +70,8 @@ def download_full_export(request: Request, job: UUID) -> HttpResponse:
     """Download the ZIP that a job of the viewer has made."""
     viewer = request.viewer
     export_job = gate.get_visible_or_404(Job.objects.filter(kind=JOB, asked_by=viewer.ref), viewer, "read", uuid=job)
-    community = get_object_or_404(list_permitted_communities(viewer, PERMISSION), uuid=export_job.asked["community"])
+    communities = list_permitted_communities(viewer, PERMISSION, ended=True)
+    community = get_object_or_404(communities, uuid=export_job.asked["community"])
     if not export_job.is_over:
         return redirect("jobs:progress", job)
 

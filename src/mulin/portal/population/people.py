@@ -64,7 +64,7 @@ def _find_recording_change(step: Step, changes: Sequence[Change]) -> Change | No
 def _build_rows(entries: list[Entry], *, balance: Balance, viewer: Viewer, now: datetime) -> list[_Row]:
     people = _load_people(entries)
     homes = Place.objects.in_bulk({entry.path for entry in entries}, field_name="path")
-    communities = {place.path: place.title for place in list_communities()}
+    communities = {place.path: place.title for place in list_communities(ended=True)}
     changes = _load_changes(entries)
     names = get_public_actor_names(change.edit.by for own_changes in changes.values() for change in own_changes)
     if any(condition.key.startswith("mark") for condition in balance.group):  # being listed discloses the tag

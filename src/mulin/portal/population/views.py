@@ -60,7 +60,7 @@ def _to_query(*conditions: Condition) -> str:
 
 
 def _list_area_choices(viewer: Viewer) -> Choices:
-    communities = list(list_permitted_communities(viewer, READ))
+    communities = list(list_permitted_communities(viewer, READ, ended=True))
     grids = list_grids(viewer)
     choices: Choices = [("", communities[0].title if len(communities) == 1 else _("全部社区"))]
     if len(communities) > 1:

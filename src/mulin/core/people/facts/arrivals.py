@@ -23,7 +23,7 @@ _PERIOD_LABELS = {"month": gettext_lazy("本月"), "last-month": gettext_lazy("�
 def _build_entry_filter(_context: FactContext) -> Q:
     """Return a `Q` for the changes by which somebody came to live in a community on a known day."""
     changes_community = Q(field=Change.PLACE)
-    for community in list_communities():
+    for community in list_communities(ended=True):
         changes_community &= ~Q(old_place__path__startswith=community.path, new_place__path__startswith=community.path)
     return (Q(field=Change.RETURN) | changes_community) & Q(day_unknown=False)
 
