@@ -85,3 +85,17 @@ def test_every_label_is_read_back_among_all_communities(street: NewStreet) -> No
                 places_by_label.append((format_label_within(place, ""), place))
 
     assert [label for label, place in places_by_label if gazetteer.find_place(label) != place] == []
+
+
+def test_another_communitys_label_is_not_read_as_a_door_of_an_estate_of_the_same_name(street: NewStreet) -> None:
+    system = {"by": SYSTEM, "now": timezone.now()}
+    for code, name in (("YX", "银杏社区"), ("HT", "荷塘社区")):
+        community = add_place(parent=street.street, kind="community", code=code, name=name, **system)
+        estate = add_place(parent=community, kind="compound", code="TQ", name="天勤家园", **system)
+        building = add_place(parent=estate, kind="building", code="1", name="1幢", **system)
+        add_place(parent=building, kind="door", code="101", name="1幢101", **system)
+    gazetteer = load_gazetteer("BG/YX/")
+
+    assert gazetteer.match_label("荷塘社区 天勤家园1幢101") == []
+    for text in ("银杏社区 天勤家园1幢101", "杭州市天勤家园1幢101"):
+        assert [door.path for door in gazetteer.require_match(text).doors] == ["BG/YX/TQ/1/101/"]

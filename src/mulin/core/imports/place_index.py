@@ -247,5 +247,7 @@ class PlaceIndex:
         if community_path not in self._gazetteers:
             paths = list_path_prefixes(community_path)
             places = (place for path in paths for place in self._places_by_community[path])
-            self._gazetteers[community_path] = Gazetteer(places)
+            other_paths = self._places_by_community.keys() - set(paths)
+            others = [self.by_path[path] for path in other_paths if path in self.by_path]
+            self._gazetteers[community_path] = Gazetteer(places, other_communities=others)
         return self._gazetteers[community_path]

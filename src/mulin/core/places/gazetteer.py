@@ -112,9 +112,12 @@ class Gazetteer:
     """An index of today's places by name and number; a former one counts where no place has it today.
 
     With `fetches_doors`, a building's doors are loaded when they are first needed; otherwise it sends no query.
+    `other_communities` lie outside the index, so an address that begins with one of them matches nothing.
     """
 
-    def __init__(self, places: Iterable[Place] = (), *, fetches_doors: bool = False) -> None:
+    def __init__(
+        self, places: Iterable[Place] = (), *, fetches_doors: bool = False, other_communities: Iterable[Place] = ()
+    ) -> None:
         self.area_names = NameFinder[Place]()
         self.building_names = NameFinder[Place]()
         self.places_by_path: dict[str, Place] = {}  # without doors
@@ -126,6 +129,7 @@ class Gazetteer:
         self._doors: dict[str, _BuildingDoors] = defaultdict(_BuildingDoors)
         self._doors_by_name: dict[str, list[Place]] = defaultdict(list)  # empty if doors are fetched
         self._fetches_doors = fetches_doors
+        self._other_community_keys = [_build_area_key(other.name) for other in other_communities if not other.ended_on]
 
         for place in places:
             if place.ended_on is None:
@@ -313,9 +317,13 @@ class Gazetteer:
         if not area_key:
             return list(places)
 
+        # What stands before the first known name is taken for a city or a district, unless it is another community.
+        names = self.area_names.find_longest_names(area_key)
+        if names and any(key in area_key[: names[0].start] for key in self._other_community_keys):
+            return []
+
         # 桂花园 also fits 桂花园二期 and 新桂花园, but means the estate of exactly that name if there is one.
         places_by_exactness = defaultdict(list)
-        names = self.area_names.find_longest_names(area_key)
         named_areas = [name.bearers for name in names if area_key[name.end :] in {"", "小区"}]
         outer_paths = {area.path for name in names[:-1] for area in name.bearers}
         for place in _prefer_communities(list(places), outer_paths):
@@ -459,6 +467,15 @@ def list_doors_at_address(building: Place, parsed_address: Address) -> list[Plac
 
 def load_gazetteer(within: str = "") -> Gazetteer:
     """Load the places below a path, and those above it, in one query; doors follow when they are needed."""
-    is_in_scope = Q(path__startswith=within) | Q(path__in=list_path_prefixes(within))
+    paths_above = list_path_prefixes(within)
+    is_wanted = Q(path__startswith=within) | Q(path__in=paths_above) | Q(kind__in=[Kind.COMMUNITY, Kind.VILLAGE])
     is_indexed = ~Q(kind=Kind.DOOR) | ~Q(name_en="")  # a door's own English name need not mention its building
-    return Gazetteer(Place.objects.filter(is_in_scope, is_indexed).defer("shape").order_by("path"), fetches_doors=True)
+
+    places = []
+    other_communities = []
+    for place in Place.objects.filter(is_wanted, is_indexed).defer("shape").order_by("path"):
+        if place.path.startswith(within) or place.path in paths_above:
+            places.append(place)
+        else:
+            other_communities.append(place)
+    return Gazetteer(places, fetches_doors=True, other_communities=other_communities)
