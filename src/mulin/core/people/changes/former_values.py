@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from django.db.models import QuerySet
 from django.db.models.functions import Coalesce
@@ -51,18 +51,18 @@ def encode_former_value(field: str, value: object) -> str:
     return salted_hmac("people.former_values", message, algorithm="sha256").hexdigest()[:16]
 
 
-def select_replacing_changes() -> QuerySet[Change]:
+def select_replacing_changes() -> QuerySet[Any]:
     """Return the changes that replaced a value, each with the `record` that its person has since any merge."""
     changes = Change.objects.standing().filter(old_key__isnull=False)
     return changes.annotate(record=Coalesce("person__merged_into", "person"))
 
 
-def select_renamed_ids(name_keys: Collection[str]) -> QuerySet[Change, dict[str, int]]:
+def select_renamed_ids(name_keys: Collection[str]) -> QuerySet[Any, Any]:
     """Return the keys of the people who had one of these normalised names before."""
     return select_replacing_changes().filter(field=NAME, old_key__in=name_keys).values("record")
 
 
-def list_former_values(changes: QuerySet[Change]) -> list[FormerValue]:
+def list_former_values(changes: QuerySet[Any]) -> list[FormerValue]:
     """List the values that some of `select_replacing_changes` replaced, oldest first."""
     rows = changes.order_by("pk").values_list("record", "field", "old_key", "old_place__path", "edit__source")
     return [
