@@ -7,7 +7,7 @@ from django.db.models import Q, QuerySet
 from mulin.core import gate
 from mulin.core.people.facts.catalogue import FactContext
 from mulin.core.people.models import Person
-from mulin.core.people.past.roll import Home, build_absence_filter, load_present_homes, rewrite_for_past
+from mulin.core.people.past.roll import Home, build_absence_filter, load_present_homes
 from mulin.core.people.rules.presence import build_presence_filter
 
 
@@ -36,8 +36,8 @@ def select_residents(
 
 
 def adapt_to_day(condition: Q, context: FactContext) -> Q:
-    """Return a `Q` for the rows of `select_residents` that tests homes and details as they were on the day."""
-    return rewrite_for_past(condition) if context.past else condition
+    """Return a `Q` on people so that it tests homes and details as they were on the day."""
+    return context.past.rewrite(condition) if context.past else condition
 
 
 def load_homes(people: QuerySet[Person], context: FactContext) -> dict[int, Home]:

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any, NamedTuple
 
-from django.db.models import Case, CharField, Exists, F, IntegerField, OuterRef, Q, QuerySet, Subquery, Value, When
+from django.db.models import Case, CharField, Exists, F, OuterRef, Q, QuerySet, Subquery, Value, When
 from django.db.models.functions import Cast, Concat
 
 from mulin.core import gate
@@ -23,7 +23,7 @@ from mulin.core.people.queries.sensitive_reads import BATCH, get_present_path
 from mulin.core.places.models import Place
 
 DATED_DETAILS = ("relation", "hukou_kind", "hukou_area", "hukou_address")
-HOME_PATH = "place_path_then"  # the annotation of `PastRoll.select_visible`
+HOME_PATH = "place_path_then"  # see `PastRoll.select_visible`
 _PLACE_LOOKUPS = {"in", "exact"}  # on the key itself, rather than on a column of the place
 
 
@@ -61,6 +61,11 @@ def is_out_of_sight(person: Person, viewer: Viewer) -> bool:
     return present_path != person.place_path and not viewer.can("people.read", present_path)
 
 
+def _reads_whole_street(viewer: Viewer) -> bool:
+    """Return whether every move is within the viewer's place; a sub-district's path has one slash, as in "BG/"."""
+    return any(grant.verb == "people.read" and grant.path.count("/") <= 1 for grant in viewer.grants)
+
+
 def _translate_lookup_to_place(lookup: str) -> str | None:
     """Return the lookup on `Place` that equals one on a person's home; None for a lookup on anything else."""
     column, *rest = lookup.split("__")
@@ -87,21 +92,6 @@ def _translate_to_place(condition: Any) -> Q | None:
     return Q(*children, _connector=condition.connector, _negated=condition.negated)
 
 
-def rewrite_for_past(condition: Any) -> Any:
-    """Return a `Q` on people that tests the values of an earlier day; it needs the rows of `select_visible`."""
-    if on_place := _translate_to_place(condition):
-        return Q(place_then__in=Place.objects.filter(on_place).values("pk"))
-    if isinstance(condition, Q):
-        children = map(rewrite_for_past, condition.children)
-        return Q(*children, _connector=condition.connector, _negated=condition.negated)
-    if not isinstance(condition, tuple):
-        return condition
-
-    lookup, value = condition
-    column, *rest = lookup.split("__")
-    return ("__".join([f"{column}_then", *rest]), value) if column in DATED_DETAILS else condition
-
-
 @dataclass(frozen=True)
 class PastRoll:
     """The roll at the end of `day`."""
@@ -111,31 +101,54 @@ class PastRoll:
     def _list_later_changes(self, *fields: str) -> QuerySet[Change]:
         return list_dated_changes(*fields).filter(on__gt=self.day)
 
-    def _build_column(self, field: str, old_column: str, present_column: str, output_field: Any) -> Case:
-        """Build a column's value on the day. Few people have a later change, so only theirs are looked up."""
-        later_changes = self._list_later_changes(field)
-        first_old_value = later_changes.filter(person=OuterRef("pk")).order_by("on", "pk").values(old_column)[:1]
-        has_changed = When(pk__in=later_changes.values("person"), then=Subquery(first_old_value))
-        return Case(has_changed, default=F(present_column), output_field=output_field)
+    def _build_changed_filter(self, field: str) -> Q:
+        return Q(pk__in=self._list_later_changes(field).values("person"))
+
+    def _build_changed_from_filter(self, field: str, old_value: Q, column: str = "pk") -> Q:
+        """Return a `Q` for those whose field has changed since, from a value that meets a `Q` on `Change`."""
+        changes = self._list_later_changes(field)
+        is_earlier = Q(on__lt=OuterRef("on")) | Q(on=OuterRef("on"), pk__lt=OuterRef("pk"))
+        is_first = ~Exists(changes.filter(is_earlier, person=OuterRef("person")))
+        return Q((f"{column}__in", changes.filter(old_value).filter(is_first).values("person")))
+
+    def _build_either_filter(self, field: str, present_value: Q, old_value: Q) -> Q:
+        """Return a `Q` that tests the present value, and the old one of the few who have changed; both use indexes."""
+        return (present_value & ~self._build_changed_filter(field)) | self._build_changed_from_filter(field, old_value)
+
+    def rewrite(self, condition: Any) -> Any:
+        """Return a `Q` on people, or one of its children, so that it tests the homes and details of the day."""
+        if on_place := _translate_to_place(condition):
+            from_there = Q(old_place__in=Place.objects.filter(on_place).values("pk"))
+            return self._build_either_filter(Change.PLACE, Q(condition), from_there)
+        if isinstance(condition, Q):
+            children = map(self.rewrite, condition.children)
+            return Q(*children, _connector=condition.connector, _negated=condition.negated)
+        if not isinstance(condition, tuple):
+            return condition
+
+        lookup, value = condition
+        column, *rest = lookup.split("__")
+        if column not in DATED_DETAILS:
+            return condition
+        return self._build_either_filter(column, Q(condition), Q(("__".join(["old", *rest]), value)))
 
     def build_moved_from_filter(self, viewer: Viewer, verb: str, column: str = "pk") -> Q:
         """Return a `Q` for those who have moved since, from a home where the viewer holds a permission."""
-        moves = self._list_later_changes(Change.PLACE)
-        is_earlier = Q(on__lt=OuterRef("on")) | Q(on=OuterRef("on"), pk__lt=OuterRef("pk"))
-        first_moves = moves.filter(~Exists(moves.filter(is_earlier, person=OuterRef("person"))))
-        from_scope = first_moves.filter(viewer.build_scope_filter(verb, "old_place__path"))
-        return Q((f"{column}__in", from_scope.values("person")))
+        from_scope = viewer.build_scope_filter(verb, "old_place__path", lookup="below")
+        return self._build_changed_from_filter(Change.PLACE, from_scope, column)
 
     def select_visible(self, people: QuerySet[Person], viewer: Viewer) -> QuerySet[Person]:
-        """Keep the people whose home on the day the viewer may read, with the columns for `rewrite_for_past`."""
-        unmoved = people.exclude(pk__in=self._list_later_changes(Change.PLACE).values("person"))
-        moved = people.filter(self.build_moved_from_filter(viewer, "people.read"))
-        visible = gate.filter_visible(unmoved, viewer, "search") | moved
+        """Keep the people whose home on the day the viewer may read, with that home's path as the alias `HOME_PATH`."""
+        has_moved = self._build_changed_filter(Change.PLACE)
+        visible = gate.filter_visible(Person.records.all(), viewer, "search")
+        if not _reads_whole_street(viewer):
+            moved = Person.records.filter(self.build_moved_from_filter(viewer, "people.read"))
+            visible = visible.filter(~has_moved) | moved
 
-        details = {f"{name}_then": self._build_column(name, "old", name, CharField()) for name in DATED_DETAILS}
-        place = self._build_column(Change.PLACE, "old_place", "place", IntegerField())
-        path = self._build_column(Change.PLACE, "old_place__path", "place_path", CharField())
-        return visible.alias(place_then=place, **details).annotate(**{HOME_PATH: path})
+        own_moves = self._list_later_changes(Change.PLACE).filter(person=OuterRef("pk")).order_by("on", "pk")
+        old_path = Subquery(own_moves.values("old_place__path")[:1])
+        path = Case(When(has_moved, then=old_path), default=F("place_path"), output_field=CharField())
+        return (visible & people).alias(**{HOME_PATH: path})
 
     def _load_first_changes(self, fields: Iterable[str], person_ids: Collection[int]) -> dict[int, dict[str, Change]]:
         """Return by person and field the first change after the day."""

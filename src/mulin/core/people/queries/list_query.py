@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable
 from dataclasses import replace
 from datetime import datetime
@@ -10,7 +11,7 @@ from operator import or_
 from typing import Any
 
 from django import forms
-from django.db.models import Q, QuerySet
+from django.db.models import F, Q, QuerySet
 from django.utils.translation import gettext as _
 
 from mulin.core.dates import end_of_day, to_local_date
@@ -138,6 +139,11 @@ class ResidentQuery:
     def _filter_by_grids(self, rows: QuerySet[Person], ticked: list[str]) -> QuerySet[Person]:
         lives_in_grid = reduce(or_, map(self.grids.map.build_condition, ticked))
         return rows.filter(adapt_to_day(lives_in_grid, self.reading))
+
+    def _count_by_grid(self, rows: QuerySet[Person]) -> Counter[str]:
+        if self.reading.past:
+            rows = rows.annotate(**{HOME_PATH: F(HOME_PATH)})  # an alias must be promoted to be read
+        return self.grids.count_rows(rows)
 
     def list_limits_of_day(self) -> list[str]:
         """Return sentences that say what the list of a past day cannot know."""
@@ -275,7 +281,8 @@ class ResidentQuery:
         grid_filter = self.grids.build_filter()
         if self._shows_people_lacking_data:  # `rows` has applied the grids already
             return replace(grid_filter, apply=_leave_rows_unfiltered, count=None)
-        return replace(grid_filter, apply=self._filter_by_grids)
+        count = self._count_by_grid if grid_filter.count else None
+        return replace(grid_filter, apply=self._filter_by_grids, count=count)
 
     def _build_compound_filters(self) -> list[Filter]:
         compound_filters = build_compound_filters(self.viewer, READ)
