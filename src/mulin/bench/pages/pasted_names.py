@@ -62,7 +62,7 @@ def _seed_doors(now: datetime) -> list[Place]:
     return [doors[path] for path in sorted(doors)]
 
 
-def _seed_residents(count: int, chance: random.Random) -> list[Person]:
+def seed_residents(count: int, chance: random.Random) -> list[Person]:
     now = timezone.now()
     names = NameGenerator(chance)
 
@@ -98,7 +98,7 @@ def _write_lines(people: list[Person]) -> list[str]:
 def bench_pasted_names(resident_count: int, rounds: int) -> Iterator[Figure]:
     """Count the queries and the wrong answers, and time the lines beside merely loading the roll."""
     chance = random.Random(0)
-    writers = chance.sample(_seed_residents(resident_count, chance), LINES)
+    writers = chance.sample(seed_residents(resident_count, chance), LINES)
     lines = _write_lines(writers)
     town.update_planner_statistics()
 
