@@ -80,6 +80,7 @@ from mulin.core.gate import Viewer
 from mulin.core.groups.actions import appoint_to_office
 from mulin.core.people.actions import grant_erasure_request
 from mulin.core.people.models import Person
+from mulin.core.people.named_people import require_named_people_present
 from mulin.core.places.models import Place
 from mulin.core.records.models import Attachment
 from mulin.core.records.writing import write_to_register
@@ -96,6 +97,7 @@ UNCHECKED = {
     linking.record_voice_about_matter: Open("anybody may speak, and only the voice that she records is linked"),
     bulk.run_bulk_action: Open("it only repeats the action it is given, which checks"),
     correcting.notify_units: Step(matter_corrections.correct_matter_urgency),
+    require_named_people_present: Step(tickets.record_hotline_ticket),
     categories.record_category_decision: Step(matters.open_matter),
     matter_creation.create_voice_links: Step(linking.link_voice_to_matter),
     photos.delete_resident_attachments: Step(intake.withdraw_voice),
