@@ -217,7 +217,7 @@ class PastRoll:
 def load_present_homes(people: QuerySet[Person]) -> dict[int, Home]:
     """Return the people's present homes by their keys."""
     rows = people.order_by().values_list("pk", "place_path", "place", "place__kind", "household")
-    return {pk: Home(*home) for pk, *home in rows}
+    return {pk: Home(path, place, kind, household) for pk, path, place, kind, household in rows}
 
 
 def _find_old_place(changes: dict[str, Change]) -> Place | None:
