@@ -16,6 +16,7 @@ MOVED = {
     "diary.DiaryHandOver": "voice.DiaryHandOver",
     "diary.DiaryThing": "voice.DiaryThing",
     "diary.DiaryVoice": "voice.DiaryVoice",
+    "people.Change": "people.FormerValue",  # the journal took over its rows, with their uuids
     "people.Proof": "timebank.Proof",
     "reports.Brief": "voice.Brief",
     "reports.Brief_matters": "voice.Brief_matters",
