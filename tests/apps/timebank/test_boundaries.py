@@ -83,8 +83,9 @@ def test_recorded_times_must_overlap_the_plan_and_lie_in_the_past(began: str, en
     assert refusal_of(helping.validate_help_times, help_session, began_at, ended_at, now) == refusal
 
 
-def test_help_counts_on_the_day_somebody_left_and_not_after() -> None:
-    help_session = Help(helper=Person(name="李志强", left_on=day("2026-03-03")))
+def test_help_counts_on_the_day_somebody_left_and_not_after(world: World) -> None:
+    Person.objects.filter(pk=world.li.pk).update(left_on=day("2026-03-03"))
+    help_session = Help(helper=Person.objects.get(pk=world.li.pk))
     now = moment("2026-03-04 01:00")
 
     def refusal_if_begun_at(began: str) -> str:

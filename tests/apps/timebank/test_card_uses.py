@@ -223,19 +223,22 @@ def test_few_helpers_are_no_public_figure(world: World, card: Holder, monkeypatc
 
 def test_erasing_a_holder_keeps_the_ledger_intact_and_anonymous(world: World, card: Holder) -> None:  # noqa: F811
     certificates.issue_hours_certificate(person=world.li, year=2026, by=world.worker, now=later(days=4))
-    store = next(candidate for candidate in personal_data.list_personal_data_stores() if candidate.name == "timebank")
+    stores = {store.name: store for store in personal_data.list_personal_data_stores()}
+    store = stores["timebank"]
 
     assert any(str(card.account) in row.text for row in store.lines(world.li))
 
     erasure = store.erase(world.li, world.worker, later(days=5))
     kept_postings, _reason = erasure.kept[0]
-    assert erasure.gone == 3  # the card, the help and the certificate
+    assert erasure.gone == 4  # the card, the help and two notices about it
     assert kept_postings == 1
     assert not list(store.lines(world.li))
     assert not Holder.objects.exists()
-    assert not Proof.objects.exists()
     assert Help.objects.get().helper is None
     assert get_balance(card.account) == 120
+
+    stores["people"].erase(world.li, world.worker, later(days=5))
+    assert not Proof.objects.exists()
     assert not list_findings()
 
 

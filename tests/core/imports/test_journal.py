@@ -48,7 +48,7 @@ def test_journal_records_places_and_units():
 
     assert changed_row.pk == created_row.pk
     assert created_row.old is None
-    assert changed_row.old == {"name": "9幢", "name_key": "9幢"}
+    assert changed_row.old == {"name": "9幢", "name_key": "9幢", "former_names": ""}
 
     (unit_row,) = import_with_journal("units", "名称,类别,社区\n好邻居物业,物业,GH\n")
     assert unit_row.old is None
