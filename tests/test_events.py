@@ -33,6 +33,7 @@ APPS = {
     "sheets",
     "worklog",
     "places",
+    "people",
 }
 EVENTS = {name: kind for name, kind in vars(events).items() if isinstance(kind, type) and is_dataclass(kind)}
 

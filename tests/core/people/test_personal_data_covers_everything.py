@@ -27,6 +27,7 @@ NOBODY = {
     "people.MarkKind": "what is kept and why, public; who proposed and approved it are references to logins",
     "people.ContactCount": "numbers of visits and calls of a community and a day; the worker is a reference to a login",
     "places.Place": "streets, houses and doors; who lives there is said by people.Person",
+    "places.PlaceChange": "names of places, and for an undo the keys and paths of the rows that followed",
     "places.Grid": "a name, a public telephone and a reference to a login",
     "places.GridPlace": "which places belong to a grid",
     "rounds.Round": "a name, a day and questions; who is in it is said by rounds.Stop",
