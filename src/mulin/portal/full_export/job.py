@@ -11,7 +11,6 @@ from typing import IO, Any
 from uuid import UUID
 
 from django.conf import settings
-from django.db import transaction
 from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
@@ -56,11 +55,11 @@ def request_full_export(*, community: Place, by: Viewer, now: datetime, key: str
     require_permission_at(by, PERMISSION, community.path)
 
     job_key = f"{JOB}:{by.ref}:{key}" if key else ""
-    earlier_job = Job.objects.filter(key=job_key).first() if key else None
-    if earlier_job:  # the same button pressed twice
-        return earlier_job
+    with open_access_register_transaction(community.path, by=by, now=now):  # its lock lets one press in at a time
+        earlier_job = Job.objects.filter(key=job_key).first() if key else None
+        if earlier_job:  # the same button pressed twice
+            return earlier_job
 
-    with transaction.atomic():
         job = jobs.enqueue_job(JOB, by=by, now=now, key=job_key, facts={"community": str(community.uuid)})
         record_export(community, viewer=by, now=now)
     return job
