@@ -16,6 +16,7 @@ import pytest
 from django.http import Http404
 from django.test import Client
 from django.utils import timezone
+from time_machine import TimeMachineFixture
 
 from mulin.apps.voice.actions import evaluations, intake, linking, matter_merging, receipts, speakers, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
@@ -190,6 +191,32 @@ def test_typing_a_residents_name_and_phone_online_does_not_use_up_the_evaluation
 
     matter = evaluate_voice(wang_number, solved=False)
     assert matter.round == 2
+
+
+def test_a_receipt_does_not_tell_whose_name_and_phone_were_typed(
+    world: World, time_machine: TimeMachineFixture
+) -> None:
+    Person.objects.filter(pk=world.li.pk).update(phone="13900005678")
+    add_group_member(group=world.property, person=world.li, by=SYSTEM, now=later())
+    employee = Speaker(name=world.li.name, phone="13900005678")
+    other_speaker = Speaker(name=world.wang.name, phone=world.wang.phone)
+    wang_number, *web_numbers = create_matter_of_speakers(world, [Speaker(person=world.wang), employee, other_speaker])
+    Voice.objects.filter(thread__number__in=web_numbers).update(channel="web")
+    evaluate_voice(wang_number)
+    time_machine.move_to(later(hours=31))
+
+    for number in web_numbers:
+        client = Client()
+        session = client.session
+        session[RECEIPTS_SESSION_KEY] = [number]
+        session.save()
+        receipt = client.get(f"/slip/{number}/").content.decode()
+
+        assert "评价前需要确认身份" in receipt
+        assert "任职" not in receipt
+        assert "您已评价" not in receipt
+        with pytest.raises(Refusal, match="评价前需要确认身份"):
+            evaluate_voice(number)
 
 
 def test_another_name_on_the_same_phone_is_another_speaker(world: World) -> None:

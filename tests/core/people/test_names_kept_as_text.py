@@ -97,6 +97,32 @@ def test_an_act_before_the_death_is_not_asked_about(street: NewStreet) -> None:
     assert send_caller(street, "贺敏", heard_at="2026-12-19T09:00").status == 200
 
 
+def test_a_preview_names_the_rows_of_dead_tenants_keepers_and_callers(street: NewStreet) -> None:
+    def preview(kind: str, *rows: str) -> str:
+        upload = SimpleUploadedFile("表.csv", "\n".join(rows).encode())
+        return street.open(f"/desk/import/{kind}/").send(file=upload).text
+
+    books = street.open("/collective/").follow("建账").submit(place="桂花社区", name="桂花经济合作社")
+    books.follow("登记资产").submit(name="东街店面", kind="店面", area="60平方米")
+
+    assert "第 3 行的承租方，档案显示已去世或迁出" in preview(
+        "contracts",
+        "资产,承租方,开始日期,结束日期,年租金",
+        "东街店面,贺敏,2020-01-01,2024-12-31,9000",
+        "东街店面,贺敏,2025-01-01,2029-12-31,12000",
+    )
+    assert "第 2 行的保管人，档案显示已去世或迁出" in preview(
+        "assets", "资产名称,资产类别,保管人", "西街店面,店面,贺敏", "北街店面,店面,高立群"
+    )
+    assert "第 4 行的反映人，档案显示已去世或迁出" in preview(
+        "voices",
+        "日期,社区,姓名,内容",
+        "2026-12-19,桂花社区,贺敏,路灯不亮",
+        "2026-12-22,桂花社区,马兰,水管漏水",
+        "2026-12-22,桂花社区,贺敏,电梯停了",
+    )
+
+
 def test_a_mediator_who_has_died_since_is_asked_about_at_a_session(street: NewStreet) -> None:
     case = send_mediator(street, "陆文华")
     for party in (1, 2):

@@ -17,6 +17,7 @@ from mulin.apps.collective.imports.books import CollectiveImport, OwnerResolver,
 from mulin.apps.collective.imports.columns import ASSETS
 from mulin.apps.collective.models import Asset, Books
 from mulin.core import parsing
+from mulin.core.imports.departed_names import list_notes_on_departed
 from mulin.core.imports.journal import ImportJournal
 from mulin.core.imports.place_index import PlaceIndex
 from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong
@@ -24,6 +25,7 @@ from mulin.core.imports.quantities import format_measurement_unit_key
 from mulin.core.imports.questions import ImportDraft, ImportQuestion
 from mulin.core.imports.row_numbers import NameAgreement, find_row_numbers
 from mulin.core.parsing import amounts
+from mulin.core.people.named_people import NamedText
 from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Refusal, require
 from mulin.core.spreadsheet import Sheet, SheetRow
@@ -340,7 +342,9 @@ class AssetsImport(CollectiveImport):
         }
         self.rows: dict[Books, list[Asset]] = defaultdict(list)
         self.seen_identities: set[object] = set()  # what identifies the asset of each row so far
+        self.keepers_by_line: dict[int, NamedText] = {}
         plan = super().check(sheet, mapped, progress)
+        plan.notes += list_notes_on_departed(self.keepers_by_line, _("保管人"), self.by)
 
         self.unlisted_assets: dict[Books, list[Asset]] = {}
         is_complete_list = not sheet.partial and answers.get(EXTENT) == WHOLE
@@ -377,6 +381,8 @@ class AssetsImport(CollectiveImport):
         values = _parse_asset_cells(row)
         if row.faults:
             return ""  # a row with faults has no outcome
+
+        self.keepers_by_line[row.line] = NamedText(values["keeper"], books.place_path, self.today)
 
         filled_values = {name: value for name, value in values.items() if value not in (None, "")}
         if stored_asset is None:

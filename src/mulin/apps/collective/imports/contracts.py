@@ -17,10 +17,12 @@ from mulin.apps.collective.imports.columns import CONTRACTS
 from mulin.apps.collective.models import Asset, Books, Contract
 from mulin.apps.collective.rules import measures, rent
 from mulin.core import parsing
+from mulin.core.imports.departed_names import list_notes_on_departed
 from mulin.core.imports.journal import ImportJournal
 from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback
 from mulin.core.imports.quantities import format_measurement_unit_key
 from mulin.core.imports.questions import ImportDraft
+from mulin.core.people.named_people import NamedText
 from mulin.core.places.normalization import build_name_key, collapse_whitespace
 from mulin.core.refusals import Refusal, require
 from mulin.core.spreadsheet import Sheet
@@ -78,7 +80,11 @@ class ContractsImport(CollectiveImport):
         dropped = Contract.objects.filter(state=Contract.State.DROPPED, why=ENDED)
         # (asset, tenant, dates, rent) of the contracts that an import has recorded as dropped.
         self.dropped_identities = set(dropped.values_list("assets", "tenant", "starts_on", "ends_on", "yearly"))
-        return super().check(sheet, mapped, progress)
+        self.tenants_by_line: dict[int, NamedText] = {}
+
+        plan = super().check(sheet, mapped, progress)
+        plan.notes += list_notes_on_departed(self.tenants_by_line, _("承租方"), self.by)
+        return plan
 
     def _read_contract_dates(self, row: ImportRow) -> tuple[date, date]:
         """Read a contract's first and last day, from separate columns or from one cell that holds both."""
@@ -242,6 +248,8 @@ class ContractsImport(CollectiveImport):
         self._set_rent_tracking(row, contract, paid_through, arrears)
         if not row.faults:  # `paid_through` and `arrears` agree with the contract's instalments
             self._queue_contract(books, contract, leased_assets)
+            last_day = min(contract.ends_on, self.today)  # a lease that outlives its tenant needs a look too
+            self.tenants_by_line[row.line] = NamedText(contract.tenant, books.place_path, last_day)
         return "new"
 
     def _is_dropped_contract_known(self, contract: Contract, leased_assets: list[Asset]) -> bool:

@@ -30,7 +30,7 @@ from mulin.apps.voice.queries.assessment_deadlines import (
 )
 from mulin.apps.voice.queries.calling import find_departed_speaker
 from mulin.apps.voice.queries.conflicts_of_interest import is_speaker_in_responsible_unit, is_viewer_in_responsible_unit
-from mulin.apps.voice.queries.voices import claims_registered_speaker_identity
+from mulin.apps.voice.queries.voices import needs_other_credential
 from mulin.apps.voice.rules import act_times
 from mulin.apps.voice.rules.attachment_roles import ADDITION_RECORDING, EVALUATION_RECORDING
 from mulin.apps.voice.rules.corrections import RESULT_EVENT_TYPES
@@ -64,9 +64,16 @@ def forbid_evaluation_by_answer_recorder(actor_ref: str, locked: MatterTransacti
 
 def _require_may_evaluate(by: Viewer, voice: Voice, locked: MatterTransaction, channel: str) -> None:
     """Refuse an evaluation that this viewer may not give or record for this voice."""
+    if channel in Evaluation.SELF_GIVEN:
+        _refuse_unproven_receipt(by, voice, locked)  # first, because the other refusals give their reasons
     _refuse_conflict_of_interest(by, voice, locked)
-    _require_access_through_channel(by, voice, locked.matter, channel)
+    _require_access_through_channel(by, voice, channel)
     _refuse_recorder_of_voice(by, voice, channel)
+
+
+def _refuse_unproven_receipt(by: Viewer, voice: Voice, locked: MatterTransaction) -> None:
+    if gate.has_permission(by, "own", voice) and needs_other_credential(voice, locked.matter, locked.state):
+        raise Refusal(_("评价前需要确认身份。请用邻里卡登录，或到窗口、来电办理。"))
 
 
 def _refuse_conflict_of_interest(by: Viewer, voice: Voice, locked: MatterTransaction) -> None:
@@ -85,23 +92,14 @@ def _refuse_conflict_of_interest(by: Viewer, voice: Voice, locked: MatterTransac
         raise Refusal(_("承办单位不能评价，也不能代他人登记评价。"))
 
 
-def _require_access_through_channel(by: Viewer, voice: Voice, matter: Matter, channel: str) -> None:
+def _require_access_through_channel(by: Viewer, voice: Voice, channel: str) -> None:
     """Require the speaker for a channel in `SELF_GIVEN`, and a worker who may record evaluations for any other.
 
     Speakers prove that a voice is theirs with their resident's card (CARD), or with the voice's receipt (SLIP).
     """
-    is_own_voice = gate.has_permission(by, "own", voice)
-    if channel not in Evaluation.SELF_GIVEN:
-        if not gate.has_permission(by, "voice.judge", voice):
-            raise Http404
-        return
-
-    if not is_own_voice:
+    permission = "own" if channel in Evaluation.SELF_GIVEN else "voice.judge"
+    if not gate.has_permission(by, permission, voice):
         raise Http404
-    # Voices with the same name and phone number count as one speaker, and anybody can enter those online and get a
-    # receipt. If a registered resident also has a voice in the matter, such a receipt must not evaluate in their name.
-    if channel == Evaluation.How.SLIP and claims_registered_speaker_identity(voice, matter):
-        raise Refusal(_("这件事还通过邻里卡或窗口反映过。请用邻里卡登录后评价，或使用当时的回执。"))
 
 
 def _is_viewer_the_speaker(by: Viewer, voice: Voice, channel: str) -> bool:

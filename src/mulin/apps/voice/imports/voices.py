@@ -42,14 +42,16 @@ from mulin.apps.voice.imports.location_parser import LocationResolver
 from mulin.apps.voice.models import Channel, Voice
 from mulin.apps.voice.queries.categories import match_hotline_category
 from mulin.core import parsing
-from mulin.core.dates import ZONE
+from mulin.core.dates import ZONE, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.imports.departed_names import list_notes_on_departed
 from mulin.core.imports.journal import ImportJournal
 from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
 from mulin.core.imports.questions import ImportDraft, ImportQuestion, format_line_numbers, skip_declined_rows
 from mulin.core.imports.steps.dropped_values import ask_about_dropped_values
 from mulin.core.imports.steps.states import ENDED, ENDED_WORDS, KEEP, NO, SKIP
 from mulin.core.parsing.phones import refuse_identity_number
+from mulin.core.people.named_people import NamedText
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import coarsen_place_to_building, get_community_path
@@ -296,7 +298,14 @@ class VoicesImport:
         if self._changed_lines:
             note = _("%(lines)s此前已导入，但办理期限或保密要求与本次不同。原记录不会更新，如需修改请到“热线工单”。")
             plan.notes.append(note % {"lines": format_line_numbers(self._changed_lines)})
+
+        callers_by_line = {message.line: self._name_caller(message) for message in self._messages}
+        plan.notes += list_notes_on_departed(callers_by_line, _("反映人"), self._by)
         return plan
+
+    def _name_caller(self, message: ImportedMessage) -> NamedText:
+        called_on = to_local_date(message.heard_at or self._now)
+        return NamedText(message.name, message.place.path, called_on, message.phone)
 
     def _add_ticket_details(self, message: ImportedMessage, row: ImportRow) -> ImportedMessage:
         handed_at = parse_handover_time(self._handover_texts.get(row.line, ""))

@@ -24,6 +24,7 @@ from mulin.apps.voice.queries.timeline import HistoryLine, build_thread_history
 from mulin.apps.voice.queries.urgency import URGENCY_RANK, get_urgency_rank
 from mulin.apps.voice.rules.corrections import VOICE_CORRECTED, list_steps
 from mulin.apps.voice.rules.matter import JUDGING
+from mulin.apps.voice.rules.state import MatterState
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
@@ -251,7 +252,7 @@ class SpeakerPage:
     evaluation: Evaluation | None  # the speaker's evaluation, given with any of their receipts
     only_follows: bool  # the speaker joined from an unverified telephone and may not evaluate yet
     is_unit_staff: bool  # the speaker works for a responsible unit and never evaluates
-    needs_other_credential: bool  # the speaker has to use their card or another voice's receipt
+    needs_other_credential: bool  # the receipt does not prove enough to give or read an evaluation
     is_active: bool  # neither taken back nor entered by mistake
     may_judge: bool
     may_say_again: bool
@@ -316,21 +317,25 @@ def get_own_voice_or_404(viewer: Viewer, number: str) -> Voice:
     return voice
 
 
-def claims_registered_speaker_identity(voice: Voice, matter: Matter) -> bool:
-    """Return whether an unverified voice claims the identity of a registered speaker in the same matter.
-
-    Voices with the same name and phone number count as one speaker. Nobody checked a name and number that were
-    entered online, so of such voices only the registered speaker's may evaluate.
-    """
-    was_recorded_for_speaker = voice.by_another_hand  # so it was not entered online
-    if voice.speaker_id is not None or was_recorded_for_speaker:
-        return False
-
+def _claims_registered_speaker_identity(voice: Voice, matter: Matter) -> bool:
+    """Return whether a voice has the name and phone number of a registered speaker in the same matter."""
     # Voices that count as one speaker are already grouped: `same_as` points from the later ones to the first. They
     # therefore have the same `first`, and no names or numbers need to be compared here.
     links = VoiceLink.objects.filter(matter=matter, undone_at=None).annotate(first=Coalesce("same_as", "voice"))
     first_voice = links.filter(voice=voice).values("first")
     return links.filter(first__in=first_voice, voice__speaker__isnull=False).exists()
+
+
+def needs_other_credential(voice: Voice, matter: Matter, state: MatterState | None = None) -> bool:
+    """Return whether the receipt of a voice that was sent online is not enough to evaluate a matter.
+
+    Anybody can type any name and number. If they are those of another speaker or of the unit's employee, the receipt
+    must not evaluate. Its holder is not told which, as that would tell a stranger who has complained or works there.
+    """
+    is_verified = voice.speaker_id or voice.speaker_group_id or voice.by_another_hand
+    if is_verified:
+        return False
+    return _claims_registered_speaker_identity(voice, matter) or is_speaker_in_responsible_unit(voice, matter, state)
 
 
 def _is_evaluation_window_open(matter: Matter, now: datetime) -> bool:
@@ -344,7 +349,7 @@ class _EvaluationChance(NamedTuple):
 
     late_deadline: datetime | None = None  # the speaker's own last moment, after the matter's window is over
     is_staff: bool = False  # the speaker works for a responsible unit
-    needs_other_credential: bool = False  # an unverified voice claims to be a registered speaker of the matter
+    needs_other_credential: bool = False
     may_judge: bool = False
 
 
@@ -355,9 +360,9 @@ def _find_evaluation_chance(voice: Voice, matter: Matter, *, follows: bool, now:
         return _EvaluationChance()
 
     is_staff = is_speaker_in_responsible_unit(voice, matter)
-    needs_other_credential = not is_staff and claims_registered_speaker_identity(voice, matter)
-    may_judge = not (follows or is_staff or needs_other_credential)
-    return _EvaluationChance(late_deadline, is_staff, needs_other_credential, may_judge)
+    is_unproven = needs_other_credential(voice, matter)
+    may_judge = not (follows or is_staff or is_unproven)
+    return _EvaluationChance(late_deadline, is_staff, is_unproven, may_judge)
 
 
 def _find_active_link(voice: Voice) -> VoiceLink | None:
@@ -393,6 +398,8 @@ def build_speaker_page(voice: Voice, *, now: datetime) -> SpeakerPage:
     chance = _EvaluationChance()
     if matter and live and evaluation is None:
         chance = _find_evaluation_chance(voice, matter, follows=follows, now=now)
+    elif matter and evaluation and evaluation.voice_id != voice.pk:  # it may be the verdict of somebody else
+        chance = _EvaluationChance(needs_other_credential=needs_other_credential(voice, matter))
 
     replies = _list_replies_since_supplement(added, matter)
     if matter is None:
