@@ -20,7 +20,7 @@ from django.db.models import Model
 from django.db.models.functions import Coalesce
 
 from mulin.core.access.models import Login, RoleGrant
-from mulin.core.people.models import Household, Person
+from mulin.core.people.models import Delegation, Different, Household, Person
 from mulin.core.people.models.residence import Dwelling
 from mulin.core.places.models import GridPlace, Place
 from mulin.core.places.naming import LabelParts
@@ -34,6 +34,8 @@ OWN_PATHS: dict[type[Model], Any] = {
     GridPlace: "place__path",
     Dwelling: "door__path",
     Household: "door__path",
+    Delegation: "principal__place_path",
+    Different: "one__place_path",
 }
 _UNTRACKED_COLUMNS: dict[type[Model], tuple[str, ...]] = {
     Place: LabelParts._fields,  # a label changes when a namesake is added elsewhere, which must not prevent an undo

@@ -81,14 +81,15 @@ class _ArchiveWriter:
         }
         table_reader = TableReader(self._rows)
         roll_reader = roll.RollReader(self._rows, to_local_date(self._now))
-        resident_ids = roll_reader.list_resident_ids()
+        person_ids = roll_reader.list_person_ids()
         files = dict(self._iter_files(table_reader))
-        self._size = sum(map(len, pks_by_table.values())) + len(resident_ids) + len(files)
+        self._size = sum(map(len, pks_by_table.values())) + len(person_ids) + len(files)
 
         headings, *places = roll.iter_place_rows(self._rows)
         self._write_sheet(PLACES_FILE, headings, places)
-        residents = self._read_in_batches(roll_reader.read_rows, resident_ids)
-        self._write_sheet(ROLL_FILE, roll_reader.headings, chain(residents, roll_reader.list_empty_flat_rows()))
+        people = self._read_in_batches(roll_reader.read_rows, person_ids)
+        other_rows = [*roll_reader.list_empty_flat_rows(), *roll_reader.list_own_column_rows()]
+        self._write_sheet(ROLL_FILE, roll_reader.headings, chain(people, other_rows))
 
         for model, table in get_tables().items():
             pks = pks_by_table[model]
@@ -101,7 +102,7 @@ class _ArchiveWriter:
             self._copy_file(name, stored_name)
 
         self._summary.people = self._list_people(table_reader)
-        self._write_description(roll_reader)
+        self._write_description()
         return self._summary
 
     def _advance(self, count: int) -> None:
@@ -170,14 +171,13 @@ class _ArchiveWriter:
             )
         return sorted(uuids)
 
-    def _write_description(self, roll_reader: roll.RollReader) -> None:
+    def _write_description(self) -> None:
         context = {
             "community": self._rows.community,
             "exporter": self._rows.viewer.name,
             "now": self._now,
             "version": __version__,
             "summary": self._summary,
-            "own_kinds": [kind for kind in roll_reader.kinds if not kind.is_shipped],
             "reasons": get_left_out_models(),
         }
         text = render_to_string("portal/full_export.txt", context)

@@ -13,6 +13,7 @@ from mulin.core.imports.plan import ImportRow, Wrong
 from mulin.core.imports.questions import ImportDraft, ImportQuestion, format_line_numbers
 from mulin.core.imports.roll.columns import ADDRESS_FIELDS
 from mulin.core.imports.roll.fact_columns import get_viewer_for_resident_lookups
+from mulin.core.imports.roll.guest_rows import GUEST
 from mulin.core.imports.roll.person_columns import join_address_cells
 from mulin.core.imports.steps.columns import NONE, ask_to_choose_column
 from mulin.core.people.models import Person
@@ -127,8 +128,9 @@ def _ask_for_building_column(draft: ImportDraft) -> None:
 
 def ask_about_rows_without_door(draft: ImportDraft) -> None:
     """Ask about the rows that name no door, in a list whose other rows do."""
-    line_numbers = [line.number for line in draft.sheet.lines if not draft.get_row_text(line, "door")]
-    if not line_numbers or len(line_numbers) == len(draft.sheet.lines):
+    resident_lines = [line for line in draft.sheet.lines if not draft.get_row_text(line, GUEST)]
+    line_numbers = [line.number for line in resident_lines if not draft.get_row_text(line, "door")]
+    if not line_numbers or len(line_numbers) == len(resident_lines):
         return
 
     choices = [(NONE, _("继续导入，新增居民不登记门牌")), (BACK, _("退回这些行，修改后再导入"))]

@@ -16,6 +16,7 @@ from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Refusal
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 
+LATEST_DAY = "latest_departure"  # of an undated departure, as a full export gives it
 _EARLIEST_DEPARTURE = date(1900, 1, 1)
 _MAX_QUOTED_LENGTH = 20  # characters of a wrong date that a message repeats
 # A heading about the resident's own death: 死亡日期, 是否死亡 or 是否在世, but not 户主是否死亡.
@@ -27,7 +28,7 @@ _BARE_DATE = re.compile(r"[\d\s/.:年月日号-]{4,}")
 
 @dataclass(frozen=True, slots=True)
 class Departure:
-    """A resident's departure or death; without a stated date, `day` is the day of the import."""
+    """A resident's departure or death; without a stated date, `day` is the latest possible one."""
 
     day: date
     day_unknown: bool
@@ -51,7 +52,9 @@ def read_departure(row: ImportRow, *, today: date) -> Departure | None:
     try:
         day = parsing.parse_typed_date(row.text(ENDED_ON))
     except Refusal:
-        return Departure(today, day_unknown=True, died=died)
+        latest_day = date.fromisoformat(row.text(LATEST_DAY)) if row.text(LATEST_DAY) else today
+        is_possible = _EARLIEST_DEPARTURE <= latest_day <= today
+        return Departure(latest_day if is_possible else today, day_unknown=True, died=died)
 
     if not _EARLIEST_DEPARTURE <= day <= today:
         quoted_text = row.text(ENDED_ON)[:_MAX_QUOTED_LENGTH]

@@ -21,7 +21,6 @@ from mulin.core.people.facts.households import get_member_sort_key
 from mulin.core.people.journal import get_open_edit
 from mulin.core.people.matching.rows import RegisteredPerson
 from mulin.core.people.models import Household, Person
-from mulin.core.people.queries import list_current_residents
 from mulin.core.people.queries.sensitive_reads import split_into_batches
 from mulin.core.people.rules.choices import Relation
 from mulin.core.places.models import Kind, Place
@@ -106,12 +105,13 @@ class HouseholdAssignments:
     def write(self, journal: ImportJournal, new_ids: Mapping[int, int], now: datetime) -> None:
         """Put the residents into their households; `new_ids` are the ids of the new residents, by line."""
         person_ids = {**self._known_ids, **new_ids}
+        listed_ids = {person_ids[line] for lines in self._lines.values() for line in lines}
         keys_by_path = defaultdict(list)
         for key in self._lines:
             keys_by_path[key.path].append(key)
 
         for paths in split_into_batches(sorted(self._changed_paths)):
-            doors = _load_doors(paths)
+            doors = _load_doors(paths, listed_ids)
             for path, door in doors.items():
                 for key in keys_by_path[path]:
                     door.assign_household(key, {person_ids[line] for line in self._lines[key]})
@@ -189,14 +189,16 @@ class _Door:
         return household in self.assigned
 
 
-def _load_doors(paths: Sequence[str]) -> dict[str, _Door]:
+def _load_doors(paths: Sequence[str], listed_ids: Collection[int]) -> dict[str, _Door]:
+    """Load doors with their present residents, and those departed ones whose household the list names."""
     places = Place.objects.filter(path__in=paths, kind=Kind.DOOR)
     doors = {place.pk: _Door(place) for place in places}
     households = Household.objects.filter(door__in=places).order_by("pk").in_bulk()
     for household in households.values():
         doors[household.door_id].households.append(household)
-    for person in list_current_residents().filter(place__in=places).order_by("pk"):
-        doors[person.place_id].household_of[person] = households.get(person.household_id)
+    for person in Person.objects.filter(place__in=places).order_by("pk"):
+        if person.left_on is None or person.pk in listed_ids:
+            doors[person.place_id].household_of[person] = households.get(person.household_id)
     return {door.place.path: door for door in doors.values()}
 
 

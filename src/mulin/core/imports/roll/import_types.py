@@ -24,6 +24,8 @@ from mulin.core.imports.roll.name_cells import read_names_out_of_cells, read_own
 from mulin.core.imports.roll.party_members import offer_branch_membership, register_membership_undo
 from mulin.core.imports.roll.people import PeopleImport
 from mulin.core.imports.roll.personal_details import read_personal_details
+from mulin.core.imports.roll.record_changes import register_record_undo
+from mulin.core.imports.roll.record_columns import read_owned_doors, read_record_columns
 from mulin.core.imports.roll.resident_warnings import list_resident_warnings
 from mulin.core.imports.roll.roads import read_road_columns
 from mulin.core.imports.roll.undo import register_undo_handlers
@@ -60,7 +62,7 @@ PEOPLE = ImportType(
     rank=20,
     batch=1000,
     remarks=list_resident_warnings,
-    steps=(ask_about_unread_address_columns,),
+    steps=(read_record_columns, ask_about_unread_address_columns),
     last_steps=(
         fill_ditto_marks,
         read_road_columns,
@@ -70,6 +72,7 @@ PEOPLE = ImportType(
         read_personal_details,
         read_arrival_column,
         read_owners_like_names,
+        read_owned_doors,
         read_rows_of_empty_flats,
         read_management_grid_column,
         offer_branch_membership,
@@ -86,3 +89,4 @@ def register_imports() -> None:
     registry.register(PEOPLE)
     register_undo_handlers()
     register_membership_undo()
+    register_record_undo()

@@ -1,7 +1,8 @@
 """The column 标签记录 of a full export, which says of a resident's tags what their own columns cannot.
 
 A tag's own column holds today's value, and is read like any typed list. This one is JSON and is read to the letter: the
-days of each tag, the tags that have ended, and values that the reading of typed lists would change.
+days of each tag and of its last review, the tags that have ended, and values that the reading of typed lists would
+change.
 """
 
 from __future__ import annotations
@@ -20,7 +21,7 @@ from mulin.core.refusals import Refusal
 
 HEADING = "标签记录"
 YES = "是"
-_KEYS = ("标签", "内容", "起", "止")
+_KEYS = ("标签", "内容", "起", "止", "核实")
 _PAST = "已结束"
 
 
@@ -32,6 +33,7 @@ class MarkRecord(NamedTuple):
     starts_on: str
     ends_on: str
     is_past: bool
+    checked_on: str
 
 
 def format_mark_cells(marks: Sequence[tuple[MarkKind, Mark]], today: date) -> dict[str, str]:
@@ -43,12 +45,11 @@ def format_mark_cells(marks: Sequence[tuple[MarkKind, Mark]], today: date) -> di
         if not has_ended:
             cells[kind.name] = YES if kind.is_flag else mark.value
 
-        texts = (kind.name, mark.value, str(mark.starts_on or ""), str(mark.ends_on or ""))
+        texts = (kind.name, mark.value, str(mark.starts_on or ""), str(mark.ends_on or ""), str(mark.checked_on))
         record = {key: text for key, text in zip(_KEYS, texts, strict=True) if text}
         if has_ended:
             record[_PAST] = YES
-        if len(record) > 1:  # more than the name
-            records.append(record)
+        records.append(record)
 
     if records:
         cells[HEADING] = json.dumps(records, ensure_ascii=False)
@@ -57,13 +58,13 @@ def format_mark_cells(marks: Sequence[tuple[MarkKind, Mark]], today: date) -> di
 
 def _parse_record(fields: dict[str, str]) -> MarkRecord:
     name, value, *day_texts = (str(fields.get(key, "")) for key in _KEYS)
-    starts_on, ends_on = (date.fromisoformat(text).isoformat() if text else "" for text in day_texts)
+    starts_on, ends_on, checked_on = (date.fromisoformat(text).isoformat() if text else "" for text in day_texts)
     is_past = _PAST in fields
     if not name or "" < ends_on < starts_on or (is_past and not ends_on):
         raise ValueError(fields)
 
     require_no_forbidden_topic(value)
-    return MarkRecord(name, clean_unencrypted_text(value, LONGEST_VALUE), starts_on, ends_on, is_past)
+    return MarkRecord(name, clean_unencrypted_text(value, LONGEST_VALUE), starts_on, ends_on, is_past, checked_on)
 
 
 def parse_mark_records(text: str) -> list[MarkRecord]:

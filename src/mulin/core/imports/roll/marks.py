@@ -77,6 +77,7 @@ class ImportedMark(NamedTuple):
     starts_on: str = ""
     ends_on: str = ""
     is_past: bool = False  # an earlier period from `mark_records`, which leaves the current tag alone
+    checked_on: str = ""  # from `mark_records` too; without it the import counts as a review
 
 
 _MarksByText = dict[str, list[ImportedMark]]  # each distinct cell text of a column, with the marks that it states
@@ -383,7 +384,6 @@ def _read_mark_records(draft: ImportDraft, finder: FactColumnFinder) -> dict[int
         except Refusal:
             unreadable_texts.append(text)
     ask_about_dropped_values(draft, column, unreadable_texts)
-    draft.mark_columns_read(column)
 
     marks_by_line = defaultdict(list)
     for line in draft.sheet.lines:

@@ -18,17 +18,23 @@ from mulin.core.imports.roll.corrections import NewerCorrections
 from mulin.core.imports.roll.departures import Departure, read_departure
 from mulin.core.imports.roll.dwelling_columns import NO_RESIDENT
 from mulin.core.imports.roll.dwellings import DwellingChanges
+from mulin.core.imports.roll.guest_rows import GUEST, ListedGuest
 from mulin.core.imports.roll.households import HouseholdAssignments
 from mulin.core.imports.roll.identity_number_matching import match_resident_by_identity_number
+from mulin.core.imports.roll.own_columns import list_missing_kinds
 from mulin.core.imports.roll.party_members import BranchMemberships
 from mulin.core.imports.roll.person_columns import ImportedPerson, PersonRowParser, build_row_name_key
+from mulin.core.imports.roll.record_changes import RecordChanges
 from mulin.core.imports.roll.resident_changes import PendingResident, ResidentChanges
 from mulin.core.imports.roll.resident_details import StoredDetails
 from mulin.core.imports.roll.resident_index import ResidentIndex
 from mulin.core.imports.roll.resident_updates import ResidentUpdatePlanner
 from mulin.core.imports.steps.states import ENDED
+from mulin.core.people.guests import LONGEST_NAME
 from mulin.core.people.matching.evidence import MatchDoubt, MatchResult
 from mulin.core.people.matching.rows import EMPTY_LIST_INDEX, ImportedListIndex, PersonInRow, RegisteredPerson
+from mulin.core.people.rules.phone import parse_imported_phone
+from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import get_community_path
 from mulin.core.spreadsheet import Sheet
@@ -49,7 +55,8 @@ class PeopleImport:
 
     def scan_whole_list(self, sheet: Sheet, mapped: Mapped) -> None:
         """Scan the whole list before its batches are validated, in order to tell namesakes apart."""
-        self._list_index = self._parser.scan_whole_list(sheet, mapped)
+        lines = tuple(line for line in sheet.lines if GUEST not in sheet.texts.get(line.number, ()))
+        self._list_index = self._parser.scan_whole_list(replace(sheet, lines=lines), mapped)
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
@@ -95,8 +102,9 @@ class _RowPlanner:
         self._listed_ids: set[int] = set()  # of the people who already have a row
         self._undated_count = 0  # rows that say somebody is gone, but not since when
 
+        new_kinds = list_missing_kinds(sheet)
         # Details are loaded only for the residents whom the list may mean, by identity number or by name.
-        self._stored_details = StoredDetails(sheet, by=by, now=now)
+        self._stored_details = StoredDetails(sheet, new_kinds, by=by, now=now)
         id_number_holders = {pk for person_ids in self._stored_details.holders.values() for pk in person_ids}
         self._index = ResidentIndex(list_index)
         names = {build_row_name_key(sheet, mapped, line) for line in sheet.lines}
@@ -106,7 +114,9 @@ class _RowPlanner:
         self._corrections = NewerCorrections(sheet, candidate_ids)
         dwellings = DwellingChanges(self._corrections)
         households = HouseholdAssignments(self._corrections, candidate_ids)
-        self.changes = ResidentChanges(parser.place_index, dwellings, households, branches, by=by, now=now)
+        records = RecordChanges(parser, by=by, now=now)
+        self.changes = ResidentChanges(parser.place_index, dwellings, households, branches, records, by=by, now=now)
+        self.changes.kinds = new_kinds
         self._updates = ResidentUpdatePlanner(
             parser, self._index, self._stored_details, self._corrections, self.changes
         )
@@ -116,6 +126,9 @@ class _RowPlanner:
         self._foreign_numbers = self._index.find_foreign_numbers(parser.names_by_row_number)
 
     def plan_row(self, row: ImportRow) -> str:
+        if row.text(GUEST):
+            return self._plan_guest(row)
+
         outcome = self._plan_empty_flat(row) if row.text(NO_RESIDENT) else self._plan_resident_and_dwelling(row)
         return self.changes.grids.accept_row_grid(row, outcome)
 
@@ -144,6 +157,30 @@ class _RowPlanner:
         if not self.changes.dwellings.accept_row(row, home):
             return "same"
         return "changed" if home.door is None else "new"  # `door` is set only if it has yet to be created
+
+    def _plan_guest(self, row: ImportRow) -> str:
+        name = row.parse_field("name", "", clean_place_name, row.text("name"), LONGEST_NAME)
+        phone = row.parse_field("phone", "", parse_imported_phone, row.text("phone"))
+        home = self._parser.parse_home(row)
+        if home is None or row.faults:
+            return ""
+        if row.text("door"):
+            raise Wrong("door", _("来宾不在此居住。如为居民，请清空“档案类别”。"))
+
+        death = read_departure(row, today=self._today)
+        if death and not death.died:
+            raise Wrong("name", _("来宾不在此居住，无需登记迁出。"))
+
+        listed = ListedGuest(row.line, name, phone, home.path, death)
+        stored = self.changes.guests.find_guest(listed, int(row.text(GUEST)))
+        path = stored.place_path if stored else home.path
+        self._parser.require_edit_at(path)
+        records = self.changes.records.plan_row(row, name, path, stored.pk if stored else None)
+
+        outcome = self.changes.guests.accept_guest(listed, stored)
+        if death and outcome == "changed":
+            row.note_change(name, _("状态"), "", death.describe())
+        return self.changes.records.accept_row(records, outcome)
 
     def _read_row_person(self, row: ImportRow) -> ImportedPerson | None:
         """Parse a row's person, without the row number (编号) if that cannot be compared with the stored numbers."""
@@ -237,6 +274,7 @@ class _RowPlanner:
         if arrival := parse_arrival(row, listed.birth_year, self._now):
             detail_changes = replace(detail_changes, particulars=(*detail_changes.particulars, *arrival))
         branch = None if departure else self.changes.branches.find_branch(row, home.path, None)
+        records = self.changes.records.plan_row(row, listed.name, home.path, None)
 
         self._listed_ids.add(temporary_id)
         self._index.add_resident(_build_index_entry(temporary_id, listed.normalized))
@@ -246,7 +284,7 @@ class _RowPlanner:
             )
         )
         self.changes.households.accept_row(row, listed.name, home.path, known=None)
-        return "new"
+        return self.changes.records.accept_row(records, "new")
 
     def _plan_registered_resident(
         self, row: ImportRow, listed: ImportedPerson, matched: RegisteredPerson, departure: Departure | None
@@ -263,10 +301,15 @@ class _RowPlanner:
             )
             raise Wrong("community", message)
 
+        record = self._index.get_surviving_record(matched)
+        records = self.changes.records.plan_row(row, listed.name, record.path, record.pk)
+
         self._listed_ids.add(matched.pk)
         if departure:
-            return self._updates.plan_departure(row, matched, listed.name, departure)
-        return self._updates.plan_update(row, listed, matched)
+            outcome = self._updates.plan_departure(row, matched, listed.name, departure)
+        else:
+            outcome = self._updates.plan_update(row, listed, matched)
+        return self.changes.records.accept_row(records, outcome)
 
 
 def _build_index_entry(temporary_id: int, person: PersonInRow) -> RegisteredPerson:

@@ -24,6 +24,7 @@ from mulin.core.imports.roll.fact_columns import (
 )
 from mulin.core.imports.roll.household_columns import read_household_columns
 from mulin.core.imports.roll.marks import read_resident_mark_columns
+from mulin.core.imports.roll.own_columns import list_planned_kinds
 from mulin.core.parsing.identity_numbers import (
     LENGTH,
     extract_birth_date,
@@ -34,6 +35,7 @@ from mulin.core.parsing.identity_numbers import (
 from mulin.core.people import facts
 from mulin.core.people.facts import Fact
 from mulin.core.people.facts.details import get_column_length
+from mulin.core.people.facts.marks import build_mark_facts
 from mulin.core.people.models import SENSITIVE
 from mulin.core.people.queries.personal_details import clean_unencrypted_text, parse_sex_from_identity_number
 from mulin.core.people.rules.choices import HukouArea, HukouKind
@@ -76,8 +78,10 @@ def read_personal_details(draft: ImportDraft) -> None:
     has_unclaimed_columns = finder.has_more()
     if has_unclaimed_columns:
         read_dwelling_columns(draft, finder)
+        catalogue = facts.list_facts(viewer, internal=True)
+        catalogue += [fact for kind in list_planned_kinds(draft) for fact in build_mark_facts(kind)]
         # Lists give 流动人口 (newcomer) among the status tags (marks), but the roll stores it as a kind of hukou.
-        newcomer_lines = read_resident_mark_columns(draft, finder, facts.list_facts(viewer, internal=True))
+        newcomer_lines = read_resident_mark_columns(draft, finder, catalogue)
         for line_number in newcomer_lines:
             draft.set_text(line_number, "hukou_kind", HukouKind.NEWCOMER.value)
 

@@ -14,9 +14,12 @@ from mulin.core.imports.place_index import PlaceIndex, ResolvedHome
 from mulin.core.imports.roll.departures import Departure
 from mulin.core.imports.roll.dwellings import DwellingChanges
 from mulin.core.imports.roll.grids import GridAssignments
+from mulin.core.imports.roll.guest_rows import GuestChanges
 from mulin.core.imports.roll.households import HouseholdAssignments
+from mulin.core.imports.roll.own_columns import write_kinds
 from mulin.core.imports.roll.party_members import BranchMemberships
 from mulin.core.imports.roll.person_columns import ImportedPerson
+from mulin.core.imports.roll.record_changes import RecordChanges
 from mulin.core.imports.roll.resident_details import DetailChanges, attach_identity_numbers_and_marks
 from mulin.core.people.actions import ImportedPerson as PersonToRegister
 from mulin.core.people.actions import bulk_register_people, record_departure
@@ -24,7 +27,7 @@ from mulin.core.people.actions.imported_facts import save_imported_id_numbers_an
 from mulin.core.people.journal import record_edit
 from mulin.core.people.journal.order import find_last_arrival_day
 from mulin.core.people.matching.rows import RegisteredPerson
-from mulin.core.people.models import Edit, Mark, Person
+from mulin.core.people.models import Edit, Mark, MarkKind, Person
 from mulin.core.places.bulk import bulk_create_doors, bulk_create_places
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path
@@ -55,6 +58,7 @@ class ResidentChanges:
         dwellings: DwellingChanges,
         households: HouseholdAssignments,
         branches: BranchMemberships,
+        records: RecordChanges,
         *,
         by: Viewer,
         now: datetime,
@@ -65,6 +69,9 @@ class ResidentChanges:
         self.households = households
         self.branches = branches
         self.grids = GridAssignments()
+        self.kinds: list[MarkKind] = []  # the community's own columns to add
+        self.guests = GuestChanges()
+        self.records = records
         self._place_index = place_index
         self._by = by
         self._now = now
@@ -76,6 +83,7 @@ class ResidentChanges:
             journal.track_changes(Person, [*self.departures, *updated_ids])
             edit.watch([*self.departures, *updated_ids])
             self._record_departures()
+            write_kinds(self.kinds, journal, by=self._by, now=self._now)
 
             homes = [*(resident.home for resident in self.residents), *self.dwellings.homes]
             planned_places = self._place_index.list_planned_places(homes)
@@ -88,10 +96,13 @@ class ResidentChanges:
                 new_ids_by_line |= self._write_batch(self.residents[start : start + WRITE_BATCH_SIZE], journal)
 
             self.households.write(journal, new_ids_by_line, self._now)
+            new_ids_by_line |= self.guests.write(journal, by=self._by, now=self._now)
+
             resident_paths = {resident.home.path for resident in self.residents}
             self._create_doors([home for home in self.dwellings.homes if home.path not in resident_paths], journal)
             self.dwellings.write(journal, by=self._by, now=self._now)
             self.grids.write(journal, by=self._by)
+            self.records.write(journal, new_ids_by_line)
 
     def _record_departures(self) -> None:
         for pk, person in Person.objects.in_bulk(self.departures).items():

@@ -63,7 +63,7 @@ class StoredDetails:
     `is_empty` says that the list has no details, numbers or status tags to compare.
     """
 
-    def __init__(self, sheet: Sheet, *, by: Viewer, now: datetime) -> None:
+    def __init__(self, sheet: Sheet, new_kinds: Sequence[MarkKind], *, by: Viewer, now: datetime) -> None:
         self._by = by  # the importing user, or the system
         self._reader = get_viewer_for_resident_lookups(by)  # the same, except that the system gets grants to read
         self._now = now
@@ -78,7 +78,7 @@ class StoredDetails:
         self.holders = find_people_by_identity_numbers(numbers, viewer=self._reader) if numbers else {}
 
         has_marks = any(MARKS in texts for texts in texts_by_row)
-        self._kinds = list_visible_resident_mark_kinds(self._reader) if has_marks else []
+        self._kinds = [*list_visible_resident_mark_kinds(self._reader), *new_kinds] if has_marks else []
 
         self._people: dict[int, Person] = {}
         self._numbers: dict[int, str] = {}  # also of the new people of this list, by their negative keys
@@ -273,7 +273,8 @@ class StoredDetails:
             if person and corrections.keeps_stored_value(person.pk, field, mark.value, person_name, kind.title):
                 continue
 
-            set_resident_mark_reviewed(mark, kind, self._by, self._today)
+            recorded_day = date.fromisoformat(imported_mark.checked_on) if imported_mark.checked_on else self._today
+            set_resident_mark_reviewed(mark, kind, self._by, min(recorded_day, self._today))
             if person:
                 old_text = _describe_resident_mark(current_mark, kind) if current_mark else None
                 row.note_change(person_name, _("标签"), old_text, _describe_resident_mark(mark, kind))

@@ -33,7 +33,8 @@ def _require_self_or_editor(by: Viewer, person: Person) -> None:
         raise Http404
 
 
-def _find_later_withdrawal(person: Person, purpose: str, subject: str, given_at: datetime) -> datetime | None:
+def find_later_withdrawal(person: Person, purpose: str, subject: str, given_at: datetime) -> datetime | None:
+    """Return the first withdrawal that ends a consent which is recorded after the event."""
     withdrawn = person.consents.filter(purpose=purpose, subject__in={"", subject}, withdrawn_at__gte=given_at)
     withdrawn_at: datetime | None = withdrawn.aggregate(first=Min("withdrawn_at"))["first"]
     return withdrawn_at
@@ -96,7 +97,7 @@ def record_consent(
             given_by=given_by,
             recorded_by=by.ref,
             recorded_at=now,
-            withdrawn_at=_find_later_withdrawal(person, purpose, clean_subject, given_at) if given_at < now else None,
+            withdrawn_at=find_later_withdrawal(person, purpose, clean_subject, given_at) if given_at < now else None,
         )
 
 

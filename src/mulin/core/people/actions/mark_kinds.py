@@ -40,6 +40,37 @@ def _validate_resident_mark_kind_name(name: str, path: str, by: Viewer) -> None:
     require(not fact_with_heading, message)
 
 
+def build_resident_mark_kind(
+    place: Place, viewer: Viewer, *, name: str, purpose: str, ground: str, months: int, value_type: str
+) -> MarkKind:
+    """Return a valid, unsaved kind of mark whose name is free; the caller checks the permission."""
+    name = clean_unencrypted_text(name, LONGEST_NAME)
+    purpose = clean_unencrypted_text(purpose, 200)
+    ground = clean_unencrypted_text(ground, 200)
+    # The privacy notice adds its own full stop.
+    purpose = purpose.rstrip("。.")
+    ground = ground.rstrip("。.")
+
+    require(name and purpose and ground, _("请填写名称、用途和依据，这些内容将写入隐私说明。"))
+    require(value_type in MarkKind.Type.values, _("请从列表中选择。"))
+    require(1 <= months <= LONGEST_PERIOD, _("核实周期须为 1 至 %(most)s 个月。") % {"most": LONGEST_PERIOD})
+    require_no_forbidden_topic(name)
+    require_no_forbidden_topic(purpose)
+    _validate_resident_mark_kind_name(name, place.path, viewer)
+
+    uuid = uuid4()
+    return MarkKind(
+        uuid=uuid,
+        code=f"own{uuid.hex}",
+        place_path=place.path,
+        name=name,
+        type=value_type,
+        purpose=purpose,
+        ground=ground,
+        months=months,
+    )
+
+
 def propose_resident_mark_kind(
     *,
     place: Place,
@@ -54,35 +85,15 @@ def propose_resident_mark_kind(
     """Propose a kind of mark for a community or the sub-district; it is unusable until approved."""
     require_permission_at(by, SENSITIVE, place.path)
 
-    name = clean_unencrypted_text(name, LONGEST_NAME)
-    purpose = clean_unencrypted_text(purpose, 200)
-    ground = clean_unencrypted_text(ground, 200)
-    # The privacy notice adds its own full stop.
-    purpose = purpose.rstrip("。.")
-    ground = ground.rstrip("。.")
-
-    require(name and purpose and ground, _("请填写名称、用途和依据，这些内容将写入隐私说明。"))
-    require(type in MarkKind.Type.values, _("请从列表中选择。"))
-    require(1 <= months <= LONGEST_PERIOD, _("核实周期须为 1 至 %(most)s 个月。") % {"most": LONGEST_PERIOD})
-    require_no_forbidden_topic(name)
-    require_no_forbidden_topic(purpose)
-
     with transaction.atomic():
         Place.objects.select_for_update(no_key=True).get(pk=place.pk)  # so that a double click proposes it once
-        _validate_resident_mark_kind_name(name, place.path, by)
-        uuid = uuid4()
-        return MarkKind.objects.create(
-            uuid=uuid,
-            code=f"own{uuid.hex}",
-            place_path=place.path,
-            name=name,
-            type=type,
-            purpose=purpose,
-            ground=ground,
-            months=months,
-            proposed_at=now,
-            proposed_by=by.ref,
+        kind = build_resident_mark_kind(
+            place, by, name=name, purpose=purpose, ground=ground, months=months, value_type=type
         )
+        kind.proposed_at = now
+        kind.proposed_by = by.ref
+        kind.save()
+    return kind
 
 
 def add_resident_column(
@@ -144,9 +155,13 @@ def retire_resident_mark_kind(*, kind: MarkKind, by: Viewer, now: datetime) -> i
         is_own_proposal = not current.approved_by and current.proposed_by == by.ref
         verb = SENSITIVE if is_own_proposal else APPROVE
         require_permission_at(by, verb, current.place_path)
+        return retire_kind_with_marks(current, now)
 
-        current.retired_at = now
-        current.save(update_fields=["retired_at"])
-        Change.objects.filter(field=get_mark_field(current.code)).delete()
-        deleted_count, _counts_by_model = Mark.objects.filter(kind=current.code).delete()
-        return deleted_count
+
+def retire_kind_with_marks(kind: MarkKind, now: datetime) -> int:
+    """Retire a kind, delete its marks with their history and return how many; the caller checks the permission."""
+    kind.retired_at = now
+    kind.save(update_fields=["retired_at"])
+    Change.objects.filter(field=get_mark_field(kind.code)).delete()
+    deleted_count, _counts_by_model = Mark.objects.filter(kind=kind.code).delete()
+    return deleted_count

@@ -173,7 +173,7 @@ def _list_mark_headings(kind: MarkKind) -> tuple[str, ...]:
     return (kind.name, *offered_column.headings) if offered_column else (kind.name,)
 
 
-def _build_mark_facts(kind: MarkKind) -> Iterator[Fact]:
+def build_mark_facts(kind: MarkKind) -> Iterator[Fact]:
     """Yield a custom column's one fact, or a flag's two: whether it applies, and its detail text."""
     key = f"{PREFIX}.{kind.code}"
     headings = _list_mark_headings(kind)
@@ -217,7 +217,7 @@ def _build_mark_facts(kind: MarkKind) -> Iterator[Fact]:
 def list_mark_facts() -> list[Fact]:
     """Return the filterable resident attributes for every kind of mark in use, with one query."""
     kinds = mark_kinds.list_mark_kinds_for_places([""])  # the empty path lies above every place
-    return [fact for kind in kinds for fact in _build_mark_facts(kind)]
+    return [fact for kind in kinds for fact in build_mark_facts(kind)]
 
 
 FACTS = (

@@ -269,6 +269,9 @@ class Delegation(models.Model):
             ),
         ]
 
+    def __str__(self) -> str:
+        return self.principal.name
+
 
 class DataRequest(models.Model):
     """A resident's request for a copy, a correction or the erasure of their personal data.
