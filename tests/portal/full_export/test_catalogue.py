@@ -25,6 +25,14 @@ def test_files_have_names_of_their_own_and_omitted_columns_exist() -> None:
         assert set(table.without) <= {field.name for field in table.model._meta.concrete_fields}, table.label
 
 
+def test_every_column_has_a_chinese_heading() -> None:
+    columns = [(table, field) for table in get_tables().values() for field in table.fields]
+
+    unnamed = [f"{table.label}.{field.name}" for table, field in columns if table.get_column_title(field).isascii()]
+
+    assert not unnamed, "Give each a line in src/mulin/portal/full_export/headings.toml."
+
+
 def test_secret_columns_stay_behind() -> None:
     exported = {f"{table.label}.{field.name}" for table in get_tables().values() for field in table.fields}
     secret = {

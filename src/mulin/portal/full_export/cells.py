@@ -49,11 +49,11 @@ def _list_columns(table: Table) -> list[_Column]:
     for field in table.fields:
         title = table.get_column_title(field)
         # The field's name stands beside the Chinese one, for programs and for `docs/register-entries.md`.
-        columns.append(_Column(field.name, f"{title}（{field.name}）" if title else field.name, field))
+        columns.append(_Column(field.name, f"{title}（{field.name}）", field))
         if field.related_model is Person:
-            columns.append(_Column(f"{field.name}.name", f"{title or field.name}姓名"))
+            columns.append(_Column(f"{field.name}.name", f"{title}姓名"))
         elif field.related_model is Group:
-            columns.append(_Column(f"{field.name}.name", f"{title or field.name}名称"))
+            columns.append(_Column(f"{field.name}.name", f"{title}名称"))
 
     if table.model is Entry:
         columns.append(_Column(_TEXTS, "文字"))
