@@ -11,9 +11,12 @@ from django.utils import timezone
 
 from mulin.apps.diary.actions.entries import DiaryInput, save_diary_entry
 from mulin.apps.mediation.actions import open_mediation_case
+from mulin.apps.reporting.actions import create_mandatory_report
 from mulin.apps.voice.actions.intake import Speaker, answer_voice_directly, record_voice
+from mulin.apps.voice.actions.petitions import issue_petition_letter, receive_petition, record_petition_letter_delivery
 from mulin.apps.voice.actions.tickets import HotlineTicket, correct_hotline_ticket
 from mulin.apps.voice.models import Voice
+from mulin.apps.voice.rules.petition import ACCEPTED, ANSWERED
 from mulin.core import storage
 from mulin.core.access.models import Login, Look, RoleGrant
 from mulin.core.access.viewers import build_login_viewer
@@ -23,7 +26,7 @@ from mulin.core.people.actions import add_person, update_person
 from mulin.core.people.actions.mark_kinds import add_resident_column
 from mulin.core.people.actions.personal_details import set_identity_number
 from mulin.core.people.changes.erasure import erase_person
-from mulin.core.people.models import Person
+from mulin.core.people.models import ContactRecord, Person
 from mulin.core.places.actions import add_place
 from mulin.core.records.attachments import create_attachment
 from mulin.core.records.models import Entry, Sealed
@@ -137,18 +140,60 @@ def test_what_the_exporter_may_not_read_stays_behind_with_its_entries(street: Ne
         assert words not in secretarys_text
 
 
+def test_petitions_reports_and_diaries_stay_with_those_who_may_read_them(street: NewStreet) -> None:
+    office, worker = get_viewer(street, "office"), get_viewer(street, "worker")
+    petition_number = record_request(street, "贺敏", "反映补偿款的事").thread.number
+    receive_petition(number=petition_number, by=worker, now=NOW)
+    issue_petition_letter(number=petition_number, verb=ACCEPTED, by=office, now=NOW)
+    record_petition_letter_delivery(number=petition_number, on=NOW.date(), way="hand", by=office, now=NOW)
+    issue_petition_letter(
+        number=petition_number, verb=ANSWERED, text="已查实并追回", authority="区信访局", by=office, now=NOW
+    )
+
+    recused_voice = record_request(street, "段建军", "书记收了礼")
+    create_attachment(recused_voice.thread, build_jpeg(), role="said", now=NOW)
+    receive_petition(
+        number=recused_voice.thread.number, aside=[get_viewer(street, "secretary").ref], by=worker, now=NOW
+    )
+
+    door = street.people["高立群"].place
+    secretary = add_person(name="桂明月", place=door, **SYSTEM_NOW)
+    Login.objects.filter(username="secretary").update(person=secretary)
+    report = create_mandatory_report(kind="child", place=door, name="高立群", text="孩子身上有伤", by=worker, now=NOW)
+
+    note = DiaryInput("她说想离婚", street.community, NOW, NOW, photos=(build_jpeg(),))
+    save_diary_entry(note=note, by=worker, now=NOW)
+    private_contact = ContactRecord.objects.create(
+        person=secretary, at=NOW, channel="visit", finding="help", actor=worker.ref, source_uuid=note.uuid, private=True
+    )
+
+    secretarys_archive = export_all(street)
+    secretarys_text = secretarys_archive.read_all_text()
+    offices_text = export_all(street, "office").read_all_text()
+
+    of_petitions = ("已查实并追回", "区信访局", "信访事项.xlsx", "书记收了礼", recused_voice.thread.number)
+    for_office = (*of_petitions, "孩子身上有伤", str(report.uuid))
+    for_nobody = ("她说想离婚", str(note.uuid), str(private_contact.uuid))
+    assert [words for words in (*for_office, *for_nobody) if words in offices_text] == list(for_office)
+    assert [words for words in (*for_office, *for_nobody, "有一份文书") if words in secretarys_text] == []
+    assert "反映补偿款的事" in secretarys_text  # the community recorded it
+    assert not [name for name in secretarys_archive.zip.namelist() if name.startswith("附件/")]
+
+
 def test_users_text_stays_whole_and_text(street: NewStreet) -> None:
     add_person(name="=1+1", place=street.community, **SYSTEM_NOW)
     add_resident_column(place=street.community, name="=2+2", purpose="service", **SYSTEM_NOW)
+    record_request(street, "贺敏", '=HYPERLINK("x")')
     voice = record_request(street, "贺敏", "很长")
     Sealed.objects.filter(pk=voice.words_id).update(text="长" * 40_000)
 
     archive = export_all(street)
 
-    cells = [cell for name in (ROLL, "居民/居民和来宾.xlsx") for row in archive.open_sheet(name) for cell in row]
-    formulas = [(cell.value, cell.data_type) for cell in cells if str(cell.value).startswith("=")]
-    assert formulas == [("=2+2", "s"), ("=1+1", "s"), ("=1+1", "s")]
-    (request,) = archive.read_table("诉求/诉求.xlsx")
+    sheets = [archive.open_sheet(name) for name in archive.zip.namelist() if name.endswith(".xlsx")]
+    cells = [cell for sheet in sheets for row in sheet for cell in row]
+    formulas = {(cell.value, cell.data_type) for cell in cells if str(cell.value).startswith("=")}
+    assert formulas == {("=2+2", "s"), ("=1+1", "s"), ('=HYPERLINK("x")', "s")}
+    _formula, request = archive.read_table("诉求/诉求.xlsx")
     assert archive.zip.read(request["原话（words）"].removeprefix("见 ")).decode() == "长" * 40_000
 
 
