@@ -45,9 +45,9 @@ from mulin.core.places.models import Place
 from mulin.core.places.queries import (
     CommunitySummary,
     find_subdistrict,
-    find_successor_code,
     get_community_or_404,
     get_community_phone,
+    get_current_community_code,
 )
 from mulin.core.places.walking_network import has_walking_network
 from mulin.core.practices.state import get_feature_switches
@@ -288,8 +288,9 @@ def build_home_context(request: Request, place: CommunitySummary | None, *, own_
 @cache_public_page
 def show_community_home(request: Request, code: str) -> HttpResponse:
     """Show a community's home page, with its elected officers and its latest decisions."""
-    if successor_code := find_successor_code(code):
-        return redirect("community", successor_code)
+    current_code = get_current_community_code(code)
+    if current_code != code:
+        return redirect("community", current_code)
 
     now = timezone.now()
     place = get_community_or_404(code)

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from datetime import datetime
+from datetime import date, datetime
 
 from django.db import IntegrityError, transaction
 from django.utils.translation import gettext as _
@@ -20,7 +20,7 @@ from mulin.core.places import address, geometry, queries, walking_network
 from mulin.core.places.change_log import log_place_change
 from mulin.core.places.codes import choose_free_code, strip_code_suffix
 from mulin.core.places.door_names import derive_door_name, parse_door_number
-from mulin.core.places.gazetteer import list_doors_at_address
+from mulin.core.places.gazetteer import AddressMatch, list_doors_at_address, load_gazetteer
 from mulin.core.places.models import LEVEL, Kind, Place, PlaceChange
 from mulin.core.places.normalization import build_name_key, clean_typed_name, collapse_whitespace
 from mulin.core.places.optimistic_locking import compute_row_fingerprint
@@ -120,6 +120,8 @@ def add_place(
     parent_path = parent.path if parent else ""
     validate_place_level(parent_kind, kind)
     require_permission_at(by, "places.edit", parent_path)
+    if parent:
+        require_standing_place(parent)
     return _create_place(parent, kind, code, name, name_en=name_en, phone=phone, point=(lat_e7, lon_e7), shape=shape)
 
 
@@ -158,7 +160,6 @@ def _create_place(
     if parent and kind == Kind.DOOR:
         clean_name = derive_door_name(clean_name, clean_code, parent.name, parent.number)
     if parent:
-        require_standing_place(parent)
         clean_code = _reuse_freed_code(parent, clean_code, clean_name)
 
     lat_e7, lon_e7 = point
@@ -195,25 +196,37 @@ def _create_place(
                 lat_e7=lat_e7,
                 lon_e7=lon_e7,
                 shape=geometry.clean_geojson_outline(shape),
+                ended_on=parent.ended_on if parent else None,  # a late entry may name a new door of an ended building
             )
     except IntegrityError as error:  # a concurrent request has just created it
         raise duplicate_refusal from error
 
 
-def get_or_create_door(*, community: Place, text: str, by: Viewer, now: datetime) -> Place:
+def _require_address_match(community: Place, text: str, on: date | None) -> AddressMatch:
+    """Return the match of a typed address on a day; the refusal of one that had ended by then says so."""
+    gazetteer = load_gazetteer(community.path, on=on)
+    if not gazetteer.match_label(text):
+        for match in load_gazetteer(community.path, on=date.min).match_label(text):
+            if match.building.ended_on:
+                raise Refusal(queries.describe_ended_address(match.building))
+    return gazetteer.require_match(text)
+
+
+def get_or_create_door(*, community: Place, text: str, by: Viewer, now: datetime, on: date | None = None) -> Place:
     """Return the door of a typed address, creating it if its building is known; a bare building is returned as is.
 
+    With the day of an act as `on`, the address may have ended since.
     Anybody who registers residents may do this. Writes no register entry (reference data, no thread).
     """
     require_permission_at(by, "people.edit", community.path)
-    building, parsed_address = queries.resolve_address(community.path, text)
+    building, parsed_address, _doors = _require_address_match(community, text, on)
     if not parsed_address.door:
         return building
 
     with transaction.atomic():
         # Lock the building, so that two concurrent requests do not both create the door.
         Place.objects.select_for_update(no_key=True).get(pk=building.pk)
-        doors = list_doors_at_address(building, parsed_address)
+        doors = list_doors_at_address(building, parsed_address, on=on)
         if len(doors) > 1:
             raise Refusal(
                 _("%(house)s有多个 %(door)s，请注明单元。") % {"house": building.title, "door": parsed_address.door}
@@ -222,7 +235,8 @@ def get_or_create_door(*, community: Place, text: str, by: Viewer, now: datetime
             return doors[0]
 
         for ended_door in building.children.filter(code=parsed_address.code):
-            require_standing_place(ended_door)
+            if ended_door.ended_on:
+                raise Refusal(queries.describe_ended_address(ended_door))
 
         name = format_door_name(building.name, parsed_address.unit, parsed_address.door)
         return _create_place(building, Kind.DOOR, parsed_address.code, name)

@@ -9,6 +9,7 @@ import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
+from datetime import date
 from typing import NamedTuple
 
 from django.db.models import Q
@@ -17,6 +18,7 @@ from django.utils.translation import gettext as _
 from mulin.core.parsing import normalize_input
 from mulin.core.places import address
 from mulin.core.places.address import Address
+from mulin.core.places.late_entries import select_places_of_day
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.name_finder import NameFinder
 from mulin.core.places.normalization import build_name_key
@@ -113,10 +115,16 @@ class Gazetteer:
 
     With `fetches_doors`, a building's doors are loaded when they are first needed; otherwise it sends no query.
     `other_communities` lie outside the index, so an address that begins with one of them matches nothing.
+    With the day of an act as `on`, places that have ended since are found too.
     """
 
     def __init__(
-        self, places: Iterable[Place] = (), *, fetches_doors: bool = False, other_communities: Iterable[Place] = ()
+        self,
+        places: Iterable[Place] = (),
+        *,
+        fetches_doors: bool = False,
+        other_communities: Iterable[Place] = (),
+        on: date | None = None,
     ) -> None:
         self.area_names = NameFinder[Place]()
         self.building_names = NameFinder[Place]()
@@ -129,11 +137,11 @@ class Gazetteer:
         self._doors: dict[str, _BuildingDoors] = defaultdict(_BuildingDoors)
         self._doors_by_name: dict[str, list[Place]] = defaultdict(list)  # empty if doors are fetched
         self._fetches_doors = fetches_doors
+        self._day = on
         self._other_community_keys = [_build_area_key(other.name) for other in other_communities if not other.ended_on]
 
-        for place in places:
-            if place.ended_on is None:
-                self.add_place(place)
+        for place in select_places_of_day(list(places), on):
+            self.add_place(place)
         self._add_former_names()
 
     def _add_former_names(self) -> None:
@@ -199,9 +207,10 @@ class Gazetteer:
                 buildings.update(self._buildings_by_former_number.get(number, []))
             if _HOUSE_NUMBER.search(plain_text):
                 buildings.update(self._roads)
-        self._fetch_doors(buildings)
+        self.fetch_doors(buildings)
 
-    def _fetch_doors(self, buildings: Iterable[Place]) -> None:
+    def fetch_doors(self, buildings: Iterable[Place]) -> None:
+        """Load, in one query, the doors of those buildings that have none loaded yet."""
         if not self._fetches_doors:
             return
 
@@ -210,7 +219,8 @@ class Gazetteer:
             return
 
         self._doors.update({path: _BuildingDoors() for path in new_buildings})
-        for door in Place.objects.standing().filter(parent__in=list(new_buildings.values())).order_by("path"):
+        doors = Place.objects.filter(parent__in=list(new_buildings.values())).order_by("path")
+        for door in select_places_of_day(list(doors), self._day):
             building = new_buildings[get_parent_path(door.path)]
             door.parent = building
             self._doors[building.path].add_door(door)
@@ -363,7 +373,7 @@ class Gazetteer:
                 buildings = [building for building in buildings if _begins_with_number(building.name)] or buildings
 
         if parsed_address.door:
-            self._fetch_doors(buildings)
+            self.fetch_doors(buildings)
         return [self.match_in_building(building, parsed_address, text) for building in buildings]
 
     def match_in_building(self, building: Place, parsed_address: Address, text: str = "") -> AddressMatch:
@@ -384,7 +394,7 @@ class Gazetteer:
             return []
 
         roads = self.narrow_to_area(self._roads, area_text)
-        self._fetch_doors(roads)
+        self.fetch_doors(roads)
         number = address.normalize_address_number(text.rstrip(" 号"))
         matches = [self.match_in_building(road, Address(road.code, door=number), text) for road in roads]
         return [match for match in matches if match.doors]
@@ -397,7 +407,7 @@ class Gazetteer:
         for name in self.building_names.find_leading_names(text):
             buildings = [] if name.splits_number else self.narrow_to_area(name.bearers, area_text)
             if buildings:
-                self._fetch_doors(buildings)
+                self.fetch_doors(buildings)
                 yield buildings, text[name.end :]
 
     def _match_door_name(self, area_text: str, text: str) -> list[AddressMatch]:
@@ -457,15 +467,15 @@ class Gazetteer:
         return []
 
 
-def list_doors_at_address(building: Place, parsed_address: Address) -> list[Place]:
-    """List the doors that an address may mean in a building, as they are stored now."""
+def list_doors_at_address(building: Place, parsed_address: Address, *, on: date | None = None) -> list[Place]:
+    """List the doors that an address may mean in a building, as they are stored now; for `on` see `Gazetteer`."""
     doors = _BuildingDoors()
-    for door in building.children.filter(ended_on=None).order_by("path"):
+    for door in select_places_of_day(list(building.children.order_by("path")), on):
         doors.add_door(door)
     return doors.list_numbered_doors(parsed_address, has_entrances=address.has_numbered_entrances(building.name))
 
 
-def load_gazetteer(within: str = "") -> Gazetteer:
+def load_gazetteer(within: str = "", *, on: date | None = None) -> Gazetteer:
     """Load the places below a path, and those above it, in one query; doors follow when they are needed."""
     paths_above = list_path_prefixes(within)
     is_wanted = Q(path__startswith=within) | Q(path__in=paths_above) | Q(kind__in=[Kind.COMMUNITY, Kind.VILLAGE])
@@ -478,4 +488,4 @@ def load_gazetteer(within: str = "") -> Gazetteer:
             places.append(place)
         else:
             other_communities.append(place)
-    return Gazetteer(places, fetches_doors=True, other_communities=other_communities)
+    return Gazetteer(places, fetches_doors=True, other_communities=other_communities, on=on)

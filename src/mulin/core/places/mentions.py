@@ -6,6 +6,7 @@ import re
 import unicodedata
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from datetime import date
 
 from mulin.core.places import address
 from mulin.core.places.gazetteer import AddressMatch, Gazetteer, load_gazetteer
@@ -192,9 +193,9 @@ def find_buildings_in_line(line: str, gazetteer: Gazetteer) -> list[PlaceSpan]:
     return list(_BuildingScanner(line, gazetteer).list_addresses())
 
 
-def find_leading_door(note: str, within: str) -> PlaceSpan | None:
+def find_leading_door(note: str, within: str, *, on: date | None = None) -> PlaceSpan | None:
     """Return the one registered door with which a note begins (`3-201 王奶奶 水管漏`), or None."""
-    (spans,) = find_places_in_lines([note.lstrip()[: address.LONGEST]], within)
+    (spans,) = find_places_in_lines([note.lstrip()[: address.LONGEST]], within, on=on)
     span = next((span for span in spans if span.start == 0), None)
     if span is None or len(span.buildings) != 1 or [place.kind for place in span.places] != [Kind.DOOR]:
         return None
@@ -214,8 +215,8 @@ def find_searched_homes(text: str, within: str = "") -> list[Place]:
     return [place for span in spans for place in span.places if place.kind == Kind.DOOR]
 
 
-def find_places_in_lines(lines: Sequence[str], within: str = "") -> list[list[PlaceSpan]]:
+def find_places_in_lines(lines: Sequence[str], within: str = "", *, on: date | None = None) -> list[list[PlaceSpan]]:
     """Return the addresses of each line among the places below a path, in two queries."""
-    gazetteer = load_gazetteer(within)
+    gazetteer = load_gazetteer(within, on=on)
     gazetteer.prefetch_doors(lines)
     return [find_places_in_line(line, gazetteer) for line in lines]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Collection
+from datetime import date
 from itertools import product
 from typing import NamedTuple
 
@@ -23,6 +24,7 @@ from mulin.core.places.models import Facility, Kind, Place
 from mulin.core.places.naming import join_place_names
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.paths import get_community_path as get_community_path  # noqa: PLC0414
+from mulin.core.places.paths import get_parent_path
 from mulin.core.places.paths import list_path_prefixes as list_path_prefixes  # noqa: PLC0414
 from mulin.core.refusals import Refusal
 
@@ -133,10 +135,23 @@ def get_community_phone(path: str) -> str:
     return _get_cached_communities(community_path)[community_path].phone
 
 
-def find_successor_code(code: str) -> str | None:
-    """Return the code of the community into which one was merged, or None; cached for up to a minute."""
-    communities = _get_cached_communities().items()
-    return next((community.successor_code for path, community in communities if path.endswith(f"/{code}/")), None)
+def map_merged_communities() -> dict[str, str]:
+    """Return, by path, the community that each merged one is a part of today; cached for up to a minute."""
+    successor_codes = {path: community.successor_code for path, community in _get_cached_communities().items()}
+    successors = {path: f"{get_parent_path(path)}{code}/" for path, code in successor_codes.items() if code}
+
+    def find_latest_path(path: str) -> str:
+        return find_latest_path(successors[path]) if path in successors else path
+
+    return {path: find_latest_path(path) for path in successors}
+
+
+def get_current_community_code(code: str | None) -> str:
+    """Return the code in a link, or that of the community into which its community was merged since."""
+    for old_path, new_path in map_merged_communities().items() if code else ():
+        if old_path.endswith(f"/{code}/"):
+            return new_path.rstrip("/").rpartition("/")[-1]
+    return code or ""
 
 
 class CommunitySummary(NamedTuple):
@@ -185,6 +200,15 @@ def describe_ended_place(place: Place) -> str:
     return _("%(place)s已停用。请核对；如属误登记，可在该地点的“变更登记”中撤销。") % {"place": place.title}
 
 
+def describe_ended_address(place: Place) -> str:
+    """Return the message for an act that is dated after the end of its address."""
+    values = {"place": place.title, "day": place.ended_on}
+    if place.successor:
+        text = _("%(place)s自 %(day)s 起为%(address)s。请核对门牌和日期。")
+        return text % {**values, "address": format_full_address(find_latest_successor(place))}
+    return _("%(place)s已停用（自 %(day)s 起）。请核对门牌；补录此前的事，请填写当时的日期。") % values
+
+
 def list_plate_paths(door_paths: Collection[str]) -> set[str]:
     """Return the ends of some doors' paths, such as `3/201/`, in each number that they and their buildings have had."""
     plate_paths = set()
@@ -230,13 +254,14 @@ def has_door_with_prefix(key: str) -> bool:
     return doors.filter(name_key__startswith=key).exists()
 
 
-def find_place_by_address(within: str, text: str) -> Place | None:
+def find_place_by_address(within: str, text: str, *, on: date | None = None) -> Place | None:
     """Return the building or door at a typed address (`3-201`, `3幢201`, `六组1号`) below a community's path.
 
     A compound or hamlet is found by its name. Returns None if the text is no address, if there is no such
     place, or if several match (the same number in two compounds or entrances): then more must be written.
+    With the day of an act as `on`, a place that has ended since is found too.
     """
-    return load_gazetteer(within).find_place(text) if text.strip() else None
+    return load_gazetteer(within, on=on).find_place(text) if text.strip() else None
 
 
 def resolve_address(within: str, text: str) -> tuple[Place, address.Address]:

@@ -56,7 +56,8 @@ def _submit_voice_from_diary_entry(
     place = entry.place
     if data["door"].strip():
         community = Place.objects.get(path=get_community_path(entry.place.path))
-        place = get_or_create_door(community=community, text=data["door"], by=by, now=now)
+        heard_on = to_local_date(entry.heard_at)
+        place = get_or_create_door(community=community, text=data["door"], on=heard_on, by=by, now=now)
 
     speaker = next((person for person in people if str(person.uuid) == data["person"]), None)
     receipt = actions.create_voice_from_diary_entry(

@@ -89,7 +89,7 @@ def _is_voice_at_door(voice: Voice, *, community: Place, door: str) -> bool:
 
 
 def _has_buildings(community: Place) -> bool:
-    return Place.objects.standing().filter(kind=Kind.BUILDING, path__below=community.path).exists()
+    return Place.objects.filter(kind=Kind.BUILDING, path__below=community.path).exists()
 
 
 def _prefill_form_from_mistyped_voice(voice: Voice) -> dict[str, Any]:
@@ -156,7 +156,7 @@ def save_intake_form(
             place = community
             unknown_door = data["door"]  # kept as typed, as the residents' form does
         elif data["door"].strip():
-            place = get_or_create_door(community=community, text=data["door"], by=viewer, now=now)
+            place = get_or_create_door(community=community, text=data["door"], on=data["heard_on"], by=viewer, now=now)
         else:
             place = community
     if attempt.refusal:

@@ -205,7 +205,7 @@ def register_resident_return(request: Request, uuid: UUID) -> HttpResponse:
             moved = actions.move_person(person=person, to=community, on=day, based_on=based_on, by=viewer, now=now)
             return _redirect_after_transfer(request, moved)
 
-        place = resolve_typed_address(form, viewer)
+        place = resolve_typed_address(form, viewer, on=day)
         returned = actions.move_person(person=person, to=place, on=day, based_on=based_on, by=viewer, now=now)
         messages.success(request, _("已登记迁回。如需帮扶，请重新评估。"))
         report_open_reviews(request, [returned.household_id])

@@ -113,7 +113,7 @@ def _save_new_resident(request: Request, form: NewPersonForm) -> str:
     viewer = request.viewer
     now = timezone.now()
     data = form.cleaned_data
-    place = resolve_typed_address(form, viewer)
+    place = resolve_typed_address(form, viewer, on=data["arrived_on"])
     # The value for "none of them" contains the name and door that were asked about, so editing either asks again.
     chose_none_of_them = disambiguation.is_none_of_them_answer(data["person"], data["name"], data["door"])
     # The hidden field `another` rejects all candidates in advance, without the question.
@@ -199,7 +199,7 @@ def edit_resident(request: Request, uuid: UUID) -> HttpResponse:
         now = timezone.now()
         is_same_door = data["door"].strip() == home["door"]
         stays = is_same_door and data["community"].path == get_community_path(person.place_path)
-        place = person.place if stays else resolve_typed_address(form, viewer)
+        place = person.place if stays else resolve_typed_address(form, viewer, on=data["on"])
 
         # Only the page sends `SNAPSHOT`. A program that posts the fields alone could not answer a question, so its
         # resident joins the door's household.

@@ -133,7 +133,7 @@ def build_move_action(request: Request, members: Sequence[Person]) -> Action:
         # A worker who just chose another community has not typed a door, so the prefilled one is ignored.
         if is_door_field_unchanged and not viewer.can("people.edit", community.path):
             data["door"] = ""
-        return resolve_typed_address(form, viewer)  # reads `cleaned_data`; without a door it returns the community
+        return resolve_typed_address(form, viewer, on=data["on"])  # without a door it returns the community
 
     def move_members(form: MoveForm) -> str:
         """Move the ticked members; return the URL of their new door, or "" to go back to this one."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
+from datetime import date
 from typing import NamedTuple
 
 from django import forms
@@ -18,7 +19,8 @@ from mulin.core.people.models import Household, Person
 from mulin.core.people.rules.choices import Relation
 from mulin.core.places.actions import get_or_create_door
 from mulin.core.places.models import Kind, Place
-from mulin.core.refusals import FieldRefusal, Question, catch_refusal, require
+from mulin.core.places.queries import coarsen_place_to_building, describe_ended_address
+from mulin.core.refusals import FieldRefusal, Question, Refusal, catch_refusal, require
 from mulin.core.web.pages import Request
 from mulin.core.workbench.action_pages import Text
 
@@ -120,8 +122,8 @@ def ask_about_destination(form: forms.Form, people: Sequence[Person], place: Pla
     return Destination(chosen_household, relations)
 
 
-def resolve_typed_address(form: forms.Form, viewer: Viewer) -> Place:
-    """Return the door in a form's `community` and `door`, or the community if no door is typed."""
+def resolve_typed_address(form: forms.Form, viewer: Viewer, *, on: date | None = None) -> Place:
+    """Return the door in a form's `community` and `door` on the day of a move, or the community if none is typed."""
     community: Place = form.cleaned_data["community"]
     text = form.cleaned_data["door"].strip()
     if not text:
@@ -129,7 +131,11 @@ def resolve_typed_address(form: forms.Form, viewer: Viewer) -> Place:
 
     require(viewer.can("people.edit", community.path), _("迁往其他社区时，门牌由该社区填写，此处请留空。"))
     with catch_refusal() as attempt:
-        return get_or_create_door(community=community, text=text, by=viewer, now=timezone.now())
+        home = get_or_create_door(community=community, text=text, on=on, by=viewer, now=timezone.now())
+        building = coarsen_place_to_building(home)
+        if home.ended_on and building.successor:  # whoever lives there is on another community's roll now
+            raise Refusal(describe_ended_address(building))
+        return home
     raise FieldRefusal("door", attempt.why)
 
 

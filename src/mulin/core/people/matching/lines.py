@@ -33,7 +33,7 @@ def _ask_if_nameless(resolution: Resolution) -> Resolution:
 
 def resolve_lines(lines: Sequence[str], scope: Scope, *, on: date) -> list[ResolvedLine]:
     """Return whom each line means on a day; a unit is nobody."""
-    typed_lines = read_lines(lines, scope.within)
+    typed_lines = read_lines(lines, scope.within, on=on)
     names = [name for line in typed_lines for name in line.names if not name.is_unit]
     answers = resolve_mentions([name.mention for name in names], scope, on=on)
     resolutions = dict(zip(names, map(_ask_if_nameless, answers), strict=True))

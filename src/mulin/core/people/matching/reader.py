@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
+from datetime import date
 from itertools import pairwise
 
 from django.utils.translation import gettext as _
@@ -248,12 +249,7 @@ class _Passage:
         if piece.kind != PieceKind.ADDRESS or not number.isdigit():
             return piece
 
-        homes = []
-        for bearer in self.line.vocabulary.list_bearers(self.name):
-            codes = re.split("[/-]", bearer.path.strip("/"))
-            if number in {"".join(codes[-count:]) for count in (1, 2, 3)}:  # 201, or 3201 with its building
-                homes.append(bearer.path)
-
+        homes = self.line.vocabulary.list_numbered_homes(self.name, number)
         if not homes and _YEAR.fullmatch(piece.text):
             return replace(piece, kind=PieceKind.BIRTH_YEAR)
         return replace(piece, paths=tuple(homes))
@@ -416,10 +412,13 @@ def _read_line(line: CutLine, heading_doubt: str) -> TypedLine:
     return TypedLine(tuple(names), line.get_wording())
 
 
-def read_lines(lines: Sequence[str], within: str = "", *, knows_residents: bool = True) -> list[TypedLine]:
+def read_lines(
+    lines: Sequence[str], within: str = "", *, knows_residents: bool = True, on: date | None = None
+) -> list[TypedLine]:
     """Read each line with the names and places of the installation; addresses are looked for below `within`.
 
     Where the writer may not learn who is on the roll, `knows_residents` must be false.
+    With the day of an act as `on`, an address may have ended since.
     """
     for line in lines:
         require_max_length(line, LONGEST_LINE)
@@ -428,7 +427,7 @@ def read_lines(lines: Sequence[str], within: str = "", *, knows_residents: bool 
     if not any(texts):
         return [TypedLine(()) for _text in texts]
 
-    vocabulary = Vocabulary(texts, within, knows_residents=knows_residents)
+    vocabulary = Vocabulary(texts, within, knows_residents=knows_residents, on=on)
     typed_lines = []
     heading_doubt = ""
     for text in texts:

@@ -5,12 +5,14 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
+from datetime import date
 from functools import cached_property
 from typing import NamedTuple
 
 from mulin.core.parsing.sign_up_lines import RUN_OF_LETTERS
 from mulin.core.people.models import Person
 from mulin.core.people.rules.phone import extract_phone_digits
+from mulin.core.places.bare_numbers import BareNumberReader
 from mulin.core.places.gazetteer import load_gazetteer
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.name_finder import NameFinder
@@ -60,9 +62,10 @@ class Vocabulary:
     It does not pass the gate: it only says where a line is cut, and nothing in it is shown.
     """
 
-    def __init__(self, lines: Sequence[str], within: str, *, knows_residents: bool) -> None:
+    def __init__(self, lines: Sequence[str], within: str, *, knows_residents: bool, on: date | None = None) -> None:
         self._within = within
-        self.gazetteer = load_gazetteer(within)
+        self._day = on
+        self.gazetteer = load_gazetteer(within, on=on)
         self.gazetteer.prefetch_doors(lines)
 
         self._bearers: dict[str, list[NameBearer]] = defaultdict(list)
@@ -90,6 +93,15 @@ class Vocabulary:
     def own_door_names(self) -> NameFinder[str]:
         """The paths of the doors with a name such as 门卫室, loaded only if a line has a word that could be one."""
         return load_own_door_names(self._within)
+
+    @cached_property
+    def _bare_numbers(self) -> BareNumberReader:
+        return BareNumberReader({bearer.path for bearers in self._bearers.values() for bearer in bearers}, self._day)
+
+    def list_numbered_homes(self, name: str, digits: str) -> list[str]:
+        """Return the paths of those homes of a name's bearers that 201, or 3201 with its building, may mean."""
+        paths = [bearer.path for bearer in self.list_bearers(name)]
+        return [path for path in paths if self._bare_numbers.is_number_of_home(digits, path)]
 
     def list_bearers(self, name: str) -> list[NameBearer]:
         """Return the present and former residents who have a name."""
