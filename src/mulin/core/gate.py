@@ -23,10 +23,14 @@ from mulin.core.registry import Registry
 
 @dataclass(frozen=True)
 class Grant:
-    """A permission that holds at or below a place path; the empty path means everywhere."""
+    """A permission that holds at or below a place path; the empty path means everywhere.
+
+    `is_former` marks a community that was merged into another: it has records, but is nobody's workplace.
+    """
 
     verb: str
     path: str = ""
+    is_former: bool = False
 
 
 @dataclass(frozen=True)

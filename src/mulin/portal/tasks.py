@@ -67,7 +67,7 @@ def works_in_several_communities(viewer: Viewer) -> bool:
     """Return whether the viewer works in more than one community."""
     if is_community_alone():
         return False
-    paths = {get_community_path(grant.path) for grant in viewer.grants}
+    paths = {get_community_path(grant.path) for grant in viewer.grants if not grant.is_former}
     return len(paths) > 1 or any(_is_whole_subdistrict(path) for path in paths)
 
 

@@ -7,6 +7,7 @@ from typing import Any
 
 from django.contrib import messages
 from django.core.paginator import Paginator
+from django.db.models import Q
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
 from django.utils import timezone
@@ -124,7 +125,8 @@ def answer_survey_online(request: Request, number: str, *, coded: bool = True) -
     """Show or submit a questionnaire, with a paper's code or, where allowed, without and counted apart."""
     survey = _get_public_survey_or_404(request, number)
     viewer = request.viewer
-    communities = list_communities().filter(path__startswith=survey.place_path)
+    is_asked = Q(ended_on=None) | Q(path=survey.place_path)  # its own community may have been merged since
+    communities = list_communities(ended=True).filter(is_asked, path__startswith=survey.place_path)
     questions = survey_queries.list_localized_questions(survey)
     form = AnswerForm(request.POST or None, survey=survey, questions=questions, coded=coded, communities=communities)
     form.initial["community"] = viewer.home

@@ -39,7 +39,7 @@ class AnybodyField(PersonField):
             return []
 
         # The record must lie where the viewer will find it again.
-        own_paths = sorted(grant.path for grant in scope.viewer.grants if grant.verb == "people.read")
+        own_paths = [grant.path for grant in scope.viewer.grants if grant.verb == "people.read"]
         colleagues = []
         for login in map_colleagues_by_name(scope.viewer).get(build_name_key(name), []):
             workplace_path = login.place.path if login.place else ""

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Sequence
 from datetime import date
 from functools import lru_cache, partial
 from http import HTTPStatus
+from operator import attrgetter
 from typing import NamedTuple
 
 from django.contrib import auth, messages
@@ -24,7 +25,7 @@ from mulin.core.gate import ANONYMOUS, Grant, Viewer
 from mulin.core.parsing.personal_details import PersonalDetail
 from mulin.core.people.matching.remarks import show_remarks_with
 from mulin.core.people.queries.details_in_text import find_personal_details
-from mulin.core.places.queries import get_community_path, is_community_alone
+from mulin.core.places.queries import get_community_path, is_community_alone, map_merged_communities
 
 RECEIPTS_SESSION_KEY = "slips"  # session key: numbers whose secret was shown in this visit
 
@@ -52,14 +53,26 @@ def _list_role_verbs(role: str) -> tuple[str, ...]:
     return ROLES[role].verbs
 
 
-def _build_viewer(
-    login: Login, roles: Iterable[tuple[str, str]], *, slips: frozenset[str] = frozenset(), powers: bool = True
-) -> Viewer:
-    grants: list[Grant] = []
-    for role, path in roles:
-        if role in ROLES:
-            grants.extend(Grant(verb, path) for verb in _list_role_verbs(role))
+def _build_grants(roles: Sequence[tuple[str, str]]) -> tuple[Grant, ...]:
+    """Return the permissions of some roles, which hold also in the communities that were merged into theirs.
 
+    Those in today's places come first, as the first one names the viewer's workplace.
+    """
+    merged_into = map_merged_communities() if roles else {}
+    inherited_roles = [(role, old) for role, path in roles for old, new in merged_into.items() if new == path]
+
+    grants = [
+        Grant(verb, path, is_former=get_community_path(path) in merged_into)
+        for role, path in dict.fromkeys([*roles, *inherited_roles])
+        if role in ROLES
+        for verb in _list_role_verbs(role)
+    ]
+    return tuple(sorted(grants, key=attrgetter("is_former")))
+
+
+def _build_viewer(
+    login: Login, roles: Sequence[tuple[str, str]], *, slips: frozenset[str] = frozenset(), powers: bool = True
+) -> Viewer:
     groups = set()
     if login.group and powers:
         groups.add(str(login.group.uuid))
@@ -69,7 +82,7 @@ def _build_viewer(
         name=login.display_name,
         person=str(login.owner.uuid) if login.owner else "",
         groups=frozenset(groups),
-        grants=tuple(grants),
+        grants=_build_grants(roles),
         slips=slips,
         home=get_community_path(login.owner.place_path) if login.owner else "",
         guest=str(login.guest_record.uuid) if login.guest_record else "",

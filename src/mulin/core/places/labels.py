@@ -12,7 +12,7 @@ from mulin.core.places.queries import format_full_address, get_community_title, 
 
 def _get_working_path(viewer: Viewer) -> str:
     """Return the path of the one community in which a viewer works or lives, or ""."""
-    paths = {get_community_path(grant.path) for grant in viewer.grants} or {viewer.home}
+    paths = {get_community_path(grant.path) for grant in viewer.grants if not grant.is_former} or {viewer.home}
     return paths.pop() if len(paths) == 1 else ""
 
 

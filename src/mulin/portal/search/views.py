@@ -41,7 +41,12 @@ from mulin.core.people import queries as people
 from mulin.core.people.models import Person
 from mulin.core.people.rules import phone as phones
 from mulin.core.places.models import Place, list_title_columns
-from mulin.core.places.queries import find_subdistrict, get_community_path, list_cached_communities
+from mulin.core.places.queries import (
+    find_subdistrict,
+    get_community_path,
+    get_current_community_code,
+    list_cached_communities,
+)
 from mulin.core.records import search as search_index
 from mulin.core.records.models import Thread
 from mulin.core.records.numbering import BadNumber, parse_register_number
@@ -214,8 +219,9 @@ def _run_staff_search_for_section(
 
 def _get_visitor_community_path(request: Request) -> str:
     """Return the path of the community that the visitor chose, else works or lives in; "" if unknown."""
+    code = get_current_community_code(request.GET.get("community"))
     for community in list_cached_communities():
-        if community.code == request.GET.get("community"):
+        if community.code == code:
             return community.path
 
     grants = request.viewer.grants

@@ -15,7 +15,7 @@ from mulin.apps.care.queries import contacts as queries
 from mulin.apps.care.queries.my_care import list_current_helpers
 from mulin.core.people.models import Person
 from mulin.core.people.queries import get_signed_in_resident
-from mulin.core.places.queries import list_communities
+from mulin.core.places.queries import get_current_community_code, list_communities
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_message
 
@@ -25,7 +25,8 @@ def show_community_contacts(request: Request) -> HttpResponse:
     """Show the contacts of a chosen community or the viewer's own, with the viewer's helpers and contacts first."""
     communities = list(list_communities())
     viewer = request.viewer
-    community = next((place for place in communities if place.code == request.GET.get("community")), None)
+    code = get_current_community_code(request.GET.get("community"))
+    community = next((place for place in communities if place.code == code), None)
     if community is None:
         community = next((place for place in communities if place.path == viewer.home), None)
 

@@ -7,7 +7,7 @@ from django.shortcuts import render
 from django.utils import timezone
 
 from mulin.apps.nearby.queries import canteens_and_errands as queries
-from mulin.core.places.queries import list_cached_communities
+from mulin.core.places.queries import get_current_community_code, list_cached_communities
 from mulin.core.web.pages import Request, declare_page_access
 
 
@@ -15,7 +15,7 @@ from mulin.core.web.pages import Request, declare_page_access
 def show_errands_or_canteens(request: Request) -> HttpResponse:
     """Show errands with their papers, or canteens with their hours, the resident's own community first."""
     now = timezone.now()
-    code = request.GET.get("community")
+    code = get_current_community_code(request.GET.get("community"))
     chosen_paths = (community.path for community in list_cached_communities() if community.code == code)
     home_path = next(chosen_paths, request.viewer.home)
 

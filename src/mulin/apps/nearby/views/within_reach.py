@@ -31,7 +31,14 @@ from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY, render_printout
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import format_full_address, list_communities, list_path_prefixes, resolve_address
+from mulin.core.places.queries import (
+    find_latest_successor,
+    format_full_address,
+    get_current_community_code,
+    list_communities,
+    list_path_prefixes,
+    resolve_address,
+)
 from mulin.core.places.walking_network import WalkingMap, has_walking_network, load_walking_map
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_form_error
@@ -77,7 +84,8 @@ def _build_facility_list_context(community: Place) -> dict[str, object]:
 def choose_home_building(request: Request) -> HttpResponse:
     """Let a resident find their building by its number or in a community's list."""
     has_map = has_walking_network()
-    form = AddressForm(request.GET if "community" in request.GET else None, communities=list_communities())
+    query = {**request.GET.dict(), "community": get_current_community_code(request.GET.get("community"))}
+    form = AddressForm(query if "community" in request.GET else None, communities=list_communities())
     if not has_map:
         form.fields["door"].help_text = _("如 3幢")
 
@@ -130,7 +138,7 @@ def _find_viewer_building(request: Request) -> Place | None:
 
 def _get_building_and_map(uuid: UUID, now: datetime) -> tuple[Place, WalkingMap | None]:
     """Return a building, and the map if walking times can be computed from that building."""
-    place = get_object_or_404(Place, uuid=uuid, kind=Kind.BUILDING)
+    place = find_latest_successor(get_object_or_404(Place, uuid=uuid, kind=Kind.BUILDING))  # posters outlast a move
     walking_map = load_walking_map(now)
     if walking_map and walking_map.is_connected(place.path):
         return place, walking_map

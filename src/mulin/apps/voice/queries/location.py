@@ -75,8 +75,10 @@ def _find_place_containing_point(point: Point, places: Iterable[Place]) -> Place
 def _find_named_community(text: str, communities: Iterable[Place]) -> tuple[Place, str] | None:
     """Return the community that a written address names, with the rest of the address."""
     address_key = build_name_key(text)
-    for community in communities:
-        names = {community.name, community.name.removesuffix("社区"), community.name.removesuffix("村")}
+    todays_names = [(community, community.name) for community in communities]
+    former_names = [(community, name) for community, _name in todays_names for name in community.list_former_names()]
+    for community, full_name in [*todays_names, *former_names]:
+        names = {full_name, full_name.removesuffix("社区"), full_name.removesuffix("村")}
         for name in sorted(names, key=len, reverse=True):
             name_key = build_name_key(name)
             if len(name_key) > 1 and name_key in address_key:

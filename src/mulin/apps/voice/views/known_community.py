@@ -9,7 +9,7 @@ from django.urls import Resolver404, resolve
 
 from mulin.apps.voice.views.receipt_session import list_remembered_voices
 from mulin.core.places.models import Place
-from mulin.core.places.queries import get_community_path
+from mulin.core.places.queries import get_community_path, get_current_community_code
 from mulin.core.web.pages import Request
 
 
@@ -27,7 +27,7 @@ def find_known_community(request: Request, communities: Sequence[Place]) -> Plac
     if len(communities) == 1:
         return communities[0]
 
-    code = request.GET.get("community") or _find_referring_community_code(request)
+    code = get_current_community_code(request.GET.get("community")) or _find_referring_community_code(request)
     for community in communities:
         if community.code == code:
             return community

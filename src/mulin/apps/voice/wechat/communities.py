@@ -20,7 +20,9 @@ def find_exact_community(text: str) -> Place | None:
         return None
 
     full_names = {name, f"{name}社区", f"{name}村"}
-    matches = [community for community in list_communities() if community.name in full_names]
+    communities = list_communities()
+    matches = [community for community in communities if community.name in full_names]
+    matches = matches or [community for community in communities if full_names & {*community.list_former_names()}]
     return matches[0] if len(matches) == 1 else None
 
 

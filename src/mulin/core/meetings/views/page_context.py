@@ -35,7 +35,7 @@ def list_groups_in_meeting_area(meeting: Meeting) -> QuerySet[Group]:
 
 def find_viewer_community(viewer: Viewer) -> Place | None:
     """Return the one community where the viewer convenes meetings; None if sub-district-wide, several or none."""
-    paths = {grant.path for grant in viewer.grants if grant.verb == "meeting.call"}
+    paths = {grant.path for grant in viewer.grants if grant.verb == "meeting.call" and not grant.is_former}
     if len(paths) != 1:
         return None
     return list_communities().filter(path=paths.pop()).first()
