@@ -2,12 +2,17 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 import pytest
 from django.utils import timezone
 
+from mulin.core.access.actions.grids import create_grid
 from mulin.core.gate import SYSTEM
 from mulin.core.imports.place_index import PlaceIndex
+from mulin.core.people.actions import add_person
 from mulin.core.people.changes.households import create_household
+from mulin.core.people.matching.reader import read_lines
 from mulin.core.people.models import Person
 from mulin.core.places.actions import add_place, get_or_create_door, rename_place
 from mulin.core.places.mentions import find_places_in_lines
@@ -17,6 +22,10 @@ from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from tests.new_street import NewStreet, list_verify_findings
 from tests.new_street import street as street  # noqa: PLC0414 - a fixture
+
+
+def as_system() -> dict[str, Any]:
+    return {"by": SYSTEM, "now": timezone.now()}
 
 
 def add(parent: str, kind: str, code: str, name: str) -> Place:
@@ -46,9 +55,45 @@ def renumbered(street: NewStreet) -> NewStreet:
     """2幢 and 3幢 have become 3幢 and 4幢."""
     add("BG/GH/", "building", "2", "2幢")
     add("BG/GH/2/", "door", "102", "2-102")
-    for old, new in (("3幢", "4幢"), ("2幢", "3幢")):
-        street.open("/desk/buildings/").follow(old).follow("编辑楼栋").submit(name=new)
+    rename("BG/GH/3/", "4幢")
+    rename("BG/GH/2/", "3幢")
     return street
+
+
+def test_a_renumbering_shows_what_it_touches_asks_about_a_used_name_and_is_taken_back(street: NewStreet) -> None:
+    add("BG/GH/", "building", "2", "2幢")
+    create_grid(community=street.community, name="第一网格", places=[Place.objects.get(path="BG/GH/3/")], **as_system())
+
+    form = street.open("/desk/buildings/").follow("3幢").follow("编辑楼栋")
+    assert "在住居民 11 门牌 11 网格 1 “3幢”：记为曾用名，填写或导入时仍指这里。" in form.text
+    assert "2幢正在使用“2号楼”" in form.send(name="2号楼").text
+    form.submit(name="4幢")
+
+    question = street.open("/desk/buildings/").follow("2幢").follow("编辑楼栋").send(name="3幢")
+    assert "“3幢”是4幢的曾用名" in question.text
+    building_page = question.submit(**question.choose("已核对"))
+
+    form = building_page.follow("变更登记").follow("更名或重新编号")
+    assert "“3幢”：4幢也用过这一名称，填写或导入时会询问是哪一处。 “2幢”：记为曾用名" in form.text
+
+    building_page.follow("变更登记").follow("撤销变更").submit()
+    assert Place.objects.filter(path="BG/GH/2/", name="2幢", former_names="").exists()
+
+
+def test_a_bare_number_is_read_by_todays_numbers(renumbered: NewStreet) -> None:
+    add_person(name="贺敏", place=Place.objects.get(path="BG/GH/2/102/"), **as_system())
+    rename("BG/GH/3/101/", "4幢2单元105")
+
+    def read_homes(*lines: str) -> list[tuple[str, ...]]:
+        return [line.mentions[0].place_paths for line in read_lines(lines, "BG/GH/")]
+
+    assert read_homes("贺敏 3102", "贺敏 4102", "贺敏 2102") == [
+        ("BG/GH/2/102/",),
+        ("BG/GH/3/102/",),
+        ("BG/GH/2/102/",),
+    ]
+    assert read_homes("段建军 3103", "段建军 103") == [(), ("BG/GH/3/103/",)]
+    assert set(read_homes("高立群 2105", "高立群 4105", "高立群 4101")) == {("BG/GH/3/101/",)}
 
 
 def test_a_newcomer_lands_at_the_door_that_is_shown(renumbered: NewStreet) -> None:

@@ -13,17 +13,21 @@ from django.utils import timezone
 from mulin.apps.voice.actions.intake import answer_voice_directly, record_voice
 from mulin.apps.voice.actions.matters import open_matter
 from mulin.apps.voice.models import Matter, Voice
+from mulin.core.access.actions import create_staff_login, grant_role
 from mulin.core.access.actions.grids import create_grid
-from mulin.core.access.models import RoleGrant
+from mulin.core.access.actions.stand_ins import appoint_stand_in
+from mulin.core.access.models import RoleGrant, SavedView
 from mulin.core.access.viewers import build_login_viewer
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.models import Group
 from mulin.core.imports.place_index import PlaceIndex
 from mulin.core.imports.plan import Wrong
 from mulin.core.people.actions import add_person, record_departure, undo_departure
+from mulin.core.people.matching.lines import resolve_lines
+from mulin.core.people.matching.resolver import Scope
 from mulin.core.people.models import Change, Dwelling, Person
 from mulin.core.people.rules.choices import DoorUse
-from mulin.core.places.actions import add_place
+from mulin.core.places.actions import add_place, rename_place
 from mulin.core.places.doors import group_doors_by_building
 from mulin.core.places.models import Grid, Place
 from mulin.core.places.queries import find_place_by_address, list_communities
@@ -92,7 +96,10 @@ def test_an_ended_building_leaves_rounds_lists_and_counts_and_comes_back(street:
     assert "3幢" not in start_round(street, "inspection", targets="楼栋").text
     assert "3幢" not in street.open("/desk/buildings/").text
     assert (count_doors(11), count_doors(12)) == ({"BG/GH/3/": 11}, {})
-    assert "未找到 3 幢" in street.open("/desk/people/new/", "worker").send(name="贺丽", door="3幢101").text
+    assert (
+        "3幢已停用（自 2026-12-20 起）"
+        in street.open("/desk/people/new/", "worker").send(name="贺丽", door="3幢101").text
+    )
     old_page = street.open("/desk/buildings/?ended=1").follow("3幢")
     assert "自 2026-12-20 起已拆除或停用" in old_page.text
     assert "高立群" in old_page.text
@@ -116,6 +123,27 @@ def test_a_list_builds_anew_on_a_freed_number_which_bars_the_way_back(street: Ne
     assert "桂花社区已有3幢" in undo_last_change(street, "BG/GH/3/").text
 
 
+def test_a_late_entry_may_name_an_address_that_has_ended_since(street: NewStreet) -> None:
+    open_changes(street, "BG/GH/3/").follow("拆除或停用").submit(on="2026-12-20")
+    add(add("BG/GH/", "building", "3", "3幢").path, "door", "102", "102")
+
+    for day, door in (("2026-12-19", "3-102"), ("2026-12-20", "3-102"), ("2026-12-19", "3-501")):
+        street.open("/desk/say/", "worker").press("保存", words="楼道灯不亮", door=door, heard_on=day)
+    street.open("/desk/people/new/", "worker").submit(
+        name="马兰", door="3-501", arrival="迁入", arrived_on="2026-12-01"
+    )
+    [line] = resolve_lines(["贺敏 3102"], Scope(None, "BG/GH/"), on=date(2026, 12, 19))
+
+    paths = Voice.objects.order_by("pk").values_list("place_path", flat=True)
+    assert list(paths) == ["BG/GH/3/102/", "BG/GH/3~2/102/", "BG/GH/3/501/"]
+    assert (get_person("马兰").place_path, get_person("马兰").place.ended_on) == ("BG/GH/3/501/", date(2026, 12, 20))
+    assert line.resolutions[0].person == get_person("贺敏")
+
+    rename_place(place=get_place("BG/GH/3~2/"), name="5幢", **as_system())
+    undo_last_change(street, "BG/GH/3/")
+    assert not Place.objects.exclude(ended_on=None).exists()
+
+
 def test_nobody_is_filed_at_an_ended_door(street: NewStreet) -> None:
     open_changes(street, "BG/GH/3/101/", "secretary").follow("拆除或停用").submit()
 
@@ -129,6 +157,8 @@ def test_a_moved_building_takes_the_living_along_and_leaves_the_past(town: NewSt
     for community, places in (("BG/GH/", [get_place("BG/GH/3/")]), ("BG/HT/", [])):
         create_grid(community=get_place(community), name="第一网格", places=places, **as_system())
     record_departure(person=get_person("孙国平"), on=date(2026, 12, 1), **as_system())
+    query = "community=BG%2FGH%2F&building=BG%2FGH%2F3%2F"
+    view = SavedView.objects.create(login=town.logins["office"], name="三幢", path="/desk/people/", query=query)
     old_url = f"/desk/buildings/{get_place('BG/GH/3/').uuid}/"
 
     preview = open_changes(town, "BG/GH/3/").follow("调整归属")
@@ -145,6 +175,10 @@ def test_a_moved_building_takes_the_living_along_and_leaves_the_past(town: NewSt
     assert Voice.objects.get(pk=answered.pk).place_path == "BG/GH/3/102/"
     assert Grid.objects.get(links__place__path="BG/HT/3/", place_path="BG/HT/").name == "桂花社区第一网格"
     assert (count_doors(11), count_doors(12)) == ({"BG/GH/3/": 11}, {"BG/HT/3/": 11})
+    assert "贺敏" in town.open("/desk/people/", "office").follow(view.name).text
+    newcomer = {"name": "贺丽", "door": "3-101", "arrival": "迁入", "arrived_on": "2026-12-01"}
+    assert "3幢自 2026-12-20 起为荷塘社区 3幢" in town.open("/desk/people/new/", "worker").send(**newcomer).text
+    assert "荷塘社区 3幢" in town.open(f"/nearby/{get_place('BG/GH/3/').uuid}/", "").text
     assert "贺敏" in town.open(old_url, "office").follow("查看现地点").text
     assert "自 2026-12-20 起为荷塘社区 3幢" in town.open(old_url, "worker").text
     assert town.open(f"/desk/people/{her.uuid}/", "worker").status == 404
@@ -246,6 +280,17 @@ def test_merged_communities_keep_their_numbers_and_staff_and_can_be_parted(
     add("BG/HT/", "building", "3", "3幢")
     running, answered = report(town, "BG/GH/3/101/"), report(town, "BG/GH/3/102/", answered=True)
     assert "社区合并" not in open_changes(town, "BG/GH/", "secretary").text
+    town.logins["host"] = create_staff_login(
+        username="host", display_name="何田", place=get_place("BG/HT/"), **as_system()
+    )
+    host_role = grant_role(town.logins["host"], role="worker", place=get_place("BG/HT/"), **as_system())
+    days = {"starts_on": date(2026, 12, 28), "ends_on": date(2027, 1, 8)}
+    secretary = build_login_viewer(town.logins["secretary"], today=timezone.localdate())
+    secretarys_role = town.logins["secretary"].role_grants.get()
+    appoint_stand_in(grant=secretarys_role, login=town.logins["colleague"], **days, by=secretary, now=timezone.now())
+    view = SavedView.objects.create(
+        login=town.logins["office"], name="桂花", path="/desk/people/", query="community=BG/GH/"
+    )
 
     with django_capture_on_commit_callbacks(execute=True):
         open_changes(town, "BG/GH/").follow("社区合并").submit(target="荷塘社区")
@@ -261,16 +306,25 @@ def test_merged_communities_keep_their_numbers_and_staff_and_can_be_parted(
     assert "贺敏" in town.open(f"/desk/people/{her.uuid}/", "worker").text
     for voice in (running, answered):
         assert voice.thread.number.startswith("GH-")
-        assert town.open(f"/desk/voice/{voice.thread.number}/", "worker").status == 200
+        for role in ("worker", "host"):
+            assert town.open(f"/desk/voice/{voice.thread.number}/", role).status == 200
+    assert town.open("/desk/say/", "worker").main.xpath(".//option[@selected][.='荷塘社区']")
+    assert build_login_viewer(town.logins["colleague"], today=date(2027, 1, 8)).can("meeting.call", "BG/HT/")
+    assert not build_login_viewer(town.logins["colleague"], today=date(2027, 1, 9)).can("meeting.call", "BG/HT/")
+    assert SavedView.objects.get().query == "community=BG%2FHT%2F"
     assert town.open("/community/GH/", "").url == "/community/HT/"
+    assert town.open("/nearby/?community=GH", "").main.xpath(".//option[@selected][.='荷塘社区']")
     import_list(town, "姓名,社区,门牌\n贺丽,桂花社区,桂花社区3幢102")
     assert get_person("贺丽").place == her.place
     assert list_verify_findings() == []
 
-    undo_last_change(town, "BG/HT/")
+    with django_capture_on_commit_callbacks(execute=True):
+        undo_last_change(town, "BG/HT/")
 
+    assert town.open(f"/desk/voice/{answered.thread.number}/", "host").status == 404
+    assert SavedView.objects.get().query == view.query
     assert {get_person(name).place_path for name in ("贺敏", "贺丽")} == {"BG/GH/3/102/"}
     assert [community.code for community in list_communities()] == ["GH", "HT"]
-    assert not RoleGrant.objects.filter(place__path="BG/HT/", ended_at=None).exists()
+    assert list(RoleGrant.objects.filter(place__path="BG/HT/", ended_at=None)) == [host_role]
     assert get_place("BG/HT/").former_names == ""
     assert list_verify_findings() == []

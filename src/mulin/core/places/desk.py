@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from functools import partial
 from typing import Any
 from uuid import UUID
@@ -20,9 +21,9 @@ from django.utils.translation import gettext_lazy, pgettext
 from mulin.core import gate
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.exports.list_download import build_spreadsheet_response
+from mulin.core.forms.concurrent_edits import SNAPSHOT
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import is_english_active
-from mulin.core.places import actions, geometry, queries
+from mulin.core.places import actions, geometry, queries, renaming
 from mulin.core.places.building_list import list_place_tabs
 from mulin.core.places.forms import NewPlaceForm, PlaceForm
 from mulin.core.places.list_filters import build_ended_filter, filter_standing_unless_asked
@@ -125,6 +126,7 @@ def _build_place_detail_page(request: Request, place: Place) -> Record:
             "place": place,
             "successor": build_successor_link(place, request.viewer),
             "point": point,
+            "describe_former_names": partial(renaming.describe_former_names, place),
             "page": page,
             "below": [(child, get_place_url(child)) for child in page],
         }
@@ -164,12 +166,14 @@ def show_place(request: Request, uuid: UUID) -> HttpResponse:
     requested_action = get_requested_action(request, record.default_post)  # "" when just viewing the page
     if place.kind in RESIDENT_PAGE_NAMES and not requested_action:
         return redirect(record.url)
+    if requested_action:
+        record = replace(record, facts="places/edit_facts.html")
 
     edit_action = Action(
         _("编辑名称和位置"),
-        lambda form: _save_place_form(form.cleaned_data, place, viewer),
+        lambda form: _save_place_form(form, place, viewer),
         partial(PlaceForm, initial=_build_place_form_initial(place)),
-        note=_describe_edit(place),
+        note="" if place.kind == Kind.DOOR else _("名称、电话和位置将公开显示。"),
         button=_("保存"),
         icon="pencil-line",
         edits=True,  # the form opens with the stored values, and only the fields that the user changes are applied
@@ -180,16 +184,6 @@ def show_place(request: Request, uuid: UUID) -> HttpResponse:
         links.append(build_changes_link(place))
     next_step = "" if place.ended_on else add_link
     return serve_record(request, record, {"edit": edit_action}, next_step=next_step, links=links)
-
-
-def _describe_edit(place: Place) -> str:
-    """Return what saving a place's form touches."""
-    sentences = [_("更名或重新编号后，原名称记为曾用名；如有其他地点改用该名称，以现名称为准。")]
-    if place.kind == Kind.BUILDING:
-        sentences.append(_("本楼的门牌（%(n)s 个）随之更名。") % {"n": place.children.filter(ended_on=None).count()})
-    if place.kind != Kind.DOOR:
-        sentences.append(_("名称、电话和位置将公开显示。"))
-    return (" " if is_english_active() else "").join(sentences)
 
 
 def _build_place_form_initial(place: Place) -> dict[str, Any]:
@@ -208,7 +202,11 @@ def _build_place_form_initial(place: Place) -> dict[str, Any]:
     return initial
 
 
-def _save_place_form(cleaned_data: dict[str, Any], place: Place, viewer: Viewer) -> None:
+def _save_place_form(form: PlaceForm, place: Place, viewer: Viewer) -> None:
+    cleaned_data = form.cleaned_data
+    if SNAPSHOT in form.data:  # a program that posts the fields alone could not answer a question
+        renaming.require_name_unclaimed(place, cleaned_data["name"], viewer)
+
     now = timezone.now()
     with transaction.atomic():
         renamed_place = actions.rename_place(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from datetime import date, datetime
 
@@ -13,7 +13,9 @@ from django.db.models import F, Max, Q
 from django.utils.translation import gettext as _
 
 from mulin.core.access.actions import grant_role, revoke_role
+from mulin.core.access.actions.stand_ins import appoint_stand_in
 from mulin.core.access.models import RoleGrant
+from mulin.core.access.refusals import BadGrant
 from mulin.core.dates import to_local_date
 from mulin.core.events import PeopleMoved, publish_event
 from mulin.core.gate import Viewer
@@ -21,12 +23,13 @@ from mulin.core.people import journal
 from mulin.core.people.models import Edit, Person
 from mulin.core.people.queries import list_current_residents
 from mulin.core.places import queries, walking_network
-from mulin.core.places.actions import require_standing_place, validate_place_level
+from mulin.core.places.actions import rename_place, require_standing_place, validate_place_level
 from mulin.core.places.change_log import log_place_change
 from mulin.core.places.models import LEVEL, Kind, Place, PlaceChange
 from mulin.core.places.naming import join_place_names
 from mulin.core.places.paths import get_community_path, get_parent_path, list_path_prefixes
 from mulin.core.places.permission import require_permission_at
+from mulin.core.places.renaming import require_name_unclaimed
 from mulin.core.records.search.indexing import iter_batches
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import require
@@ -113,17 +116,22 @@ def _record_succession(change: PlaceChange, succession: Succession, work: _Work)
 
 
 def _hand_on_roles(place: Place, successors: Mapping[Place, Place], work: _Work) -> list[int]:
-    """Grant at each successor the roles held at the old place, which stay so that its past can be read."""
+    """Grant and lend at each successor the roles held at the old place, which stay so that its past can be read."""
     today = to_local_date(work.now)
-    running_grants = RoleGrant.objects.filter(Q(ends_on=None) | Q(ends_on__gte=today), ended_at=None, stands_for=None)
-    old_grants = running_grants.filter(place__path__below=place.path, login__is_active=True)
+    is_running = Q(ends_on=None) | Q(ends_on__gte=today)
+    running_grants = RoleGrant.objects.filter(is_running, ended_at=None, login__is_active=True).order_by("pk")
+    old_grants = running_grants.filter(place__path__below=place.path, stands_for=None)
 
-    new_grant_ids = []
-    for grant in old_grants.select_related("login", "place").order_by("pk"):
+    new_grants = []
+    for grant in old_grants.select_related("login", "place"):
         successor = successors.get(grant.place)
+        if successor is None:
+            continue
+
         starts_on = max(grant.starts_on, today)
         held_roles = RoleGrant.objects.current(starts_on).filter(login=grant.login, role=grant.role, place=successor)
-        if successor and not held_roles.exists():
+        new_grant = held_roles.first()
+        if new_grant is None:
             new_grant = grant_role(
                 grant.login,
                 role=grant.role,
@@ -133,8 +141,21 @@ def _hand_on_roles(place: Place, successors: Mapping[Place, Place], work: _Work)
                 by=work.grantor,
                 now=work.now,
             )
-            new_grant_ids.append(new_grant.pk)
-    return new_grant_ids
+            new_grants.append(new_grant)
+
+        for lent_grant in running_grants.filter(stands_for=grant).select_related("login"):
+            with suppress(BadGrant):  # the stand-in has that role there already
+                new_grants.append(_lend_role_again(lent_grant, new_grant, work))
+    return [grant.pk for grant in new_grants]
+
+
+def _lend_role_again(lent_grant: RoleGrant, grant: RoleGrant, work: _Work) -> RoleGrant:
+    """Lend a role to the stand-in of an earlier one, for the days that remain."""
+    starts_on = max(lent_grant.starts_on, to_local_date(work.now))
+    ends_on = lent_grant.ends_on or starts_on
+    return appoint_stand_in(
+        grant=grant, login=lent_grant.login, starts_on=starts_on, ends_on=ends_on, by=work.grantor, now=work.now
+    )
 
 
 def end_place(*, place: Place, on: date, by: Viewer, now: datetime) -> PlaceChange:
@@ -216,12 +237,16 @@ def list_paths_to_hold(change: PlaceChange) -> list[str]:
 
 
 def undo_place_change(*, change: PlaceChange, by: Viewer, now: datetime) -> None:
-    """Take back an ending, a move or a merge that was a mistake.
+    """Take back a change that was a mistake.
 
     What was entered since at a place that the change created goes back too. At a place that was there before, it stays.
     """
     for path in list_paths_to_hold(change):
         require_permission_at(by, PERMISSION, path)
+
+    if change.kind == PlaceChange.Kind.RENAMED:
+        _restore_name(change, by, now)
+        return
 
     with _change_places(Edit.Source.UNDO, None, by, now) as work:
         change = PlaceChange.objects.select_related("place__parent", "target").get(pk=change.pk)
@@ -233,6 +258,7 @@ def undo_place_change(*, change: PlaceChange, by: Viewer, now: datetime) -> None
         originals = _find_originals(change, created_places)
 
         work.writer.restore_rows([Step(*step) for step in notes["rows"]])
+        _restore_late_doors(change, work)
         _dissolve_created_places(change, originals, work)
         _reunite_households(change, work)
         for grant in RoleGrant.objects.filter(pk__in=notes.get("grants", []), ended_at=None):
@@ -243,9 +269,17 @@ def undo_place_change(*, change: PlaceChange, by: Viewer, now: datetime) -> None
         log_place_change(change, by, now)
 
 
+def _restore_name(change: PlaceChange, by: Viewer, now: datetime) -> None:
+    """Rename a place back, which takes the mistaken name out of its former names."""
+    with write_to_register(by=by, now=now):
+        place = _lock_standing_place(change.place)
+        require(place.name == change.after, _("该地点此后已再次更名。"))
+        require_name_unclaimed(place, change.before, by)
+        rename_place(place=place, name=change.before, by=by, now=now)
+
+
 def _require_undoable(change: PlaceChange) -> None:
     place = change.place
-    require(change.kind != PlaceChange.Kind.RENAMED, _("如需恢复原名称，请再次编辑名称。"))
     require(change.undone_at is None, _("该变更已撤销。"))
 
     # Later changes were made to the tree as this one left it.
@@ -261,6 +295,14 @@ def _require_undoable(change: PlaceChange) -> None:
         namesakes = place.parent.children.filter(ended_on=None, name_key=place.name_key).exclude(predecessors=place)
         message = _("%(area)s已有%(name)s。请先为其中一个更名，再办理。")
         require(not namesakes.exists(), message % {"area": place.parent.title, "name": place.own_title})
+
+
+def _restore_late_doors(change: PlaceChange, work: _Work) -> None:
+    """Bring back the doors that late entries added to a building after its end."""
+    doors = Place.objects.filter(kind=Kind.DOOR, path__below=change.place.path, ended_on=change.on, successor=None)
+    endings = PlaceChange.objects.filter(kind=PlaceChange.Kind.ENDED, undone_at=None)
+    late_doors = doors.filter(parent__ended_on=None).exclude(pk__in=endings.values("place"))
+    work.writer.update_rows({door: {"ended_on": None} for door in late_doors})
 
 
 def _find_originals(change: PlaceChange, created_places: list[Place]) -> dict[Place, Place]:

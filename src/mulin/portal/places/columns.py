@@ -141,7 +141,7 @@ FOLLOWING = (
 
 STAYING = {
     "`succession` or `actions` has a rule of its own": """
-        places.Place places.PlaceChange places.Grid places.GridPlace records.Thread access.RoleGrant
+        places.Place places.PlaceChange places.Grid places.GridPlace records.Thread access.RoleGrant access.SavedView
     """,
     "it follows its person, on the event `PeopleMoved`": "timebank.Holder timebank.Application timebank.Help",
     "the register or a hash covers it, or it is a figure of the past": """
@@ -159,5 +159,5 @@ STAYING = {
     "it is a setting, and the other community has its own": """
         meetings.LocalFigures voice.EmergencyPhones voice.WeChatMessage press.Identity
     """,
-    "its path is that of a file or a page": "records.Attachment access.SavedView",
+    "its path is that of a file": "records.Attachment",
 }

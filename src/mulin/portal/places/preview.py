@@ -4,14 +4,22 @@ from __future__ import annotations
 
 from datetime import date
 
-from django.db.models import Count
+from django.db.models import Count, Q
 from django.utils.translation import pgettext
 
 from mulin.core.access.models import RoleGrant
 from mulin.core.people.queries import list_current_residents
-from mulin.core.places.models import Kind, Place
+from mulin.core.places.models import GridPlace, Kind, Place
+from mulin.core.places.paths import list_path_prefixes
 from mulin.portal.places.columns import FOLLOWING, MATTERS, Scope
 from mulin.portal.places.succession import list_grids_inside
+
+
+def _count_touched_grids(place: Place) -> int:
+    """Count the grids that lie in a place, or hold all or a part of it."""
+    overlaps = Q(place__path__below=place.path) | Q(place__path__in=list_path_prefixes(place.path))
+    grid_ids = set(GridPlace.objects.filter(overlaps).values_list("grid", flat=True))
+    return len(grid_ids | {grid.pk for grid in list_grids_inside(place.path)})
 
 
 def count_touched_rows(place: Place, today: date, *, is_double: bool = False) -> list[tuple[str, int]]:
@@ -24,7 +32,7 @@ def count_touched_rows(place: Place, today: date, *, is_double: bool = False) ->
     counts = [
         (pgettext("place change", "楼栋"), place_counts.get(Kind.BUILDING, 0)),
         (pgettext("place change", "门牌"), place_counts.get(Kind.DOOR, 0)),
-        (pgettext("place change", "网格"), len(list_grids_inside(place.path))),
+        (pgettext("place change", "网格"), _count_touched_grids(place)),
         (pgettext("place change", "工作人员"), staff.values("login").distinct().count()),
     ]
     for following in FOLLOWING:

@@ -25,6 +25,7 @@ from mulin.core.records.models import Thread
 from mulin.core.records.search.indexing import iter_batches
 from mulin.core.refusals import require
 from mulin.portal.places.columns import FOLLOWING, Following, Scope
+from mulin.portal.places.saved_filters import repoint_saved_filters
 from mulin.portal.places.steps import RowWriter, Values
 
 COPIED = ("name", "name_key", "name_en", "former_names", "new_number", "phone", "lat_e7", "lon_e7", "shape", "estate")
@@ -148,7 +149,8 @@ class Succession:
         for following, rows in rows_by_model:
             self._repoint_rows(following, rows)
 
-        self._move_grids()
+        moved_grids = self._move_grids()
+        repoint_saved_filters(self.successors, moved_grids, self._writer)
         self._pass_on_names()
         ending = {"ended_on": self._scope.on}
         self._writer.update_rows({old: {**ending, "successor_id": new.pk} for old, new in self.successors.items()})
@@ -187,19 +189,19 @@ class Succession:
                     values_by_thread[thread] = {"place_path": get_community_path(new_paths[thread.pk])}
             self._writer.update_rows(values_by_thread)
 
-    def _move_grids(self) -> None:
-        """Take along the grids that lie wholly in the place; a part of another grid stays in it if it can."""
+    def _move_grids(self) -> list[Grid]:
+        """Take along and return the grids that lie wholly in the place; a part of another stays in it if it can."""
         old_top, new_top = next(iter(self.successors.items()))
         old_community, new_community = (
             Place.objects.get(path=get_community_path(place.path)) for place in (old_top, new_top)
         )
-        if new_community != old_community:
-            for grid in list_grids_inside(self._scope.path):
-                name = grid.name
-                if new_community.grids.filter(name_key=grid.name_key).exists():
-                    name = f"{old_community.name}{name}"[-_LONGEST_GRID_NAME:]
-                values = {"community_id": new_community.pk, "place_path": new_community.path}
-                self._writer.update_rows({grid: {**values, "name": name, "name_key": normalize_grid_name(name)}})
+        moved_grids = list_grids_inside(self._scope.path) if new_community != old_community else []
+        for grid in moved_grids:
+            name = grid.name
+            if new_community.grids.filter(name_key=grid.name_key).exists():
+                name = f"{old_community.name}{name}"[-_LONGEST_GRID_NAME:]
+            values = {"community_id": new_community.pk, "place_path": new_community.path}
+            self._writer.update_rows({grid: {**values, "name": name, "name_key": normalize_grid_name(name)}})
 
         links = GridPlace.objects.filter(place__path__below=self._scope.path, grid__community=new_community)
         self._writer.update_rows(
@@ -209,6 +211,7 @@ class Succession:
                 if link.place in self.successors
             }
         )
+        return moved_grids
 
     def _pass_on_names(self) -> None:
         """Make the name of a merged place a former name of its successor, so that it is still understood."""

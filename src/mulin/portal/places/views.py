@@ -23,10 +23,8 @@ from mulin.core.places.paths import get_community_path, get_parent_path, list_pa
 from mulin.core.places.queries import COMMUNITIES, format_full_address
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, serve_record
-from mulin.core.workbench.action_pages import get_requested_action
 from mulin.portal.places import actions
 from mulin.portal.places.forms import DatedTargetForm, DayForm, TargetForm
-from mulin.portal.places.preview import count_touched_rows
 
 MOST_CHANGES = 50
 
@@ -165,7 +163,8 @@ def _build_undo_action(change: PlaceChange, viewer: Viewer) -> Action:
 
 def _may_undo(change: PlaceChange, viewer: Viewer) -> bool:
     may_edit = all(viewer.can(actions.PERMISSION, path) for path in actions.list_paths_to_hold(change))
-    return may_edit and change.kind != PlaceChange.Kind.RENAMED
+    is_superseded = change.kind == PlaceChange.Kind.RENAMED and change.after != change.place.name
+    return may_edit and not is_superseded
 
 
 @declare_page_access(verb="places.edit", post=True)
@@ -180,14 +179,12 @@ def show_place_changes(request: Request, uuid: UUID) -> HttpResponse:
     }
 
     def build_context() -> dict[str, Any]:
-        requested_name = get_requested_action(request)
         residents = Selection((Condition("building", (place.path,)),))
         return {
             "place": place,
             "successor": build_successor_link(place, viewer),
             "choices": [(name, action) for name, action in change_actions.items() if action.offered],
             "changes": [(change, not change.undone_at and _may_undo(change, viewer)) for change in changes],
-            "counts": count_touched_rows(place, timezone.localdate(), is_double=requested_name == "double"),
             "residents_url": residents.url if place.kind == Kind.BUILDING else "",
         }
 
