@@ -91,12 +91,13 @@ class NewerCorrections:
         kept_values = list(dict.fromkeys(self._kept))
         if kept_values:
             text = _("%(n)s 处内容已在档案中修改过，未按名单更新：%(names)s。")
-            yield text % {"n": len(kept_values), "names": _join_first_names(kept_values)}
+            yield text % {"n": len(kept_values), "names": join_first_names(kept_values)}
         if self._handed_over:
             text = _("%(n)s 人的档案已转至其他社区，本次跳过：%(names)s。如已迁回，请联系该社区转回档案。")
-            yield text % {"n": len(self._handed_over), "names": _join_first_names(self._handed_over)}
+            yield text % {"n": len(self._handed_over), "names": join_first_names(self._handed_over)}
 
 
-def _join_first_names(names: Sequence[str]) -> str:
+def join_first_names(names: Sequence[str]) -> str:
+    """Return the first few of some names, for a note in the preview."""
     ellipsis = "…" if len(names) > MOST_NAMED else ""
     return _("、").join(names[:MOST_NAMED]) + ellipsis

@@ -78,9 +78,12 @@ def _ask_to_split_by_heads(draft: ImportDraft) -> None:
     first_door_lines = shared_doors[0]
     text = _("%(n)s 个门牌有多位户主（首次出现在第 %(line)s 行）。是否将每位户主及其下方人员登记为一户？")
     text %= {"n": len(shared_doors), "line": first_door_lines[0].number}
-    choices = ((SPLIT, _("是，分开登记")), ("together", _("不分户")))
+    choices = ((SPLIT, _("是，分开登记")), ("together", _("不分户，只登记第一位为户主")))
     answer = draft.ask_question(ImportQuestion("households:heads", text, choices, preselected=SPLIT))
     if answer != SPLIT:
+        later_heads = [line for lines in shared_doors for line in lines[1:] if is_head(line)]
+        for line in later_heads:
+            draft.set_text(line.number, "relation", "")
         return
 
     head_name = ""

@@ -43,9 +43,9 @@ class HouseholdAssignments:
     def __init__(self, corrections: NewerCorrections, person_ids: Iterable[int]) -> None:
         self._corrections = corrections
         self._person_ids = sorted(person_ids)
-        self._lines: dict[_HouseholdKey, list[int]] = defaultdict(list)
+        self._lines: dict[str, dict[_HouseholdKey, list[int]]] = defaultdict(dict)  # by the door's path
         self._known_ids: dict[int, int] = {}  # of the registered residents, by line
-        self._changed_paths: set[str] = set()  # the doors that `write` has to rearrange
+        self.changed_paths: set[str] = set()  # the doors that `write` has to rearrange
         self._first_key_by_household: dict[int, _HouseholdKey] = {}  # by the stored household's id
 
     @cached_property
@@ -68,8 +68,8 @@ class HouseholdAssignments:
             return False
 
         if known is None:
-            self._lines[key].append(row.line)
-            self._changed_paths.add(path)
+            self._lines[path].setdefault(key, []).append(row.line)
+            self.changed_paths.add(path)
             return False
 
         changes_household = self._leaves_stored_household(key, known)
@@ -82,11 +82,11 @@ class HouseholdAssignments:
             label = _("户号") if key.number else _("户主")
             row.note_change(subject, label, old_number or "", key.number or row.text(HEAD))
 
-        self._lines[key].append(row.line)
+        self._lines[path].setdefault(key, []).append(row.line)
         self._known_ids[row.line] = known.pk
         changes_door = known.path != path  # this includes a resident who had no door, and so no household
         if changes_household or changes_door:
-            self._changed_paths.add(path)
+            self.changed_paths.add(path)
         return changes_household
 
     def _leaves_stored_household(self, key: _HouseholdKey, resident: RegisteredPerson) -> bool:
@@ -102,24 +102,27 @@ class HouseholdAssignments:
         first_key = self._first_key_by_household.setdefault(household_id, key)
         return key != first_key
 
+    def assign_at_door(self, path: str, door: Door, new_ids: Mapping[int, int]) -> None:
+        """Rearrange a door's households in memory; `new_ids` are the ids of the new residents, by line."""
+        if path not in self.changed_paths:
+            return
+
+        for key, lines in self._lines[path].items():
+            door.assign_household(key, {self._known_ids.get(line) or new_ids.get(line, 0) for line in lines})
+
     def write(self, journal: ImportJournal, new_ids: Mapping[int, int], now: datetime) -> None:
         """Put the residents into their households; `new_ids` are the ids of the new residents, by line."""
-        person_ids = {**self._known_ids, **new_ids}
-        listed_ids = {person_ids[line] for lines in self._lines.values() for line in lines}
-        keys_by_path = defaultdict(list)
-        for key in self._lines:
-            keys_by_path[key.path].append(key)
-
-        for paths in split_into_batches(sorted(self._changed_paths)):
-            doors = _load_doors(paths, listed_ids)
+        lines = [line for lines_by_key in self._lines.values() for lines in lines_by_key.values() for line in lines]
+        listed_ids = {self._known_ids.get(line) or new_ids[line] for line in lines}
+        for paths in split_into_batches(sorted(self.changed_paths)):
+            doors = load_doors(paths, listed_ids)
             for path, door in doors.items():
-                for key in keys_by_path[path]:
-                    door.assign_household(key, {person_ids[line] for line in self._lines[key]})
+                self.assign_at_door(path, door, new_ids)
             _save_doors(doors.values(), journal, set(new_ids.values()), now)
 
 
 @dataclass
-class _Door:
+class Door:
     """One door's households and residents while an import rearranges them."""
 
     place: Place
@@ -189,10 +192,10 @@ class _Door:
         return household in self.assigned
 
 
-def _load_doors(paths: Sequence[str], listed_ids: Collection[int]) -> dict[str, _Door]:
+def load_doors(paths: Sequence[str], listed_ids: Collection[int] = ()) -> dict[str, Door]:
     """Load doors with their present residents, and those departed ones whose household the list names."""
     places = Place.objects.filter(path__in=paths, kind=Kind.DOOR)
-    doors = {place.pk: _Door(place) for place in places}
+    doors = {place.pk: Door(place) for place in places}
     households = Household.objects.filter(door__in=places).order_by("pk").in_bulk()
     for household in households.values():
         doors[household.door_id].households.append(household)
@@ -202,13 +205,13 @@ def _load_doors(paths: Sequence[str], listed_ids: Collection[int]) -> dict[str, 
     return {door.place.path: door for door in doors.values()}
 
 
-def _save_doors(doors: Collection[_Door], journal: ImportJournal, new_ids: Collection[int], now: datetime) -> None:
+def _save_doors(doors: Collection[Door], journal: ImportJournal, new_ids: Collection[int], now: datetime) -> None:
     Household.objects.bulk_create(household for door in doors for household in door.households if household.pk is None)
     _save_household_numbers(doors, journal, new_ids)  # first, since it reads the households that people are leaving
     _save_moves(doors, journal, new_ids, now)
 
 
-def _save_household_numbers(doors: Collection[_Door], journal: ImportJournal, new_ids: Collection[int]) -> None:
+def _save_household_numbers(doors: Collection[Door], journal: ImportJournal, new_ids: Collection[int]) -> None:
     # The journal keeps the old values that undoing the import restores. A household of only new residents needs none,
     # because undoing removes it with its last member.
     earlier_residents = [person for door in doors for person in door.household_of if person.pk not in new_ids]
@@ -221,7 +224,7 @@ def _save_household_numbers(doors: Collection[_Door], journal: ImportJournal, ne
     Household.objects.bulk_update(renumbered, ["number"], batch_size=BATCH)
 
 
-def _save_moves(doors: Collection[_Door], journal: ImportJournal, new_ids: Collection[int], now: datetime) -> None:
+def _save_moves(doors: Collection[Door], journal: ImportJournal, new_ids: Collection[int], now: datetime) -> None:
     moved_people = []
     former_household_ids = set()
     for door in doors:

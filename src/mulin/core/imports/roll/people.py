@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import replace
 from datetime import datetime
+from functools import partial
 
 from django.utils.translation import gettext as _
 
@@ -14,11 +16,12 @@ from mulin.core.imports.place_index import ResolvedHome
 from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
 from mulin.core.imports.roll.arrival_records import parse_arrival
 from mulin.core.imports.roll.columns import PEOPLE
-from mulin.core.imports.roll.corrections import NewerCorrections
+from mulin.core.imports.roll.corrections import NewerCorrections, join_first_names
 from mulin.core.imports.roll.departures import Departure, read_departure
 from mulin.core.imports.roll.dwelling_columns import NO_RESIDENT
 from mulin.core.imports.roll.dwellings import DwellingChanges
 from mulin.core.imports.roll.guest_rows import GUEST, ListedGuest
+from mulin.core.imports.roll.household_heads import HouseholdRehearsal, SecondHead
 from mulin.core.imports.roll.households import HouseholdAssignments
 from mulin.core.imports.roll.identity_number_matching import match_resident_by_identity_number
 from mulin.core.imports.roll.own_columns import list_missing_kinds
@@ -33,10 +36,12 @@ from mulin.core.imports.steps.states import ENDED
 from mulin.core.people.guests import LONGEST_NAME
 from mulin.core.people.matching.evidence import MatchDoubt, MatchResult
 from mulin.core.people.matching.rows import EMPTY_LIST_INDEX, ImportedListIndex, PersonInRow, RegisteredPerson
+from mulin.core.people.rules.choices import Relation
 from mulin.core.people.rules.phone import parse_imported_phone
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import get_community_path
+from mulin.core.refusals import Refusal
 from mulin.core.spreadsheet import Sheet
 from mulin.core.spreadsheet.fields import Mapped
 
@@ -65,12 +70,24 @@ class PeopleImport:
 
         # The planner holds a large index of all residents. It is not kept, so that writing can use its memory.
         list_index = self._list_index or EMPTY_LIST_INDEX
-        planner = _RowPlanner(sheet, mapped, self._parser, list_index, self._branches, by=self._by, now=self._now)
-        self._changes = planner.changes
-        plan = validate_import_rows(sheet, PEOPLE, mapped, planner.plan_row, progress)
+        refused_heads: dict[int, SecondHead] = {}
+        # Only all rows together show who heads a household. Those that name a second head are refused in another pass.
+        while True:
+            planner = _RowPlanner(sheet, mapped, self._parser, list_index, self._branches, by=self._by, now=self._now)
+            plan = validate_import_rows(sheet, PEOPLE, mapped, partial(planner.plan_row, refused_heads), progress)
+            second_heads = planner.list_second_heads()
+            listed_heads = {head.line: head for head in second_heads if head.line in planner.lines_of_heads}
+            if not listed_heads:
+                break
+            refused_heads |= listed_heads
 
+        self._changes = planner.changes
         planner.log_sensitive_access()
         plan.notes += planner.list_notes()
+        if second_heads:
+            message = _("%(n)s 位原户主并入已有户主的家庭，其与户主关系将改为不详：%(names)s。")
+            names = join_first_names([head.name for head in second_heads])
+            plan.notes.append(message % {"n": len(second_heads), "names": names})
         return plan
 
     def write(self, journal: ImportJournal) -> None:
@@ -100,6 +117,8 @@ class _RowPlanner:
         self._now = now
         self._today = to_local_date(now)
         self._listed_ids: set[int] = set()  # of the people who already have a row
+        self._lines: dict[int, int] = {}  # of the registered residents, by primary key
+        self.lines_of_heads: set[int] = set()  # the rows that say 户主
         self._undated_count = 0  # rows that say somebody is gone, but not since when
 
         new_kinds = list_missing_kinds(sheet)
@@ -125,12 +144,25 @@ class _RowPlanner:
         # names suggest that the stored residents were numbered by another list.
         self._foreign_numbers = self._index.find_foreign_numbers(parser.names_by_row_number)
 
-    def plan_row(self, row: ImportRow) -> str:
+    def plan_row(self, refused_heads: Mapping[int, SecondHead], row: ImportRow) -> str:
+        if head := refused_heads.get(row.line):
+            message = _(
+                "每户只能有一位户主，该户户主为%(name)s。如为另一户，请填写户号；如已更换户主，请同时更正原户主的关系。"
+            )
+            raise Refusal(message % {"name": head.first_head})
         if row.text(GUEST):
             return self._plan_guest(row)
 
         outcome = self._plan_empty_flat(row) if row.text(NO_RESIDENT) else self._plan_resident_and_dwelling(row)
+        if row.text("relation") == Relation.HEAD:
+            self.lines_of_heads.add(row.line)
         return self.changes.grids.accept_row_grid(row, outcome)
+
+    def list_second_heads(self) -> list[SecondHead]:
+        """List those whom the planned rows would make the second head of a household."""
+        changes = self.changes
+        rehearsal = HouseholdRehearsal(changes.residents, changes.departures, changes.households, self._lines)
+        return list(rehearsal.list_second_heads())
 
     def log_sensitive_access(self) -> None:
         self._stored_details.log_sensitive_access()
@@ -305,6 +337,7 @@ class _RowPlanner:
         records = self.changes.records.plan_row(row, listed.name, record.path, record.pk)
 
         self._listed_ids.add(matched.pk)
+        self._lines[matched.pk] = row.line
         if departure:
             outcome = self._updates.plan_departure(row, matched, listed.name, departure)
         else:

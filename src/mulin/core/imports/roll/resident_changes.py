@@ -15,6 +15,7 @@ from mulin.core.imports.roll.departures import Departure
 from mulin.core.imports.roll.dwellings import DwellingChanges
 from mulin.core.imports.roll.grids import GridAssignments
 from mulin.core.imports.roll.guest_rows import GuestChanges
+from mulin.core.imports.roll.household_heads import load_head_seats, step_down_second_heads
 from mulin.core.imports.roll.households import HouseholdAssignments
 from mulin.core.imports.roll.own_columns import write_kinds
 from mulin.core.imports.roll.party_members import BranchMemberships
@@ -82,6 +83,9 @@ class ResidentChanges:
             updated_ids = [resident.record.pk for resident in self.residents if resident.record]
             journal.track_changes(Person, [*self.departures, *updated_ids])
             edit.watch([*self.departures, *updated_ids])
+            resident_paths = {resident.home.path for resident in self.residents}
+            touched_paths = resident_paths | self.households.changed_paths
+            heads_before = load_head_seats(touched_paths)
             self._record_departures()
             write_kinds(self.kinds, journal, by=self._by, now=self._now)
 
@@ -96,9 +100,9 @@ class ResidentChanges:
                 new_ids_by_line |= self._write_batch(self.residents[start : start + WRITE_BATCH_SIZE], journal)
 
             self.households.write(journal, new_ids_by_line, self._now)
+            step_down_second_heads(touched_paths, heads_before)
             new_ids_by_line |= self.guests.write(journal, by=self._by, now=self._now)
 
-            resident_paths = {resident.home.path for resident in self.residents}
             self._create_doors([home for home in self.dwellings.homes if home.path not in resident_paths], journal)
             self.dwellings.write(journal, by=self._by, now=self._now)
             self.grids.write(journal, by=self._by)

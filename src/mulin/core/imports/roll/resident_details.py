@@ -142,6 +142,9 @@ class StoredDetails:
         particulars = tuple(
             self._compare_personal_details(row, person, subject, corrections, may_see_sensitive=may_see_sensitive)
         )
+        # A move forgets the relation to the head, unless the row gives it again.
+        if person and person.place_path != path and person.relation and person.relation == row.text("relation"):
+            particulars += (("relation", person.relation),)
         if not may_see_sensitive:
             return DetailChanges(particulars)
 

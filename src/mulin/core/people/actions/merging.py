@@ -18,7 +18,7 @@ from mulin.core.events import PeopleMoved, PersonLeft, PersonStayed, publish_eve
 from mulin.core.gate import Viewer
 from mulin.core.people import facts, journal, merging, search
 from mulin.core.people.changes import departures, reviews
-from mulin.core.people.changes.households import is_second_head
+from mulin.core.people.changes.households import is_second_head, step_down_as_second_head
 from mulin.core.people.entry_text import LIST_KIND, LIST_TITLE
 from mulin.core.people.merging import MergeContext
 from mulin.core.people.models import Departure, Different, Edit, Merge, Person
@@ -243,6 +243,9 @@ def unmerge_people(*, merge: Merge, by: Viewer, now: datetime, report: Callable[
         for person in (kept_person, absorbed):
             person.refresh_from_db()
             search.index_person(person)
+        edit.watch([absorbed.pk])
+        for person in (absorbed, kept_person):  # a household may have got another head since the merge
+            step_down_as_second_head(person)
         _reassign_departures_after_unmerge(context, current_merge.made_at)
         reviews.review_households_of_newcomers([kept_person.household_id, absorbed.household_id], now)
         for rules in merging.list_merge_rules():

@@ -59,6 +59,9 @@ def move_person(
         departures.record_return_of_departed_people([resident], by=by, now=now)
 
         has_moved = bool(relocate_people([resident], to, household, relations={}, now=now))
+        if not has_moved:  # the resident is back in the household of the record
+            step_down_as_second_head(resident)
+
         # `relocate_people` announces only a change of address, but the apps must also learn of a return.
         if is_same_address or not has_moved:
             publish_event(PeopleMoved((str(resident.uuid),), now))
