@@ -26,7 +26,7 @@ def import_with_journal(kind, text):
     return list(journal.list_written_rows())
 
 
-def test_the_journal_knows_what_a_list_made_and_what_it_changed():
+def test_the_journal_knows_what_a_list_made():
     build()
     created_rows = import_with_journal("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-305,13800001234\n李建国,GH,,\n")
 
@@ -36,9 +36,8 @@ def test_the_journal_knows_what_a_list_made_and_what_it_changed():
         (Person, None),
     ]
 
-    (changed_row,) = import_with_journal("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-305,13900001234\n李建国,GH,,\n")
-    assert changed_row.pk == Person.objects.get(name="王桂芳").pk
-    assert (changed_row.old, changed_row.new) == ({"phone": "13800001234"}, {"phone": "13900001234"})
+    # A change to a resident's record is left to the roll's journal.
+    assert import_with_journal("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-305,13900001234\n李建国,GH,,\n") == []
 
 
 def test_journal_records_places_and_units():

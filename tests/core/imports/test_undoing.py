@@ -1,16 +1,23 @@
 from datetime import timedelta
+from importlib import import_module
+from types import SimpleNamespace
 
 import pytest
+from django.apps import apps
+from django.db import connection
 
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.models import Group
 from mulin.core.imports import history
-from mulin.core.imports.lists import import_list
+from mulin.core.imports.journal import OWN_PATHS, ImportJournal
+from mulin.core.imports.lists import import_list, prepare_import_draft
 from mulin.core.imports.models import Changed, Import, Made
+from mulin.core.imports.plan import ImportPlan
 from mulin.core.imports.registry import IMPORT_TYPES
 from mulin.core.imports.undo import undoing
 from mulin.core.people.actions import record_consent, update_person
-from mulin.core.people.models import Household, Person, Purpose
+from mulin.core.people.actions.personal_details import update_personal_details
+from mulin.core.people.models import Change, Edit, Household, Mark, Person, Purpose
 from mulin.core.places.models import Facility, Place
 from mulin.core.refusals import Refusal
 from mulin.core.spreadsheet import read_spreadsheet
@@ -26,12 +33,13 @@ def town():
     return build()
 
 
-def import_and_record(kind, text, by=SYSTEM):
+def import_and_record(kind, text, by=SYSTEM, answers=None):
     content = text.encode()
     source = history.create_import_record(kind=kind, name="名单.csv", data=content, by=by, now=NOW)
     sheet = read_spreadsheet(content)
     mapping = guess_column_mapping(IMPORT_TYPES[kind].fields, sheet.head)
-    plan = import_list(IMPORT_TYPES[kind], sheet, mapping, by=by, now=NOW, leave_out=True, source=source)
+    draft = prepare_import_draft(IMPORT_TYPES[kind], sheet, mapping, by=by, given=answers)
+    plan = import_list(IMPORT_TYPES[kind], draft.sheet, draft.mapped, by=by, now=NOW, leave_out=True, source=source)
     history.mark_import_done(source)
     return source, plan
 
@@ -161,11 +169,117 @@ def test_an_import_is_undone_once_and_not_while_it_is_written(town):
     assert not second_press_began
 
 
-def test_journalled_old_values_are_deleted_with_their_person(town):
-    import_and_record("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-201,13800001234\n")
-    import_and_record("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-201,13900001234\n")
+def read_roll():
+    columns = ("name", "place_path", "household__number", "relation", "phone", "source_key", "left_on")
+    marks = Mark.objects.values_list("person__name", "kind", "value", "ends_on")
+    return sorted(Person.objects.values_list(*columns)), sorted(marks)
 
-    assert Changed.objects.get().person == Person.objects.get()
 
-    Person.objects.all().delete()
+def read_relations():
+    return dict(Person.objects.filter(left_on=None).values_list("name", "relation"))
+
+
+FAMILY = """\
+编号,姓名,社区,门牌,户号,与户主关系,电话,备注,状态
+A1,王大,GH,3-305,H1,户主,13800001234,耳背,
+A2,李二,GH,3-305,H1,配偶,,,
+A3,王三,GH,3-305,H1,子,,,
+A4,赵四,GH,3-306,H2,户主,,,
+"""
+# 李二 takes over as head, 王三 moves out, and 赵四 has died and is succeeded by a new resident.
+FAMILY_LATER = """\
+编号,姓名,社区,门牌,户号,与户主关系,电话,备注,状态
+B1,王大,GH,3-305,H9,配偶,13900001234,晚归,
+A2,李二,GH,3-305,H9,户主,,,
+A3,王三,GH,3-307,H3,户主,,,
+A4,赵四,GH,3-306,H2,户主,,,去世
+A5,赵五,GH,3-306,H2,户主,,,
+"""
+
+
+def import_family_twice():
+    first_import, _plan = import_and_record("people", FAMILY)
+    roll = read_roll()
+    second_import, plan = import_and_record("people", FAMILY_LATER, answers={"state:状态:去世": "ended"})
+
+    assert plan.problems == []
+    assert (plan.new, plan.changed) == (1, 4)
+    assert read_relations() == {"王大": "spouse", "李二": "head", "王三": "head", "赵五": "head"}
+    return first_import, second_import, roll
+
+
+def test_the_rolls_journal_takes_back_all_that_a_list_changed(town):
+    first_import, second_import, roll = import_family_twice()
     assert not Changed.objects.exists()
+
+    assert undo_and_get_state(second_import) == Import.State.UNDONE
+    assert read_roll() == roll
+    assert not Change.objects.standing().exclude(field=Change.REGISTRATION).exists()
+
+    assert undo_and_get_state(first_import) == Import.State.UNDONE
+    assert not Person.objects.exists()
+
+
+def test_an_undo_makes_no_second_head(town):
+    _first_import, second_import, _roll = import_family_twice()
+    record_consent(person=Person.objects.get(name="赵五"), purpose=Purpose.NEWS, wording="好", by=SYSTEM, now=NOW)
+    for relation in ("", "head"):  # so that she is the head by a worker's word
+        update_personal_details(
+            person=Person.objects.get(name="李二"), values={"relation": relation}, by=SYSTEM, now=NOW
+        )
+
+    assert undo_and_get_state(second_import) == Import.State.PARTLY
+
+    assert read_relations() == {"王大": "spouse", "李二": "head", "王三": "son", "赵四": "head", "赵五": ""}
+    assert Person.objects.get(name="王大").phone == "13800001234"
+    assert sorted(list_unreverted_reasons(second_import)) == [
+        ("李二", "导入后已被修改"),
+        ("王大", "每户只能有一位户主。如需另立一户，请办理分户。"),
+        ("赵五", "已登记本人的授权同意"),
+    ]
+
+
+def test_a_list_makes_no_second_head(town):
+    import_and_record("people", FAMILY)
+    head = "姓名,社区,门牌,户号,与户主关系\n"
+    rows = "李二,GH,3-305,,户主\n钱六,GH,3-308,H4,户主\n孙七,GH,3-308,H4,户主\n周八,GH,3-305,H5,户主\n"
+
+    _source, plan = import_and_record("people", head + rows)
+
+    assert [(problem.line, problem.what[:18]) for problem in plan.problems] == [
+        (2, "每户只能有一位户主，该户户主为王大。"),
+        (4, "每户只能有一位户主，该户户主为钱六。"),
+    ]
+    assert (plan.new, plan.changed) == (2, 0)
+
+    _source, plan = import_and_record("people", head + "周八,GH,3-305,H1,\n")
+
+    assert plan.notes == ["1 位原户主并入已有户主的家庭，其与户主关系将改为不详：周八。"]
+    assert [name for name, relation in read_relations().items() if relation == "head"] == ["王大", "赵四", "钱六"]
+
+
+@pytest.mark.both_databases
+@pytest.mark.parametrize("had_journal", [True, False])
+def test_an_import_of_an_earlier_version_can_still_be_undone(town, had_journal, monkeypatch):
+    import_and_record("people", FAMILY)
+    roll = read_roll()
+    # Those versions tracked the roll's rows like all others.
+    monkeypatch.setitem(OWN_PATHS, Household, "door__path")
+    journal = ImportJournal()
+    for model in (Person, Mark, Household):
+        journal.track_changes(model, model.objects.values_list("pk", flat=True))
+    source, _plan = import_and_record("people", FAMILY_LATER, answers={"state:状态:去世": "ended"})
+    history.record_import_batch(source, ImportPlan(), journal)
+    source.made.filter(model="people.Change").delete()
+
+    Change.objects.filter(field=Change.LIST_NUMBER).delete()
+    if not had_journal:
+        Change.objects.exclude(field=Change.REGISTRATION).delete()
+        Edit.objects.create(source=Edit.Source.UPGRADE, at=LATER)
+    migration = import_module("mulin.core.imports.migrations.0005_roll_changes_into_journal")
+    migration.move_roll_changes(apps, SimpleNamespace(connection=connection))
+
+    assert not Changed.objects.exists()
+    assert Change.objects.filter(field="place", on=None).exists() is not had_journal
+    assert undo_and_get_state(source) == Import.State.UNDONE
+    assert read_roll() == roll

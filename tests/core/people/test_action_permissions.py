@@ -69,6 +69,7 @@ UNCHECKED = {
         actions.move_person: EDITOR,
         journal.correct_change_day: EDITOR,
         journal.undo_change: EDITOR,
+        journal.undo_imported_changes: EDITOR,
         journal.correct_arrival: EDITOR,
         actions.record_departure: EDITOR,
         actions.undo_departure: EDITOR,
@@ -90,6 +91,8 @@ def test_who_may_change_resident_records(s: Scene) -> None:
     twin = do(actions.add_person, name="王桂方", place=door)
     do(actions.find_or_add_person, name="王桂芳", place=door)
     (imported_person,) = do(actions.bulk_register_people, listed=[actions.ImportedPerson("赵春兰", door)])
+    do(actions.bulk_register_people, listed=[actions.ImportedPerson("", door, "00000001003", registered_pk=wang.pk)])
+    do(journal.undo_imported_changes, changes=list(wang.changes.filter(field="phone")))
     do(actions.update_person, person=wang, name="王桂芳", phone="00000001002")
     do(journal.correct_change_day, change=wang.changes.filter(field="phone").latest("pk"), on=s.today)
     do(journal.undo_change, change=wang.changes.filter(field="phone").latest("pk"))
@@ -190,7 +193,6 @@ KEEPER = "people.sensitive"
         marks.confirm_resident_marks_still_true: KEEPER,
         marks.delete_resident_mark: KEEPER,
         imported_facts.save_imported_id_numbers_and_marks: KEEPER,
-        imported_facts.restore_resident_mark_before_import: KEEPER,
         imported_facts.delete_imported_id_numbers_and_marks: KEEPER,
         mark_kinds.propose_resident_mark_kind: KEEPER,
         mark_kinds.approve_resident_mark_kind: "marks.approve",
@@ -219,7 +221,6 @@ def test_who_may_change_details_identity_numbers_and_marks(s: Scene) -> None:
     mark = do(marks.add_resident_mark, person=wang, kind="alone")
     do(marks.update_resident_mark, mark=mark, value="", starts_on=None, ends_on=None)
     do(marks.confirm_resident_marks_still_true, marks=[mark])
-    do(imported_facts.restore_resident_mark_before_import, mark=mark, values={"value": "夜里"})
     do(marks.delete_resident_mark, mark=mark)
 
     rows = do(imported_facts.save_imported_id_numbers_and_marks, numbers={wang.pk: number}, marks=[])

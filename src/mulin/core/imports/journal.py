@@ -1,10 +1,11 @@
 """The journal of database rows that an import creates and changes, kept so that it can be undone.
 
-    journal.track_changes(Person, keys)  # before these rows are changed
+    journal.track_changes(Asset, keys)  # before these rows are changed
     ...
-    journal.track_created(people)        # after these rows were created
+    journal.track_created(assets)       # after these rows were created
 
 The journal reads the rows itself, before and after, so an importer need not name any columns.
+Changes to residents' records are not tracked here, because the roll's own journal has them (`people.journal`).
 """
 
 from __future__ import annotations
@@ -20,7 +21,7 @@ from django.db.models import Model
 from django.db.models.functions import Coalesce
 
 from mulin.core.access.models import Login, RoleGrant
-from mulin.core.people.models import Delegation, Different, Household, Person
+from mulin.core.people.models import Change, Delegation, Different, Edit, Person
 from mulin.core.people.models.residence import Dwelling
 from mulin.core.places.models import GridPlace, Place
 from mulin.core.places.naming import LabelParts
@@ -33,7 +34,6 @@ OWN_PATHS: dict[type[Model], Any] = {
     RoleGrant: "place__path",
     GridPlace: "place__path",
     Dwelling: "door__path",
-    Household: "door__path",
     Delegation: "principal__place_path",
     Different: "one__place_path",
 }
@@ -106,12 +106,7 @@ def _list_changed_rows(model: type[Model], old_values_by_pk: dict[int, tuple[Any
         if not changed_indexes:
             continue
 
-        person_id: int | None = None
-        if model is Person:
-            person_id = pk
-        elif person_index is not None:
-            person_id = values[person_index]
-
+        person_id = None if person_index is None else values[person_index]
         old = {columns[index]: to_json_value(old_values[index]) for index in changed_indexes}
         new = {columns[index]: to_json_value(values[index]) for index in changed_indexes}
         yield WrittenRow(model, pk, path, compute_row_checksum(values), person=person_id, old=old, new=new)
@@ -137,6 +132,12 @@ class ImportJournal:
         for row in rows:
             if row.pk not in self._before.get(type(row), {}):
                 self._made.setdefault(type(row), {})[row.pk] = None
+
+    def track_roll_edit(self, edit: Edit) -> None:
+        """Record what the import changed in earlier residents' records; call it last, so that an undo begins there."""
+        new_people = self._made.get(Person, {})
+        changes = edit.changes.exclude(field=Change.REGISTRATION).order_by("pk").values_list("pk", "person")
+        self._made[Change] = {pk: None for pk, person_id in changes if person_id not in new_people}
 
     def list_written_rows(self) -> Iterator[WrittenRow]:
         """Yield every created or changed row in its current state; call it after all writes."""

@@ -128,8 +128,10 @@ def import_list(
         plan.problems = sorted([*wrong, *plan.problems], key=lambda problem: problem.line)
         if leave_out or not plan.problems:
             journal = ImportJournal()
-            with record_edit(Edit.Source.IMPORT, by=by, now=now):
+            with record_edit(Edit.Source.IMPORT, by=by, now=now) as edit:
                 importer.write(journal)
+            if edit.saved_edit:
+                journal.track_roll_edit(edit.saved_edit)
             if source is not None:
                 history.record_import_batch(source, plan, journal)
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property
@@ -131,17 +130,10 @@ class DwellingChanges:
                 return person
         return None
 
-    def _list_possible_owners(self, paths: Sequence[str]) -> list[int]:
-        """Return the registered people who may get an owner's telephone number from the list."""
-        owners = [self._changes[path].owner for path in paths]
-        name_keys = {build_name_key(owner.name) for owner in owners if owner and owner.phone}
-        return list(Person.with_guests.filter(name_key__in=name_keys).values_list("pk", flat=True))
-
     def write(self, journal: ImportJournal, *, by: Viewer, now: datetime) -> None:
         """Save the uses and owners; the doors must already exist."""
         for paths in split_into_batches(list(self._changes)):
             journal.track_changes(Dwelling, [self._stored[path].pk for path in paths if path in self._stored])
-            journal.track_changes(Person, self._list_possible_owners(paths))
             new_dwellings_without_owner = []  # these are created in bulk
             for door in Place.objects.filter(path__in=paths):
                 listed_dwelling = self._changes[door.path]

@@ -78,8 +78,6 @@ class GuestChanges:
 
     def write(self, journal: ImportJournal, *, by: Viewer, now: datetime) -> dict[int, int]:
         """Save the guests, and return the new ones' keys by line."""
-        journal.track_changes(Person, [stored.pk for _listed, stored in self._pending if stored])
-
         new_ids_by_line = {}
         for listed, stored in self._pending:
             guest = stored or guests.create_guest(name=listed.name, phone=listed.phone, place_path=listed.path, now=now)

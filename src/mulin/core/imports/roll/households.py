@@ -11,7 +11,6 @@ from typing import NamedTuple
 
 from django.utils.translation import gettext as _
 
-from mulin.core.imports.journal import ImportJournal
 from mulin.core.imports.plan import ImportRow
 from mulin.core.imports.roll.corrections import NewerCorrections
 from mulin.core.imports.roll.household_columns import HEAD, NUMBER
@@ -110,7 +109,7 @@ class HouseholdAssignments:
         for key, lines in self._lines[path].items():
             door.assign_household(key, {self._known_ids.get(line) or new_ids.get(line, 0) for line in lines})
 
-    def write(self, journal: ImportJournal, new_ids: Mapping[int, int], now: datetime) -> None:
+    def write(self, new_ids: Mapping[int, int], now: datetime) -> None:
         """Put the residents into their households; `new_ids` are the ids of the new residents, by line."""
         lines = [line for lines_by_key in self._lines.values() for lines in lines_by_key.values() for line in lines]
         listed_ids = {self._known_ids.get(line) or new_ids[line] for line in lines}
@@ -118,7 +117,7 @@ class HouseholdAssignments:
             doors = load_doors(paths, listed_ids)
             for path, door in doors.items():
                 self.assign_at_door(path, door, new_ids)
-            _save_doors(doors.values(), journal, set(new_ids.values()), now)
+            _save_doors(doors.values(), now)
 
 
 @dataclass
@@ -205,26 +204,19 @@ def load_doors(paths: Sequence[str], listed_ids: Collection[int] = ()) -> dict[s
     return {door.place.path: door for door in doors.values()}
 
 
-def _save_doors(doors: Collection[Door], journal: ImportJournal, new_ids: Collection[int], now: datetime) -> None:
+def _save_doors(doors: Collection[Door], now: datetime) -> None:
     Household.objects.bulk_create(household for door in doors for household in door.households if household.pk is None)
-    _save_household_numbers(doors, journal, new_ids)  # first, since it reads the households that people are leaving
-    _save_moves(doors, journal, new_ids, now)
+    _save_household_numbers(doors)
+    _save_moves(doors, now)
 
 
-def _save_household_numbers(doors: Collection[Door], journal: ImportJournal, new_ids: Collection[int]) -> None:
-    # The journal keeps the old values that undoing the import restores. A household of only new residents needs none,
-    # because undoing removes it with its last member.
-    earlier_residents = [person for door in doors for person in door.household_of if person.pk not in new_ids]
-    lasting_household_ids = {person.household_id for person in earlier_residents}
+def _save_household_numbers(doors: Collection[Door]) -> None:
     renumbered = [household for door in doors for household in door.renumbered]
-    journal.track_changes(
-        Household, [household.pk for household in renumbered if household.pk in lasting_household_ids]
-    )
     get_open_edit().watch(person.pk for door in doors if door.renumbered for person in door.household_of)
     Household.objects.bulk_update(renumbered, ["number"], batch_size=BATCH)
 
 
-def _save_moves(doors: Collection[Door], journal: ImportJournal, new_ids: Collection[int], now: datetime) -> None:
+def _save_moves(doors: Collection[Door], now: datetime) -> None:
     moved_people = []
     former_household_ids = set()
     for door in doors:
@@ -234,7 +226,6 @@ def _save_moves(doors: Collection[Door], journal: ImportJournal, new_ids: Collec
                 person.household = household
                 moved_people.append(person)
 
-    journal.track_changes(Person, [person.pk for person in moved_people if person.pk not in new_ids])
     get_open_edit().watch(person.pk for person in moved_people)
     Person.objects.bulk_update(moved_people, ["household"], batch_size=BATCH)
     # With no `reasons`, this opens no review of the households that people have left. It only closes lapsed ones.

@@ -28,7 +28,7 @@ from mulin.core.people.actions.imported_facts import save_imported_id_numbers_an
 from mulin.core.people.journal import record_edit
 from mulin.core.people.journal.order import find_last_arrival_day
 from mulin.core.people.matching.rows import RegisteredPerson
-from mulin.core.people.models import Edit, Mark, MarkKind, Person
+from mulin.core.people.models import Edit, MarkKind, Person
 from mulin.core.places.bulk import bulk_create_doors, bulk_create_places
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path
@@ -81,7 +81,6 @@ class ResidentChanges:
         """Save the validated residents, all or none."""
         with record_edit(Edit.Source.IMPORT, by=self._by, now=self._now) as edit:
             updated_ids = [resident.record.pk for resident in self.residents if resident.record]
-            journal.track_changes(Person, [*self.departures, *updated_ids])
             edit.watch([*self.departures, *updated_ids])
             resident_paths = {resident.home.path for resident in self.residents}
             touched_paths = resident_paths | self.households.changed_paths
@@ -99,7 +98,7 @@ class ResidentChanges:
             for start in range(0, len(self.residents), WRITE_BATCH_SIZE):
                 new_ids_by_line |= self._write_batch(self.residents[start : start + WRITE_BATCH_SIZE], journal)
 
-            self.households.write(journal, new_ids_by_line, self._now)
+            self.households.write(new_ids_by_line, self._now)
             step_down_second_heads(touched_paths, heads_before)
             new_ids_by_line |= self.guests.write(journal, by=self._by, now=self._now)
 
@@ -143,10 +142,9 @@ class ResidentChanges:
         detail_changes = [(person_id, resident.detail_changes) for resident, person_id in residents_with_ids]
         numbers, marks = attach_identity_numbers_and_marks(detail_changes)
         if numbers or marks:
-            journal.track_changes(Mark, [mark.pk for mark in marks if mark.pk])
-            journal.track_created(
-                save_imported_id_numbers_and_marks(numbers=numbers, marks=marks, by=self._by, now=self._now)
-            )
+            new_rows = save_imported_id_numbers_and_marks(numbers=numbers, marks=marks, by=self._by, now=self._now)
+            new_ids = {person.pk for person in new_people}  # those of the others are changes in the roll's journal
+            journal.track_created(row for row in new_rows if row.person_id in new_ids)
 
         return {resident.line: person_id for resident, person_id in residents_with_ids if not resident.record}
 

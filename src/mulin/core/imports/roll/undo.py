@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Sequence
 from datetime import datetime
 from typing import Any
@@ -10,36 +11,40 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.core.gate import Viewer
 from mulin.core.imports.journal import Values
+from mulin.core.imports.models import Import, Made
 from mulin.core.imports.undo import handlers
 from mulin.core.imports.undo.handlers import IMPORT_MODELS, UndoHandler
 from mulin.core.people.actions.dwellings import restore_dwelling
-from mulin.core.people.actions.imported_facts import (
-    delete_imported_id_numbers_and_marks,
-    restore_resident_mark_before_import,
-)
-from mulin.core.people.actions.undoing import delete_unused_people, restore_person_fields
+from mulin.core.people.actions.imported_facts import delete_imported_id_numbers_and_marks
+from mulin.core.people.actions.journal import undo_imported_changes
+from mulin.core.people.actions.undoing import delete_unused_people
+from mulin.core.people.changes.households import step_down_as_second_head
 from mulin.core.people.journal import record_edit
-from mulin.core.people.models import Edit, Household, Mark, Person
+from mulin.core.people.models import Change, Edit, Person
 from mulin.core.people.models.residence import Dwelling
 from mulin.core.places.imported_grids import remove_imported_grids, restore_previous_grid_of_place
-from mulin.core.places.permission import require_permission_at
 
 
 def _remove_imported_people(rows: Sequence[Person], by: Viewer, now: datetime) -> dict[int, str]:
     return delete_unused_people(people=rows, by=by, now=now, but=IMPORT_MODELS)
 
 
-def _revert_person(row: Person, old: Values, by: Viewer, now: datetime) -> None:
-    restore_person_fields(person=row, values=old, by=by, now=now)
+def _keep_imported_people(rows: Sequence[Person], by: Viewer, now: datetime) -> None:
+    """Let new residents who have to stay step down where the undo has brought the former head back."""
+    with record_edit(Edit.Source.UNDO, rows, by=by, now=now):
+        for person in rows:
+            step_down_as_second_head(person)
+
+
+def _undo_changes_of_records(rows: Sequence[Change], by: Viewer, now: datetime) -> dict[int, str]:
+    batches = Made.objects.filter(model="people.Person", tried=False, source__state=Import.State.UNDOING)
+    newcomer_ids = {int(pk) for batch in batches for pk in json.loads(batch.rows)}
+    return undo_imported_changes(changes=rows, newcomer_ids=newcomer_ids, by=by, now=now)
 
 
 def _remove_imported_facts(rows: Sequence[Any], by: Viewer, now: datetime) -> dict[int, str]:
     delete_imported_id_numbers_and_marks(rows=rows, by=by, now=now)
     return {}
-
-
-def _revert_resident_mark(row: Mark, old: Values, by: Viewer, now: datetime) -> None:
-    restore_resident_mark_before_import(mark=row, values=old, by=by, now=now)
 
 
 def _remove_imported_management_grids(rows: Sequence[Any], by: Viewer, _now: datetime) -> dict[int, str]:
@@ -60,20 +65,13 @@ def _revert_dwelling(row: Dwelling, old: Values, by: Viewer, now: datetime) -> N
     restore_dwelling(dwelling=row, values=old, by=by, now=now)
 
 
-def _revert_household_number(row: Household, old: Values, by: Viewer, now: datetime) -> None:
-    require_permission_at(by, "people.edit", row.door.path)
-    with record_edit(Edit.Source.UNDO, row.people.filter(left_on=None), by=by, now=now):
-        Household.objects.filter(pk=row.pk).update(**old)
-
-
 def register_undo_handlers() -> None:
     """Register how imported residents, their details and their grids are taken back."""
-    handlers.register("people.Person", UndoHandler(_remove_imported_people, _revert_person))
+    handlers.register("people.Person", UndoHandler(_remove_imported_people, keep=_keep_imported_people))
+    handlers.register("people.Change", UndoHandler(_undo_changes_of_records, checks_itself=True))
     handlers.register("people.IdentityNumber", UndoHandler(_remove_imported_facts, checks_itself=True))
-    handlers.register("people.Mark", UndoHandler(_remove_imported_facts, _revert_resident_mark))
+    handlers.register("people.Mark", UndoHandler(_remove_imported_facts))
     handlers.register("people.Dwelling", UndoHandler(_remove_imported_dwellings, _revert_dwelling))
-    # An import's new households are not journalled: they go with their last member.
-    handlers.register("people.Household", UndoHandler(lambda _rows, _by, _now: {}, _revert_household_number))
     handlers.register("places.Grid", UndoHandler(_remove_imported_management_grids))
     handlers.register(
         "places.GridPlace", UndoHandler(_remove_imported_management_grids, _revert_management_grid_assignment)

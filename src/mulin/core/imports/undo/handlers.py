@@ -32,11 +32,13 @@ class UndoHandler:
     `remove` returns the rows that must stay, by key, each with what uses it: a model label or a message.
     `restore` writes old values back to one row, or refuses with a message.
     With `checks_itself`, `remove` also gets rows that were changed since the import, and decides about them.
+    `keep` is then called with the created rows that stay.
     """
 
     remove: Callable[[Sequence[Any], Viewer, datetime], dict[int, str]]
     restore: Callable[[Any, Values, Viewer, datetime], None] = _reject_unsupported_revert
     checks_itself: bool = False
+    keep: Callable[[Sequence[Any], Viewer, datetime], None] | None = None
 
 
 _handlers: Registry[str, UndoHandler] = Registry()

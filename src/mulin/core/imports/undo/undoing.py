@@ -5,6 +5,7 @@ is small and safe to interrupt: a reverted row is removed from the import's reco
 
 An import's `changes` are the rows it changed; `why` says why one could not be reverted, and is empty until it is tried.
 Its `made` are batches of the rows it created; a batch that is `tried` holds only the rows that could not be removed.
+What it changed in residents' records is in the roll's journal: those `Change` rows are among the rows it created.
 """
 
 from __future__ import annotations
@@ -27,8 +28,7 @@ from mulin.core.imports.journal import Values, compute_row_checksum, list_tracke
 from mulin.core.imports.models import Changed, Import, Made
 from mulin.core.imports.undo.handlers import describe_row_in_use, get_undo_handler
 from mulin.core.imports.undo.undo_values import get_undo_period_days
-from mulin.core.people.journal import record_edit
-from mulin.core.people.models import Edit, Person
+from mulin.core.people.models import Person
 from mulin.core.records import vacuum
 from mulin.core.refusals import Refusal
 
@@ -38,8 +38,7 @@ UNDOABLE_STATES = (Import.State.DONE, Import.State.PARTLY)
 # Columns that belong together: if one was edited after the import, none of them is restored.
 LINKED_COLUMNS = (
     {"name", "name_key"},
-    {"birth_year", "birth_date"},
-    {"place_id", "place_path", "household_id"},
+    {"place_id", "place_path"},
     {"lat_e7", "lon_e7", "shape"},
 )
 
@@ -93,8 +92,7 @@ def undo_next_batch(source: Import, *, by: Viewer, now: datetime) -> bool:
 
         changes = list(locked_import.changes.filter(why="").order_by("-pk")[:CHUNK])
         if changes:
-            with record_edit(Edit.Source.UNDO, by=by, now=now):
-                _revert_changed_rows(changes, by, now)
+            _revert_changed_rows(changes, by, now)
             return True
 
         created_batch = locked_import.made.filter(tried=False).order_by("-pk").first()
@@ -169,8 +167,9 @@ def _remove_batch_of_imported_rows(batch: Made, by: Viewer, now: datetime) -> No
     model = apps.get_model(batch.model)
     rows = model._base_manager.in_bulk(list(checksums_by_pk))
 
+    handler = get_undo_handler(batch.model)
     reasons_by_pk: dict[int, str] = {}
-    if not get_undo_handler(batch.model).checks_itself:  # such a handler decides about edited rows by itself
+    if not handler.checks_itself:  # such a handler decides about edited rows by itself
         reasons_by_pk = _find_rows_edited_since_import(rows, checksums_by_pk)
     removable_rows = [row for pk, row in rows.items() if pk not in reasons_by_pk]
     reasons_by_pk |= _remove_permitted_rows(batch.model, removable_rows, by, now)
@@ -181,6 +180,9 @@ def _remove_batch_of_imported_rows(batch: Made, by: Viewer, now: datetime) -> No
     if not reasons_by_pk:
         batch.delete()
         return
+
+    if handler.keep:
+        handler.keep([rows[pk] for pk in reasons_by_pk], by, now)
 
     remaining_rows = {pk: [checksums_by_pk[pk], reason[:MAX_REASON_LENGTH]] for pk, reason in reasons_by_pk.items()}
     batch.rows = json.dumps(remaining_rows, ensure_ascii=False)
@@ -257,10 +259,13 @@ def list_unreverted_rows(source: Import, most: int = 100) -> Iterator[Unreverted
         reasons_by_model.setdefault(change.model, {})[change.key] = change.why
 
     remaining_count = most
+    listed = set[tuple[Model, str]]()  # a resident may have several changes that stay for one reason
     for label, reasons_by_pk in reasons_by_model.items():
         pks = list(reasons_by_pk)[:remaining_count]
         remaining_count -= len(pks)
         for pk, row in apps.get_model(label)._base_manager.in_bulk(pks).items():
             # A row that belongs to a person or an account is shown under that name.
-            subject = getattr(row, "person", None) or getattr(row, "login", row)
-            yield UnrevertedRow(str(subject), reasons_by_pk[pk])
+            subject: Model = getattr(row, "person", None) or getattr(row, "login", row)
+            if (subject, reasons_by_pk[pk]) not in listed:
+                listed.add((subject, reasons_by_pk[pk]))
+                yield UnrevertedRow(str(subject), reasons_by_pk[pk])

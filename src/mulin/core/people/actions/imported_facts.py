@@ -4,16 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
-from typing import Any
-
-from django.db import IntegrityError
-from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
 from mulin.core.people import encryption, journal
 from mulin.core.people.models import SENSITIVE, Edit, IdentityNumber, Mark, Person
 from mulin.core.places.permission import require_permission_at
-from mulin.core.refusals import Refusal
 
 BATCH = 500
 UPDATED_FIELDS = ["value", "starts_on", "ends_on", "checked_on", "checked_by", "check_due_on"]
@@ -62,14 +57,3 @@ def delete_imported_id_numbers_and_marks(
         edit.watch(row.person_id for row in rows)
         model = type(rows[0])
         model.objects.filter(pk__in=[row.pk for row in rows]).delete()
-
-
-def restore_resident_mark_before_import(*, mark: Mark, values: Mapping[str, Any], by: Viewer, now: datetime) -> None:
-    """Restore the fields of a resident's mark to the values they had before an import changed them."""
-    _require_sensitive_data_permission([mark.person_id], by)
-    try:
-        with journal.record_edit(Edit.Source.UNDO, by=by, now=now) as edit:
-            edit.watch([mark.person_id])
-            Mark.objects.filter(pk=mark.pk).update(**values)
-    except IntegrityError as error:
-        raise Refusal(_("此后又登记了同一标签")) from error

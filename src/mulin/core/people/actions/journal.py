@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Sequence
+from collections import defaultdict
+from collections.abc import Callable, Collection, Sequence
 from datetime import date, datetime
 from itertools import groupby
 from typing import Any
 
+from django.db import transaction
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
@@ -19,13 +21,21 @@ from mulin.core.people.actions.moves import record_departure, undo_departure
 from mulin.core.people.actions.registration import clean_arrival_day, lock_unchanged_person
 from mulin.core.people.actions.undoing import restore_person_fields
 from mulin.core.people.changes import departures, reviews
-from mulin.core.people.changes.households import build_household, close_emptied_household, require_no_other_head
+from mulin.core.people.changes.households import (
+    ONE_HEAD_ONLY,
+    build_household,
+    close_emptied_household,
+    is_second_head,
+    step_down_as_second_head,
+)
 from mulin.core.people.journal import acts, order
 from mulin.core.people.models import Change, Edit, Household, IdentityNumber, Mark, Person, RecordReview
 from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records.day_corrections import format_date_with_year, record_date_correction
 from mulin.core.refusals import Changed, Refusal, require
+
+_HOUSEHOLD_FIELDS = (Change.HOUSEHOLD, "relation")
 
 
 def _require_right_to_change(changes: Sequence[Change], by: Viewer) -> None:
@@ -46,32 +56,108 @@ def undo_change(*, change: Change, by: Viewer, now: datetime, report: Callable[[
         edit.watch(acts.select_changes_of_act(change).values_list("person", flat=True))
         changes = list(acts.select_changes_of_act(change))  # read again, now that the records are locked
         _require_undoable(changes, by)
-        edit.note_undone(changes)
+        if second_heads := _take_back_changes(changes, by, now, report):
+            raise Refusal(second_heads.popitem()[1])
 
-        present_changes = []
-        for undone in changes:
-            if successor := order.find_overtaking_change(undone):
-                order.copy_old_value(undone, successor)
-                successor.save()
-            else:
-                present_changes.append(undone)
 
-        present_changes.sort(key=lambda undone: undone.person_id)
-        for person, own_changes in groupby(present_changes, key=lambda undone: undone.person):
-            _restore_record(person, list(own_changes), by, now, report)
-        _settle_households(present_changes, now)
+def undo_imported_changes(
+    *, changes: Sequence[Change], newcomer_ids: Collection[int] = (), by: Viewer, now: datetime
+) -> dict[int, str]:
+    """Undo what an import changed in some residents' records, fact by fact; return why the others stay, by key.
+
+    What it changed for their housemates goes too, since a household is only right as a whole. `newcomer_ids` are
+    the residents whom the import's undo removes afterwards.
+    """
+    for path in set(Person.records.filter(changes__in=changes).values_list("place_path", flat=True)):
+        require_permission_at(by, "people.edit", path)
+
+    reasons: dict[int, str] = {}
+    while True:
+        with transaction.atomic():
+            with journal.record_edit(Edit.Source.UNDO, by=by, now=now) as edit:
+                edit.watch(acts.select_changes_of_households(changes).values_list("person", flat=True))
+                standing = list(acts.select_changes_of_households(changes))  # read again, now that they are locked
+                reasons |= _find_obstacles_to_import_undo(standing, by)
+                undoable = [change for change in standing if change.pk not in reasons]
+                second_heads = _take_back_changes(undoable, by, now, newcomer_ids=newcomer_ids)
+            if not second_heads:
+                return {change.pk: reasons[change.pk] for change in changes if change.pk in reasons}
+
+            transaction.set_rollback(True)  # and try again without them
+        reasons |= second_heads
+
+
+def _find_obstacles_to_import_undo(changes: Sequence[Change], by: Viewer) -> dict[int, str]:
+    """Return, by key, why some of an import's changes cannot be undone."""
+    history = defaultdict(list)
+    for other in Change.objects.standing().filter(person__in={change.person_id for change in changes}):
+        history[other.person_id].append(other)
+
+    reasons = {}
+    for change in changes:
+        if change.person.merged_into_id or acts.is_superseded(change, history[change.person_id]):
+            reasons[change.pk] = _("导入后已被修改")
+        elif obstacle := acts.find_lost_old_value(change):
+            reasons[change.pk] = obstacle
+        elif not _may_undo_change(change, by):
+            reasons[change.pk] = _("您没有此处的登记权限")
+
+    # Whoever cannot go back to the former home keeps the household there, and the relation to its head.
+    kept_moves = {
+        change.person_id: reasons[change.pk]
+        for change in changes
+        if change.field == Change.PLACE and change.pk in reasons
+    }
+    for change in changes:
+        if change.field in _HOUSEHOLD_FIELDS and change.person_id in kept_moves:
+            reasons[change.pk] = kept_moves[change.person_id]
+    return reasons
+
+
+def _may_undo_change(change: Change, by: Viewer) -> bool:
+    if by.ref == gate.SYSTEM.ref:
+        return True
+
+    may_restore_home = change.old_place is None or by.can("people.edit", change.old_place.path)
+    return may_restore_home and gate.has_permission(by, "people.edit", change)
 
 
 def _require_undoable(changes: Sequence[Change], by: Viewer) -> None:
     if obstacle := acts.find_undo_obstacle(changes):
         raise Changed(obstacle)
-    if by.ref == gate.SYSTEM.ref:
-        return
 
-    for change in changes:
-        may_restore_home = change.old_place is None or by.can("people.edit", change.old_place.path)
-        may_undo = may_restore_home and gate.has_permission(by, "people.edit", change)
-        require(may_undo, _("这次登记涉及您无权修改的档案或住址，请联系街道办撤销。"))
+    may_undo = all(_may_undo_change(change, by) for change in changes)
+    require(may_undo, _("这次登记涉及您无权修改的档案或住址，请联系街道办撤销。"))
+
+
+def _take_back_changes(
+    changes: Sequence[Change],
+    by: Viewer,
+    now: datetime,
+    report: Callable[[str], object] | None = None,
+    newcomer_ids: Collection[int] = (),
+) -> dict[int, str]:
+    """Write the old values back, and return by key those that have made a second head; the caller then rolls back.
+
+    `newcomer_ids` are residents who are about to be removed, and so do not count as heads.
+    """
+    journal.get_open_edit().note_undone(changes)
+
+    present_changes = []
+    for undone in changes:
+        if successor := order.find_overtaking_change(undone):
+            order.copy_old_value(undone, successor)
+            successor.save()
+        else:
+            present_changes.append(undone)
+
+    present_changes.sort(key=lambda undone: undone.person_id)
+    for person, own_changes in groupby(present_changes, key=lambda undone: undone.person):
+        _restore_record(person, list(own_changes), by, now, report)
+
+    second_heads = _settle_heads(present_changes, newcomer_ids)
+    _settle_households(present_changes, now)
+    return second_heads
 
 
 def _restore_record(
@@ -93,6 +179,8 @@ def _restore_record(
             columns |= {"left_on": date.fromisoformat(change.old), "left_day_unknown": change.new == Change.UNDATED}
         elif change.field == Change.DEPARTURE:
             undo_departure(person=person, by=by, now=now, report=report)
+            # Who heads the household is only known once all its members are restored.
+            columns = {"relation": person.relation, "left_day_unknown": False, **columns}
         else:
             _restore_related_row(change, values)
 
@@ -140,6 +228,21 @@ def _announce_restored_residence(person: Person, changes: Sequence[Change], by: 
             publish_event(PersonLeft(str(person.uuid), now))
 
 
+def _settle_heads(changes: Sequence[Change], newcomer_ids: Collection[int]) -> dict[int, str]:
+    """Let a returned head step down for a later one; return by key the other changes that made a second head."""
+    people = Person.records.in_bulk({change.person_id for change in changes})
+    for change in changes:
+        if change.field == Change.DEPARTURE:
+            step_down_as_second_head(people[change.person_id], but=newcomer_ids)
+
+    return {
+        change.pk: str(ONE_HEAD_ONLY)
+        for change in changes
+        if change.field in {Change.PLACE, *_HOUSEHOLD_FIELDS}
+        if is_second_head(people[change.person_id], but=newcomer_ids)
+    }
+
+
 def _settle_households(changes: Sequence[Change], now: datetime) -> None:
     """Check the households once all their members are restored, and open the reviews that the act had settled."""
     vacated_ids = [int(change.new) for change in changes if change.field == Change.HOUSEHOLD and change.new]
@@ -147,10 +250,6 @@ def _settle_households(changes: Sequence[Change], now: datetime) -> None:
         close_emptied_household(household, successor=None)
 
     people = Person.records.in_bulk({change.person_id for change in changes})
-    for change in changes:
-        if change.field in {"relation", Change.HOUSEHOLD}:
-            require_no_other_head(people[change.person_id])
-
     reasons = {reason for change in changes for reason in json.loads(change.undo_values).get("reviews", ())}
     reviews.review_households([person.household_id for person in people.values()], now, reasons)
 

@@ -21,7 +21,7 @@ from mulin.core.places.models import Kind, Place
 from mulin.core.records.references import find_referenced_rows
 from mulin.core.refusals import require
 
-_ONE_HEAD_ONLY = gettext_lazy("每户只能有一位户主。如需另立一户，请办理分户。")
+ONE_HEAD_ONLY = gettext_lazy("每户只能有一位户主。如需另立一户，请办理分户。")
 
 
 def list_households_at_door(door: Place) -> dict[Household, list[Person]]:
@@ -35,28 +35,26 @@ def list_households_at_door(door: Place) -> dict[Household, list[Person]]:
 
 def require_single_head(relations: Iterable[str]) -> None:
     """Refuse the relations of a household's members if several of them are its head."""
-    require(list(relations).count(Relation.HEAD) <= 1, str(_ONE_HEAD_ONLY))
+    require(list(relations).count(Relation.HEAD) <= 1, str(ONE_HEAD_ONLY))
 
 
-def _list_relations_of_housemates(person: Person) -> list[str]:
-    housemates = list_current_residents().filter(household=person.household_id).exclude(pk=person.pk)
-    return list(housemates.values_list("relation", flat=True))
+def is_second_head(person: Person, *, but: Collection[int] = ()) -> bool:
+    """Return whether a resident is the head of a household that has another; the people in `but` do not count."""
+    if person.relation != Relation.HEAD or person.household_id is None or person.left_on:
+        return False
 
-
-def is_second_head(person: Person) -> bool:
-    """Return whether a resident is the head of a household that has another."""
-    is_head = person.relation == Relation.HEAD and person.household_id is not None and person.left_on is None
-    return is_head and Relation.HEAD in _list_relations_of_housemates(person)
+    heads = list_current_residents().filter(household=person.household_id, relation=Relation.HEAD)
+    return any(pk != person.pk and pk not in but for pk in heads.values_list("pk", flat=True))
 
 
 def require_no_other_head(person: Person) -> None:
     """Refuse a resident as the head of a household that has another."""
-    require(not is_second_head(person), str(_ONE_HEAD_ONLY))
+    require(not is_second_head(person), str(ONE_HEAD_ONLY))
 
 
-def step_down_as_second_head(person: Person) -> None:
+def step_down_as_second_head(person: Person, *, but: Collection[int] = ()) -> None:
     """Forget that a resident was a head, if the household that they join or return to has one."""
-    if is_second_head(person):
+    if is_second_head(person, but=but):
         person.relation = ""
         person.save(update_fields=["relation"])
 

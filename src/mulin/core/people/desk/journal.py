@@ -89,7 +89,10 @@ def report_overtaken_edit(request: Request) -> None:
 def _omit_implied_changes(changes: Sequence[Change]) -> list[Change]:
     made = {(change.edit_id, change.person_id, change.field) for change in changes}
     return [
-        change for change in changes if (change.edit_id, change.person_id, _IMPLIED_BY.get(change.field)) not in made
+        change
+        for change in changes
+        if (change.edit_id, change.person_id, _IMPLIED_BY.get(change.field)) not in made
+        if change.field != Change.LIST_NUMBER or change.old != change.new  # the same number in another list
     ]
 
 
@@ -114,7 +117,8 @@ def _set_line_day(line: ChangeLine, person: Person) -> None:
     elif not change.day_unknown:
         line.day = change.on
 
-    is_correction = change.on is None and change.field != Change.REGISTRATION and bool(change.edit.by)
+    has_no_day = change.on is None and not change.day_unknown
+    is_correction = has_no_day and change.field != Change.REGISTRATION and bool(change.edit.by)
     if line.day is None:
         line.day_note = _("资料更正") if is_correction else _("日期不详")
 

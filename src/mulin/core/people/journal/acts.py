@@ -5,11 +5,11 @@ from __future__ import annotations
 import json
 from collections.abc import Iterable, Sequence
 
-from django.db.models import QuerySet
+from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 
 from mulin.core.people.journal.order import PRESENCE_FIELDS
-from mulin.core.people.models import Change, Edit
+from mulin.core.people.models import Change, Edit, Person
 
 _BIRTH = ("birth_year", "birth_date")
 _HOME = (Change.PLACE, Change.HOUSEHOLD)
@@ -29,6 +29,14 @@ def select_changes_of_act(change: Change) -> QuerySet[Change]:
     if change.edit.source == Edit.Source.IMPORT:
         changes = changes.filter(person=change.person_id)
     return changes.select_related("edit", "person", "old_place", "new_place").order_by("pk")
+
+
+def select_changes_of_households(changes: Sequence[Change]) -> QuerySet[Change]:
+    """Return the standing changes that the same acts made to the same residents and to their housemates."""
+    people = Person.records.filter(pk__in={change.person_id for change in changes})
+    in_households = Q(person__in=people) | Q(person__household__in=people.values("household"))
+    of_acts = Change.objects.standing().filter(in_households, edit__in={change.edit_id for change in changes})
+    return of_acts.exclude(field=Change.REGISTRATION).select_related("edit", "person", "old_place").order_by("pk")
 
 
 def is_undoable_kind(change: Change) -> bool:
@@ -52,6 +60,15 @@ def is_superseded(change: Change, others: Iterable[Change]) -> bool:
     )
 
 
+def find_lost_old_value(change: Change) -> str:
+    """Return why a change's old value cannot be written back, or ""."""
+    if not is_undoable_kind(change):
+        return _("原值未保留，无法撤销，请直接修改。")
+    if change.field == Change.PLACE and change.old_place is None:
+        return _("原住址已不存在。")
+    return ""
+
+
 def find_undo_obstacle(changes: Sequence[Change]) -> str:
     """Return why some standing changes cannot be undone together, or ""."""
     person_ids = {change.person_id for change in changes}
@@ -59,8 +76,6 @@ def find_undo_obstacle(changes: Sequence[Change]) -> str:
     for change in changes:
         if change.person.merged_into_id or is_superseded(change, others):
             return _("相关内容此后又被修改，无法恢复原值。")
-        if not is_undoable_kind(change):
-            return _("原值未保留，无法撤销，请直接修改。")
-        if change.field == Change.PLACE and change.old_place is None:
-            return _("原住址已不存在。")
+        if obstacle := find_lost_old_value(change):
+            return obstacle
     return ""

@@ -10,7 +10,7 @@ from typing import Any
 
 from mulin.core.people import facts
 from mulin.core.people.changes import former_values
-from mulin.core.people.journal.states import RecordState, Values
+from mulin.core.people.journal.states import LIST_COLUMNS, RecordState, Values
 from mulin.core.people.models import Change
 from mulin.core.people.rules.phone import extract_phone_digits, find_phone_number, mask_phone
 
@@ -78,6 +78,9 @@ class RecordComparison:
             if self._differs(column):
                 yield self.build_column_change(column)
 
+        if not self.by_hand and any(map(self._differs, LIST_COLUMNS)):
+            yield self._build_list_number_change()
+
         if self._differs("place_id"):
             yield self.build_move()
         if self._differs("household_id"):
@@ -132,6 +135,16 @@ class RecordComparison:
             change.on = None
             change.day_unknown = False
         return change
+
+    def _build_list_number_change(self) -> Change:
+        return self._build_change(
+            Change.LIST_NUMBER,
+            {"columns": {column: self.before.columns[column] for column in LIST_COLUMNS}},
+            old=self.before.columns["source_key"],
+            new=self.after.columns["source_key"],
+            on=None,
+            day_unknown=False,
+        )
 
     def build_move(self) -> Change:
         old_place_id = self.before.columns["place_id"]

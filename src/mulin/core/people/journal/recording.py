@@ -56,6 +56,11 @@ class EditRecorder:
         return Edit.objects.create(source=self.source, by=self._ref, at=self._now)
 
     @property
+    def saved_edit(self) -> Edit | None:
+        """The act's row, once its outermost block has ended; None if it changed nothing."""
+        return self._edit if "_edit" in vars(self) else None
+
+    @property
     def _is_late(self) -> bool:
         return self.day < to_local_date(self._now)
 

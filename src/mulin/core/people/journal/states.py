@@ -11,7 +11,8 @@ from mulin.core.people import facts
 from mulin.core.people.models import Departure, Household, IdentityNumber, Mark, Person, RecordReview
 
 _DEPARTURE_COLUMNS = ("left_on", "left_noted_at", "left_day_unknown")
-_COLUMNS = ("name", "name_key", "phone", "birth_year", "place_id", "household_id", *_DEPARTURE_COLUMNS)
+LIST_COLUMNS = ("source_key", "source_list")
+_COLUMNS = ("name", "name_key", "phone", "birth_year", "place_id", "household_id", *_DEPARTURE_COLUMNS, *LIST_COLUMNS)
 _MARK_COLUMNS = ("id", "uuid", "kind", "value", "starts_on", "ends_on", "checked_on", "checked_by", "check_due_on")
 
 Values = dict[str, Any]

@@ -24,6 +24,7 @@ _LABELS = {
     Change.PLACE: gettext_lazy("住址"),
     Change.HOUSEHOLD: gettext_lazy("所属户"),
     Change.HOUSEHOLD_NUMBER: gettext_lazy("户号"),
+    Change.LIST_NUMBER: gettext_lazy("编号"),
     Change.ID_NUMBER: gettext_lazy("身份证号"),
     Change.REGISTRATION: gettext_lazy("建立档案"),
     Change.DEPARTURE: gettext_lazy("居住状态"),

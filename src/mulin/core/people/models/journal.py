@@ -67,6 +67,9 @@ class Change(models.Model):
     RETURN = "return"
     MARK_PREFIX = "mark."
 
+    # The number in a list of residents; only an import's change of it is recorded.
+    LIST_NUMBER = "source_key"
+
     # The values of a departure and of a return.
     MOVED = "moved"
     DIED = "died"
