@@ -240,12 +240,11 @@ def unmerge_people(*, merge: Merge, by: Viewer, now: datetime, report: Callable[
         merging.undo_stored_steps(current_merge.steps)
         current_merge.delete()
 
-        for person in (kept_person, absorbed):
-            person.refresh_from_db()
-            search.index_person(person)
         edit.watch([absorbed.pk])
-        for person in (absorbed, kept_person):  # a household may have got another head since the merge
-            step_down_as_second_head(person)
+        for person in (absorbed, kept_person):
+            person.refresh_from_db()
+            step_down_as_second_head(person)  # the household may have got another since the merge
+            search.index_person(person)
         _reassign_departures_after_unmerge(context, current_merge.made_at)
         reviews.review_households_of_newcomers([kept_person.household_id, absorbed.household_id], now)
         for rules in merging.list_merge_rules():
