@@ -167,13 +167,14 @@ class MinutesConfirmed:
 
 @dataclass(frozen=True)
 class MeetingDecided:
-    """Event: a meeting decided an agenda item that came from a thread."""
+    """Event: a meeting decided an agenda item that came from a thread; `on` that day, if it is typed afterwards."""
 
     meeting: str
     number: str
     disposition: str
     by: str
     at: datetime
+    on: date | None = None
 
 
 @dataclass(frozen=True)
@@ -484,6 +485,7 @@ class ConsentWithdrawn:
     """Event: a person withdrew consent, for the item numbered `subject` or, if that is empty, for everything.
 
     A handler returns True if it ended something, since an app may act on a consent that is not on the person's record.
+    It takes effect `at` the time of typing; `on` is an earlier day on which the person said so.
     """
 
     person: str
@@ -491,6 +493,7 @@ class ConsentWithdrawn:
     subject: str
     by: str
     at: datetime
+    on: date | None = None
 
 
 @dataclass(frozen=True)

@@ -9,8 +9,11 @@ from django.test import Client
 
 from mulin.apps.voice.actions import intake, matter_merging
 from mulin.apps.voice.models import Commitment, Matter
+from mulin.apps.voice.rules.act_times import get_act_day
 from mulin.core.events import MeetingDecided, ResolutionInForce, publish_event
 from mulin.core.records import checks
+from mulin.core.records.models import Thread
+from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Refusal
 from tests.apps.reports.briefs import create_matter
 from tests.world import World, later
@@ -83,3 +86,13 @@ def test_duty_that_names_the_speakers_door_is_published_without_it(world: World)
 
     assert Matter.objects.get().phase == "promised"
     assert "3幢201" not in Client().get(f"/t/{number}/").text
+
+
+def test_a_decision_typed_late_stands_on_the_day_of_the_sitting(world: World) -> None:
+    number = create_matter(world, "水管漏", intake.ANONYMOUS)
+    held_on = later(days=3).date()
+
+    publish_event(MeetingDecided("GH-2026-000900-1", number, "先修东门", world.clerk.ref, later(days=40), held_on))
+
+    entry = load_thread_entries(Thread.objects.get(number=number))[-1]
+    assert (entry.verb, get_act_day(entry), entry.at) == ("discussed", held_on, later(days=40))

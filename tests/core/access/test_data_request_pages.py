@@ -71,7 +71,7 @@ def create_request(browser, person, kind="copy", **more):
     return DataRequest.objects.latest("pk")
 
 
-def test_the_copy_is_printed_only_after_it_was_given_and_only_by_who_gave_it(wang, worker, secretary):
+def test_the_copy_is_printed_only_after_it_was_given_and_only_by_who_gave_it(wang, worker, secretary, monkeypatch):
     data_request = create_request(worker, wang)
     url = f"/desk/rights/{data_request.uuid}/"
 
@@ -99,7 +99,7 @@ def test_the_copy_is_printed_only_after_it_was_given_and_only_by_who_gave_it(wan
     # The page, the PDF and the JSON file each logged a look.
     assert Look.objects.filter(subject=wang.uuid, field="everything", purpose=data_request.thread.number).count() == 3
 
-    DataRequest.objects.update(answered_at=timezone.now() - timedelta(hours=3))
+    monkeypatch.setattr("mulin.core.access.views.data_requests.PRINT_WINDOW", timedelta(0))
     assert worker.get(f"{url}copy/").status_code == 404
 
 

@@ -163,7 +163,7 @@ def fill_roll(street: NewStreet) -> None:
     record_consent(person=child, purpose="photo", wording="同意", given_by=second_li, on=date(2025, 4, 5), **SYSTEM_NOW)
     record_consent(person=head, purpose="care", wording="迁出前都同意", on=date(2024, 1, 2), **SYSTEM_NOW)
     record_consent(person=wife, purpose="news", wording="同意报道", on=date(2024, 1, 2), **SYSTEM_NOW)
-    withdraw_consent(person=wife, purpose="news", **SYSTEM_NOW)
+    withdraw_consent(person=wife, purpose="news", on=date(2025, 6, 1), **SYSTEM_NOW)
     withdraw_consent(person=street.people["高立群"], purpose="contact", **SYSTEM_NOW)
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from datetime import timedelta
+from datetime import datetime, timedelta
 from operator import attrgetter
 from typing import Any
 
@@ -13,18 +13,33 @@ from mulin.core.dates import to_local_date
 from mulin.core.people.actions.data_requests import ANSWER_DAYS
 from mulin.core.people.models import DataRequest
 from mulin.core.records.day_corrections import CorrectableDate, CorrectableDateSource, register
-from mulin.core.records.writing import RegisterWriter
+from mulin.core.records.writing import RegisterWriter, load_thread_entries
+from mulin.core.refusals import require
+
+_DATED_ANSWERS = ("rights.given", "rights.corrected", "rights.refused")  # an erasure happens when it is typed
+
+
+def find_answer_typing_time(request: DataRequest) -> datetime | None:
+    """Return when a data request's answer was typed; None if it has none, or none whose day could be named."""
+    entries = load_thread_entries(request.thread)
+    return next((entry.at for entry in entries if entry.verb in _DATED_ANSWERS), None)
 
 
 def _list_request_days(request: DataRequest) -> list[CorrectableDate]:
-    if request.channel == DataRequest.Channel.CARD:  # the resident sent it herself, and nobody typed a day
-        return []
-    return [CorrectableDate("asked_at", _("申请日期"), request.asked_at, typed_at=request.thread.opened_at)]
+    days = []
+    if request.channel != DataRequest.Channel.CARD:  # with a card the resident sent it herself, and typed no day
+        days.append(CorrectableDate("asked_at", _("申请日期"), request.asked_at, typed_at=request.thread.opened_at))
+    if request.answered_at and (typed_at := find_answer_typing_time(request)):
+        days.append(CorrectableDate("answered_at", _("答复日期"), request.answered_at, typed_at=typed_at))
+    return days
 
 
 def _apply_date_correction(request: DataRequest, _was: Mapping[str, Any], _writer: RegisterWriter) -> None:
+    is_in_order = request.answered_at is None or to_local_date(request.asked_at) <= to_local_date(request.answered_at)
+    require(is_in_order, _("答复日期不能早于申请日期。"))
+
     request.due_on = to_local_date(request.asked_at) + timedelta(days=ANSWER_DAYS)
-    request.save(update_fields=["asked_at", "due_on"])
+    request.save(update_fields=["asked_at", "answered_at", "due_on"])
 
 
 register(

@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterable
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
+from mulin.core.records.day_corrections import describe_late_entry
 from mulin.core.records.writing import EntryData
 from mulin.core.registry import DeprecatedList, Registry
 
@@ -44,5 +45,5 @@ def get_actor_names(refs: Iterable[str]) -> dict[str, str]:
 
 
 def describe_people_entry(line: EntryData) -> tuple[str, str]:
-    """Return the sentence for a data request or merge entry, with an empty detail text."""
-    return _SENTENCES[line.verb](), ""
+    """Return the sentence for a data request or merge entry, and both days of an answer that was typed late."""
+    return _SENTENCES[line.verb](), describe_late_entry(line)

@@ -18,6 +18,7 @@ from mulin.apps.voice.actions.transition import MatterTransaction, forbid_publis
 from mulin.apps.voice.models import Channel, Commitment, Evaluation, Matter, Voice, VoiceKind
 from mulin.apps.voice.queries.conflicts_of_interest import is_person_in_responsible_unit, is_speaker_in_responsible_unit
 from mulin.apps.voice.queries.routes import build_meeting_assignment_reason
+from mulin.apps.voice.rules.act_times import place_on_day
 from mulin.apps.voice.rules.matter import ANSWERING, JUDGING, LIVE, Phase
 from mulin.core import events
 from mulin.core.events import (
@@ -51,10 +52,11 @@ def on_meeting_decided(event: MeetingDecided) -> None:
         return
     with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
         locked = lock_matter(writer, number)
+        locked.done_at = place_on_day(event.on, after=locked.state.clock_start, now=event.at)
 
         payload = {"meeting": event.meeting, "text": event.disposition}
         if locked.state.phase is Phase.MEETING:
-            due = compute_response_deadline(get_matter_response_class(locked), event.at)
+            due = compute_response_deadline(get_matter_response_class(locked), locked.acted_at)
             locked.apply_entry("met", {**payload, "due": due.isoformat()})
         else:
             locked.apply_entry("discussed", payload)

@@ -337,7 +337,12 @@ def _apply_matter_reopened(state: MatterState, entry: EntryData) -> MatterState:
 
 def _apply_meeting_held(state: MatterState, entry: EntryData) -> MatterState:
     require(state.phase is Phase.MEETING, _("该事项不是待上会状态。"))
-    return replace(state, phase=Phase.OPEN, due=parse_entry_datetime(entry.payload["due"]), clock_start=entry.at)
+    return replace(
+        state,
+        phase=Phase.OPEN,
+        due=parse_entry_datetime(entry.payload["due"]),
+        clock_start=act_times.get_act_time(entry),
+    )
 
 
 def _apply_matter_merged(state: MatterState, entry: EntryData) -> MatterState:

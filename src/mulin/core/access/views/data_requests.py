@@ -23,6 +23,7 @@ from mulin.core.access import data_request_documents, paper
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.access.profile import get_data_request_labels
 from mulin.core.access.table import build_data_request_export_rows
+from mulin.core.access.typed_days import find_answer_typing_time
 from mulin.core.dates import drop_unknown_time, to_local_date
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids, render_printout
 from mulin.core.gate import Viewer
@@ -35,6 +36,7 @@ from mulin.core.people.forms.erasure import ErasureConfirmationForm
 from mulin.core.people.forms.residents import (
     CorrectionRequestForm,
     DataRequestForm,
+    RequestAnswerForm,
     RequestRefusalForm,
 )
 from mulin.core.people.models import REQUEST_STATUS, DataRequest, Person
@@ -180,9 +182,11 @@ def _get_data_request_or_404(request: Request, uuid: UUID) -> DataRequest:
 
 def _may_print_personal_data_copy(data_request: DataRequest, viewer: Viewer, now: datetime) -> bool:
     is_granted_copy = data_request.kind == Kind.COPY and data_request.state == State.DONE
-    if not is_granted_copy or data_request.answered_at is None:
+    if not is_granted_copy or data_request.answered_by != viewer.ref:
         return False
-    return data_request.answered_by == viewer.ref and now < data_request.answered_at + PRINT_WINDOW
+
+    typed_at = find_answer_typing_time(data_request)
+    return typed_at is not None and now < typed_at + PRINT_WINDOW
 
 
 def _load_erasure_summary(data_request: DataRequest) -> list[data_request_documents.ErasureSummary]:
@@ -214,7 +218,10 @@ def _list_data_request_history(data_request: DataRequest) -> list[TimelineItem]:
     reason = data_request.reason.text if data_request.reason else ""
     icon = "x" if data_request.state == State.REFUSED else "check"
     answerer = actor_names.get(data_request.answered_by, "")
-    answered_item = TimelineItem(data_request.answered_at, data_request.status, answerer, reason, icon=icon)
+    text = mark_late_entry(reason, data_request.answered_at, find_answer_typing_time(data_request))
+    answered_item = TimelineItem(
+        drop_unknown_time(data_request.answered_at), data_request.status, answerer, text, icon=icon
+    )
     return [answered_item, asked_item]
 
 
@@ -265,23 +272,25 @@ def _build_data_request_actions(data_request: DataRequest, viewer: Viewer, now: 
     request_actions = {
         "give": Action(
             _("交付副本"),
-            lambda _form: actions.grant_copy_request(request=data_request, by=viewer, now=now),
+            lambda form: actions.grant_copy_request(request=data_request, by=viewer, now=now, **form.cleaned_data),
+            RequestAnswerForm,
             offered=is_open and data_request.kind == Kind.COPY,
             note=_("确认后，您可在两小时内打印或下载副本。交付对象和时间将记入公开台账，该居民也能看到您的查阅记录。"),
             success=_("已登记交付，请打印副本交给本人。"),
         ),
         "correct": Action(
             _("更正资料"),
-            lambda _form: actions.grant_correction_request(request=data_request, by=viewer, now=now),
+            lambda form: actions.grant_correction_request(
+                request=data_request, by=viewer, now=now, **form.cleaned_data
+            ),
+            RequestAnswerForm,
             offered=is_open and data_request.kind == Kind.CORRECTION,
             note=correction_note,
             success=_("已更正，可打印答复交给本人。"),
         ),
         "refuse": Action(
             _("驳回申请"),
-            lambda form: actions.refuse_data_request(
-                request=data_request, reason=form.cleaned_data["reason"], by=viewer, now=now
-            ),
+            lambda form: actions.refuse_data_request(request=data_request, by=viewer, now=now, **form.cleaned_data),
             RequestRefusalForm,
             offered=is_open,
             success=_("已驳回，请打印答复交给本人。"),
@@ -341,7 +350,7 @@ def show_data_request(request: Request, uuid: UUID) -> HttpResponse:
 
     # A record's action "correct" usually leads on to its dates, but here it grants a request for correction.
     links = [*document_links]
-    if data_request.channel != DataRequest.Channel.CARD:
+    if data_request.channel != DataRequest.Channel.CARD or find_answer_typing_time(data_request):
         links.append(Link(_("更正日期"), f"{record.url}?do={CORRECT_DAY}", "calendar-days"))
     return serve_record(request, record, request_actions, next_step=next_step, links=links)
 

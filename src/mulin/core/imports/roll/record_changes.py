@@ -134,7 +134,7 @@ class RecordChanges:
                 if pending.person_id and _is_stored(link.type, record):
                     continue
                 if isinstance(record, Consent) and record.person_id not in created_ids and not record.withdrawn_at:
-                    record.withdrawn_at = find_later_withdrawal(record.person, record.purpose, "", record.given_at)
+                    _apply_later_withdrawal(record)
                 identity = tuple(_get_identity(link.type, record).values())
                 records_by_model[link.type.model][identity] = record
 
@@ -149,6 +149,12 @@ class RecordChanges:
                 journal.track_created([dwelling])
             journal.track_changes(Dwelling, [dwelling.pk])
             Dwelling.objects.filter(pk=dwelling.pk, owner=None).update(owner=person_id)
+
+
+def _apply_later_withdrawal(consent: Consent) -> None:
+    if withdrawal := find_later_withdrawal(consent.person, consent.purpose, "", consent.given_at):
+        consent.withdrawn_at = withdrawal.withdrawn_at
+        consent.withdrawn_on = withdrawal.withdrawn_on
 
 
 def _get_identity(record_type: RecordType, record: Any) -> dict[str, Any]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import uuid
 from collections.abc import Sequence
-from datetime import datetime
+from datetime import date, datetime
 
 from django.utils.translation import gettext as _
 
@@ -16,6 +16,7 @@ from mulin.core.meetings.actions.transition import MeetingTransaction, meeting_t
 from mulin.core.meetings.models import Attendance, Minutes, Objection
 from mulin.core.meetings.projection import hash_minutes_text
 from mulin.core.meetings.queries.name_matching import list_meeting_sign_ins_of_logins
+from mulin.core.records.act_days import build_day_fact
 from mulin.core.records.sealed_texts import store_sealed_text
 from mulin.core.refusals import Changed, Refusal
 
@@ -55,7 +56,7 @@ def post_minutes(
 
 
 def object_to_minutes(
-    *, number: str, seat: uuid.UUID, text: str, by: Viewer, now: datetime, key: str = ""
+    *, number: str, seat: uuid.UUID, text: str, by: Viewer, now: datetime, on: date | None = None, key: str = ""
 ) -> Objection:
     """Record an attendee's objection to the minutes; it stays attached to them."""
     clean_text = clean_long_text(text, LONGEST_OBJECTION)
@@ -69,7 +70,8 @@ def object_to_minutes(
         sealed_text, seal = store_sealed_text(clean_text)
         objection_uuid = uuid.uuid4()
         state = locked.apply_entry(
-            "minutes_objected", {"objection": str(objection_uuid), "seat": str(seat), "text": seal}
+            "minutes_objected",
+            {"objection": str(objection_uuid), "seat": str(seat), "text": seal, **build_day_fact(on, now)},
         )
         assert state.minutes is not None  # noqa: S101  the rules refuse an objection while there are no minutes
         return Objection.objects.create(
@@ -78,7 +80,7 @@ def object_to_minutes(
             seat=Attendance.objects.get(meeting=locked.meeting, uuid=seat),
             version=state.minutes.version,
             text=sealed_text,
-            at=now,
+            at=state.minutes.objections[str(objection_uuid)].at,
         )
 
 
@@ -107,6 +109,7 @@ def confirm_minutes(
     version: int,
     signed: Sequence[uuid.UUID] = (),
     refused: Sequence[uuid.UUID] = (),
+    on: date | None = None,
     key: str = "",
 ) -> rules.MeetingState:
     """Confirm the minutes by their SHA-256, which makes them final; `signed` and `refused` are seat uuids."""
@@ -118,6 +121,7 @@ def confirm_minutes(
                 "sha256": sha256,
                 "signed": sorted(str(seat) for seat in signed),
                 "refused": sorted(str(seat) for seat in refused),
+                **build_day_fact(on, now),
             }
             locked.apply_entry("minutes_confirmed", payload)
             # The entry's own refusals, such as an outdated version, come first. A refusal here rolls the entry back.

@@ -5,6 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 from uuid import UUID
 
+from mulin.core.dates import to_local_date
 from mulin.core.events import MeetingClosing, MeetingDecided, MeetingHeld, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.meetings.actions.deadlines import compute_minutes_deadline
@@ -38,7 +39,9 @@ def record_agenda_item_result(
 
         item = AgendaItem.objects.get(meeting=locked.meeting, order=order)
         if item.about and not postponed and not locked.is_replay:
-            publish_event(MeetingDecided(number, item.about, clean_text, by.ref, now))
+            day = to_local_date(at or now)
+            earlier_day = day if day < to_local_date(now) else None
+            publish_event(MeetingDecided(number, item.about, clean_text, by.ref, now, earlier_day))
 
     return item
 

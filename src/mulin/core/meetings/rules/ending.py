@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from datetime import date
+from datetime import date, datetime
 
 from django.utils.translation import gettext as _
 
@@ -24,6 +24,7 @@ from mulin.core.meetings.rules.state import (
     ObjectionState,
 )
 from mulin.core.meetings.rules.validity import list_meeting_action_violations, require_no_blocking_violations
+from mulin.core.records.act_days import compute_act_moment, read_day_fact
 from mulin.core.refusals import require
 
 
@@ -109,6 +110,11 @@ def apply_minutes_posted(state: MeetingState, entry: MeetingEntry) -> MeetingSta
     return replace(state, phase=MeetingPhase.MINUTES, minutes=minutes)
 
 
+def _date_step(state: MeetingState, entry: MeetingEntry) -> datetime:
+    """Return when minutes were objected to or signed, which on paper can be before they were typed."""
+    return compute_act_moment(read_day_fact(entry.payload), since=state.starts_at or entry.at, now=entry.at)
+
+
 def apply_minutes_objection(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Add an attendee's objection to the current version of the minutes."""
     payload = entry.payload
@@ -119,7 +125,7 @@ def apply_minutes_objection(state: MeetingState, entry: MeetingEntry) -> Meeting
     get_signed_in_attendee(state, payload["seat"])  # refuses somebody who did not attend
     require(payload["text"], _("请填写具体内容。"))
 
-    objection = ObjectionState(payload["seat"], minutes.version, payload["text"]["sealed"], entry.at)
+    objection = ObjectionState(payload["seat"], minutes.version, payload["text"]["sealed"], _date_step(state, entry))
     objections = {**minutes.objections, payload["objection"]: objection}
     return replace(state, minutes=replace(minutes, objections=objections))
 
@@ -144,7 +150,7 @@ def apply_minutes_confirmed(state: MeetingState, entry: MeetingEntry) -> Meeting
 
     require(not signed & refused, _("同一人不能同时选为已签字和拒绝签字。"))
     signed_minutes = replace(minutes, signed=signed, refused=refused)
-    return replace(state, phase=MeetingPhase.CONFIRMED, minutes=signed_minutes, confirmed_at=entry.at)
+    return replace(state, phase=MeetingPhase.CONFIRMED, minutes=signed_minutes, confirmed_at=_date_step(state, entry))
 
 
 def apply_minutes_annotated(state: MeetingState, entry: MeetingEntry) -> MeetingState:

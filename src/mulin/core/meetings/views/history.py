@@ -11,6 +11,7 @@ from django.utils.translation import gettext_lazy, pgettext_lazy
 
 from mulin.core.i18n.stored_titles import translate_stored_text
 from mulin.core.records import entry_text
+from mulin.core.records.day_corrections import describe_late_entry
 from mulin.core.records.models import Thread
 from mulin.core.records.writing import EntryData
 from mulin.core.workbench import TimelineItem
@@ -54,7 +55,7 @@ def build_thread_timeline(thread: Thread, headings: Mapping[str, Heading]) -> li
 
     def describe_timeline_entry(line: EntryData) -> str:
         if line.verb in WITHOUT_TEXT:
-            return ""
+            return describe_late_entry(line)
         _headline, detail = entry_text.describe_entry(thread.kind, line)
         return translate_stored_text(detail)
 

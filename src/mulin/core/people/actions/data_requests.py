@@ -36,6 +36,7 @@ from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import find_community_of_path, get_community_path
 from mulin.core.records import idempotency
+from mulin.core.records.act_days import build_day_fact, compute_act_moment
 from mulin.core.records.sealed_texts import store_sealed_text
 from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Refusal
@@ -195,7 +196,7 @@ def _clean_correction(correction: Correction) -> Correction:
 
 @contextmanager
 def _answer_open_request(
-    request: DataRequest, *, kind: str, verb: str, by: Viewer, now: datetime
+    request: DataRequest, *, kind: str, verb: str, by: Viewer, now: datetime, on: date | None = None
 ) -> Iterator[tuple[RegisterWriter, DataRequest]]:
     """Lock and yield an open data request of the given kind ("" for any), and save it as answered afterwards."""
     require_permission_at(by, verb, request.place_path)
@@ -209,33 +210,36 @@ def _answer_open_request(
         if current.person is None or is_other_kind:
             raise Http404
 
+        current.answered_at = compute_act_moment(on, since=current.asked_at, now=now)
         writer.on_behalf_of = str(current.person.uuid)
         yield writer, current
 
-        current.answered_at = now
         current.answered_by = by.ref
         current.save()
         writer.update_thread(current.thread, state=current.state)
 
 
-def grant_copy_request(*, request: DataRequest, by: Viewer, now: datetime) -> DataRequest:
+def grant_copy_request(*, request: DataRequest, by: Viewer, now: datetime, on: date | None = None) -> DataRequest:
     """Grant a request for a copy of personal data; the granting worker may print it for a limited time."""
-    with _answer_open_request(request, kind=Kind.COPY, verb="people.edit", by=by, now=now) as (writer, current):
+    with _answer_open_request(request, kind=Kind.COPY, verb="people.edit", by=by, now=now, on=on) as (writer, current):
         current.state = State.DONE
-        writer.add_entry(current.thread, "rights.given", {"proof": current.proof})
+        writer.add_entry(current.thread, "rights.given", {"proof": current.proof, **build_day_fact(on, now)})
     return current
 
 
-def grant_correction_request(*, request: DataRequest, by: Viewer, now: datetime) -> DataRequest:
+def grant_correction_request(*, request: DataRequest, by: Viewer, now: datetime, on: date | None = None) -> DataRequest:
     """Apply a requested correction through `update_person`; one of field "other" was already made by hand."""
-    with _answer_open_request(request, kind=Kind.CORRECTION, verb="people.edit", by=by, now=now) as (writer, current):
+    with _answer_open_request(request, kind=Kind.CORRECTION, verb="people.edit", by=by, now=now, on=on) as (
+        writer,
+        current,
+    ):
         correction = Correction.from_request(current)
         if correction is None or current.person is None:
             raise Http404
 
         _apply_correction(current.person, correction, by=by, now=now)
         current.state = State.DONE
-        writer.add_entry(current.thread, "rights.corrected", {"field": correction.field})
+        writer.add_entry(current.thread, "rights.corrected", {"field": correction.field, **build_day_fact(on, now)})
     return current
 
 
@@ -265,16 +269,18 @@ def _apply_correction(person: Person, correction: Correction, *, by: Viewer, now
         update_person(person=person, name=name, birth_year=birth_year, phone=phone, place=place, by=by, now=now)
 
 
-def refuse_data_request(*, request: DataRequest, reason: str, by: Viewer, now: datetime) -> DataRequest:
+def refuse_data_request(
+    *, request: DataRequest, reason: str, by: Viewer, now: datetime, on: date | None = None
+) -> DataRequest:
     """Refuse a data request with a written reason (Personal Information Protection Law, article 50)."""
     clean_reason = collapse_whitespace(reason)[:LONGEST]
     if not clean_reason:
         raise Refusal(_("请填写驳回理由。"))
 
-    with _answer_open_request(request, kind="", verb="people.edit", by=by, now=now) as (writer, current):
+    with _answer_open_request(request, kind="", verb="people.edit", by=by, now=now, on=on) as (writer, current):
         current.reason, reference = store_sealed_text(clean_reason)
         current.state = State.REFUSED
-        writer.add_entry(current.thread, "rights.refused", {"reason": reference})
+        writer.add_entry(current.thread, "rights.refused", {"reason": reference, **build_day_fact(on, now)})
     return current
 
 

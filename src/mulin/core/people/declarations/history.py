@@ -34,8 +34,9 @@ def _list_person_history_events(person: Person, viewer: Viewer) -> Iterator[Hist
         if consent.was_given:
             purpose = mark_late_entry(consent.get_purpose_display(), consent.given_at, consent.recorded_at)
             yield HistoryItem(consent.given_at, _("授权同意"), purpose)
-        if consent.withdrawn_at:
-            yield HistoryItem(consent.withdrawn_at, _("撤回授权"), consent.get_purpose_display())
+        if revoked_at := consent.revoked_at:
+            purpose = mark_late_entry(consent.get_purpose_display(), revoked_at, consent.withdrawn_at)
+            yield HistoryItem(revoked_at, _("撤回授权"), purpose)
 
     for data_request in queries.list_data_requests(viewer).filter(person=person):
         url = reverse("access:request", args=[data_request.uuid])

@@ -9,6 +9,7 @@ from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.changes.departures import has_died
 from mulin.core.people.data_sections import DataSection
@@ -215,8 +216,8 @@ class ConsentData(PersonalModel[Consent]):
             parts = [str(consent.get_purpose_display()), consent.subject, consent.wording]
             if consent.given_by:
                 parts.append(_("%(name)s代为同意") % {"name": consent.given_by.name})
-            if consent.withdrawn_at:
-                parts.append(_("%(day)s撤回") % {"day": consent.withdrawn_at.date().isoformat()})
+            if consent.revoked_at:
+                parts.append(_("%(day)s撤回") % {"day": to_local_date(consent.revoked_at).isoformat()})
 
             title = _("授权同意") if consent.was_given else _("撤回授权")
             yield PersonalDataRow(consent.given_at, title, " · ".join(part for part in parts if part), where)

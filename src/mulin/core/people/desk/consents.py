@@ -15,7 +15,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.people import actions, queries
 from mulin.core.people.desk.resident_record import build_person_action_page_header, get_person_or_404
 from mulin.core.people.forms.person_field import resolve_person_field
-from mulin.core.people.forms.residents import ConsentForm, ConsentWithdrawalForm, DelegationForm
+from mulin.core.people.forms.residents import ConsentForm, ConsentWithdrawalForm, DelegationEndForm, DelegationForm
 from mulin.core.people.models import Delegation, Person
 from mulin.core.refusals import FieldRefusal, require
 from mulin.core.web.pages import Request, declare_page_access
@@ -53,7 +53,12 @@ def revoke_consent(request: Request, uuid: UUID) -> HttpResponse:
         purpose = form.cleaned_data["purpose"]
         subject = form.cleaned_data["subject"] or None
         withdrawn_count = actions.withdraw_consent(
-            person=person, purpose=purpose, subject=subject, by=request.viewer, now=timezone.now()
+            person=person,
+            purpose=purpose,
+            subject=subject,
+            on=form.cleaned_data["on"],
+            by=request.viewer,
+            now=timezone.now(),
         )
 
         if subject is None:
@@ -105,24 +110,29 @@ def add_delegation(request: Request, uuid: UUID) -> HttpResponse:
 
 @declare_page_access(verb="people.edit", post=True)
 def terminate_delegation(request: Request, uuid: UUID) -> HttpResponse:
-    """Show and process the form that ends a delegation today."""
+    """Show and process the form that ends a delegation."""
     delegation = gate.get_visible_or_404(
         Delegation.objects.select_related("principal__place", "delegate"), request.viewer, "read", uuid=uuid
     )
     gate.require_permission(request.viewer, "people.edit", delegation.principal)
 
-    def end_delegation(_form: object) -> None:
+    def end_delegation(form: DelegationEndForm) -> None:
         now = timezone.now()
-        ended = actions.end_delegation(delegation=delegation, by=request.viewer, now=now)
+        day = form.cleaned_data["on"]
+        earlier_day = day if day < to_local_date(now) else None
+        ended = actions.end_delegation(delegation=delegation, on=earlier_day, by=request.viewer, now=now)
         if ended.starts_on > to_local_date(now):
             warning = _("该委托尚未开始，只能缩短为 %(day)s 当天有效，此后失效。")
             messages.warning(request, warning % {"day": ended.starts_on.isoformat()})
+        elif earlier_day:
+            messages.success(request, _("已保存。"))
         else:
             messages.success(request, _("委托已终止，今天之后失效。"))
 
     action = Action(
         _("终止委托"),
         end_delegation,
+        DelegationEndForm,
         note=_("对%(name)s的委托将于今天结束，已代办的事项仍然有效。") % {"name": delegation.delegate.name},
         success="",
     )

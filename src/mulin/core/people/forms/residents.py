@@ -189,6 +189,13 @@ class ConsentWithdrawalForm(forms.Form):
     subject = forms.CharField(
         label=_("仅限此编号"), required=False, max_length=40, help_text=_("不填则撤回该类别的全部授权")
     )
+    on = ActDayField(label=_("撤回日期"))
+
+
+class DelegationEndForm(forms.Form):
+    """The form for the last day of a delegation."""
+
+    on = ActDayField(label=_("终止日期"))
 
 
 class DelegationForm(forms.Form):
@@ -263,7 +270,13 @@ class OwnErasureForm(forms.Form):
     note = forms.CharField(label=_("补充说明"), required=False, max_length=LONGEST)
 
 
-class RequestRefusalForm(forms.Form):
+class RequestAnswerForm(forms.Form):
+    """The form for the day on which a data subject request was answered."""
+
+    on = ActDayField(label=_("答复日期"))
+
+
+class RequestRefusalForm(RequestAnswerForm):
     """The form for the reason why a data subject request is refused."""
 
     reason = forms.CharField(
@@ -272,3 +285,4 @@ class RequestRefusalForm(forms.Form):
         help_text=_("理由将告知本人，请表述清楚"),
         widget=forms.Textarea(attrs={"rows": 3}),
     )
+    field_order = ("reason", "on")

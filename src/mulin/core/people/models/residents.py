@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import uuid
 from collections.abc import Iterable
-from datetime import date
+from datetime import date, datetime
 from typing import Any
 
 from django.db import models
 from django.utils.functional import Promise, cached_property
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.dates import to_act_moment
 from mulin.core.db.choices import CurrentChoices
 from mulin.core.people.rules.choices import Arrival, HukouArea, HukouKind, Relation, Sex
 from mulin.core.registry import Registry
@@ -230,7 +231,8 @@ class Consent(models.Model):
     given_by = models.ForeignKey(Person, on_delete=models.SET_NULL, null=True, blank=True, related_name="+")
     recorded_by = models.CharField(max_length=60)
     recorded_at = models.DateTimeField(null=True, blank=True)  # the time of typing, if the day could be named
-    withdrawn_at = models.DateTimeField(null=True, blank=True)
+    withdrawn_at = models.DateTimeField(null=True, blank=True)  # when the withdrawal was typed, and took effect
+    withdrawn_on = models.DateField(null=True, blank=True)  # when the person said so, if that was an earlier day
 
     class Meta:
         indexes = [models.Index(fields=["person", "purpose", "withdrawn_at"])]
@@ -239,6 +241,11 @@ class Consent(models.Model):
     def was_given(self) -> bool:
         """Whether the person ever agreed; a row without a wording only records a withdrawal, as of calls."""
         return bool(self.wording)
+
+    @property
+    def revoked_at(self) -> datetime | None:
+        """When the person withdrew the consent, which may have been before that was typed."""
+        return to_act_moment(self.withdrawn_on, self.withdrawn_at) if self.withdrawn_at else None
 
 
 def select_people_taking_part_after_move() -> models.QuerySet[Any, Any]:
