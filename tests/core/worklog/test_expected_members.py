@@ -49,3 +49,18 @@ def test_an_old_clubs_members_can_be_ticked_for_last_months_show(street: NewStre
 
     assert "3人参加" in show.follow("发到群里").text
     assert [membership.known_starts_on for membership in group.memberships.all()] == [None, None, None]
+
+
+def test_an_absentee_keeps_the_reason_that_held_on_the_meetings_day(street: NewStreet) -> None:
+    branch = street.add_members("高立群\n贺敏")
+    event = write_up_party_day(street, "高立群")
+
+    def read_absentees_after_edit(**typed: str) -> str:
+        branch.open(f"?do=member&person={street.people['贺敏'].uuid}").submit(**typed)
+        return read_attendance(event)[-1]
+
+    assert read_absentees_after_edit(status="away") == "未到人员|贺敏"
+    assert read_absentees_after_edit(status_on="2026-11-01") == "未到人员|贺敏（外出）"
+    assert read_absentees_after_edit(status="housebound", status_on="2026-12-01") == "未到人员|贺敏（外出）"
+    assert read_absentees_after_edit(status="usual") == "未到人员|贺敏（外出）"
+    assert read_absentees_after_edit(status="usual", status_on="2026-11-20") == "未到人员|贺敏"  # she was back by then

@@ -198,11 +198,12 @@ def end_group_membership(
         membership = Membership.objects.select_for_update().filter(group=group, person=person, ends_on=None).first()
         if membership is None:
             raise Refusal(_("%(name)s 目前不是该组织的成员。") % {"name": person.name})
-        if day < membership.starts_on:
+        if day < membership.starts_on and not membership.start_unknown:
             raise Refusal(_("结束日期不能早于开始日期。"))
 
+        membership.starts_on = min(membership.starts_on, day)  # an unknown start is stored as the day of typing
         membership.ends_on = day
-        membership.save(update_fields=["ends_on"])
+        membership.save(update_fields=["starts_on", "ends_on"])
 
     return membership
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from datetime import date, datetime
+from datetime import date, datetime, timedelta
 
 from django.db import transaction
 from django.http import Http404
@@ -25,7 +25,16 @@ from mulin.core.places.optimistic_locking import compute_row_fingerprint
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.refusals import Changed, require
 
-VERSIONED_FIELDS = ("starts_on", "ends_on", "start_unknown", "subgroup", "status", "status_until", "lesson_bringer_id")
+VERSIONED_FIELDS = (
+    "starts_on",
+    "ends_on",
+    "start_unknown",
+    "subgroup",
+    "status",
+    "status_since",
+    "status_until",
+    "lesson_bringer_id",
+)
 _LONGEST_SUBGROUP = 20
 
 
@@ -47,6 +56,7 @@ class MembershipDetails:
     status: str = ""
     status_until: date | None = None
     lesson_bringer: Membership | None = None
+    status_on: date | None = None  # from when a changed status holds; by default today
 
 
 def may_edit_member_list(viewer: Viewer, group: Group) -> bool:
@@ -151,6 +161,30 @@ def _require_valid_dates(membership: Membership, details: MembershipDetails, tod
         _require_may_rejoin(membership, today)
 
 
+def _record_status_change(membership: Membership, details: MembershipDetails, today: date) -> None:
+    """Let a new status replace what was known from its day on, and keep what held before that day."""
+    _require_past_day(details.status_on, today)
+    day = details.status_on or today
+    has_run_out = membership.status_until is not None and membership.status_until < day
+    is_renewed = has_run_out and (details.status_until is None or details.status_until >= day)
+    is_dated_back = day < today and details.status_until == membership.status_until
+    if details.status == membership.status and not is_renewed and not is_dated_back:
+        return
+
+    # The same reason with an earlier day moves the start of the present period, and does not split it.
+    periods = membership.list_status_periods()
+    if details.status and details.status == membership.status and not is_renewed:
+        periods.pop()
+
+    eve = day - timedelta(days=1)
+    membership.former_statuses = [
+        [status, since.isoformat() if since else None, min(until or eve, eve).isoformat()]
+        for status, since, until in periods
+        if since is None or since <= eve
+    ]
+    membership.status_since = day if details.status else None
+
+
 def update_membership(
     *, membership: Membership, details: MembershipDetails, by: Viewer, now: datetime, based_on: str = ""
 ) -> Membership:
@@ -165,8 +199,7 @@ def update_membership(
 
         _require_valid_dates(locked_membership, details, today)
 
-        if details.status != locked_membership.status:
-            locked_membership.status_since = today if details.status else None
+        _record_status_change(locked_membership, details, today)
 
         if details.starts_on:
             locked_membership.starts_on = details.starts_on

@@ -76,6 +76,7 @@ class Membership(models.Model):
     With `start_unknown`, `starts_on` is the day of typing and the person is taken to have belonged before it.
     `added_at` then says which meetings had been written up without the member; earlier versions did not store it.
     `subgroup` is a branch's 党小组. `lesson_bringer` is the member who brings the lessons to somebody who cannot come.
+    `former_statuses` keeps the reasons that have ended, so that an earlier meeting's absentees keep theirs.
     """
 
     class Status(models.TextChoices):
@@ -94,6 +95,7 @@ class Membership(models.Model):
     status = models.CharField(max_length=12, choices=CurrentChoices(Status), blank=True, default="", db_default="")
     status_since = models.DateField(null=True, blank=True)
     status_until = models.DateField(null=True, blank=True)
+    former_statuses = models.JSONField(default=list, blank=True)  # [status, first day or None, last day], days in ISO
     lesson_bringer = models.ForeignKey("self", on_delete=models.SET_NULL, null=True, blank=True, related_name="+")
 
     class Meta:
@@ -111,11 +113,20 @@ class Membership(models.Model):
 
     def describe_status_on(self, day: date) -> str:
         """Return why the member cannot come on a day, or ""."""
-        has_begun = self.status_since is None or self.status_since <= day
-        has_ended = self.status_until is not None and self.status_until < day
-        if self.status and has_begun and not has_ended:
-            return self.get_status_display()
+        for status, since, until in self.list_status_periods():
+            if (since or date.min) <= day <= (until or date.max):
+                return str(self.Status(status).label)
         return ""
+
+    def list_status_periods(self) -> list[tuple[str, date | None, date | None]]:
+        """Return each reason for not coming with its first and last day, if known; the present one comes last."""
+        periods: list[tuple[str, date | None, date | None]] = [
+            (status, date.fromisoformat(since) if since else None, date.fromisoformat(until))
+            for status, since, until in self.former_statuses
+        ]
+        if self.status:
+            periods.append((self.status, self.status_since, self.status_until))
+        return periods
 
 
 class Office(models.Model):

@@ -57,6 +57,11 @@ class MembershipData(PersonalModel[Membership]):
             text = _describe_term(" ".join(filter(None, parts)), membership.starts_on, membership.ends_on)
             yield PersonalDataRow(membership.starts_on, _("参加的组织"), text, _("组织"))
 
+            for status, since, until in membership.list_status_periods()[: len(membership.former_statuses)]:
+                first_day = since or membership.starts_on
+                text = _describe_term(f"{membership.group.title} {Membership.Status(status).label}", first_day, until)
+                yield PersonalDataRow(first_day, _("参加的组织"), text, _("组织"))
+
 
 @OFFICES.declare
 class OfficeData(PersonalModel[Office]):

@@ -10,6 +10,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core.access.participants import ParticipantQuestions
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import DayField, read_sent_day
 from mulin.core.gate import Viewer
 from mulin.core.groups.member_actions import MembershipDetails, NewMember, compute_membership_version
@@ -109,6 +110,7 @@ class MembershipForm(forms.Form):
         choices=[(USUAL, gettext_lazy("正常参加")), *Membership.Status.choices],
         widget=forms.RadioSelect,
     )
+    status_on = ActDayField(label=gettext_lazy("状态开始日期"))
     status_until = DayField(label=gettext_lazy("预计结束日期"), required=False)
     lesson_bringer = forms.ChoiceField(label=gettext_lazy("送学人"), required=False)
     starts_on = DayField(label=gettext_lazy("加入日期"), required=False)
@@ -132,7 +134,7 @@ class MembershipForm(forms.Form):
         # By person UUID: the other members, one of whom may bring this member the lessons (送学).
         self.others: dict[str, Membership] = {}
         if membership.group.kind != GroupKind.BRANCH:
-            for name in ("subgroup", "status_until", "lesson_bringer", "status"):
+            for name in ("subgroup", "status_on", "status_until", "lesson_bringer", "status"):
                 del self.fields[name]
             return
 
