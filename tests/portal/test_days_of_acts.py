@@ -3,10 +3,16 @@
 from __future__ import annotations
 
 from datetime import date
+from importlib import import_module
+from types import SimpleNamespace
 
+from django.apps import apps
+from django.db import connection
 from django.utils import timezone
 
+from mulin.apps.care.models import Assessment
 from mulin.apps.governance.models import Demand
+from mulin.apps.mediation.models import Case
 from mulin.core.people.models import DataRequest
 from mulin.core.people.queries import has_consented
 from tests.new_street import NewStreet, list_verify_findings, street
@@ -56,12 +62,18 @@ def test_a_mediation_and_a_partys_answer_are_entered_and_corrected_with_their_da
     case = form.submit(first="高立群", second="贺敏", text="楼上漏水", on="2026-11-03")
     case = case.follow("登记答复").submit(party="1", answer="private", on="2026-11-05")
     assert case.text.count("12月28日补记") == 2
+    assert Case.objects.get().due_on == date(2026, 11, 12)
     assert "高立群" in street.open("/mediation/?from=2026-11-03&to=2026-11-03").text
 
     case.follow("更正日期").submit(mediation_opened_0="2026-10-30")
 
     assert "高立群" not in street.open("/mediation/?from=2026-11-01&to=2026-12-31").text
     assert list_verify_findings() == []
+
+    Case.objects.update(due_on=date(2027, 1, 4))  # as an earlier version counted, from the typing
+    migration = import_module("mulin.apps.mediation.migrations.0004_reminders_from_acts")
+    migration.recompute_reminders(apps, SimpleNamespace(connection=connection))
+    assert Case.objects.get().due_on == date(2026, 11, 12)
 
 
 def test_the_time_for_a_demanded_meeting_runs_from_the_last_signature(street: NewStreet) -> None:
@@ -70,5 +82,51 @@ def test_the_time_for_a_demanded_meeting_runs_from_the_last_signature(street: Ne
 
     demand = Demand.objects.get()
     assert timezone.localdate(demand.thread.opened_at) == date(2026, 12, 1)
+    assert "12月5日 · 12月28日补记" in page.open(page.url).text
     assert (demand.state, demand.due_on) == ("reached", date(2027, 1, 4))
     assert list_verify_findings() == []
+
+
+def test_a_withdrawal_keeps_its_day_and_takes_effect_at_once(street: NewStreet) -> None:
+    def enter_consent(day: str) -> bool:
+        open_record(street, "高立群").follow("登记授权同意").submit(purpose="photo", wording="同意刊登照片", on=day)
+        return has_consented(get_person("高立群"), "photo", now=timezone.now())
+
+    enter_consent("2026-12-01")
+    form = open_record(street, "高立群", "withdraw/")
+    assert "12月1日表示过同意" in form.send(purpose="photo", on="2026-11-30").text
+
+    record = form.submit(purpose="photo", on="2026-12-10")
+
+    assert "2026年12月10日撤回" in record.text
+    assert record.text.count("12月28日补记") == 2
+    assert not enter_consent("2026-12-05")
+    assert enter_consent("2026-12-15")
+
+
+def test_a_copy_handed_over_earlier_shows_as_late_and_can_still_be_printed(street: NewStreet) -> None:
+    page = open_record(street, "高立群", "rights/?kind=copy").submit(proof="known", channel="paper", on="2026-12-01")
+    form = page.open("?do=give")
+    assert "日期须在 12月1日 至今天之间" in form.send(on="2026-11-30").text
+
+    page = form.submit(on="2026-12-10")
+
+    assert page.text.count("12月28日补记") == 2
+    assert "打印副本" in page.text
+    page.follow("更正日期").submit(answered_at="2026-12-11 09:00")
+    assert timezone.localdate(DataRequest.objects.get().answered_at) == date(2026, 12, 11)
+    assert list_verify_findings() == []
+
+
+def test_an_assessment_and_the_end_of_care_are_entered_with_their_days(street: NewStreet) -> None:
+    care_url = f"/desk/care/people/{street.people['高立群'].uuid}/"
+    needs = {"needs": ["company"], "risk": "2", "expires_on": "2027-05-01"}
+    record = street.open(f"{care_url}?do=assess").submit(**needs, agreed=True, on="2026-11-03")
+    assert "评估 · 12月28日补记" in record.text
+    assert timezone.localdate(get_person("高立群").consents.get().given_at) == date(2026, 11, 3)
+    assert "已有新的评估" in record.open("?do=assess").send(**needs, on="2026-11-02").text
+
+    record.open("?do=manages").submit(on="2026-11-25")
+
+    assessment = Assessment.objects.get()
+    assert (assessment.assessed_on, timezone.localdate(assessment.ended_at)) == (date(2026, 11, 3), date(2026, 11, 25))

@@ -9,6 +9,7 @@ from __future__ import annotations
 import pytest
 
 from mulin.apps.care.actions import pair_ending, pair_resuming, pairing
+from mulin.apps.care.desk.people import describe_pair_end
 from mulin.apps.care.models import FollowUp, Pair
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications.models import Notification
@@ -84,3 +85,19 @@ def test_undo_is_refused_if_the_helper_is_full_by_now(world: World, ended_pair: 
     pair_everybody(world)  # gives the helper's only place to 孙老
     with pytest.raises(Refusal, match="户数已满"):
         pair_resuming.undo_pair_end(pair=ended_pair, by=world.worker, now=later(minutes=2))
+
+
+def test_an_end_typed_late_lies_on_its_day_and_is_undone_from_its_typing(world: World, pair: Pair) -> None:
+    plan_hour_visit(pair, world.worker, days=9)
+    as_worker = {"pair": pair, "by": world.worker, "now": later(days=8)}
+    with pytest.raises(Refusal, match="日期须在"):
+        pair_ending.end_pair(side="home", on=later(days=-30).date(), **as_worker)
+
+    pair_ending.end_pair(side="home", on=later(days=3).date(), **as_worker)
+
+    pair.refresh_from_db()
+    assert (pair.had_ended_by(later(days=3)), pair.had_ended_by(later(days=4))) == (False, True)
+    assert describe_pair_end(pair).endswith("补记")
+
+    pair_resuming.undo_pair_end(**as_worker)
+    assert pair.visits.get().state == "planned"

@@ -7,7 +7,7 @@ In `story`, 王桂芳 raised `story.matter`, and `story.council` passed a resolu
 from __future__ import annotations
 
 from dataclasses import replace
-from datetime import timedelta
+from datetime import date, timedelta
 from typing import Any
 
 import pytest
@@ -16,6 +16,7 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.deliberation import actions
+from mulin.apps.deliberation.entry_text import describe_deliberation_entry
 from mulin.apps.deliberation.models import Resolution, ResolutionObjection
 from mulin.core.gate import ANONYMOUS, SYSTEM, Viewer
 from mulin.core.groups.models import Group
@@ -27,6 +28,7 @@ from mulin.core.people import personal_data
 from mulin.core.people.models import Person
 from mulin.core.records import checks
 from mulin.core.records.day_corrections import correct_record_dates
+from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Refusal
 from tests.apps.deliberation.meeting_outcomes import (
     get_open_tasks_by_kind,
@@ -189,3 +191,29 @@ def test_the_posting_period_follows_a_corrected_day_of_posting(story: Story) -> 
         assert resolution.posted_until == original_last_day + (days - 1) * day  # it was first posted on day 1
 
     assert not list(checks.run_integrity_checks())
+
+
+def test_an_objection_typed_late_is_due_from_its_day_and_shows_as_late(
+    story: Story, action_args: dict[str, Any]
+) -> None:
+    def get_day(days: int) -> date:
+        return timezone.localdate() + timedelta(days=days)
+
+    objection = actions.object_to_resolution(text="太贵", channel="paper", on=get_day(1), **action_args)
+    assert timezone.localdate(objection.at) == get_day(1)
+    assert objection.due_on < get_day(20)
+
+    answer = {"orders": [1], "upheld": False, "reason": "比过三家"}
+    with pytest.raises(Refusal, match="日期须在"):
+        actions.answer_objections(**answer, on=get_day(0), **action_args)
+    actions.answer_objections(**answer, on=get_day(16), **action_args)
+
+    first_due_on = objection.due_on
+    days = {"objection_raised_0": get_day(15)}
+    correct_record_dates(row=objection.resolution, days=days, by=story.keeper, now=action_args["now"])
+
+    objection.refresh_from_db()
+    assert (timezone.localdate(objection.at), timezone.localdate(objection.answered_at)) == (get_day(15), get_day(16))
+    assert objection.due_on > first_due_on
+    assert describe_deliberation_entry(load_thread_entries(objection.resolution.thread)[-1])[1].endswith("补记")
+    assert not list_integrity_findings()

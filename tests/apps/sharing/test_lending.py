@@ -17,6 +17,7 @@ import pytest
 from mulin.apps.sharing.actions import lending
 from mulin.apps.sharing.models import Copy, Loan
 from mulin.apps.sharing.queries import loans, stations
+from mulin.core.dates import start_of_day
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility
 from mulin.core.records.day_corrections import list_date_corrections
@@ -349,9 +350,10 @@ def test_a_loss_counts_until_the_thing_turns_up(town: Town) -> None:
     loan = town.lend(book, town.world.wang).loan
     town.set_clock("2027-04-10 10:00")
 
-    lending.mark_loan_lost(loan=loan, **town.how)
+    lending.mark_loan_lost(loan=loan, on=day("2027-04-02"), **town.how)
     assert reload_loan(loan).state == "lost"
-    assert reload_loan(loan).closed_at == town.now
+    assert reload_loan(loan).closed_at == start_of_day(day("2027-04-02"))
+    assert [correction.at for correction in list_date_corrections(loan)] == [town.now]
     assert loans.count_lendable_copies(book.item) == 0
 
     town.return_copy(book)
@@ -414,7 +416,7 @@ def test_a_return_typed_late_has_its_day_and_shows_the_time_of_typing(town: Town
     town.set_clock("2027-05-06 10:00")
 
     refusal = refusal_of(lending.record_return_condition, loan=loan, on=day("2027-02-28"), **town.how)
-    assert refusal == "归还时间不能早于借出时间。"
+    assert refusal == "日期须在 2027年3月1日 至今天之间。"
     lending.record_return_condition(loan=loan, on=day("2027-03-20"), **town.how)
 
     assert reload_loan(loan).closed_at == moment("2027-03-20 00:00")

@@ -8,7 +8,7 @@ request for help that is paid from the card. Requests, offers and the sessions t
 
 from __future__ import annotations
 
-from datetime import timedelta
+from datetime import date, timedelta
 
 import pytest
 from django.urls import reverse
@@ -26,6 +26,7 @@ from mulin.apps.timebank.actions import (
 from mulin.apps.timebank.actions.helping import HelpPlan
 from mulin.apps.timebank.models import Help, Holder
 from mulin.apps.timebank.queries.cards import find_person_id_by_card
+from mulin.core.dates import to_local_date
 from mulin.core.people.actions.moves import record_departure, undo_departure
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal
@@ -38,6 +39,7 @@ from tests.apps.care.town import (
 )
 from tests.apps.timebank.test_earning import list_findings
 from tests.browsers import signed_in
+from tests.browsing import Page
 from tests.world import World, later
 
 pytestmark = pytest.mark.django_db
@@ -259,3 +261,13 @@ def test_hours_that_were_redeemed_are_not_given_away(world: World, card: Holder,
 
     assert accounts.get_account_balance(card.account) == 0
     assert not list_findings()
+
+
+def test_a_redemption_is_entered_with_its_day_and_shows_as_late(world: World, card: Holder) -> None:
+    worker = signed_in("gh-worker", "worker", world.gh)
+    form = Page(worker, reverse("timebank:account", args=[world.li.uuid])).follow("兑换服务")
+
+    record = form.submit(service="hair", on="2026-03-10")
+
+    assert to_local_date(Help.objects.get(state="asked").asked_at) == date(2026, 3, 10)
+    assert "日补记" in record.text

@@ -108,8 +108,7 @@ def describe_deliberation_entry(line: EntryData) -> tuple[str, str]:
         return meetings_entry_text.describe_meeting_entry(line)
 
     headline, text = describe(line.payload)
-    late_mark = describe_late_entry(line) if line.verb == "duty_done" else ""
-    return headline, f"{text} · {late_mark}" if late_mark else text
+    return headline, " · ".join(filter(None, (text, describe_late_entry(line))))
 
 
 def register_entry_text() -> None:

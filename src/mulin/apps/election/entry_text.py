@@ -5,6 +5,7 @@ from __future__ import annotations
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.records import entry_text
+from mulin.core.records.day_corrections import describe_late_entry
 from mulin.core.records.writing import EntryData
 
 ENTRY_SENTENCES = {
@@ -46,7 +47,7 @@ ENTRY_SENTENCES = {
 
 def _describe_election_entry(line: EntryData) -> tuple[str, str]:
     sentence = ENTRY_SENTENCES.get(line.verb, ENTRY_SENTENCES["redacted"])
-    return str(sentence), line.payload.get("reason", "")
+    return str(sentence), " · ".join(filter(None, (line.payload.get("reason", ""), describe_late_entry(line))))
 
 
 def register_entry_text() -> None:

@@ -90,6 +90,10 @@ def _list_correctable_days(election: Election) -> Iterator[CorrectableDate]:
         "notice_hung": ("on", _get_notice_title),
         "list_objected": ("on", _("收到名单申诉的日期")),
         "result_objected": ("on", _("收到结果异议的日期")),
+        "candidate_nominated": ("on", _("提名日期")),
+        "list_ruled": ("on", _("处理日期")),
+        "result_ruled": ("on", _("处理日期")),
+        "candidate_withdrew": ("on", _("发生日期")),
         "work_handed_over": ("on", _("移交完成日期")),
     }
     yield from list_entry_dates(entries, key_and_label_by_verb)

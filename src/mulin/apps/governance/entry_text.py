@@ -6,6 +6,8 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.governance.checks import MODELS_BY_THREAD_KIND
 from mulin.core.records import entry_text
+from mulin.core.records.day_corrections import describe_late_entry
+from mulin.core.records.writing import EntryData
 
 ENTRY_SENTENCES = {
     "demand_started": _("居民提议召开会议"),
@@ -19,7 +21,10 @@ ENTRY_SENTENCES = {
 }
 
 
+def _describe_governance_entry(entry: EntryData) -> tuple[str, str]:
+    details = (entry.payload.get("reason", ""), describe_late_entry(entry))
+    return str(ENTRY_SENTENCES[entry.verb]), " · ".join(filter(None, details))
+
+
 def register_entry_text() -> None:
-    entry_text.register(
-        MODELS_BY_THREAD_KIND, lambda entry: (str(ENTRY_SENTENCES[entry.verb]), entry.payload.get("reason", ""))
-    )
+    entry_text.register(MODELS_BY_THREAD_KIND, _describe_governance_entry)

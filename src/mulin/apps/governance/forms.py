@@ -38,9 +38,10 @@ class SignatureSheetForm(SignForm):
 
 
 class ResidentLookupForm(forms.Form):
-    """A form that names one resident by name, door or card number."""
+    """The form for who withdrew a signature, and when."""
 
     who = PersonField(label=_("姓名、门牌或卡号"))
+    on = ActDayField(label=_("撤回日期"))
 
 
 class DemandForm(SignForm, TokenForm):
@@ -72,6 +73,12 @@ class ReasonForm(forms.Form):
     """The form for the public reason for stopping a demand or ending a mandate."""
 
     reason = PublicTextField(label=_("理由（公开）"), max_length=200)
+
+
+class MandateEndForm(ReasonForm):
+    """The form for why and when a mandate ended."""
+
+    on = ActDayField(label=_("终止日期"))
 
 
 class MandateForm(TokenForm):

@@ -35,6 +35,7 @@ from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
+from mulin.core.records.act_days import build_day_fact
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.models import Thread
 from mulin.core.records.sealed_texts import store_sealed_text
@@ -291,23 +292,27 @@ def record_party_consent(
         _notify_unregistered_parties_of_end(locked)
 
 
-def add_mediation_party(*, number: str, who: Who, by: Viewer, now: datetime, key: str = "") -> None:
+def add_mediation_party(
+    *, number: str, who: Who, by: Viewer, now: datetime, on: date | None = None, key: str = ""
+) -> None:
     """Add a party to a case; the new party must consent too, and any drafted agreement lapses."""
     with _case_transaction(number, by=by, now=now, key=key) as locked:
         if not locked.is_replay:
-            locked.create_party(who)
+            locked.create_party(who, on)
             # Check the mediator again: the new party or that party's household may include the mediator.
             locked.appoint_mediator(locked.case.mediator)
-            locked.apply_entry("party_added", {})
+            locked.apply_entry("party_added", build_day_fact(on, now))
 
 
-def change_mediator(*, number: str, mediator: str, by: Viewer, now: datetime, key: str = "") -> None:
+def change_mediator(
+    *, number: str, mediator: str, by: Viewer, now: datetime, on: date | None = None, key: str = ""
+) -> None:
     """Replace a case's mediator; every party must then consent again."""
     with _case_transaction(number, by=by, now=now, key=key) as locked:
         old_mediator = locked.case.mediator
         locked.appoint_mediator(mediator)
         locked.record_note(
-            "mediator_changed", Note.Kind.SESSION, f"调解员由{old_mediator}更换为{locked.case.mediator}。"
+            "mediator_changed", Note.Kind.SESSION, f"调解员由{old_mediator}更换为{locked.case.mediator}。", on
         )
 
 
@@ -332,11 +337,11 @@ def record_mediation_session(*, number: str, on: date, text: str, by: Viewer, no
 
 
 def draft_mediation_agreement(
-    *, number: str, text: str, perform_by: date, by: Viewer, now: datetime, key: str = ""
+    *, number: str, text: str, perform_by: date, by: Viewer, now: datetime, on: date | None = None, key: str = ""
 ) -> None:
     """Record the first or next draft of a mediation agreement."""
     with _case_transaction(number, by=by, now=now, key=key) as locked:
-        locked.record_note("agreement_drafted", Note.Kind.TERMS, text, perform_by=perform_by.isoformat())
+        locked.record_note("agreement_drafted", Note.Kind.TERMS, text, on, perform_by=perform_by.isoformat())
 
 
 def record_agreement_signing(

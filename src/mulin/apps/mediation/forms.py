@@ -88,12 +88,14 @@ class PartyForm(StepForm):
     """A form to add a party to a mediation case."""
 
     who = PersonField(label=_("当事人"), help_text=PARTY_HELP_TEXT)
+    on = ActDayField(label=_("追加日期"))
 
 
 class MediatorForm(StepForm):
     """A form to replace a case's mediator."""
 
     mediator = forms.CharField(label=_("调解员"), max_length=40, help_text=_("更换后须各方重新同意"))
+    on = ActDayField(label=_("更换日期"))
 
 
 class SessionForm(StepForm):
@@ -108,6 +110,7 @@ class DraftAgreementForm(StepForm):
 
     text = _build_textarea_field(_("协议内容"), _("各方责任及履行方式"))
     perform_by = DayField(label=_("履行期限"))
+    on = ActDayField(label=_("起草日期"))
 
 
 class SignAgreementForm(StepForm):

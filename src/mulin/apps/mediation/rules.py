@@ -13,6 +13,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core import laws
 from mulin.core.dates import to_local_date
 from mulin.core.laws import Provision
+from mulin.core.records.act_days import read_day_fact
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import require
 
@@ -58,7 +59,7 @@ ALLOWED_IN = {
     "agreement_followed": ("performing", "broken"),
     "mediation_ended": UNSIGNED,
 }
-_PLAINLY_DATED = ("party_answered", "copies_given", "agreement_followed", "mediation_ended")  # nothing follows from it
+_SELF_CHECKING = ("session_noted", "agreement_signed", "court_asked")  # these steps have their own limits for the day
 Fact = Mapping[str, Any]
 
 
@@ -79,7 +80,7 @@ class MediationState:
     signed_on: date | None = None
     court_on: date | None = None
     outcome: str = ""
-    moved_on: date = date.min  # the day of the latest entry
+    moved_on: date = date.min  # the latest day on which a step happened
 
     @property
     def phase(self) -> str:
@@ -197,20 +198,23 @@ def apply_mediation_entry(state: MediationState, line: EntryData) -> MediationSt
     """Return a mediation's state after one more entry; raise `Refusal` if the entry is not allowed."""
     if line.verb == "redacted":
         return state
+
+    typed_on = to_local_date(line.at)
+    day = read_day_fact(line.payload) or typed_on
     if line.verb == "mediation_opened" and not state.parties:
         _require_possible_day(state, line)
-        return MediationState(parties=frozenset({1, 2}), moved_on=to_local_date(line.at))
+        return MediationState(parties=frozenset({1, 2}), moved_on=day)
 
     require(
         state.phase in ALLOWED_IN.get(line.verb, ()),
         _("当前状态为“%(phase)s”，不能执行此操作。") % {"phase": PHASES[state.phase]},
     )
-    if line.verb in _PLAINLY_DATED:
+    if line.verb not in _SELF_CHECKING:
         _require_possible_day(state, line)
 
     # The steps read `moved_on` as today's date.
-    dated_state = replace(state, moved_on=to_local_date(line.at))
-    return _STEPS[line.verb](dated_state, line.payload)
+    next_state = _STEPS[line.verb](replace(state, moved_on=typed_on), line.payload)
+    return replace(next_state, moved_on=max(state.moved_on, day))
 
 
 def compute_mediation_state(entries: Iterable[EntryData]) -> MediationState:

@@ -24,6 +24,9 @@ from mulin.core.records.writing import RegisterWriter, load_thread_entries
 DAYS = {
     "mediation_opened": ("on", _("受理日期")),
     "party_answered": ("on", _("答复日期")),
+    "party_added": ("on", _("追加日期")),
+    "mediator_changed": ("on", _("更换日期")),
+    "agreement_drafted": ("on", _("起草日期")),
     "session_noted": ("on", _("调解日期")),
     "agreement_signed": ("on", _("签订日期")),
     "copies_given": ("on", _("送达日期")),

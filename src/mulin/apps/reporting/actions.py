@@ -30,7 +30,15 @@ from mulin.core.refusals import require
 
 
 def create_mandatory_report(
-    *, kind: str, place: Place, text: str, by: Viewer, now: datetime, name: str = "", key: str = ""
+    *,
+    kind: str,
+    place: Place,
+    text: str,
+    by: Viewer,
+    now: datetime,
+    name: str = "",
+    on: date | None = None,
+    key: str = "",
 ) -> Report:
     """Record an incident that must be reported, linked to a resident if only one in the community has the name."""
     if not by.ref:
@@ -46,7 +54,7 @@ def create_mandatory_report(
         person = _find_only_resident_named(name, place) if name else None
         words, _entry_reference = store_sealed_text(f"{name}\n{text}".strip())
         report = Report.objects.create(
-            kind=kind, place=place, person=person, words=words, noted_by=by.ref, noted_at=now
+            kind=kind, place=place, person=person, words=words, noted_by=by.ref, noted_at=now, seen_on=on
         )
         idempotency.store_form_token_result(token, str(report.uuid))
 

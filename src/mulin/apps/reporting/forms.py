@@ -10,6 +10,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.reporting.models import ReportKind
 from mulin.apps.reporting.rules import AUTHORITIES
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import MomentField, TokenField
 from mulin.core.places.form_mixins import limit_place_choices
 from mulin.core.places.queries import list_communities
@@ -22,6 +23,7 @@ class MandatoryReportForm(forms.Form):
     place = forms.ModelChoiceField(label=_("所在社区或村"), queryset=list_communities(), to_field_name="path")
     name = forms.CharField(label=_("需保护或救助人员的姓名"), max_length=120, required=False)
     text = forms.CharField(label=_("住址及发现的情况"), max_length=2000, widget=forms.Textarea(attrs={"rows": 4}))
+    on = ActDayField(label=_("发现日期"))
     key = TokenField(max_length=60, required=False)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:

@@ -41,6 +41,7 @@ class Report(models.Model):
     words = models.OneToOneField("records.Sealed", on_delete=models.PROTECT, related_name="+")
     noted_by = models.CharField(max_length=60)
     noted_at = models.DateTimeField()
+    seen_on = models.DateField(null=True)  # the day of the discovery; earlier versions did not ask for it
     authority = models.CharField(max_length=10, choices=CurrentChoices(Authority), blank=True)
     reported_at = models.DateTimeField(null=True)
     outcome = models.OneToOneField("records.Sealed", on_delete=models.PROTECT, null=True, related_name="+")

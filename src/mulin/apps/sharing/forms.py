@@ -256,6 +256,12 @@ class ReturnForm(ReturnConditionForm):
     on = ActDayField(label=_("归还日期"))
 
 
+class LossForm(forms.Form):
+    """The form for the day on which a borrowed item was lost."""
+
+    on = ActDayField(label=_("遗失日期"))
+
+
 class RenewalForm(forms.Form):
     """The form for renewing a loan, optionally overriding the rules."""
 

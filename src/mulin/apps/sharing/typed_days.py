@@ -25,8 +25,8 @@ def _list_correctable_days(loan: Loan) -> list[CorrectableDate]:
     if loan.state not in LENT_STATES:
         return []
 
-    return_label = {"closed_at": _("归还时间")} if loan.state == Loan.State.BACK else {}
-    return list_column_dates(loan, out_at=_("借出时间"), **return_label)
+    end_label = _("遗失日期") if loan.state == Loan.State.LOST else _("归还时间")
+    return list_column_dates(loan, out_at=_("借出时间"), closed_at=end_label)
 
 
 def _recompute_due_date(loan: Loan, lent_at: datetime, now: datetime) -> None:

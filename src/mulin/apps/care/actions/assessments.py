@@ -8,13 +8,14 @@ from dataclasses import dataclass
 from datetime import date, datetime, timedelta
 
 from django.db import transaction
+from django.db.models import Q
 from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions.portraits import set_portrait
 from mulin.apps.care.models import Assessment, Helper, Pair
 from mulin.apps.care.rules.codes import DIALECTS, NEEDS, RISKS, SLOTS, TIPS, VISIT_INTERVALS, join_codes
 from mulin.apps.care.rules.participants import is_actor_among_people
-from mulin.core.dates import to_local_date
+from mulin.core.dates import end_of_day, to_act_moment, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.actions import record_consents_in_bulk
 from mulin.core.people.models import Consent, Person, Purpose
@@ -69,23 +70,32 @@ def validate_assessment(person: Person, assessment_input: AssessmentInput, today
 
 
 def record_assessment(
-    *, person: Person, said: AssessmentInput, by: Viewer, now: datetime, wording: str = ""
+    *, person: Person, said: AssessmentInput, by: Viewer, now: datetime, wording: str = "", on: date | None = None
 ) -> Assessment:
     """Record a resident's needs, ending the previous assessment; `wording` is the consent just given."""
-    [assessment] = record_assessments(listed=[(person, said)], wording=wording, by=by, now=now)
+    [assessment] = record_assessments(listed=[(person, said)], wording=wording, on=on, by=by, now=now)
     return assessment
 
 
 def record_assessments(
-    *, listed: Sequence[tuple[Person, AssessmentInput]], by: Viewer, now: datetime, wording: str = ""
+    *,
+    listed: Sequence[tuple[Person, AssessmentInput]],
+    by: Viewer,
+    now: datetime,
+    wording: str = "",
+    on: date | None = None,
 ) -> list[Assessment]:
     """Record the needs assessments of many signed forms, all or none; `wording` is their printed consent."""
-    today = to_local_date(now)
+    assessed_at = to_act_moment(on, now)
+    day = to_local_date(assessed_at)
     with transaction.atomic():
         people = lock_people_for_care([person for person, _input in listed], by=by)
         for person, assessment_input in listed:
-            validate_assessment(person, assessment_input, today)
+            validate_assessment(person, assessment_input, day)
             require(not is_actor_among_people(by, person), _("不能评估自己的帮扶需求，请交由同事评估。"))
+
+        if assessed_at < now:
+            _require_nothing_newer(people, day)
 
         care_consents = Consent.objects.filter(purpose=Purpose.CARE, subject="", withdrawn_at=None, person__in=people)
         consenting_ids = set(care_consents.values_list("person", flat=True))
@@ -93,12 +103,12 @@ def record_assessments(
         if people_without_consent:
             require(wording.strip(), _("须经本人同意才能登记。请向本人宣读同意内容，同意后再勾选。"))
             record_consents_in_bulk(
-                people=people_without_consent, purpose=Purpose.CARE, wording=wording, by=by, now=now
+                people=people_without_consent, purpose=Purpose.CARE, wording=wording, on=on, by=by, now=now
             )
 
         earlier_assessments = Assessment.objects.filter(person__in=people, ended_at=None)
         paused_until_by_person = dict(earlier_assessments.values_list("person", "paused_until"))
-        earlier_assessments.update(ended_at=now)
+        earlier_assessments.update(ended_at=assessed_at)
 
         assessments = Assessment.objects.bulk_create(
             Assessment(
@@ -110,23 +120,37 @@ def record_assessments(
                 slots=join_codes(assessment_input.slots, SLOTS),
                 dialect=assessment_input.dialect,
                 only_sex=assessment_input.only_sex,
-                assessed_on=today,
+                assessed_on=day,
                 expires_on=assessment_input.expires_on,
                 assessed_by=by.ref,
+                recorded_at=now,
                 paused_until=paused_until_by_person.get(person.pk),
             )
             for person, assessment_input in listed
         )
 
-        _bring_due_dates_forward(listed, today)
+        _bring_due_dates_forward(listed, day)
 
     return assessments
 
 
-def _bring_due_dates_forward(listed: Sequence[tuple[Person, AssessmentInput]], today: date) -> None:
+def _require_nothing_newer(people: Sequence[Person], day: date) -> None:
+    """Refuse an earlier day's assessment that would replace a later one, or revive care that has ended since."""
+    day_end = end_of_day(day)
+    is_newer = Q(assessed_on__gt=day) | Q(ended_at__gte=day_end)
+    has_newer_assessment = Assessment.objects.filter(is_newer, person__in=people).exists()
+    withdrawals = Consent.objects.filter(purpose=Purpose.CARE, subject="", person__in=people, withdrawn_at__gte=day_end)
+    has_withdrawn_since = withdrawals.exclude(withdrawn_on__lte=day).exists()
+    require(
+        not has_newer_assessment and not has_withdrawn_since,
+        _("这一天之后已有新的评估，或帮扶已结束。请核对评估日期。"),
+    )
+
+
+def _bring_due_dates_forward(listed: Sequence[tuple[Person, AssessmentInput]], day: date) -> None:
     """Apply a shorter interval between visits at once, not only after the next visit."""
     for interval in {assessment_input.every for _person, assessment_input in listed}:
-        latest_due = today + timedelta(days=interval)
+        latest_due = day + timedelta(days=interval)
         affected_people = [person for person, assessment_input in listed if assessment_input.every == interval]
         active_pairs = Pair.objects.filter(person__in=affected_people, state=Pair.State.ACTIVE, next_due__gt=latest_due)
         active_pairs.update(next_due=latest_due)

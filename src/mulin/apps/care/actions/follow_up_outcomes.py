@@ -26,13 +26,17 @@ LONGEST_PAUSE = timedelta(days=92)
 VISIT_DUE_AFTER_PAUSE = timedelta(days=3)  # somebody just home again is visited soon
 
 
-def _close_urgent_follow_up(follow_up: FollowUp, result: str, by: Viewer, now: datetime) -> FollowUp:
-    follow_up = follow_ups.close_follow_up(follow_up, result, by, now)
+def _close_urgent_follow_up(
+    follow_up: FollowUp, result: str, by: Viewer, now: datetime, on: date | None = None
+) -> FollowUp:
+    follow_up = follow_ups.close_follow_up(follow_up, result, by, now, on)
     require(follow_up.kind in URGENT, _("请选择处理结果。"))
     return follow_up
 
 
-def report_resident_missing(*, row: FollowUp, escalate: bool, by: Viewer, now: datetime) -> FollowUp:
+def report_resident_missing(
+    *, row: FollowUp, escalate: bool, by: Viewer, now: datetime, on: date | None = None
+) -> FollowUp:
     """Record that a resident was not found, and return the urgent follow-up that replaces this one.
 
     After the first failed try, the search stays with the same worker, unless that worker chooses to `escalate`.
@@ -44,11 +48,11 @@ def report_resident_missing(*, row: FollowUp, escalate: bool, by: Viewer, now: d
         is_already_escalated = row.kind == _ESCALATED_SEARCH
 
         if escalate or was_tried_before or is_already_escalated:
-            closed = _close_urgent_follow_up(row, Result.ESCALATED, by, now)
+            closed = _close_urgent_follow_up(row, Result.ESCALATED, by, now, on)
             kind = _ESCALATED_SEARCH
             owner = follow_ups.find_escalation_recipient(closed, by, now)
         else:
-            closed = _close_urgent_follow_up(row, _KEEP_LOOKING, by, now)
+            closed = _close_urgent_follow_up(row, _KEEP_LOOKING, by, now, on)
             # NOT_MET is a search after a helper's visit, and UNREACHED one after a worker's own visit or call.
             kind = Kind.NOT_MET if closed.pair else Kind.UNREACHED
             owner = closed.owner

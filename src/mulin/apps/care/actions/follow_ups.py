@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime
+from datetime import date, datetime
 
 from django.db import transaction
 from django.db.models import QuerySet
@@ -25,6 +25,7 @@ from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people.models import ContactRecord, Person
 from mulin.core.places.grids import GridMap
 from mulin.core.places.queries import list_path_prefixes
+from mulin.core.records.act_days import require_day_since
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.refusals import require
 
@@ -146,13 +147,16 @@ def take_over_follow_up(*, row: FollowUp, by: Viewer, now: datetime) -> None:
         row.save(update_fields=["owner"])
 
 
-def close_follow_up(follow_up: FollowUp, result: str, by: Viewer, now: datetime) -> FollowUp:
+def close_follow_up(follow_up: FollowUp, result: str, by: Viewer, now: datetime, on: date | None = None) -> FollowUp:
     """Lock a follow-up and store its result, in the caller's transaction."""
     follow_up = _lock_open_follow_up(follow_up, by)
+    require_day_since(on, follow_up.caused_at, now)
+
     follow_up.done_at = now
+    follow_up.done_on = on if on and on < to_local_date(now) else None
     follow_up.done_by = get_actor_uuid(by)
     follow_up.result = result
-    follow_up.save(update_fields=["done_at", "done_by", "result"])
+    follow_up.save(update_fields=["done_at", "done_on", "done_by", "result"])
 
     follows_visit_outcome = follow_up.kind in {*KIND_BY_OUTCOME.values(), Kind.MISSING}
     is_still_missing = result in {Result.MISSING, Result.ESCALATED}
@@ -163,7 +167,9 @@ def close_follow_up(follow_up: FollowUp, result: str, by: Viewer, now: datetime)
     return follow_up
 
 
-def record_follow_up_result(*, row: FollowUp, result: str, by: Viewer, now: datetime) -> FollowUp:
+def record_follow_up_result(
+    *, row: FollowUp, result: str, by: Viewer, now: datetime, on: date | None = None
+) -> FollowUp:
     """Record a follow-up's result, and tell the helper who reported a danger or a missing resident that it is done.
 
     The `CONSEQUENTIAL` results (not found, escalated, in hospital, died) need further steps. They are refused here
@@ -172,7 +178,7 @@ def record_follow_up_result(*, row: FollowUp, result: str, by: Viewer, now: date
     with transaction.atomic():
         row = _lock_open_follow_up(row, by)
         require(result in Result.values and result not in CONSEQUENTIAL, _("请选择处理结果。"))
-        row = close_follow_up(row, result, by, now)
+        row = close_follow_up(row, result, by, now, on)
 
         # These two kinds ask a worker to tell both sides that their pair has ended or resumed; SPOKE says it was done.
         was_news_passed_on = row.kind in {Kind.ENDED, Kind.RESUMED} and result == Result.SPOKE

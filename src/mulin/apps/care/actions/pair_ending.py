@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from contextlib import suppress
-from datetime import datetime
+from datetime import date, datetime
 
 from django.db import transaction
 from django.db.models import Q
@@ -24,6 +24,7 @@ from mulin.apps.care.queries.walking_times import (
 )
 from mulin.apps.care.rules.participants import is_actor_among_people
 from mulin.core import gate
+from mulin.core.dates import start_of_day, to_act_moment
 from mulin.core.events import ConsentWithdrawn, PeopleMoved, PersonLeft, PersonStayed, subscribe
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people.availability import BusyPeriod, require_helpers_available
@@ -32,6 +33,7 @@ from mulin.core.people.models import Person, Purpose
 from mulin.core.people.queries import has_consented
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import get_community_path
+from mulin.core.records.act_days import compute_act_moment, require_day_since
 from mulin.core.records.sealed_texts import store_sealed_text
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal, require
@@ -39,14 +41,15 @@ from mulin.core.refusals import Refusal, require
 MAX_REASON_LENGTH = 500
 
 
-def end_pair(*, pair: Pair, side: str, by: Viewer, now: datetime) -> None:
+def end_pair(*, pair: Pair, side: str, by: Viewer, now: datetime, on: date | None = None) -> None:
     """End a pair at one side's wish; the two people are not proposed to each other again."""
     with transaction.atomic():
         locked_pair = lock_pair(pair)
         require_may_act_for_side(by, locked_pair, side)
         require(locked_pair.state in OPEN, _("该结对已结束。"))
+        require_day_since(on, locked_pair.began_at or locked_pair.made_at, now)
         end = Pair.End.HELPER if side == "helper" else Pair.End.HOME
-        close_pair(locked_pair, end, now, parted=True)
+        close_pair(locked_pair, end, now, parted=True, on=on)
 
 
 def withdraw_proposed_pair(*, pair: Pair, by: Viewer, now: datetime) -> None:
@@ -66,14 +69,16 @@ def allow_pairing_again(*, pair: Pair, by: Viewer, now: datetime) -> None:
     Pair.objects.filter(helper=pair.helper_id, person=pair.person_id).update(parted=False)
 
 
-def record_help_not_needed(*, person: Person, by: Viewer, now: datetime) -> None:
+def record_help_not_needed(*, person: Person, by: Viewer, now: datetime, on: date | None = None) -> None:
     """Record that a resident no longer needs a helper, ending the assessment and the pairs."""
     require_permission_at(by, CARE_PERMISSION, person.place_path)
     with transaction.atomic():
-        end_care_for_person(person=person, end=Pair.End.HOME, now=now)
+        for assessment in Assessment.objects.filter(person=person, ended_at=None):
+            require_day_since(on, start_of_day(assessment.assessed_on), now)
+        end_care_for_person(person=person, end=Pair.End.HOME, now=now, on=on)
 
 
-def retire_helper(*, helper: Helper, by: Viewer, now: datetime) -> Run | None:
+def retire_helper(*, helper: Helper, by: Viewer, now: datetime, on: date | None = None) -> Run | None:
     """Retire a helper and end the helper's pairs; return the pairing run that proposes successors, or None."""
     require_permission_at(by, CARE_PERMISSION, helper.person.place_path)
     # `care_transaction` would create the community's care log if there is none yet. A helper without pairs causes
@@ -81,6 +86,7 @@ def retire_helper(*, helper: Helper, by: Viewer, now: datetime) -> Run | None:
     with write_to_register(by=by, now=now):
         locked_helper = Helper.objects.select_for_update().get(pk=helper.pk)
         require(locked_helper.left_at is None, _("该居民已退出帮扶。"))
+        left_at = compute_act_moment(on, since=locked_helper.added_at, now=now)
 
         pairs = list(locked_helper.pairs.filter(state__in=OPEN).select_related("person"))
         community_paths = {get_community_path(pair.person.place_path) for pair in pairs}
@@ -96,10 +102,10 @@ def retire_helper(*, helper: Helper, by: Viewer, now: datetime) -> Run | None:
             run = create_pairing_run(path=path, by=by, now=now, leaves=locked_helper)
 
         for pair in pairs:
-            close_pair(pair, Pair.End.HELPER, now)
+            close_pair(pair, Pair.End.HELPER, now, on=on)
 
         delete_portrait(row=locked_helper, by=by, now=now)
-        locked_helper.left_at = now
+        locked_helper.left_at = left_at
         locked_helper.save(update_fields=["left_at"])
 
     return run
@@ -141,11 +147,11 @@ def ban_pairing_between_people(
     return bans
 
 
-def end_care_for_person(*, person: Person, end: str, now: datetime) -> None:
+def end_care_for_person(*, person: Person, end: str, now: datetime, on: date | None = None) -> None:
     """End a resident's needs assessment and all of the resident's open pairs."""
-    Assessment.objects.filter(person=person, ended_at=None).update(ended_at=now)
+    Assessment.objects.filter(person=person, ended_at=None).update(ended_at=to_act_moment(on, now))
     for pair in Pair.objects.filter(person=person, state__in=OPEN):
-        close_pair(pair, end, now)
+        close_pair(pair, end, now, on=on)
 
 
 def _build_departed_side_filter() -> Q:
@@ -178,7 +184,7 @@ def _on_consent_withdrawn(event: ConsentWithdrawn) -> bool:
 
     is_assessed = Assessment.objects.filter(person=person, ended_at=None).exists()
     has_care = is_assessed or Pair.objects.filter(person=person, state__in=OPEN).exists()
-    end_care_for_person(person=person, end=Pair.End.CONSENT, now=event.at)
+    end_care_for_person(person=person, end=Pair.End.CONSENT, now=event.at, on=event.on)
     return has_care
 
 
@@ -192,7 +198,7 @@ def _on_departure_undone(event: PersonStayed) -> None:
     # a mistake, the resident is still unaccounted for, so the follow-up is opened again.
     is_about_person = Q(pair__person__uuid=event.person) | Q(contact__person__uuid=event.person)
     closed_follow_ups = FollowUp.objects.filter(is_about_person, result=FollowUp.Result.DIED)
-    closed_follow_ups.update(done_at=None, done_by="", result="")
+    closed_follow_ups.update(done_at=None, done_on=None, done_by="", result="")
 
     involves_person = Q(person__uuid=event.person) | Q(helper__person__uuid=event.person)
     has_departed = _build_departed_side_filter() | Q(helper__left_at__isnull=False)

@@ -26,9 +26,9 @@ from mulin.core.refusals import require
 
 
 def find_voluntary_pair_end_time(pair: Pair) -> datetime | None:
-    """Return when one side ended an active pair; None for any other end, such as a ban or withdrawn consent."""
+    """Return when one side's end of an active pair was typed; None for any other end, such as a ban."""
     is_voluntary = pair.parted and pair.began_at and pair.end in {Pair.End.HELPER, Pair.End.HOME}
-    return pair.ended_at if is_voluntary else None
+    return (pair.end_recorded_at or pair.ended_at) if is_voluntary else None
 
 
 def undo_pair_end(*, pair: Pair, by: Viewer, now: datetime) -> int:
@@ -54,8 +54,9 @@ def undo_pair_end(*, pair: Pair, by: Viewer, now: datetime) -> int:
         locked_pair.state = Pair.State.ACTIVE
         locked_pair.end = ""
         locked_pair.ended_at = None
+        locked_pair.end_recorded_at = None
         locked_pair.parted = False
-        locked_pair.save(update_fields=["state", "end", "ended_at", "parted", "extra"])
+        locked_pair.save(update_fields=["state", "end", "ended_at", "end_recorded_at", "parted", "extra"])
 
         cancelled_visits = list(locked_pair.visits.filter(pair_ended_at=ended_at))
         restored_visits = restore_cancelled_visits(locked_pair, ended_at, now)

@@ -13,7 +13,7 @@ from __future__ import annotations
 import json
 from collections import defaultdict
 from collections.abc import Collection, Mapping
-from datetime import datetime
+from datetime import date, datetime
 from uuid import UUID, uuid4
 
 from django.db import transaction
@@ -32,7 +32,7 @@ from mulin.apps.care.rules.due import compute_first_visit_due
 from mulin.apps.care.rules.participants import is_actor_among_people
 from mulin.apps.care.rules.proposal import PairingProposal, parse_pairing_proposal
 from mulin.core import gate
-from mulin.core.dates import to_local_date
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people.models import Person
 from mulin.core.places.permission import require_permission_at
@@ -415,18 +415,25 @@ def _give_back_extra_capacity(pair: Pair) -> None:
         Helper.objects.filter(pk=pair.helper_id, capacity__gt=min_capacity).update(capacity=F("capacity") - 1)
 
 
-def close_pair(pair: Pair, end: str, now: datetime, *, parted: bool = False) -> Pair:
+def close_pair(pair: Pair, end: str, now: datetime, *, parted: bool = False, on: date | None = None) -> Pair:
     """End a pair, cancel its coming visits and notify both sides; the helper loses access to it at once.
 
     `parted` records that one side wanted the end, so that the two people are not proposed to each other again.
     Planned visits whose time has passed are kept, because their paper report may still be handed in. Only this
     pair ends: the pair of a stand-in who covers it stays open.
+
+    `on` is the day of the end, if that is typed afterwards. A pair that began later than that ends as it began.
     """
+    ended_at = now
+    if on and on < to_local_date(now):
+        ended_at = max(start_of_day(on), pair.began_at or pair.made_at)
+
     pair.state = Pair.State.ENDED
     pair.end = end
-    pair.ended_at = now
+    pair.ended_at = ended_at
+    pair.end_recorded_at = now if ended_at < now else None
     pair.parted = parted
-    pair.save(update_fields=["state", "end", "ended_at", "parted"])
+    pair.save(update_fields=["state", "end", "ended_at", "end_recorded_at", "parted"])
 
     if pair.extra:
         _give_back_extra_capacity(pair)

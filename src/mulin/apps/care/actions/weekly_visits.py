@@ -194,8 +194,9 @@ def _validate_paper_visit_report(visit: Visit, slip: VisitSlip, by: Viewer, now:
     met_person = None if slip.outcome in {NOT_MET, DANGER} else visit.pair.person
     require_not_departed(met_person, helper=visit.pair.helper.person, before=to_local_date(slip.began))
 
-    was_paired = visit.pair.ended_at is None or slip.began < visit.pair.ended_at
-    require(was_paired, _("%(name)s：当时结对已结束，请核对回条上的时间。") % message_values)
+    require(
+        not visit.pair.had_ended_by(slip.began), _("%(name)s：当时结对已结束，请核对回条上的时间。") % message_values
+    )
     require(not is_actor_among_people(by, visit.pair.helper.person), _("您本人的走访须由他人登记。"))
 
 

@@ -73,6 +73,7 @@ def _save_follow_up_result(request: Request, row: FollowUp, now: datetime, form:
     the form that asks for the date and saves the result.
     """
     result = form.cleaned_data["result"]
+    day = form.cleaned_data["on"]
     by = request.viewer
     if result in {Result.HOSPITAL, Result.DIED}:
         # `?do=` opens an action by its key. These two values are the keys in `_build_hospital_and_death_actions`.
@@ -80,7 +81,7 @@ def _save_follow_up_result(request: Request, row: FollowUp, now: datetime, form:
 
     if result in {Result.MISSING, Result.ESCALATED}:
         successor = follow_up_outcomes.report_resident_missing(
-            row=row, escalate=result == Result.ESCALATED, by=by, now=now
+            row=row, escalate=result == Result.ESCALATED, on=day, by=by, now=now
         )
         # The follow-up that comes next is of the kind MISSING only once the case has been escalated.
         if successor.kind == FollowUp.Kind.MISSING:
@@ -90,7 +91,7 @@ def _save_follow_up_result(request: Request, row: FollowUp, now: datetime, form:
         messages.warning(request, message)
         return reverse("care:follow_up", args=[successor.uuid])
 
-    follow_ups.record_follow_up_result(row=row, result=result, by=by, now=now)
+    follow_ups.record_follow_up_result(row=row, result=result, on=day, by=by, now=now)
     messages.success(request, _("已保存。"))
     return _build_parent_link(row).href
 

@@ -21,8 +21,8 @@ from mulin.apps.care.actions import pair_resuming, visits
 from mulin.apps.care.actions.pairing import HELPER, HOME
 from mulin.apps.care.desk.action_subjects import build_care_overview_link, format_pair_title, log_care_access
 from mulin.apps.care.desk.lists import describe_visit_state
-from mulin.apps.care.desk.people import build_visit_pause_actions
-from mulin.apps.care.forms.visits import PairSideForm, PlanVisitForm, VisitForm, VisitOutcomeForm
+from mulin.apps.care.desk.people import build_visit_pause_actions, describe_pair_end
+from mulin.apps.care.forms.visits import PairEndForm, PairSideForm, PlanVisitForm, VisitForm, VisitOutcomeForm
 from mulin.apps.care.models import URGENT, Assessment, FollowUp, Pair, Visit
 from mulin.apps.care.queries.due import filter_pairs_responsible_for_visit
 from mulin.apps.care.queries.follow_ups import load_handler_names
@@ -35,8 +35,9 @@ from mulin.apps.care.views.pair_buttons import (
     serve_pair_button,
 )
 from mulin.core import gate
-from mulin.core.dates import drop_unknown_time, to_local_date
+from mulin.core.dates import drop_unknown_time, to_act_moment, to_local_date
 from mulin.core.records import undo_window
+from mulin.core.records.day_corrections import mark_late_entry
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, TimelineItem, build_due_cell, serve_record
 
@@ -58,7 +59,8 @@ def list_follow_up_history(follow_ups: Iterable[FollowUp], handler_names: Mappin
         href = reverse("care:follow_up", args=[follow_up.uuid])
         handler_name = handler_names[follow_up.uuid]
         if follow_up.done_at:
-            yield TimelineItem(follow_up.done_at, follow_up.get_result_display())
+            done_at = to_act_moment(follow_up.done_on, follow_up.done_at)
+            yield TimelineItem(done_at, mark_late_entry(follow_up.get_result_display(), done_at, follow_up.done_at))
 
         # The tone is the colour that highlights the cause while the follow-up is open.
         if follow_up.done_at:
@@ -82,7 +84,7 @@ def _list_pair_history(
     pair: Pair, past_visits: Iterable[Visit], follow_up_items: Iterable[TimelineItem]
 ) -> list[TimelineItem]:
     steps = (
-        (pair.ended_at, _("结对结束：%(why)s") % {"why": pair.get_end_display()}),
+        (pair.ended_at, describe_pair_end(pair)),
         (pair.began_at, _("开始结对")),
         (pair.home_yes_at, _("%(name)s同意") % {"name": pair.person.name}),
         (pair.helper_yes_at, _("%(name)s同意") % {"name": pair.helper.person.name}),
@@ -149,7 +151,7 @@ def _build_pair_actions(
         "withdraw": replace(buttons["withdraw"], offered=is_proposed, note=_("将停止征求意见，两人今后仍可配对。")),
         "stop": replace(
             buttons["stop"],
-            form=side_form,
+            form=partial(PairEndForm, sides=sides),
             offered=is_active,
             note=_("请选择由哪一方提出。已安排的走访将取消，双方都会收到通知，今后不再配对。请为该户另行安排帮扶人。"),
         ),

@@ -22,7 +22,7 @@ from mulin.apps.care.desk.absence import build_absence_actions
 from mulin.apps.care.desk.action_subjects import build_care_overview_link, format_pair_title, log_care_access
 from mulin.apps.care.desk.existing_pairs import build_existing_pair_action
 from mulin.apps.care.forms.assessments import CONSENT_WORDING, AssessmentForm, HelperOfferForm, build_form_initial
-from mulin.apps.care.forms.visits import PauseVisitsForm
+from mulin.apps.care.forms.visits import EndDayForm, PauseVisitsForm
 from mulin.apps.care.models import OPEN, Assessment, Ban, Helper, Pair
 from mulin.apps.care.queries.contacts import list_nearest_contacts
 from mulin.apps.care.queries.my_care import list_current_helpers
@@ -32,6 +32,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person, Purpose
 from mulin.core.people.queries import has_consented
+from mulin.core.records.day_corrections import mark_late_entry
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, TimelineItem, serve_action, serve_record
 
@@ -86,7 +87,9 @@ def build_care_recipient_actions(request: Request, person: Person, assessment: A
 
     def save_assessment(form: AssessmentForm) -> None:
         wording = str(CONSENT_WORDING) if form.cleaned_data.get("agreed") else ""
-        assessments.record_assessment(person=person, said=form.to_assessment_input(), wording=wording, by=by, now=now)
+        assessments.record_assessment(
+            person=person, said=form.to_assessment_input(), wording=wording, on=form.cleaned_data["on"], by=by, now=now
+        )
 
     return {
         "assess": Action(
@@ -103,7 +106,8 @@ def build_care_recipient_actions(request: Request, person: Person, assessment: A
         **build_visit_pause_actions(request, person, assessment),
         "manages": Action(
             _("结束帮扶"),
-            lambda _form: pair_ending.record_help_not_needed(person=person, by=by, now=now),
+            lambda form: pair_ending.record_help_not_needed(person=person, by=by, now=now, **form.cleaned_data),
+            EndDayForm,
             offered=assessment is not None and person.left_on is None,
             note=_("所有结对将结束，已安排的走访取消，并通知双方。此操作不可撤销，今后如有需要须重新登记。"),
         ),
@@ -114,9 +118,9 @@ def _build_helper_actions(request: Request, person: Person, helper: Helper | Non
     by = request.viewer
     now = timezone.now()
 
-    def retire_and_redirect(_form: object) -> str:
+    def retire_and_redirect(form: EndDayForm) -> str:
         current_helper = gate.get_visible_or_404(Helper.objects.all(), by, "read", person=person)
-        replacement_run = pair_ending.retire_helper(helper=current_helper, by=by, now=now)
+        replacement_run = pair_ending.retire_helper(helper=current_helper, by=by, now=now, **form.cleaned_data)
         if not replacement_run:
             messages.success(request, _("已保存。"))
             return ""
@@ -143,6 +147,7 @@ def _build_helper_actions(request: Request, person: Person, helper: Helper | Non
         "leave": Action(
             _("退出帮扶"),
             retire_and_redirect,
+            EndDayForm,
             offered=helper is not None,
             note=_(
                 "将结束该帮扶人的全部结对，删除其照片，并通知相关住户。此操作不可撤销。如只是暂时无法上门，请登记请假。"
@@ -153,14 +158,21 @@ def _build_helper_actions(request: Request, person: Person, helper: Helper | Non
     }
 
 
+def describe_pair_end(pair: Pair) -> str:
+    """Say why a pair ended, and when that was typed if it was on a later day."""
+    title = _("结对结束：%(why)s") % {"why": pair.get_end_display()}
+    return mark_late_entry(title, pair.ended_at, pair.end_recorded_at) if pair.ended_at else title
+
+
 def _list_care_history(person: Person, pairs: list[Pair]) -> Iterator[TimelineItem]:
     for assessment in person.assessments.order_by("-pk"):
-        yield TimelineItem(assessment.assessed_on, _("评估"), assessment.risk_label, icon="clipboard-list")
+        title = mark_late_entry(_("评估"), assessment.assessed_on, assessment.recorded_at)
+        yield TimelineItem(assessment.assessed_on, title, assessment.risk_label, icon="clipboard-list")
 
     for pair in pairs:
         href = reverse("care:pair", args=[pair.uuid])
         if pair.began_at and pair.ended_at:
-            title = _("结对结束：%(why)s") % {"why": pair.get_end_display()}
+            title = describe_pair_end(pair)
             yield TimelineItem(to_local_date(pair.ended_at), title, format_pair_title(pair), href=href, icon="x")
         if pair.began_at:
             yield TimelineItem(

@@ -11,6 +11,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.care.actions.assessments import AssessmentInput, HelperOffer
 from mulin.apps.care.models import Ban, Helper
 from mulin.apps.care.rules.codes import DIALECTS, NEEDS, RISK_LABELS, SLOTS, TIPS, VISIT_INTERVALS, Text, split_codes
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import DayField
 from mulin.core.people.forms.person_field import PersonField
 
@@ -47,6 +48,7 @@ class AssessmentForm(forms.Form):
     )
     expires_on = DayField(label=_("评估有效期至"))
     agreed = forms.BooleanField(label=CONSENT_WORDING, required=False, help_text=_("请向本人宣读，同意后再勾选。"))
+    on = ActDayField(label=_("评估日期"))
 
     def __init__(self, *args: Any, today: date, agreed: bool, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -56,7 +58,8 @@ class AssessmentForm(forms.Form):
 
     def to_assessment_input(self) -> AssessmentInput:
         """Return the cleaned data as the input of a needs assessment."""
-        return AssessmentInput(**{name: value for name, value in self.cleaned_data.items() if name != "agreed"})
+        answers = {name: value for name, value in self.cleaned_data.items() if name not in {"agreed", "on"}}
+        return AssessmentInput(**answers)
 
 
 class HelperOfferForm(forms.Form):

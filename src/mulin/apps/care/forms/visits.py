@@ -11,6 +11,7 @@ from mulin.apps.care.models import URGENT, FollowUp
 from mulin.apps.care.models.follow_ups import CONSEQUENTIAL, SEARCHES
 from mulin.apps.care.rules.codes import NEEDS, OUTCOMES, split_codes
 from mulin.core.access.person_lookup import AnybodyField
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import DayField, MomentField
 from mulin.core.people.forms.person_field import PersonField
 
@@ -48,6 +49,7 @@ class FollowUpResultForm(forms.Form):
     """A form for the result of a follow-up; `kind` is the follow-up's cause, which decides the results on offer."""
 
     result = forms.ChoiceField(label=_("处理结果"), widget=forms.RadioSelect)
+    on = ActDayField(label=_("处理日期"))
 
     def __init__(self, *args: Any, kind: str, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -94,6 +96,18 @@ class PairSideForm(forms.Form):
         self.fields["side"].choices = list(sides.items())  # type: ignore[attr-defined]
         only_side = next(iter(sides)) if len(sides) == 1 else None
         self.fields["side"].initial = only_side
+
+
+class EndDayForm(forms.Form):
+    """A form for the day on which a pair, a resident's care or a helper's work ended."""
+
+    on = ActDayField(label=_("结束日期"))
+
+
+class PairEndForm(PairSideForm, EndDayForm):
+    """A form for the side that ended a pair, and the day."""
+
+    field_order = ("side", "on")
 
 
 class VisitForm(forms.Form):

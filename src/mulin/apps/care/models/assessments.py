@@ -32,6 +32,7 @@ class Assessment(models.Model):
     assessed_on = models.DateField()
     expires_on = models.DateField()
     assessed_by = models.CharField(max_length=60)
+    recorded_at = models.DateTimeField(null=True, blank=True)  # the time of typing; earlier versions did not store it
     paused_until = models.DateField(null=True, blank=True)
     ended_at = models.DateTimeField(null=True, blank=True)
 

@@ -57,6 +57,7 @@ class FollowUp(models.Model):
     owner = models.ForeignKey("access.Login", on_delete=models.SET_NULL, null=True, blank=True, related_name="+")
     raised_at = models.DateTimeField()
     done_at = models.DateTimeField(null=True, blank=True, db_index=True)
+    done_on = models.DateField(null=True, blank=True)  # the day of the work, if before `done_at`, when it was typed
     done_by = models.CharField(max_length=60, blank=True)
     result = models.CharField(max_length=10, choices=CurrentChoices(Result), blank=True)
 
@@ -73,6 +74,18 @@ class FollowUp(models.Model):
             if any(has_departed(side) for side in sides):
                 return str(ENDED_WITH_DEPARTURE_TITLE)
         return self.get_kind_display()
+
+    @property
+    def caused_at(self) -> datetime:
+        """The time of the visit, contact or end of a pair that raised the follow-up; it may have been typed later."""
+        causes = [
+            self.raised_at,
+            self.contact.at if self.contact else None,
+            self.visit.began_at if self.visit else None,
+        ]
+        if self.pair and self.kind == self.Kind.ENDED:
+            causes.append(self.pair.ended_at)
+        return min(at for at in causes if at)
 
     @property
     def missed_at(self) -> datetime:

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import uuid
-from datetime import date
+from datetime import date, datetime
 
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.dates import to_local_date
 from mulin.core.db.choices import CurrentChoices
 
 
@@ -80,6 +81,7 @@ class Pair(models.Model):
     home_yes_at = models.DateTimeField(null=True, blank=True)  # when the resident agreed
     began_at = models.DateTimeField(null=True, blank=True)
     ended_at = models.DateTimeField(null=True, blank=True)
+    end_recorded_at = models.DateTimeField(null=True, blank=True)  # when the end was typed, if on a later day
     end = models.CharField(max_length=10, choices=CurrentChoices(End), blank=True)  # why it ended
     next_due = models.DateField(null=True, blank=True)
     covers = models.ForeignKey("self", on_delete=models.SET_NULL, null=True, blank=True, related_name="stand_ins")
@@ -94,6 +96,14 @@ class Pair(models.Model):
         if self.first_on and day < self.first_on:
             return False
         return self.last_on is None or day <= self.last_on
+
+    def had_ended_by(self, moment: datetime) -> bool:
+        """Return whether the pair was over at a moment; an end that was typed late has no hour, so its day is in."""
+        if self.ended_at is None:
+            return False
+        if self.end_recorded_at:
+            return to_local_date(moment) > to_local_date(self.ended_at)
+        return moment >= self.ended_at
 
     class Meta:
         indexes = [models.Index(fields=["state", "next_due"], name="care_pair_due")]

@@ -13,6 +13,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions import pair_ending, pair_resuming, pairing, visits
 from mulin.apps.care.actions.assessments import CARE_PERMISSION
+from mulin.apps.care.forms.visits import PairEndForm
 from mulin.apps.care.models import Pair, Visit
 from mulin.apps.care.rules.codes import DANGER, NOT_MET
 from mulin.core.gate import Viewer
@@ -61,8 +62,10 @@ def build_pair_buttons(request: Request, pair: Pair, now: datetime) -> dict[str,
     """Build the actions that answer a proposed pair, end a pair and take that back."""
     arguments: dict[str, Any] = {"pair": pair, "by": request.viewer, "now": now}
 
-    def end_pair(_form: object) -> None:
-        pair_ending.end_pair(side=get_acting_side_of_pair(pair, request.POST, request.viewer), **arguments)
+    def end_pair(form: object) -> None:
+        side = get_acting_side_of_pair(pair, request.POST, request.viewer)
+        day = form.cleaned_data["on"] if isinstance(form, PairEndForm) else None  # a resident's button has no form
+        pair_ending.end_pair(side=side, on=day, **arguments)
 
     def undo_pair_end(_form: object) -> None:
         if pair_resuming.undo_pair_end(**arguments):

@@ -23,7 +23,7 @@ from mulin.apps.culture.models import Association, FilingRule, Occasion, YearAcc
 from mulin.apps.culture.queries import associations as queries
 from mulin.apps.culture.rules import associations
 from mulin.core import gate
-from mulin.core.dates import to_local_date
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups import actions as groups
 from mulin.core.groups.models import Group, GroupKind, Membership, Office
@@ -37,6 +37,7 @@ from mulin.core.places.normalization import build_name_key, collapse_whitespace
 from mulin.core.places.optimistic_locking import compute_row_fingerprint
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
+from mulin.core.records.act_days import require_day_since
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Changed, Refusal, require
@@ -211,9 +212,12 @@ def _list_leader_offices(association: Association, today: date) -> QuerySet[Offi
     return list_office_holders(association.group, today).filter(title=LEADER).exclude(ends_on=today)
 
 
-def _appoint_leader(association: Association, person: Person, now: datetime, *, is_new_group: bool = False) -> None:
+def _appoint_leader(
+    association: Association, person: Person, now: datetime, *, is_new_group: bool = False, on: date | None = None
+) -> None:
     today = to_local_date(now)
-    require(not may_be_under_14(person.birth_year, today, person.birth_date), _("不满十四周岁的居民不能担任负责人。"))
+    day = on or today
+    require(not may_be_under_14(person.birth_year, day, person.birth_date), _("不满十四周岁的居民不能担任负责人。"))
 
     leader_offices = [] if is_new_group else list(_list_leader_offices(association, today))
     is_sole_leader = [office.person_id for office in leader_offices] == [person.pk]
@@ -221,59 +225,72 @@ def _appoint_leader(association: Association, person: Person, now: datetime, *, 
         return
 
     for office in leader_offices:
-        if office.starts_on == today:  # a term cannot end on the day it starts
+        require_day_since(on, start_of_day(office.starts_on), now)
+        if office.starts_on == day:  # a term cannot end on the day it starts
             groups.delete_mistaken_office(office=office, by=SYSTEM, now=now)
         else:
-            groups.end_office_term(office=office, by=SYSTEM, now=now)
+            groups.end_office_term(office=office, on=day, by=SYSTEM, now=now)
 
-    groups.appoint_to_office(group=association.group, title=LEADER, person=person, starts_on=today, by=SYSTEM, now=now)
+    groups.appoint_to_office(group=association.group, title=LEADER, person=person, starts_on=day, by=SYSTEM, now=now)
 
 
-def change_association_leader(*, number: str, leader: Person, by: Viewer, now: datetime) -> None:
+def change_association_leader(
+    *, number: str, leader: Person, by: Viewer, now: datetime, on: date | None = None
+) -> None:
     """Appoint a new leader of an association; the former leader stays a member."""
     with transaction.atomic():
         association = lock_association(number, by, RUN)
         _require_not_closed(association)
-        require_present(leader, on=to_local_date(now), by=by)
-        _appoint_leader(association, leader, now)
+        require_present(leader, on=on or to_local_date(now), by=by)
+        _appoint_leader(association, leader, now, on=on)
         _create_memberships(association, [leader], now)
 
 
 def _create_memberships(
-    association: Association, people: Sequence[Person], now: datetime, *, is_new_group: bool = False
+    association: Association,
+    people: Sequence[Person],
+    now: datetime,
+    *,
+    is_new_group: bool = False,
+    on: date | None = None,
 ) -> int:
     member_ids: set[int] = set()
     if not is_new_group:
         member_ids = set(queries.list_current_memberships(association).values_list("person", flat=True))
 
     new_members = [person for person in dict.fromkeys(people) if person.pk not in member_ids]
-    # Nobody is asked for the day of joining, and an old association is entered with members of many years.
+    # The form offers today, and an old association is entered with members of many years; so only another day is known.
+    today = to_local_date(now)
     common_fields = {
         "group_id": association.group_id,
-        "starts_on": to_local_date(now),
-        "start_unknown": True,
+        "starts_on": on or today,
+        "start_unknown": on in {None, today},
         "added_at": now,
     }
     Membership.objects.bulk_create(Membership(person_id=person.pk, **common_fields) for person in new_members)
     return len(new_members)
 
 
-def add_association_members(*, number: str, people: Sequence[Person], by: Viewer, now: datetime) -> int:
+def add_association_members(
+    *, number: str, people: Sequence[Person], by: Viewer, now: datetime, on: date | None = None
+) -> int:
     """Add people to an association and return how many were not members before."""
     with transaction.atomic():
         association = lock_association(number, by, RUN)
         _require_not_closed(association)
-        require_present(*people, on=to_local_date(now), by=by, as_guest=True)
-        return _create_memberships(association, people, now)
+        require_present(*people, on=on or to_local_date(now), by=by, as_guest=True)
+        return _create_memberships(association, people, now, on=on)
 
 
-def remove_association_member(*, number: str, person: Person, by: Viewer, now: datetime) -> None:
+def remove_association_member(
+    *, number: str, person: Person, by: Viewer, now: datetime, on: date | None = None
+) -> None:
     """Remove a person from an association; its leader must be replaced first."""
     with transaction.atomic():
         association = lock_association(number, by)
         leader_offices = _list_leader_offices(association, to_local_date(now)).filter(person=person)
         require(not leader_offices.exists(), _("%(name)s是负责人，请先更换负责人。") % {"name": person.name})
-        groups.end_group_membership(group=association.group, person=person, by=SYSTEM, now=now)
+        groups.end_group_membership(group=association.group, person=person, on=on, by=SYSTEM, now=now)
 
 
 def _notify_officers(association: Association, text: str, by: Viewer, now: datetime) -> None:

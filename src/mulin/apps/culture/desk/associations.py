@@ -166,7 +166,7 @@ def _build_member_actions(association: Association, by: Viewer, members: list[Pe
         "release": build_action(
             _("登记退出"),
             lambda form: actions.remove_association_member(
-                person=form.members[form.cleaned_data["member"]], **arguments
+                person=form.members[form.cleaned_data["member"]], on=form.cleaned_data["on"], **arguments
             ),
             partial(association_forms.RemoveMemberForm, members=members),
             offered=is_open and bool(members),
@@ -178,7 +178,7 @@ def _build_member_actions(association: Association, by: Viewer, members: list[Pe
     @transaction.atomic
     def add_listed_members(form: association_forms.AddMembersForm) -> None:
         people = form.questions.get_or_create_people(association.group.place_path)
-        actions.add_association_members(people=people, **arguments)
+        actions.add_association_members(people=people, on=form.cleaned_data["on"], **arguments)
 
     if by.can(RUN, association.group.place_path):
         member_actions["admit"] = build_action(
@@ -192,9 +192,9 @@ def _build_member_actions(association: Association, by: Viewer, members: list[Pe
         member_actions["lead"] = build_action(
             _("变更负责人"),
             lambda form: actions.change_association_leader(
-                leader=resolve_person_field(form, "leader", by), **arguments
+                leader=resolve_person_field(form, "leader", by), on=form.cleaned_data["on"], **arguments
             ),
-            association_forms.LeaderForm,
+            association_forms.LeaderChangeForm,
             offered=is_open,
             note=_("变更后，原负责人不能再管理该社团。"),
             icon="user-round",

@@ -16,6 +16,7 @@ from mulin.apps.culture.models import Association, FilingRule
 from mulin.apps.culture.queries import associations as queries
 from mulin.apps.culture.rules import associations
 from mulin.core.access.participants import ParticipantQuestions
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import AmountField, DayField, PhoneField, TokenField, WholeNumberField
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.gate import Viewer
@@ -67,6 +68,12 @@ class LeaderForm(forms.Form):
     )
 
 
+class LeaderChangeForm(LeaderForm):
+    """The form that names an association's next leader, and the day of taking over."""
+
+    on = ActDayField(label=_("变更日期"))
+
+
 class FoundAssociationForm(PlaceChoicesMixin, AssociationProfileForm, LeaderForm):
     """The form for founding an association."""
 
@@ -92,6 +99,7 @@ class AddMembersForm(forms.Form):
         widget=forms.Textarea(attrs={"rows": 4}),
         help_text=_("每行一人，或用顿号分隔。同名的请加门牌，例如：王桂芳 3-201"),
     )
+    on = ActDayField(label=_("加入日期"))
 
     def __init__(self, *args: Any, viewer: Viewer, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -102,6 +110,7 @@ class RemoveMemberForm(forms.Form):
     """The form for removing a member from an association."""
 
     member = forms.ChoiceField(label=_("退出的成员"))
+    on = ActDayField(label=_("退出日期"))
 
     def __init__(self, *args: Any, members: list[Person], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

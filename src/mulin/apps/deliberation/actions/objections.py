@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import datetime
+from datetime import date, datetime
 
 from django.db.models import QuerySet
 from django.http import Http404
@@ -24,6 +24,7 @@ from mulin.core.people.models import Person
 from mulin.core.people.rules.phone import clean_phone_number
 from mulin.core.people.rules.presence import require_present
 from mulin.core.places.permission import require_permission_at
+from mulin.core.records.act_days import build_day_fact
 from mulin.core.records.calendar import load_working_calendar
 from mulin.core.records.sealed_texts import store_sealed_text
 from mulin.core.refusals import Refusal
@@ -31,6 +32,11 @@ from mulin.core.refusals import Refusal
 ANSWER_DAYS = 5  # working days; a local custom
 LONGEST_REASON = 1000
 Channel = ResolutionObjection.Channel
+
+
+def compute_objection_deadline(raised_on: date) -> date:
+    """Return the last day for the answer to an objection."""
+    return load_working_calendar().add_working_days(raised_on, ANSWER_DAYS)
 
 
 def object_to_resolution(
@@ -43,6 +49,7 @@ def object_to_resolution(
     person: Person | None = None,
     name: str = "",
     phone: str = "",
+    on: date | None = None,
     key: str = "",
 ) -> ResolutionObjection:
     """Record an objection to a posted resolution, sent by anybody online or taken down by a worker."""
@@ -61,12 +68,20 @@ def object_to_resolution(
         if locked.earlier_result is not None:
             return _get_already_submitted_objection(locked.row, locked.earlier_result)
 
-        require_present(person, on=to_local_date(now), by=by)
+        day = on or to_local_date(now)
+        require_present(person, on=day, by=by)
         stored_text, text_reference = store_sealed_text(clean_text)
         order = len(locked.state.objections) + 1
-        due_on = load_working_calendar().add_working_days(to_local_date(now), ANSWER_DAYS)
+        due_on = compute_objection_deadline(day)
         locked.apply_entry(
-            "objection_raised", {"order": order, "text": text_reference, "channel": channel, "due": due_on.isoformat()}
+            "objection_raised",
+            {
+                "order": order,
+                "text": text_reference,
+                "channel": channel,
+                "due": due_on.isoformat(),
+                **build_day_fact(day, now),
+            },
         )
         locked.store_result(str(order))
 
@@ -75,7 +90,13 @@ def object_to_resolution(
             contact_fields = {"name": clean_long_text(name, 120), "phone": clean_phone_number(phone)}
 
         return locked.row.objections.create(
-            order=order, text=stored_text, channel=channel, at=now, due_on=due_on, person=person, **contact_fields
+            order=order,
+            text=stored_text,
+            channel=channel,
+            at=locked.state.objections[order].at,
+            due_on=due_on,
+            person=person,
+            **contact_fields,
         )
 
 
@@ -106,7 +127,15 @@ def _is_viewer_among_objectors(
 
 
 def answer_objections(
-    *, number: str, orders: Sequence[int], upheld: bool, reason: str, by: Viewer, now: datetime, key: str = ""
+    *,
+    number: str,
+    orders: Sequence[int],
+    upheld: bool,
+    reason: str,
+    by: Viewer,
+    now: datetime,
+    on: date | None = None,
+    key: str = "",
 ) -> None:
     """Answer objections publicly; upholding one revokes the resolution and sends its item back to a meeting.
 
@@ -129,12 +158,13 @@ def answer_objections(
             if _is_viewer_among_objectors(locked, objections, orders, by):
                 raise Refusal(_("不能答复本人提出的异议，请由其他工作人员答复。"))
             for order in sorted(set(orders)):
-                locked.apply_entry("objection_answered", {"order": order, "upheld": upheld, "reason": clean_reason})
+                answer = {"order": order, "upheld": upheld, "reason": clean_reason}
+                locked.apply_entry("objection_answered", answer | build_day_fact(on, now))
 
         for objection in objections:
             notifying.notify_objection_answered(objection, now)
 
         if upheld:
-            revoke_resolution(number=number, reason=f"异议成立，将重新开会审议。{clean_reason}", by=by, now=now)
+            revoke_resolution(number=number, reason=f"异议成立，将重新开会审议。{clean_reason}", on=on, by=by, now=now)
             agenda_item_number = resolution.motion.order
             carry_agenda_items_to_new_meeting(locked_meeting, [agenda_item_number])

@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime
+from datetime import date, datetime
 from uuid import UUID
 
 from django.utils.translation import gettext as _
@@ -16,6 +16,7 @@ from mulin.apps.deliberation.actions.room_transaction import LONGEST_GIST, room_
 from mulin.apps.deliberation.models import Opinion
 from mulin.core.gate import Viewer
 from mulin.core.meetings.actions.scheduling import clean_long_text
+from mulin.core.records.act_days import build_day_fact
 from mulin.core.refusals import Refusal
 
 
@@ -56,6 +57,7 @@ def answer_opinion(
     now: datetime,
     act: UUID | None = None,
     at: datetime | None = None,
+    on: date | None = None,
 ) -> Opinion:
     """Record whether an opinion is adopted, partly adopted or refused, and why.
 
@@ -64,6 +66,7 @@ def answer_opinion(
     clean_reason = clean_long_text(reason, LONGEST_GIST)
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if not room.is_replay:
-            room.apply_entry("opinion_answered", {"opinion": str(opinion), "answer": answer, "reason": clean_reason})
+            payload = {"opinion": str(opinion), "answer": answer, "reason": clean_reason}
+            room.apply_entry("opinion_answered", payload | build_day_fact(on, room.at))
             notifying.notify_opinion_answered(Opinion.objects.get(uuid=opinion), now)
         return Opinion.objects.get(uuid=opinion)

@@ -35,6 +35,7 @@ from mulin.core.meetings.actions.transition import meeting_transaction
 from mulin.core.meetings.models import AgendaItem
 from mulin.core.meetings.rules.validity import list_meeting_action_violations, require_no_blocking_violations
 from mulin.core.places.permission import require_permission_at
+from mulin.core.records.act_days import build_day_fact
 from mulin.core.records.attachments import create_attachment
 from mulin.core.records.models import Attachment, Thread
 from mulin.core.records.numbering import parse_register_number
@@ -333,12 +334,14 @@ def record_duty_done(
     return locked.row
 
 
-def revoke_resolution(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") -> Resolution:
+def revoke_resolution(
+    *, number: str, reason: str, by: Viewer, now: datetime, on: date | None = None, key: str = ""
+) -> Resolution:
     """Revoke a resolution, which ends its open commitments and answers its open objections."""
     clean_reason = clean_long_text(reason, 2000)
     with resolution_transaction(number, by=by, now=now, key=key) as locked:
         if not locked.is_replay:
-            locked.apply_entry("resolution_revoked", {"reason": clean_reason})
+            locked.apply_entry("resolution_revoked", {"reason": clean_reason, **build_day_fact(on, now)})
             # When a resolution comes into force, its duties become commitments on its matters (threads that residents
             # follow), and releasing those commitments shows the revocation there. Before that there are no
             # commitments, so each matter needs a note of its own.

@@ -34,7 +34,7 @@ def _build_opinion_answer_action(request: Request, meeting: Meeting, rows: list[
         number = meeting.thread.number
         by = request.viewer
         now = timezone.now()
-        answer_fields = {name: form.cleaned_data[name] for name in ("answer", "reason")}
+        answer_fields = {name: form.cleaned_data[name] for name in ("answer", "reason", "on")}
         with batch_meeting_actions(number, by=by, now=now):
             for opinion in rows:
                 actions.answer_opinion(number=number, opinion=opinion.uuid, by=by, now=now, **answer_fields)

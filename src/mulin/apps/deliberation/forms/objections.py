@@ -9,6 +9,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.deliberation.forms.post_meeting import Choices, set_field_choices
 from mulin.apps.deliberation.models import ResolutionObjection
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import PhoneField, TokenForm
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.people.forms.person_field import PersonField
@@ -49,6 +50,7 @@ class CounterObjectionForm(VisitorObjectionForm):
         initial=Channel.COUNTER,
         widget=forms.RadioSelect,
     )
+    on = ActDayField(label=_("收到日期"))
     field_order = ("text", "channel", "who")
 
 
@@ -73,6 +75,7 @@ class ObjectionAnswerForm(TokenForm):
         widget=forms.Textarea(attrs={"rows": 3}),
         help_text=_("请先概述异议，再说明理由，不要写提出人"),
     )
+    on = ActDayField(label=_("答复日期"))
 
     def __init__(self, *args: Any, waiting: Choices, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

@@ -116,6 +116,7 @@ class RevokeResolutionForm(TokenForm):
     reason = PublicTextField(
         label=_("撤销原因和依据（公开）"), max_length=2000, widget=forms.Textarea(attrs={"rows": 2})
     )
+    on = ActDayField(label=_("撤销日期"))
 
 
 class TokenOnlyForm(TokenForm):
@@ -132,6 +133,7 @@ class OpinionAnswerForm(TokenForm):
         widget=forms.Textarea(attrs={"rows": 3}),
         help_text=_("说明采纳的内容和落实方式，或未采纳的原因；不要写提出人"),
     )
+    on = ActDayField(label=_("答复日期"))
 
 
 class SeatsForm(TokenForm):
@@ -149,6 +151,7 @@ class MinutesObjectionForm(SeatsForm):
 
     seat = forms.ChoiceField(label=_("提出人（不公开）"))
     text = PublicTextField(label=_("异议内容（公开）"), max_length=4000, widget=forms.Textarea(attrs={"rows": 3}))
+    on = ActDayField(label=_("收到日期"))
 
 
 class ConfirmMinutesForm(SeatsForm):
@@ -157,6 +160,7 @@ class ConfirmMinutesForm(SeatsForm):
     version = forms.IntegerField(widget=forms.HiddenInput)
     signed = forms.MultipleChoiceField(label=_("已签字"), required=False, widget=forms.CheckboxSelectMultiple)
     refused = forms.MultipleChoiceField(label=_("拒绝签字"), required=False, widget=forms.CheckboxSelectMultiple)
+    on = ActDayField(label=_("签字日期"))
 
 
 class AnnotateMinutesForm(TokenForm):

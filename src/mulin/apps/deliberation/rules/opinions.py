@@ -14,6 +14,7 @@ from mulin.apps.deliberation.rules.preconditions import (
 from mulin.apps.deliberation.rules.speaking_queue import SIDES
 from mulin.apps.deliberation.rules.state import Appraisal, Opinion, Room
 from mulin.core.meetings.rules.state import MeetingEntry, MeetingState
+from mulin.core.records.act_days import compute_act_moment, read_day_fact
 from mulin.core.refusals import require
 
 ANSWERS = frozenset({"adopted", "partly", "refused"})
@@ -45,9 +46,8 @@ def apply_opinion_answered(room: Room, _meeting: MeetingState, entry: MeetingEnt
     require(payload["answer"] in ANSWERS, _("请选择处理结果。"))
     require(payload["reason"], _("请填写理由：采纳的内容和落实方式，或未采纳的原因。"))
 
-    answered_opinion = replace(
-        opinion, answer=payload["answer"], reason=payload["reason"], answered_at=get_meeting_action_time(entry)
-    )
+    answered_at = compute_act_moment(read_day_fact(payload), since=opinion.at, now=get_meeting_action_time(entry))
+    answered_opinion = replace(opinion, answer=payload["answer"], reason=payload["reason"], answered_at=answered_at)
     return replace(room, opinions={**room.opinions, payload["opinion"]: answered_opinion})
 
 

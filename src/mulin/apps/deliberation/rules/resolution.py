@@ -12,6 +12,7 @@ from django.utils.translation import gettext as _
 from mulin.core.dates import to_local_date
 from mulin.core.i18n.language import format_short_date
 from mulin.core.meetings.rules.state import MeetingEntry
+from mulin.core.records.act_days import compute_act_moment, read_day_fact, require_day_since
 from mulin.core.refusals import Refusal, require
 
 EXPLAINED = "explained"  # of a matter: closed because it cannot be done, so its open duties are neither done nor owed
@@ -144,7 +145,7 @@ def _apply_objection_raised(state: Resolution, entry: MeetingEntry) -> Resolutio
     objection = Objection(
         text=payload["text"]["sealed"],
         channel=payload["channel"],
-        at=entry.at,
+        at=compute_act_moment(read_day_fact(payload), since=state.passed_at, now=entry.at),
         due_on=date.fromisoformat(payload["due"]),
     )
     return replace(state, objections={**state.objections, payload["order"]: objection})
@@ -157,9 +158,9 @@ def _apply_objection_answered(state: Resolution, entry: MeetingEntry) -> Resolut
     require(payload["reason"], _("请填写答复理由。"))
 
     answer = "upheld" if payload["upheld"] else "rejected"
-    objection = replace(
-        state.objections[payload["order"]], answer=answer, reason=payload["reason"], answered_at=entry.at
-    )
+    raised = state.objections[payload["order"]]
+    answered_at = compute_act_moment(read_day_fact(payload), since=raised.at, now=entry.at)
+    objection = replace(raised, answer=answer, reason=payload["reason"], answered_at=answered_at)
     return replace(state, objections={**state.objections, payload["order"]: objection})
 
 
@@ -271,6 +272,8 @@ def _apply_resolution_revoked(state: Resolution, entry: MeetingEntry) -> Resolut
     require(state.state != "revoked", _("该决议已撤销。"))
     require(state.state in {"passed", "posted", "in_force"}, _("已办结的决议不能撤销。"))
     require(entry.payload["reason"], _("请填写撤销原因和所依据的决议。"))
+
+    require_day_since(read_day_fact(entry.payload), state.passed_at, entry.at)
 
     reason = entry.payload["reason"]
     moot_objections = {

@@ -65,6 +65,7 @@ def submit_resolution_objection(request: Request, number: str) -> HttpResponse:
             person=person,
             name=data.get("name", ""),
             phone=data.get("phone", ""),
+            on=data.get("on"),
             key=data["key"],
             by=by,
             now=now,

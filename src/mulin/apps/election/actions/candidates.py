@@ -29,6 +29,7 @@ from mulin.core.people.life_events import fill_vacancy
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind
 from mulin.core.places.normalization import build_name_key, collapse_whitespace
+from mulin.core.records.act_days import build_day_fact
 from mulin.core.refusals import require
 
 MAX_PLEDGES = 5
@@ -154,6 +155,7 @@ def nominate_candidate(
     kin: Sequence[int] = (),
     checker: str = "",
     of_age: bool = False,
+    on: date | None = None,
     key: str = "",
 ) -> None:
     """Nominate a person for one or more posts; with `checker`, also record a passed eligibility check.
@@ -192,6 +194,7 @@ def nominate_candidate(
                 "proposer": proposer,
                 "proposers": candidate.proposers,
                 "digest": compute_candidate_digest(candidate, []),
+                **build_day_fact(on, now),
             },
         )
 
@@ -221,6 +224,7 @@ def nominate_several_candidates(
     proposers: int | None = None,
     checker: str = "",
     of_age: bool = False,
+    on: date | None = None,
     key: str = "",
 ) -> None:
     """Nominate several people with the same proposer, all or none."""
@@ -239,6 +243,7 @@ def nominate_several_candidates(
                 proposers=proposers,
                 checker=checker,
                 of_age=of_age,
+                on=on,
                 by=by,
                 now=now,
             )
@@ -360,7 +365,9 @@ def confirm_several_candidates(
             confirm_candidate_eligible(number=number, order=order, checker=checker, by=by, now=now)
 
 
-def withdraw_candidate(*, number: str, order: int, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
+def withdraw_candidate(
+    *, number: str, order: int, reason: str, by: Viewer, now: datetime, on: date | None = None, key: str = ""
+) -> None:
     """Record that a candidate withdrew, declined a seat or was found ineligible, with a public reason."""
     with election_transaction(number, by=by, now=now, key=key) as locked:
         if locked.is_replay:
@@ -368,7 +375,9 @@ def withdraw_candidate(*, number: str, order: int, reason: str, by: Viewer, now:
 
         candidate = _get_candidate_or_404(locked, order)
         cleaned_reason = clean_required_line(reason, max_length=120, missing_message=_("请填写原因。"))
-        locked.apply_entry("candidate_withdrew", {"key": str(order), "reason": cleaned_reason})
+        locked.apply_entry(
+            "candidate_withdrew", {"key": str(order), "reason": cleaned_reason, **build_day_fact(on, now)}
+        )
 
         candidate.withdrawn = True
         candidate.save(update_fields=["withdrawn"])

@@ -20,6 +20,7 @@ from mulin.core.groups.models import Group, Office
 from mulin.core.groups.office_holders import require_supervisor_independence
 from mulin.core.meetings.actions.scheduling import clean_long_text, clean_required_line
 from mulin.core.people.models import Person
+from mulin.core.records.act_days import build_day_fact
 from mulin.core.records.locking import lock_row
 from mulin.core.records.sealed_texts import store_sealed_text
 from mulin.core.refusals import Refusal, require
@@ -71,7 +72,15 @@ def _get_viewer_election_authority(locked: ElectionTransaction) -> str:
 
 
 def rule_on_result_objection(
-    *, number: str, order: int, upheld: bool, reason: str, by: Viewer, now: datetime, key: str = ""
+    *,
+    number: str,
+    order: int,
+    upheld: bool,
+    reason: str,
+    by: Viewer,
+    now: datetime,
+    on: date | None = None,
+    key: str = "",
 ) -> None:
     """Uphold or reject an objection to an election result, with a public reason."""
     with election_transaction(number, by=by, now=now, key=key) as locked:
@@ -93,6 +102,7 @@ def rule_on_result_objection(
                 "upheld": upheld,
                 "reason": cleaned_reason,
                 "text": sealed_payload,
+                **build_day_fact(on, now),
                 "body": _get_viewer_election_authority(locked),
             },
         )

@@ -30,6 +30,7 @@ from mulin.core.people.models import Person
 from mulin.core.people.rules.ages import has_reached_age
 from mulin.core.people.rules.presence import describe_departure, has_departed, require_present
 from mulin.core.places.models import Kind
+from mulin.core.records.act_days import build_day_fact
 from mulin.core.records.sealed_texts import store_sealed_text
 from mulin.core.refusals import Refusal, require
 
@@ -319,7 +320,15 @@ def object_to_voter_list(
 
 
 def rule_on_voter_list_objection(
-    *, number: str, order: int, upheld: bool, text: str, by: Viewer, now: datetime, key: str = ""
+    *,
+    number: str,
+    order: int,
+    upheld: bool,
+    text: str,
+    by: Viewer,
+    now: datetime,
+    on: date | None = None,
+    key: str = "",
 ) -> None:
     """Record the ruling on an objection to the voter list.
 
@@ -336,7 +345,9 @@ def rule_on_voter_list_objection(
 
         require(words, _("请填写内容。"))
         objection.ruling, sealed_payload = store_sealed_text(words)
-        locked.apply_entry("list_ruled", {"order": order, "upheld": upheld, "text": sealed_payload})
+        locked.apply_entry(
+            "list_ruled", {"order": order, "upheld": upheld, "text": sealed_payload, **build_day_fact(on, now)}
+        )
         objection.save(update_fields=["ruling"])
 
         notice = "您对名单的申诉成立。" if upheld else "您对名单的申诉不成立，理由详见公告栏。"

@@ -8,6 +8,7 @@ from django.utils.translation import pgettext_lazy
 
 from mulin.apps.election.queries.election_file import ElectionFile
 from mulin.apps.election.rules.preparation import NOTICES
+from mulin.core.records.day_corrections import describe_late_entry
 from mulin.core.records.writing import EntryData
 from mulin.core.workbench import TimelineItem
 from mulin.core.workbench.register_history import build_register_timeline
@@ -53,7 +54,9 @@ def _describe_history_entry(file: ElectionFile, line: EntryData) -> str:
     else:
         parts = []
 
-    return " · ".join(filter(None, [*parts, payload.get("reason"), payload.get("approved_by")]))
+    return " · ".join(
+        filter(None, [*parts, payload.get("reason"), payload.get("approved_by"), describe_late_entry(line)])
+    )
 
 
 def list_election_history(file: ElectionFile, candidate: int | None = None) -> list[TimelineItem]:

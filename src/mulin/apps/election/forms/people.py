@@ -28,6 +28,7 @@ from mulin.apps.election.forms.step_form import PERSON_HELP_TEXT, StepForm, buil
 from mulin.apps.election.models import Pledge
 from mulin.apps.election.queries import schedule, voter_register
 from mulin.apps.election.rules import preparation, rules_text
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import DayField, WholeNumberField
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.i18n.language import format_short_date
@@ -177,6 +178,7 @@ class ListRulingForm(StepForm):
     order = forms.TypedChoiceField(label=_("申诉"), coerce=int, widget=forms.RadioSelect)
     upheld = build_yes_no_field(_("处理结果"), _("成立，更正名单"), _("不成立"))
     text = build_multiline_field(_("理由"), 1000, help_text=_("将印在张贴的处理结果上"))
+    on = ActDayField(label=_("处理日期"))
 
     def adapt_fields(self) -> None:
         """Offer the objections that await a ruling."""
@@ -234,6 +236,7 @@ class NominationForm(_CandidateForm):
     proposers = WholeNumberField(label=_("联名人数"), min_value=0, max_value=30_000, required=False)
     checker = forms.CharField(label=_("审查人"), max_length=80, required=False)
     of_age = _build_age_verified_field()
+    on = ActDayField(label=_("提名日期"))
     field_order = ["who", "posts", "woman", "proposer", "proposers", "checker"]
 
     def adapt_fields(self) -> None:
@@ -266,6 +269,7 @@ class NominationsForm(StepForm):
     proposers = WholeNumberField(label=_("联名人数"), min_value=0, max_value=30_000, required=False)
     checker = forms.CharField(label=_("审查人"), max_length=80, required=False)
     of_age = _build_age_verified_field()
+    on = ActDayField(label=_("提名日期"))
 
     def adapt_fields(self) -> None:
         """Add a name field and a sex field for each line."""
@@ -446,3 +450,4 @@ class WithdrawalForm(CandidateStepForm):
     """The form for the public reason why a candidate no longer stands."""
 
     reason = PublicTextField(label=_("原因（公开）"), max_length=120, help_text=_("例如：本人退出、不符合条件"))
+    on = ActDayField()

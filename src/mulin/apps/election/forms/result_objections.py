@@ -9,6 +9,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.election.forms.people import ObjectionForm
 from mulin.apps.election.forms.step_form import ReasonForm, StepForm, build_multiline_field, build_yes_no_field
 from mulin.apps.election.rules import result_text
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.public_text import PublicTextField
 
 
@@ -38,6 +39,7 @@ class ResultRulingForm(StepForm):
         widget=forms.Textarea(attrs={"rows": 3}),
         help_text=_("请勿填写异议人姓名"),
     )
+    on = ActDayField(label=_("处理日期"))
 
     def adapt_fields(self) -> None:
         """Offer the objections that await a ruling."""

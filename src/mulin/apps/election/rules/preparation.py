@@ -16,8 +16,9 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.election.rules import ballots, rules_text
 from mulin.apps.election.rules.defaults import parse_election_rules
 from mulin.apps.election.rules.state import CandidateState, ElectionState, Fact, Notice, Objection
-from mulin.core.dates import to_local_date
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.i18n.language import format_short_date
+from mulin.core.records.act_days import read_day_fact, require_day_since
 from mulin.core.refusals import Refusal, require
 
 MAX_CANDIDATES = 30
@@ -153,13 +154,14 @@ def apply_voter_list_objection(state: ElectionState, fact: Fact, at: datetime) -
     return replace(state, objections=(*state.objections, Objection(day)))
 
 
-def apply_voter_list_ruling(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
+def apply_voter_list_ruling(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Record the election committee's ruling on an objection to the voter list."""
     objections = list(state.objections)
     index = fact["order"] - 1
     objection = objections[index]
     is_about_voter_list = not objection.vote
     require(objection.upheld is None and is_about_voter_list, _("该申诉已处理。"))
+    require_day_since(read_day_fact(fact), start_of_day(objection.on), at)
     objections[index] = replace(objection, upheld=fact["upheld"])
     return replace(state, objections=tuple(objections), outdated_notices=state.outdated_notices | {"rulings"})
 

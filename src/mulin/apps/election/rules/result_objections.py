@@ -15,7 +15,8 @@ from datetime import date, datetime
 from django.utils.translation import gettext as _
 
 from mulin.apps.election.rules.state import ElectionState, Fact, Objection, SetAside, Vote
-from mulin.core.dates import to_local_date
+from mulin.core.dates import start_of_day, to_local_date
+from mulin.core.records.act_days import read_day_fact, require_day_since
 from mulin.core.refusals import Refusal, require
 
 # who decided
@@ -37,12 +38,13 @@ def _require_higher_body_after_inauguration(state: ElectionState, fact: Fact) ->
     require(not state.begun_on or fact["body"] == HIGHER, _("新一届已任职，须由街道（乡镇）处理。"))
 
 
-def apply_result_objection_ruling(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
+def apply_result_objection_ruling(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Record the ruling on an objection to a result; upholding one requires a remedy to have been applied."""
     objection = state.result_objections.get(fact["order"])
     if objection is None or objection.upheld is not None:
         raise Refusal(_("该异议已处理。"))
 
+    require_day_since(read_day_fact(fact), start_of_day(objection.on), at)
     _require_higher_body_after_inauguration(state, fact)
 
     # The remedies are a recount, an annulment and withdrawing a candidate. `change_count` is computed from the votes

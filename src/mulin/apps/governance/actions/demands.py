@@ -29,8 +29,9 @@ from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
+from mulin.core.records.act_days import require_day_since
 from mulin.core.records.writing import RegisterWriter, write_to_register
-from mulin.core.refusals import require
+from mulin.core.refusals import Refusal, require
 
 MAX_OPEN_DEMANDS_PER_PERSON = 3
 
@@ -74,7 +75,7 @@ def start_meeting_demand(
 
         demand = Demand.objects.create(thread=thread, place=place, area=area or place, body=body, topic=topic)
         _add_signatures(writer, demand, [person], signed_at, of_age=of_age, first=True)
-        _recount_demand_signatures(writer, demand, "demand_started")
+        _recount_demand_signatures(writer, demand, "demand_started", on)
         idempotency.store_form_token_result(key, thread.number)
 
     return demand
@@ -90,18 +91,24 @@ def sign_meeting_demand(
         new_signers = [person for person in dict.fromkeys(people) if person not in signers]
         if new_signers:
             _add_signatures(writer, demand, new_signers, to_act_moment(on, now), of_age=of_age)
-            _recount_demand_signatures(writer, demand, "demand_signed")
+            _recount_demand_signatures(writer, demand, "demand_signed", on)
     return len(new_signers)
 
 
-def withdraw_demand_signature(*, number: str, person: Person, by: Viewer, now: datetime) -> None:
+def withdraw_demand_signature(
+    *, number: str, person: Person, by: Viewer, now: datetime, on: date | None = None
+) -> None:
     """Remove a signature from an open demand, notifying the signer if somebody else removed it."""
     with write_to_register(by=by, now=now) as writer:
         demand = lock_governance_record(Demand, number)
         _require_editable_demand(demand, by, [person])
-        deleted_count, _counts_by_model = demand.signatures.filter(person=person).delete()
-        require(deleted_count, _("名单中没有此人。"))
-        _recount_demand_signatures(writer, demand, "demand_withdrawn")
+        signature = demand.signatures.filter(person=person).first()
+        if signature is None:
+            raise Refusal(_("名单中没有此人。"))
+
+        require_day_since(on, signature.at, now)
+        signature.delete()
+        _recount_demand_signatures(writer, demand, "demand_withdrawn", on)
         if str(person.uuid) != by.person:
             _notify_about_demand(demand, [person], "您的签名已撤回。如非本人意愿，您可以重新签名。", now)
 
@@ -180,7 +187,7 @@ def _add_signatures(
     )
 
 
-def _recount_demand_signatures(writer: RegisterWriter, demand: Demand, verb: str) -> None:
+def _recount_demand_signatures(writer: RegisterWriter, demand: Demand, verb: str, on: date | None = None) -> None:
     """Count the signatures anew and save the demand under the entry type `verb`; enough of them convene the meeting."""
     day = to_local_date(writer.now)
     # There is one count for each method of counting signers, and enough signatures by any one method suffice.
@@ -198,7 +205,7 @@ def _recount_demand_signatures(writer: RegisterWriter, demand: Demand, verb: str
         demand.due_on = reached_on + rules.CALL_WITHIN
         verb = "demand_reached"
 
-    save_governance_record(writer, demand, verb, demand.state)
+    save_governance_record(writer, demand, verb, demand.state, on)
     if demand.state == Demand.State.REACHED:
         convene_demanded_meeting(number=demand.thread.number, by=SYSTEM, now=writer.now)
         _notify_about_demand(

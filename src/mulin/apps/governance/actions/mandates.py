@@ -12,7 +12,7 @@ from mulin.apps.governance import rules
 from mulin.apps.governance.actions import numbered_records
 from mulin.apps.governance.models import Mandate
 from mulin.core import parsing
-from mulin.core.dates import to_local_date
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.events import ResolutionRevoked
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.meetings import queries
@@ -24,6 +24,7 @@ from mulin.core.meetings.rules.powers import list_topics_assembly_may_delegate
 from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
+from mulin.core.records.act_days import require_day_since
 from mulin.core.records.models import Thread
 from mulin.core.records.numbering import parse_register_number
 from mulin.core.records.writing import load_thread_entries, write_to_register
@@ -100,14 +101,15 @@ def record_mandate(
     return mandate
 
 
-def end_mandate(*, number: str, reason: str, by: Viewer, now: datetime) -> None:
+def end_mandate(*, number: str, reason: str, by: Viewer, now: datetime, on: date | None = None) -> None:
     """End a mandate, removing it from agenda items that are still undecided."""
     with write_to_register(by=by, now=now) as writer:
         mandate = numbered_records.lock_governance_record(Mandate, number)
         require_permission_at(by, "meeting.call", mandate.place.path)
         if not mandate.ended_why:
+            require_day_since(on, start_of_day(mandate.starts_on), now)
             mandate.ended_why = clean_required_line(reason, 200, _("请填写原因。"))
-            numbered_records.save_governance_record(writer, mandate, "mandate_ended", "closed")
+            numbered_records.save_governance_record(writer, mandate, "mandate_ended", "closed", on)
             _refresh_agenda_item_mandates(mandate.place, by, now)
 
 

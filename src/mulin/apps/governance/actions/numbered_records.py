@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+from datetime import date
 from typing import TypeVar
 
 from mulin.apps.governance.models import Registered
 from mulin.core.dates import to_local_date
 from mulin.core.places.models import Place
+from mulin.core.records.act_days import build_day_fact
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.models import Thread
 from mulin.core.records.writing import RegisterWriter
@@ -27,8 +29,10 @@ def lock_governance_record(model: type[Row], number: str) -> Row:
     return lock_row_or_404(model, "thread", "place", thread__number=number)
 
 
-def save_governance_record(writer: RegisterWriter, row: Registered, verb: str, state: str) -> None:
+def save_governance_record(
+    writer: RegisterWriter, row: Registered, verb: str, state: str, on: date | None = None
+) -> None:
     """Save a demand, mandate or appraisal, write its data as a register entry and update its thread's state."""
     row.save()
-    writer.add_entry(row.thread, verb, row.facts())
+    writer.add_entry(row.thread, verb, row.facts() | build_day_fact(on, writer.now))
     writer.update_thread(row.thread, state=state)

@@ -112,7 +112,7 @@ def _build_meeting_demand_staff_actions(request: Request, demand: Demand) -> dic
         "strike": Action(
             _("代本人撤回签名"),
             lambda form: demands.withdraw_demand_signature(
-                person=resolve_person_field(form, "who", by), **action_arguments
+                person=resolve_person_field(form, "who", by), on=form.cleaned_data["on"], **action_arguments
             ),
             ResidentLookupForm,
             offered=is_open,

@@ -18,7 +18,9 @@ from mulin.apps.reporting.policies import CARE_WORK_PERMISSION
 from mulin.apps.reporting.rules import PROVISIONS
 from mulin.core import gate
 from mulin.core.access.actor_names import get_actor_names_for_data_subject
+from mulin.core.dates import drop_unknown_time, to_act_moment
 from mulin.core.gate import Viewer
+from mulin.core.records.day_corrections import mark_late_entry
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action, Link, Record, TimelineItem, serve_record
 
@@ -30,11 +32,9 @@ def _build_breadcrumb_parent_link(viewer: Viewer) -> Link:
 
 def _list_report_history(report: Report) -> list[TimelineItem]:
     names = get_actor_names_for_data_subject([report.noted_by, report.closed_by])
-    items = [
-        TimelineItem(
-            report.noted_at, _("登记情况"), names.get(report.noted_by, ""), quote=report.words.text, icon="inbox"
-        )
-    ]
+    seen_at = drop_unknown_time(to_act_moment(report.seen_on, report.noted_at))
+    opening = mark_late_entry(_("登记情况"), seen_at, report.noted_at)
+    items = [TimelineItem(seen_at, opening, names.get(report.noted_by, ""), quote=report.words.text, icon="inbox")]
     if report.closed_at and report.outcome:
         if report.authority:
             title = _("已向%(authority)s报告") % {"authority": report.get_authority_display()}

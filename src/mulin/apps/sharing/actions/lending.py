@@ -33,6 +33,7 @@ from mulin.core.people.rules.presence import describe_departure, has_departed
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.open_days import OpenDays
 from mulin.core.records import attachments
+from mulin.core.records.act_days import compute_act_moment
 from mulin.core.records.day_corrections import record_date_correction
 from mulin.core.refusals import Refusal, require
 
@@ -516,16 +517,10 @@ def hand_over_reservation(*, loan: Loan, copy: Copy, by: Viewer, now: datetime, 
         require(lend_result.loan, " ".join(lend_result.objections))
 
 
-def _date_return_back(loan: Loan, on: date | None, by: Viewer, now: datetime) -> None:
-    """Give a loan that has just been returned an earlier day, visibly: it may decide whether the return was late."""
-    if on is None or on == to_local_date(now):
-        return
-
-    lent_at = loan.out_at or now
-    require(on >= to_local_date(lent_at), _("归还时间不能早于借出时间。"))
-    returned_at = max(start_of_day(on), lent_at)
-    if Loan.objects.filter(pk=loan.pk, state=State.BACK).update(closed_at=returned_at):
-        record_date_correction(loan, gettext_noop("归还时间"), now, returned_at, ref=by.ref, now=now)
+def _date_loan_end_back(loan: Loan, label: str, ended_at: datetime, by: Viewer, now: datetime) -> None:
+    """Give a loan that has just ended an earlier moment, visibly: it may decide whether the loan was overdue."""
+    if Loan.objects.filter(pk=loan.pk, state__in=(State.BACK, State.LOST)).update(closed_at=ended_at):
+        record_date_correction(loan, label, now, ended_at, ref=by.ref, now=now)
 
 
 def record_return_condition(
@@ -555,21 +550,24 @@ def record_return_condition(
         if broken:  # a copy in good order is KEPT even while on loan; a lost or withdrawn one keeps its state
             Copy.objects.filter(pk=loan.copy.pk, state=Copy.State.KEPT).update(state=Copy.State.BROKEN)
         if loan.state == State.OUT:
+            returned_at = compute_act_moment(on, since=loan.out_at or now, now=now)
             return_copy(copy=loan.copy, station=loan.station, by=by, now=now)
-            _date_return_back(loan, on, by, now)
+            _date_loan_end_back(loan, gettext_noop("归还时间"), returned_at, by, now)
 
         Loan.objects.filter(pk=loan.pk).update(**changes)
         assign_free_copies(loan.item, now)
         recheck_item_reservations(loan.item, now)
 
 
-def mark_loan_lost(*, loan: Loan, by: Viewer, now: datetime) -> None:
+def mark_loan_lost(*, loan: Loan, by: Viewer, now: datetime, on: date | None = None) -> None:
     """Record a borrowed copy as lost; the loss is counted but has no consequence for the borrower."""
     with transaction.atomic():
         loan = lock_loan(loan, by, now)
         if loan.state == State.OUT:
+            lost_at = compute_act_moment(on, since=loan.out_at or now, now=now)
             copy_id = loan.copy_id or 0  # the 0 only satisfies the type checker, and matches no copy
             Copy.objects.filter(pk=copy_id).update(state=Copy.State.LOST, box=None)
             close_loan(loan, State.LOST, now)
+            _date_loan_end_back(loan, gettext_noop("遗失日期"), lost_at, by, now)
             reminders.withdraw_loan_reminder(loan, now)
             recheck_item_reservations(loan.item, now)

@@ -17,12 +17,19 @@ from django.utils.translation import gettext_noop
 
 from mulin.apps.sharing.actions import lending, reservations, waiting_list
 from mulin.apps.sharing.desk.loan_list import build_loan_state_cell
-from mulin.apps.sharing.forms import DeclineReasonForm, HandOverForm, RenewalForm, ReturnConditionForm, ReturnForm
+from mulin.apps.sharing.forms import (
+    DeclineReasonForm,
+    HandOverForm,
+    LossForm,
+    RenewalForm,
+    ReturnConditionForm,
+    ReturnForm,
+)
 from mulin.apps.sharing.models import WAITING_STATES, Copy, ItemKind, Loan
 from mulin.apps.sharing.queries import loans, scanning
 from mulin.apps.sharing.rules.lending_terms import get_requested_loan_period
 from mulin.core import gate, storage
-from mulin.core.dates import to_local_date
+from mulin.core.dates import drop_unknown_time, to_local_date
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids, mark_as_download
 from mulin.core.i18n.language import format_short_date
 from mulin.core.notifications.arrangements_desk import add_dependency_check
@@ -153,7 +160,7 @@ def _list_loan_history(loan: Loan) -> list[TimelineItem]:
         photos = ((reverse("sharing:photo", args=[loan.uuid]), _("归还时的照片")),) if loan.photo_id else ()
         icon = "check" if loan.state == State.BACK else "circle-x"
         title = str(build_loan_state_cell(loan).text)
-        timeline.append(TimelineItem(loan.closed_at, title, text=text, icon=icon, photos=photos))
+        timeline.append(TimelineItem(drop_unknown_time(loan.closed_at), title, text=text, icon=icon, photos=photos))
 
     return timeline[::-1]
 
@@ -285,7 +292,8 @@ def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str
         ),
         "lose": Action(
             _("登记遗失"),
-            lambda _form: lending.mark_loan_lost(**action_kwargs),
+            lambda form: lending.mark_loan_lost(**action_kwargs, **form.cleaned_data),
+            LossForm,
             offered=is_out,
             icon="circle-help",
             note=_("登记遗失仅用于统计，不要求赔偿。找回后扫码即可恢复。"),

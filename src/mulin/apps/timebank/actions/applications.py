@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime
+from datetime import date, datetime
 
 from django.db import transaction
 from django.utils.translation import gettext as _
@@ -21,6 +21,7 @@ from mulin.apps.timebank.queries.statement import compute_expired_minutes
 from mulin.apps.timebank.rules.participants import get_actor_ledger_id, is_viewer_among_participants
 from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.core import gate
+from mulin.core.dates import to_act_moment
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.places.normalization import collapse_whitespace
@@ -47,6 +48,7 @@ def create_card_application(
     relation: str = "",
     words: str = "",
     service: str = "",
+    on: date | None = None,
     key: str = "",
 ) -> Application:
     """Record an application to change a time-bank card, to be decided by somebody who did not enter it."""
@@ -69,6 +71,7 @@ def create_card_application(
         if kind == Kind.REDEEM:
             redemptions.require_spendable_minutes(person, minutes, now)
 
+        asked_at = to_act_moment(on, now)
         application = Application.objects.create(
             kind=kind,
             person=person,
@@ -78,7 +81,8 @@ def create_card_application(
             relation=relation if to else "",
             words=collapse_whitespace(words)[:200],
             service=service,
-            asked_at=now,
+            asked_at=asked_at,
+            ask_recorded_at=now if asked_at < now else None,
             entered_by=get_actor_ledger_id(by),
         )
         idempotency.store_form_token_result(key, str(application.uuid))

@@ -93,8 +93,9 @@ def _restore_plan_if_possible(help_session: Help, now: datetime) -> bool:
 def _withdraw_card_closure(event: PersonStayed) -> None:
     """Withdraw the application to close the card of a resident who was wrongly recorded as gone."""
     open_applications = Application.objects.filter(person__uuid=event.person, state=Application.State.ASKED)
+    was_typed_since = Q(asked_at__gte=event.left_at) | Q(ask_recorded_at__gte=event.left_at)
     with override("zh-hans"):
-        open_applications.filter(kind=Application.Kind.CLOSE, asked_at__gte=event.left_at).update(
+        open_applications.filter(was_typed_since, kind=Application.Kind.CLOSE).update(
             state=Application.State.REFUSED, why=_("记录已更正，无需办理"), decided_at=event.at, decided_by=SYSTEM.ref
         )
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from datetime import datetime, timedelta
+from datetime import date, datetime, timedelta
 
 from django.db import transaction
 from django.utils.translation import gettext as _
@@ -16,7 +16,7 @@ from mulin.apps.timebank.rules.laws import RECORD_DAYS, compute_deadline_to_reco
 from mulin.apps.timebank.rules.participants import get_actor_ledger_id, is_viewer_among_participants
 from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.core import gate
-from mulin.core.dates import to_local_date
+from mulin.core.dates import to_act_moment, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
 from mulin.core.people import availability
@@ -74,6 +74,7 @@ def request_or_offer_help(
     by: Viewer,
     now: datetime,
     from_card: bool = False,
+    on: date | None = None,
     key: str = "",
 ) -> Help:
     """Record that somebody wants or offers help; a worker then finds a match."""
@@ -88,6 +89,7 @@ def request_or_offer_help(
 
     state = State.OFFERED if is_offer else State.ASKED
     role_field = "helper" if is_offer else "served"
+    asked_at = to_act_moment(on, now)
     with transaction.atomic():
         saved_uuid = idempotency.claim_form_token(key, now=now)
         if saved_uuid is not None:
@@ -100,7 +102,8 @@ def request_or_offer_help(
             service=service,
             place_path=person.place_path,
             words=collapse_whitespace(words)[:200],
-            asked_at=now,
+            asked_at=asked_at,
+            ask_recorded_at=now if asked_at < now else None,
             from_card=pays_from_card,
             requested=not is_offer,
             **{role_field: person},

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime, timedelta
+from datetime import date, datetime, timedelta
 
 from django.db import transaction
 from django.db.models import Sum
@@ -59,7 +59,15 @@ def require_spendable_minutes(person: Person, minutes: int, now: datetime) -> No
 
 
 def redeem_hours(
-    *, holder: Holder, minutes: int, by: Viewer, now: datetime, service: str = "", words: str = "", key: str = ""
+    *,
+    holder: Holder,
+    minutes: int,
+    by: Viewer,
+    now: datetime,
+    service: str = "",
+    words: str = "",
+    on: date | None = None,
+    key: str = "",
 ) -> Help:
     """Request help to be paid with at most this many minutes; if nobody helps, they stay on the card."""
     gate.require_permission(by, MANAGE_HOURS_PERMISSION, holder)
@@ -71,7 +79,14 @@ def redeem_hours(
         person = Holder.objects.select_for_update().get(pk=holder.pk).person
         require_spendable_minutes(person, minutes, now)
         help_session = helping.request_or_offer_help(
-            person=person, service=service or Service.VISIT, words=words, is_offer=False, from_card=True, by=by, now=now
+            person=person,
+            service=service or Service.VISIT,
+            words=words,
+            is_offer=False,
+            from_card=True,
+            on=on,
+            by=by,
+            now=now,
         )
         help_session.redeemed = minutes
         help_session.save(update_fields=["redeemed"])

@@ -345,7 +345,7 @@ def _submit_redemption(request: Request, person: Person, form: CardUseForm) -> s
     """Redeem hours for a help request and return the URL where a helper is chosen."""
     by = request.viewer
     now = timezone.now()
-    request_fields = {name: form.cleaned_data[name] for name in ("service", "words", "key")}
+    request_fields = {name: form.cleaned_data[name] for name in ("service", "words", "on", "key")}
     holder = accounts.get_or_open_account_atomically(person, by=by, now=now)
     help_request = redemptions.redeem_hours(
         holder=holder, minutes=form.get_total_minutes(), by=by, now=now, **request_fields
@@ -379,6 +379,7 @@ def _submit_card_transaction(use: str, person: Person, by: Viewer, form: CardUse
         to=recipient,
         relation=cleaned.get("relation", ""),
         words=cleaned.get("words", ""),
+        on=cleaned.get("on"),
         by=by,
         now=now,
         key=cleaned["key"],

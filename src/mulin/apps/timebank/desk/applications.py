@@ -27,10 +27,11 @@ from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.apps.timebank.table import export_application_rows
 from mulin.core import gate
 from mulin.core.access import actor_names
-from mulin.core.dates import to_local_date
+from mulin.core.dates import drop_unknown_time, to_local_date
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.places.list_filters import build_community_filter
 from mulin.core.places.queries import get_community_title
+from mulin.core.records.day_corrections import mark_late_entry
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
@@ -123,7 +124,10 @@ def _list_application_history(application: Application) -> list[TimelineItem]:
         return staff_names.get(f"login:{actor_uuid}", "")
 
     applicant = get_actor_name(application.entered_by)
-    submission = TimelineItem(application.asked_at, _("提交申请"), who=applicant, quote=application.words, icon="inbox")
+    title = mark_late_entry(_("提交申请"), application.asked_at, application.ask_recorded_at)
+    submission = TimelineItem(
+        drop_unknown_time(application.asked_at), title, who=applicant, quote=application.words, icon="inbox"
+    )
     if not application.decided_at:
         return [submission]
 

@@ -38,10 +38,11 @@ from mulin.apps.timebank.rules.participants import is_viewer_among_participants
 from mulin.core import gate
 from mulin.core.access import actor_names
 from mulin.core.access.participants import resolve_participant_field
-from mulin.core.dates import to_local_date
+from mulin.core.dates import drop_unknown_time, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.forms.person_field import resolve_person_field
 from mulin.core.places.queries import get_community_title
+from mulin.core.records.day_corrections import mark_late_entry
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, TimelineItem, serve_action, serve_record
 
@@ -86,7 +87,8 @@ def _list_help_timeline(help_session: Help) -> list[TimelineItem]:
     was_arranged_directly = help_session.asked_at == help_session.planned_at
     if not was_arranged_directly and not help_session.unbooked:
         title = _("登记需求") if help_session.requested else _("志愿报名")
-        items.append(TimelineItem(help_session.asked_at, title, icon="inbox"))
+        title = mark_late_entry(title, help_session.asked_at, help_session.ask_recorded_at)
+        items.append(TimelineItem(drop_unknown_time(help_session.asked_at), title, icon="inbox"))
 
     if help_session.planned_at:
         items.append(

@@ -10,6 +10,7 @@ from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
 from mulin.apps.timebank.models import Relation, Service
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import TokenField, WholeNumberField
 from mulin.core.people.forms.person_field import PersonField
 
@@ -49,6 +50,7 @@ CARD_USES: dict[str, tuple[str | Promise, str | Promise, tuple[str, ...]]] = {
     ),
 }
 SELF_SERVICE_USES = ("redeem", "donate", "gift", "grant")  # what holders can do themselves, on a phone
+_REQUESTED_USES = ("redeem", "gift", "grant", "writeoff", "close")  # somebody asks on a day; the ledger moves later
 
 
 class CardUseForm(forms.Form):
@@ -61,11 +63,14 @@ class CardUseForm(forms.Form):
     hours = WholeNumberField(label=_("小时数"), min_value=0, max_value=10_000, initial=1)
     minutes = WholeNumberField(label=_("分钟数"), min_value=0, max_value=59, initial=0)
     words = forms.CharField(label=_("需求或原因"), required=False, max_length=200, help_text=_("仅社工可见"))
+    on = ActDayField(label=_("申请日期"))
 
     def __init__(self, use: str, *args: Any, own: bool = False, **kwargs: Any) -> None:
         """Keep the fields of this use; with `own`, the holder fills in the form, not a worker."""
         super().__init__(*args, **kwargs)
         _title, _note, field_names = CARD_USES[use]
+        if use in _REQUESTED_USES and not own:
+            field_names = (*field_names, "on")
         for name in set(self.fields) - {"key", *field_names}:
             del self.fields[name]
 

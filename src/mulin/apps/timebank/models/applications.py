@@ -57,6 +57,7 @@ class Application(models.Model):
     service = models.CharField(max_length=12, blank=True, choices=CurrentChoices(Service))
     words = models.CharField(max_length=200, blank=True)  # the applicant's need or reason
     asked_at = models.DateTimeField()
+    ask_recorded_at = models.DateTimeField(null=True)  # when it was typed, if on a later day
     entered_by = models.CharField(max_length=60)
     decided_at = models.DateTimeField(null=True)
     decided_by = models.CharField(max_length=60, blank=True)

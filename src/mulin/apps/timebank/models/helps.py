@@ -95,6 +95,7 @@ class Help(models.Model):
     served = models.ForeignKey("people.Person", on_delete=models.SET_NULL, null=True, related_name="+")
     words = models.CharField(max_length=200, blank=True)  # the note written with the request or offer
     asked_at = models.DateTimeField()
+    ask_recorded_at = models.DateTimeField(null=True)  # when the request or offer was typed, if on a later day
     planned_at = models.DateTimeField(null=True)
     planned_from = models.DateTimeField(null=True)
     planned_until = models.DateTimeField(null=True)
