@@ -13,7 +13,7 @@ ON_POSTGRES := $(BIN)/python tools/with_postgres.py $(BIN)/python -m pytest
 APP_TESTS = $(or $(wildcard $(addsuffix /$(APP),tests/apps tests/core tests/operations tests)),$(error There is no app named $(APP)))
 unexport PYTHONDONTWRITEBYTECODE  # where it is set, every process would compile all it imports again
 .DEFAULT_GOAL := help
-.PHONY: help demo install wheels test test-full postgres format check soak chrome69 bench cluster streets coverage mutation bundle windows lock messages clean
+.PHONY: help demo install wheels test test-full full-on-sqlite full-on-postgres postgres format check soak chrome69 bench cluster streets coverage mutation bundle windows lock messages clean
 
 help:  ## Show these lines
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "make %-9s %s\n", $$1, $$2}' Makefile
@@ -31,9 +31,12 @@ wheels: | $(VENV)/bin/python  ## Put Mulin and all it needs into wheels/, for a 
 	$(BIN)/python -m pip wheel $(OURS) --wheel-dir wheels .
 test: $(VENV)/dev  ## The tests without a database and every main path, with nothing but Python; all of one app: APP=sharing
 	$(BIN)/python -m pytest $(if $(APP),$(APP_TESTS) -m "not full",-m quick) $(BOTH)
-test-full: $(VENV)/dev  ## All the other tests, then on PostgreSQL those marked for it
+test-full: $(VENV)/dev  ## All the other tests, and on PostgreSQL those marked for it
+	@$(MAKE) --no-print-directory --jobs 2 --keep-going full-on-sqlite full-on-postgres  # each uses the other's waits
+full-on-sqlite:
 	$(BIN)/python -m pytest -m "not quick" $(BOTH)
-	$(ON_POSTGRES) tests -m "(postgresql or both_databases or main_path) and not browser and not once" $(BOTH)
+full-on-postgres:
+	$(ON_POSTGRES) tests -m "(postgresql or both_databases or main_path) and not browser and not once"
 postgres: $(VENV)/dev  ## Every data test on PostgreSQL, for a release
 	$(ON_POSTGRES) tests -m "not browser and not once" $(BOTH)
 format: $(VENV)/dev  ## Format Python, templates and style sheets
