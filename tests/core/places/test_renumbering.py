@@ -66,7 +66,7 @@ def test_a_renumbering_shows_what_it_touches_asks_about_a_used_name_and_is_taken
 
     form = street.open("/desk/buildings/").follow("3幢").follow("编辑楼栋")
     assert "在住居民 11 门牌 11 网格 1 “3幢”：记为曾用名，填写或导入时仍指这里。" in form.text
-    assert "2幢正在使用“2号楼”" in form.send(name="2号楼").text
+    assert "“2号楼”已有另一处在用（2幢）" in form.send(name="2号楼").text
     form.submit(name="4幢")
 
     question = street.open("/desk/buildings/").follow("2幢").follow("编辑楼栋").send(name="3幢")

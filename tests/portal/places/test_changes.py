@@ -312,6 +312,7 @@ def test_merged_communities_keep_their_numbers_and_staff_and_can_be_parted(
     assert build_login_viewer(town.logins["colleague"], today=date(2027, 1, 8)).can("meeting.call", "BG/HT/")
     assert not build_login_viewer(town.logins["colleague"], today=date(2027, 1, 9)).can("meeting.call", "BG/HT/")
     assert SavedView.objects.get().query == "community=BG%2FHT%2F"
+    assert "荷塘社区 2026年12月 月报" in town.open("/office/month/").text
     assert town.open("/community/GH/", "").url == "/community/HT/"
     assert town.open("/nearby/?community=GH", "").main.xpath(".//option[@selected][.='荷塘社区']")
     import_list(town, "姓名,社区,门牌\n贺丽,桂花社区,桂花社区3幢102")

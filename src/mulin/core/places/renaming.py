@@ -90,7 +90,7 @@ def require_name_unclaimed(place: Place, typed_name: str, by: Viewer) -> None:
     if holders := peers.list_holders(name):
         # Buildings of different estates may share a number, as their labels then name the estate.
         others = [holder for holder in holders if holder.parent_id == place.parent_id]
-        text = _("%(places)s正在使用“%(name)s”。在其中一处再次更名之前，填写或导入时无法区分这两处。")
+        text = _("“%(name)s”已有另一处在用（%(places)s）。在其中一处再次更名之前，填写或导入时无法区分这两处。")
     else:
         others = peers.list_former_holders(name)
         text = _("“%(name)s”是%(places)s的曾用名。更名后，填写或导入“%(name)s”都指这里，按旧编号写的名单须先改正。")

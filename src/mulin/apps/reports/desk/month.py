@@ -76,7 +76,7 @@ def parse_report_month_and_place(request: Request, text: str) -> tuple[Month, Pl
     subdistrict = next((place for place in places if place.kind == Kind.STREET), None)
 
     requested_path = request.GET.get("place", "")
-    candidates = places  # sorted by path, so the widest comes first
+    candidates = sorted(places, key=lambda place: place.ended_on is not None)  # the widest first, merged ones last
     if requested_path:
         candidates = [candidate for candidate in places if candidate.path == requested_path]
 

@@ -44,7 +44,8 @@ class StandInRow(NamedTuple):
 def _list_roles_lendable_to_stand_in(viewer: Viewer) -> QuerySet[RoleGrant]:
     """Return the viewer's role grants that can be lent to a stand-in; a grant that `stands_for` one is itself lent."""
     grants = RoleGrant.objects.current(to_local_date(timezone.now())).filter(stands_for=None, role__in=LENDABLE_ROLES)
-    return grants.filter(login__uuid=viewer.ref.removeprefix("login:")).select_related("place", "login").order_by("pk")
+    own_grants = grants.filter(login__uuid=viewer.ref.removeprefix("login:"), place__successor=None)
+    return own_grants.select_related("place", "login").order_by("pk")
 
 
 def _list_colleagues(viewer: Viewer) -> QuerySet[Login]:

@@ -98,12 +98,13 @@ class _TypedPerson:
         scope = Scope(viewer, within, preferred, with_guests=field.with_guests)
         door = door or form.cleaned_data.get(field.door_field, "")
         phone = form.cleaned_data.get(field.phone_field, "")
+        day = on or field.get_day(form)
         if marked_guest:  # the mark also keeps a name that the reader would cut or doubt
             typed_name = TypedName(Mention(marked_guest.name, phone=marked_guest.phone or phone, is_unregistered=True))
         else:
-            typed_name = typed_person.read_typed_person(self.text, within, door=door, phone=phone)
+            typed_name = typed_person.read_typed_person(self.text, within, door=door, phone=phone, on=day)
         self.mention = typed_name.mention
-        self.resolution = typed_person.resolve_typed_name(typed_name, self.text, scope, on=on or field.get_day(form))
+        self.resolution = typed_person.resolve_typed_name(typed_name, self.text, scope, on=day)
         self.namesakes = [build_namesake_details(person) for person in self.resolution.candidates]
         if self.namesakes:  # a new guest keeps the remark in her name
             report_remarks(list_mention_remarks([self.mention]))

@@ -23,14 +23,16 @@ LONGEST_QUOTE = 60  # characters of a typed text that a refusal repeats
 _CARD_NUMBER = re.compile(r"(?=.*\d)(?=.*[a-z])[a-z\d]{4}-?[a-z\d]{4}", re.IGNORECASE)
 
 
-def read_typed_person(text: str, within: str = "", *, door: str = "", phone: str = "") -> TypedName:
+def read_typed_person(
+    text: str, within: str = "", *, door: str = "", phone: str = "", on: date | None = None
+) -> TypedName:
     """Read a text, and the door and telephone typed beside it; refuse one that names several people."""
     # A scanner types the link in a card's QR code.
     looks_like_card = "://" in text or _CARD_NUMBER.fullmatch(text.strip())
     if looks_like_card or search.find_card_holder(text):
         return TypedName(Mention(card=text.strip()))
 
-    [line] = read_lines([f"{text} {door}".strip()], within)
+    [line] = read_lines([f"{text} {door}".strip()], within, on=on)
     require(len(line.names) < 2, _("此处只能填写一人。"))
 
     name = line.names[0] if line.names else TypedName(Mention(name=text.strip()))
@@ -49,7 +51,7 @@ def resolve_typed_name(name: TypedName, text: str, scope: Scope, *, on: date) ->
 
 def resolve_typed_person(text: str, scope: Scope, *, on: date, door: str = "") -> Resolution:
     """Return whom a name, door, telephone or card means on a day."""
-    return resolve_typed_name(read_typed_person(text, scope.within, door=door), text, scope, on=on)
+    return resolve_typed_name(read_typed_person(text, scope.within, door=door, on=on), text, scope, on=on)
 
 
 def find_resident_for_public_form(name: str, door: str, within: str, *, on: date) -> Person | None:
