@@ -11,8 +11,10 @@ import pytest
 from mulin.apps.care.actions import pair_ending, pair_resuming, pairing
 from mulin.apps.care.desk.people import describe_pair_end
 from mulin.apps.care.models import FollowUp, Pair
+from mulin.core.gate import SYSTEM
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications.models import Notification
+from mulin.core.people.actions.moves import record_departure, undo_departure
 from mulin.core.refusals import Refusal
 from tests.apps.care.town import (
     add_neighbour,
@@ -101,3 +103,15 @@ def test_an_end_typed_late_lies_on_its_day_and_is_undone_from_its_typing(world: 
 
     pair_resuming.undo_pair_end(**as_worker)
     assert pair.visits.get().state == "planned"
+
+
+def test_a_pair_ends_on_the_day_its_helper_left_and_returns_if_that_was_a_mistake(world: World, pair: Pair) -> None:
+    as_system = {"person": world.li, "by": SYSTEM, "now": later(days=8)}
+    record_departure(on=later(days=3).date(), **as_system)
+
+    pair.refresh_from_db()
+    assert (pair.had_ended_by(later(days=3)), pair.had_ended_by(later(days=4))) == (False, True)
+
+    undo_departure(**as_system)
+    pair.refresh_from_db()
+    assert (pair.state, pair.end_recorded_at) == ("active", None)

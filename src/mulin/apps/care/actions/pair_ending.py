@@ -158,19 +158,28 @@ def _build_departed_side_filter() -> Q:
     return Q(person__left_on__isnull=False) | ~build_taking_part_filter(column="helper__person")
 
 
+def _find_helpers_last_day(pair: Pair, now: datetime) -> date | None:
+    """Return the day on which a pair's helper died or moved away, if that is being recorded now."""
+    person = pair.helper.person
+    return person.left_on if person.left_noted_at == now else None
+
+
 def end_pairs_of_departed_people(*, now: datetime) -> int:
     """End the pairs in which either side has moved away or died, and return how many.
 
     Called when the departure is recorded, and by the scheduler for departures that came from an import.
     """
-    pairs = list(Pair.objects.filter(_build_departed_side_filter(), state__in=OPEN).select_related("person"))
+    pairs = list(
+        Pair.objects.filter(_build_departed_side_filter(), state__in=OPEN).select_related("person", "helper__person")
+    )
     if not pairs:
         return 0
 
     with transaction.atomic():
         for pair in pairs:
             end = Pair.End.HELPER if pair.person.left_on is None else Pair.End.HOME
-            close_pair(pair, end, now)
+            # After a resident's departure the helper may still have gone to the door, so that pair lasts until now.
+            close_pair(pair, end, now, on=_find_helpers_last_day(pair, now))
     return len(pairs)
 
 
@@ -202,9 +211,10 @@ def _on_departure_undone(event: PersonStayed) -> None:
 
     involves_person = Q(person__uuid=event.person) | Q(helper__person__uuid=event.person)
     has_departed = _build_departed_side_filter() | Q(helper__left_at__isnull=False)
-    # `event.left_at` is when the departure was recorded. The pairs that it ended have that same time in `ended_at`.
+    # `event.left_at` is when the departure was recorded. The ends that it caused were recorded at that same time.
+    was_ended_then = Q(ended_at=event.left_at) | Q(end_recorded_at=event.left_at)
     ended_pairs = Pair.objects.filter(
-        involves_person, state=Pair.State.ENDED, ended_at=event.left_at, end__in=[Pair.End.HELPER, Pair.End.HOME]
+        involves_person, was_ended_then, state=Pair.State.ENDED, end__in=[Pair.End.HELPER, Pair.End.HOME]
     )
     for pair in ended_pairs.exclude(has_departed).select_related("helper__person", "person").order_by("pk"):
         if _can_restore_pair(pair, event.left_at):
@@ -218,7 +228,8 @@ def _restore_pair(pair: Pair, *, ended_at: datetime, now: datetime) -> None:
     pair.state = Pair.State.ACTIVE if pair.began_at else Pair.State.PROPOSED
     pair.end = ""
     pair.ended_at = None
-    pair.save(update_fields=["state", "end", "ended_at"])
+    pair.end_recorded_at = None
+    pair.save(update_fields=["state", "end", "ended_at", "end_recorded_at"])
     if pair.began_at is None:
         notices.withdraw_pending_notices([pair], now)
         return
