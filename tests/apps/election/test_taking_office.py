@@ -281,3 +281,14 @@ def test_a_new_unit_has_no_preset_kind_and_the_election_form_says_which_kinds_it
 
     assert 'value="unit" selected' not in office.get("/desk/groups/new/").text
     assert "类别为“居（村）委会”或“党支部”" in office.get("/desk/elections/new/").text
+
+
+def test_terms_begin_on_the_day_the_result_was_posted_however_late_that_is_typed(hall):
+    nominate_slate(hall, "丁一").vote([build_write_in_ballot("ooooo-")] * 41)
+    posted_on = hall.today + timedelta(days=1)
+    typed_at = hall.now + timedelta(days=35)
+
+    results.install_elected_officers(number=hall.number, where="公告栏", on=posted_on, by=SYSTEM, now=typed_at)
+
+    assert hall.state.begun_on == posted_on
+    assert Office.objects.get(holder_name="丁一").starts_on == posted_on

@@ -43,6 +43,7 @@ from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.actions.scheduling import clean_required_line
 from mulin.core.meetings.models import Meeting
 from mulin.core.places.normalization import build_name_key
+from mulin.core.records.act_days import build_day_fact
 from mulin.core.records.attachments import create_attachment
 from mulin.core.records.models import Attachment
 from mulin.core.refusals import require
@@ -245,16 +246,16 @@ def _format_chinese_date(day: date) -> str:
         return format_short_date(day)
 
 
-def _list_current_terms_of_office(locked: ElectionTransaction, today: date) -> list[Office]:
-    offices = locked.row.group.offices.filter(Q(ends_on=None) | Q(ends_on__gte=today), starts_on__lte=today)
+def _list_current_terms_of_office(locked: ElectionTransaction, first_day: date) -> list[Office]:
+    offices = locked.row.group.offices.filter(Q(ends_on=None) | Q(ends_on__gte=first_day), starts_on__lte=first_day)
     return list(offices.select_related("group", "person").order_by("pk"))
 
 
-def _end_previous_terms_of_office(locked: ElectionTransaction, today: date, now: datetime) -> None:
-    """End the previous term's offices as of yesterday, since an office is still held on its last day."""
+def _end_previous_terms_of_office(locked: ElectionTransaction, first_day: date, now: datetime) -> None:
+    """End the previous term's offices on the eve of the new term, since an office is still held on its last day."""
     group = locked.row.group
-    for office in _list_current_terms_of_office(locked, today):
-        last_day = max(today - ONE_DAY, office.starts_on + ONE_DAY)  # a term must end after the day it starts
+    for office in _list_current_terms_of_office(locked, first_day):
+        last_day = max(first_day - ONE_DAY, office.starts_on + ONE_DAY)  # a term must end after the day it starts
         if office.ends_on is None or office.ends_on > last_day:
             end_office_term(office=office, on=last_day, by=SYSTEM, now=now)
             message = f"新一届成员已就任，您的{office.title}任期至{_format_chinese_date(last_day)}结束。"
@@ -262,7 +263,7 @@ def _end_previous_terms_of_office(locked: ElectionTransaction, today: date, now:
 
     if locked.state.rules.body == "committee":  # a branch keeps its members
         for membership in group.memberships.filter(ends_on=None).select_related("person"):
-            last_day = max(today - ONE_DAY, membership.starts_on)
+            last_day = max(first_day - ONE_DAY, membership.starts_on)
             end_group_membership(group=group, person=membership.person, on=last_day, by=SYSTEM, now=now)
 
 
@@ -302,11 +303,11 @@ def _publish_dated_pledges(
             )
 
 
-def _appoint_winners(locked: ElectionTransaction, today: date, by: Viewer, now: datetime) -> None:
-    """Start each winner's term of office today, notify the winner and publish the dated pledges."""
+def _appoint_winners(locked: ElectionTransaction, first_day: date, by: Viewer, now: datetime) -> None:
+    """Start each winner's term of office on its first day, notify the winner and publish the dated pledges."""
     group = locked.row.group
     rules = locked.state.rules
-    last_day = compute_last_day_in_office(today, rules.term_years)
+    last_day = compute_last_day_in_office(first_day, rules.term_years)
     winner_keys_by_post = locked.state.seated
     name_counts = Counter(
         build_name_key(locked.candidates[key].name) for keys in winner_keys_by_post.values() for key in keys
@@ -330,7 +331,7 @@ def _appoint_winners(locked: ElectionTransaction, today: date, by: Viewer, now: 
                 person=candidate.person,
                 holder_name=candidate.name,
                 note=note,
-                starts_on=today,
+                starts_on=first_day,
                 ends_on=last_day,
                 by=SYSTEM,
                 now=now,
@@ -350,9 +351,10 @@ def install_elected_officers(
     photo: bytes | None = None,
     vacant: bool = False,
     approved_by: str = "",
+    on: date | None = None,
     key: str = "",
 ) -> None:
-    """Post the result, end the old offices, start the new ones today and turn dated pledges into matters.
+    """Post the result `on` a day, end the old offices, start the new ones then, and turn dated pledges into matters.
 
     `vacant` is the worker's confirmation that seats which are still open will be filled later.
     """
@@ -360,12 +362,12 @@ def install_elected_officers(
         if locked.is_replay:
             return
 
-        today = to_local_date(now)
+        day = on or to_local_date(now)
         rules = locked.state.rules
-        record_posted_notice(locked, "result", today, where, photo)
+        record_posted_notice(locked, "result", day, where, photo)
 
         # The terms that end now are written down, so that they can go on if the result is set aside.
-        current_offices = _list_current_terms_of_office(locked, today)
+        current_offices = _list_current_terms_of_office(locked, day)
         payload: dict[str, Any] = {"ended": {str(office.uuid): str(office.ends_on or "") for office in current_offices}}
         if rules.party:
             payload["approved_by"] = clean_required_line(
@@ -375,13 +377,13 @@ def install_elected_officers(
             )
 
         # The entry's own refusals, such as a missing result, come first. A refusal after it rolls the entry back.
-        locked.apply_entry("offices_begun", {"vacant": vacant, **payload})
-        obstacles = list(list_obstacles_to_taking_office(locked, today))
+        locked.apply_entry("offices_begun", {"vacant": vacant, **payload, **build_day_fact(day, now)})
+        obstacles = list(list_obstacles_to_taking_office(locked, day))
         require(not obstacles, "".join(obstacles))
 
         _record_winners_in_meeting_agenda(locked, now)
-        _end_previous_terms_of_office(locked, today, now)
-        _appoint_winners(locked, today, by, now)
+        _end_previous_terms_of_office(locked, day, now)
+        _appoint_winners(locked, day, by, now)
 
         locked.notify_people(
             [candidate.person for candidate in locked.candidates.values() if candidate.stands and not candidate.office],

@@ -14,6 +14,7 @@ from mulin.apps.election.queries import count, schedule
 from mulin.apps.election.queries.election_file import WRITE_IN_PREFIX
 from mulin.apps.election.queries.write_ins import SpellingMerge, suggest_write_in_spelling_merges
 from mulin.apps.election.rules.defaults import TITLES
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import DayField, MomentField, TokenForm, WholeNumberField
 from mulin.core.groups.models import Group
 from mulin.core.i18n.language import format_short_date
@@ -156,6 +157,7 @@ class InstallOfficersForm(StepForm):
         label=_("批准单位和文号（公开）"), max_length=80, help_text=_("例如：街道党工委〔2027〕3 号")
     )
     vacant = forms.BooleanField(label=_("缺额以后补选"), required=False)
+    on = ActDayField(label=_("张贴日期"))
 
     def adapt_fields(self) -> None:
         """Ask about vacancies only if seats are open, and for an approval only in a party election."""

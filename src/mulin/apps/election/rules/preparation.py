@@ -308,7 +308,7 @@ def apply_winners_took_office(state: ElectionState, fact: Fact, at: datetime) ->
     are_relatives_seated = any(seated_keys.issuperset(pair) for pair in state.relatives)
     require(not are_relatives_seated, _("当选人员中有近亲属，任职前须有一人退出。"))
     require(not state.is_contested, _("对结果的异议尚未答复。"))
-    return replace(state, begun_on=to_local_date(at), approved_by=fact.get("approved_by", ""))
+    return replace(state, begun_on=read_day_fact(fact) or to_local_date(at), approved_by=fact.get("approved_by", ""))
 
 
 def apply_committee_handover(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
