@@ -16,7 +16,7 @@ from mulin.core.people.actions.journal import undo_change
 from mulin.core.people.actions.marks import LONGEST_VALUE, set_resident_column
 from mulin.core.people.changes.fact_editing import write_fact
 from mulin.core.people.facts import YES, Fact
-from mulin.core.people.models import SENSITIVE, Change, Edit, MarkKind, Person
+from mulin.core.people.models import SENSITIVE, Edit, MarkKind, Person
 from mulin.core.people.models.residence import Dwelling
 from mulin.core.people.queries.marks import read_column_values
 from mulin.core.people.rules.choices import DoorUse
@@ -32,8 +32,8 @@ def _get_editable_resident(person: Person, viewer: Viewer, verb: str) -> Person 
     return None
 
 
-def _find_last_change_id(person: Person) -> int:
-    return person.changes.standing().order_by("-pk").values_list("pk", flat=True).first() or 0
+def _find_last_edit_id(person: Person) -> int:
+    return person.changes.standing().order_by("-pk").values_list("edit", flat=True).first() or 0
 
 
 def _add_journal(editor: CellEditor, viewer: Viewer) -> CellEditor:
@@ -43,13 +43,13 @@ def _add_journal(editor: CellEditor, viewer: Viewer) -> CellEditor:
         with journal.record_edit(Edit.Source.TABLE, by=viewer, now=timezone.now()):
             editor.write(person, value)
 
-    def restore(person: Person, _value: str, _id_before: int, id_after: int) -> None:
-        change = Change.objects.filter(person=person, pk=id_after).first()
+    def restore(person: Person, _value: str, _earlier_edit_id: int, edit_id: int) -> None:
+        change = person.changes.standing().filter(edit=edit_id).first()
         if change is None:
             raise Refusal(_("已无法撤销，请直接修改。"))
         undo_change(change=change, by=viewer, now=timezone.now())
 
-    return replace(editor, write=write, snapshot=_find_last_change_id, restore=restore)
+    return replace(editor, write=write, snapshot=_find_last_edit_id, restore=restore)
 
 
 def build_detail_editor(fact: Fact, viewer: Viewer) -> CellEditor:
