@@ -19,12 +19,13 @@ from django.utils.translation import gettext as _
 from mulin.apps.rounds.actions.rounds import create_rounds
 from mulin.apps.rounds.forms.rounds import OfferedQuestion, RoundChoices, RoundForm
 from mulin.apps.rounds.models import ROUND_PERMISSION, Round
-from mulin.apps.rounds.queries.stops import log_round_access, select_stops
+from mulin.apps.rounds.queries.stops import log_round_access
 from mulin.apps.rounds.queries.targets import (
-    Target,
     TargetList,
     count_targets,
+    find_repeated_targets,
     find_targets,
+    follow_places,
     list_person_targets,
     require_permitted_selection,
 )
@@ -159,17 +160,7 @@ class StartPage:
             self.repeated_round = gate.get_visible_or_404(
                 Round.objects.filter(kind=kind), self.viewer, "read", uuid=earlier_uuid
             )
-            self.community_paths = [self.repeated_round.place_path]
-
-    def _find_repeated_targets(self, earlier: Round) -> TargetList:
-        """Choose the earlier round's targets again, so that newcomers join; hand-picked ones stay the same."""
-        if earlier.selection is not None:
-            areas = earlier.areas.split() or [earlier.place_path]
-            return find_targets(earlier.target, earlier.selection, areas, self.viewer, self.now)
-
-        stops = select_stops(self.viewer).filter(round=earlier, person__left_on=None)
-        columns: Any = ("path", "person", "place", "household")
-        return TargetList(earlier.target, [Target(*values) for values in stops.values_list(*columns)])
+            self.community_paths = follow_places([self.repeated_round.place_path])
 
     @cached_property
     def target_choices(self) -> list[tuple[str, Text]]:
@@ -226,7 +217,7 @@ class StartPage:
 
     def _find_targets(self, choice: str, areas: Sequence[str]) -> TargetList:
         if self.repeated_round:
-            return self._find_repeated_targets(self.repeated_round)
+            return find_repeated_targets(self.repeated_round, self.viewer, self.now)
         if choice == LISTED:
             return self.listed_residents.find_targets()
         if choice.startswith(SAVED):

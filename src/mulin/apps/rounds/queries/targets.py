@@ -22,6 +22,7 @@ from mulin.core.people.queries import list_current_residents
 from mulin.core.people.queries.mark_kinds import BUILTIN_KINDS, get_resident_mark_kinds_by_code
 from mulin.core.people.rules.choices import ETHNICITIES
 from mulin.core.places.models import Kind, Place
+from mulin.core.places.queries import find_latest_successor
 from mulin.core.refusals import require
 
 _ETHNIC_GROUP = re.compile("|".join(("民族", *ETHNICITIES)))
@@ -139,3 +140,20 @@ def find_targets(target: str, selection: str, areas: Sequence[str], viewer: View
         targets = [Target(path, place_id=place_id) for path, place_id in places]
 
     return TargetList(target, targets, selection, areas)
+
+
+def follow_places(paths: Sequence[str]) -> list[str]:
+    """Return the paths of what some places have become by moves and merges; one that has ended keeps its own."""
+    places = Place.objects.filter(path__in=paths).defer("shape")
+    new_paths = {place.path: find_latest_successor(place).path for place in places}
+    return list(dict.fromkeys(new_paths.get(path, path) for path in paths))
+
+
+def find_repeated_targets(earlier: Round, viewer: Viewer, now: datetime) -> TargetList:
+    """Choose an earlier round's targets again, so that newcomers join; hand-picked residents stay the same."""
+    areas = follow_places(earlier.areas.split() or [earlier.place_path])
+    if earlier.selection is not None:
+        return find_targets(earlier.target, earlier.selection, areas, viewer, now)
+
+    residents = list_current_residents().filter(_build_area_filter(viewer, areas, "place_path"))
+    return TargetList(earlier.target, list_person_targets(residents.filter(pk__in=earlier.stops.values("person"))))
