@@ -86,9 +86,9 @@ def test_answering(s: Scene) -> None:
     do(corrections.resolve_answer, answer=Answer.objects.get(), accept=False)
 
     cell = {"stop": stop, "question": round_.questions[0]}
-    before = cell_undo.take_cell_snapshot(**cell, viewer=s.worker, now=s.now)
+    before = cell_undo.take_cell_snapshot(**cell)
     do(corrections.set_answer, **cell, value="不愿回答")
-    after = cell_undo.take_cell_snapshot(**cell, viewer=s.worker, now=s.now)
+    after = cell_undo.take_cell_snapshot(**cell)
     do(cell_undo.restore_cell, **cell, before=before, after=after)
 
     do(corrections.set_answer, **cell, value="不愿回答")

@@ -3,18 +3,22 @@
 from __future__ import annotations
 
 from datetime import date
+from importlib import import_module
 
 import pytest
+from django.apps import apps
+from django.db import connection
 from django.utils import timezone
 
 from mulin.apps.rounds.actions.roll_updates import RollField
 from mulin.apps.rounds.models import Answer, Attempt
 from mulin.apps.rounds.rules.questions import RoundQuestion
-from mulin.apps.rounds.sealing import seal_value
+from mulin.apps.rounds.sealing import open_value, seal_value
+from mulin.core.access.viewers import build_login_viewer
 from mulin.core.gate import SYSTEM
-from mulin.core.people.actions.marks import set_resident_column
+from mulin.core.people.actions.marks import add_resident_mark, set_resident_column
 from mulin.core.people.facts import get_facts
-from mulin.core.people.models import ContactRecord, IdentityNumber, Person
+from mulin.core.people.models import Change, ContactRecord, IdentityNumber, Mark, Person
 from tests.browsing import Page
 from tests.new_street import NewStreet, street
 from tests.roll_pages import get_person, read_columns
@@ -52,6 +56,8 @@ def test_an_answer_withdrawn_at_the_door_gives_the_contacts_number_back(street: 
 
     assert "已撤销。" in page.text
     assert read_columns("高立群") == SON
+    undone_fields = Change.objects.filter(edit__source="round", undone__source="undo").values_list("field", flat=True)
+    assert sorted(undone_fields) == ["mark.contact", "mark.contact_phone"]
 
 
 def test_a_withdrawal_that_cannot_restore_the_roll_claims_no_success(street: NewStreet, table: Page) -> None:
@@ -65,14 +71,78 @@ def test_a_withdrawal_that_cannot_restore_the_roll_claims_no_success(street: New
     assert read_columns("高立群") == {"contact": "王芳", "contact_phone": "13600000006"}
 
 
-def test_an_answer_of_an_earlier_release_warns_of_the_number(street: NewStreet, table: Page) -> None:
+@pytest.mark.parametrize(
+    ("rows", "number"),
+    [
+        ([], "13700000003"),
+        ([{"mark.contact_phone": [{"value": number}]} for number in ("13900000001", "13700000003")], "13900000001"),
+    ],
+    ids=["without_the_number", "with_the_number"],
+)
+def test_an_answer_from_before_the_journal_is_taken_back_with_a_warning(
+    street: NewStreet, table: Page, rows: list[object], number: str
+) -> None:
     answer_door(open_stop_door(street, "高立群"), {"紧急联系人": "王芳 13700000003"})
-    Answer.objects.filter(question="contact").update(sealed=seal_value(["王芳 13700000003", "高小军", "王芳"]))
+    Answer.objects.filter(question="contact").update(
+        edit=None, sealed=seal_value(["王芳 13700000003", "高小军", "王芳", *rows])
+    )
+    Change.objects.all().delete()
 
     page = withdraw_visit(street)
 
-    assert "未能恢复，请核对居民档案。" in page.text
-    assert read_columns("高立群")["contact"] == "高小军"
+    assert "可能未恢复，请核对居民档案。" in page.text
+    assert read_columns("高立群") == {"contact": "高小军", "contact_phone": number}
+
+
+@pytest.mark.both_databases
+def test_the_upgrade_links_an_answer_to_its_act_only_where_one_can_be_meant(table: Page) -> None:
+    type_cell(table, "高立群", "alone", "yes")
+    type_cell(table, "高立群", "contact", "王芳", was="高小军")
+    type_cell(table, "高立群", "contact", "李芳", was="王芳")
+    Answer.objects.update(edit=None)
+
+    import_module("mulin.apps.rounds.migrations.0010_link_edits").link_edits(apps, connection.schema_editor())
+
+    links = Answer.objects.order_by("pk").values_list("question", "edit__changes__field")
+    assert list(links) == [("alone", "mark.alone"), ("contact", None), ("contact", None)]
+
+
+def test_an_ended_tag_comes_back_with_its_days_and_the_undo_can_be_undone(table: Page) -> None:
+    days = {"starts_on": date(2020, 5, 1), "ends_on": date(2027, 6, 30)}
+    add_resident_mark(person=get_person("高立群"), kind="alone", by=SYSTEM, now=timezone.now(), **days)
+    tag_days = Mark.objects.filter(kind="alone").values("starts_on", "ends_on")
+    ending = type_cell(table, "高立群", "alone", "no", was="yes")
+    assert open_value(Answer.objects.get().sealed) == ["no"]  # the old value is only in the journal
+
+    # Typing the earlier value takes the answer back.
+    taking_back = type_cell(table, "高立群", "alone", "yes", was="no")
+    assert tag_days.get() == days
+    assert not Answer.objects.exists()
+
+    undo_cell(table, "alone", "no", taking_back)
+    assert tag_days.get()["ends_on"] == date(2026, 12, 27)
+
+    undo_cell(table, "alone", "yes", ending)
+    assert tag_days.get() == days
+    assert not Change.objects.standing().filter(edit__source="round").exists()
+
+
+def test_what_the_journal_does_not_hold_has_a_way_back_too(street: NewStreet, table: Page) -> None:
+    worker = build_login_viewer(street.logins["worker"], today=date(2026, 12, 28))
+    for fact_key, texts in (
+        ("door_use", ("let", "empty")),
+        ("id_number", ("990101194103020012", "")),
+    ):
+        Person.objects.filter(name="高立群").update(birth_year=None, birth_date=None, sex="")
+        question = RoundQuestion(key=fact_key, kind="text", label="问题", fact=fact_key)
+        roll = RollField(get_stop("高立群"), question, get_facts([fact_key])[fact_key], worker, timezone.now())
+        answer = Answer(at=timezone.now())
+        for text in texts:
+            roll.apply(answer, text)
+
+        roll.undo(answer)
+
+        assert roll.read() == texts[0]
 
 
 @pytest.mark.parametrize(("fact_key", "text"), [("id_number", "990101194103020012"), ("birth_date", "1941-03-02")])

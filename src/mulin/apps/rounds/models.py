@@ -206,8 +206,8 @@ class Answer(models.Model):
     (unchanged). Telephone and identity numbers are masked in it.
 
     Some questions ask for a detail kept in the residents' records (the roll). If such an answer is APPLIED to the roll
-    or in CONFLICT with it, `sealed` holds the unmasked value, encrypted. For an applied answer it also holds the roll's
-    value before and after, so that the change can be undone.
+    or in CONFLICT with it, `sealed` holds the unmasked value, encrypted. `edit` is the act in the roll's journal that
+    is undone when an applied answer is taken back; `actions.unjournalled` has the answers without one.
     """
 
     class State(models.TextChoices):
@@ -225,6 +225,7 @@ class Answer(models.Model):
     note = models.CharField(max_length=200, blank=True)
     at = models.DateTimeField()
     sealed = models.BinaryField(default=b"")
+    edit = models.ForeignKey("people.Edit", on_delete=models.SET_NULL, null=True, blank=True, related_name="+")
     state = models.CharField(max_length=8, choices=CurrentChoices(State), blank=True)
     problem = models.CharField(max_length=200, blank=True)  # why the answer was refused
     report_number = models.CharField(max_length=40, blank=True)  # of the report that a fault led to

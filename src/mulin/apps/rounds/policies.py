@@ -12,12 +12,14 @@ from mulin.core.places.models import Kind
 
 OWN = "own"
 RESULTS = "results"
+PAPER = "paper"
 
 
 class StopPolicy:
     """Access to stops: for the workers where the target is now, and with the purpose `own` for its residents.
 
     With the purpose `results`, a round's workers also see whom they tried before she moved to another community.
+    With `paper` they see her in any case, for the sheet of a day on which she still lived here.
     """
 
     def visible(self, rows: QuerySet[Stop], viewer: Viewer, purpose: str) -> QuerySet[Stop]:
@@ -26,7 +28,7 @@ class StopPolicy:
 
         is_round_in_scope = viewer.build_scope_filter(ROUND_PERMISSION, "round__place_path")
         is_person_in_scope = viewer.build_scope_filter(ROUND_PERMISSION, "person__place_path")
-        if not is_person_in_scope:  # an empty `Q` means that the viewer's scope is unlimited
+        if purpose == PAPER or not is_person_in_scope:  # an empty `Q` means that the viewer's scope is unlimited
             return rows.filter(is_round_in_scope)
 
         is_target_in_scope = Q(person=None) | is_person_in_scope

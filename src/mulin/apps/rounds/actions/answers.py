@@ -14,10 +14,10 @@ from uuid import UUID
 from django.utils import translation
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.actions.roll_updates import FactChange, RollField
+from mulin.apps.rounds.actions.roll_updates import RollField
 from mulin.apps.rounds.models import Answer, Attempt
 from mulin.apps.rounds.queries.roll_values import is_shown_value
-from mulin.apps.rounds.queries.stops import load_people_at_stops
+from mulin.apps.rounds.queries.stops import load_people_at_stops, locate_visits
 from mulin.apps.rounds.rules.answer_parsing import LONGEST_ANSWER, parse_answer
 from mulin.apps.rounds.rules.consequences import Consequence
 from mulin.apps.rounds.rules.questions import DECLINED_OR_UNSURE, NOTHING, UNCHANGED, RoundQuestion
@@ -27,11 +27,13 @@ from mulin.core.danger.advice import ADVICE
 from mulin.core.danger.reading import DangerSign, Level, detect_danger
 from mulin.core.danger.words import Danger
 from mulin.core.danger.work_reports import drop_what_is_mended, read_danger_in_work_report
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
 from mulin.core.people.changes.fact_editing import mask_fact_text, parse_fact_text
 from mulin.core.people.facts import Fact, FactType
 from mulin.core.places.normalization import collapse_whitespace
+from mulin.core.places.queries import find_latest_successor
 from mulin.core.records.attachments import sanitize_upload
 from mulin.core.refusals import Refusal, catch_refusal, require
 
@@ -149,24 +151,31 @@ class AnswerWriter:
         Workers may correct themselves, so a value that came from the same worker's earlier answer at this stop is
         overwritten. This may set the answer's `state` and `sealed`; the caller saves the answer.
         """
-        require(self.by.can("people.edit", roll.stop.home.path), _("该居民的档案已转至其他社区。"))
+        if roll.has_moved_on(to_local_date(answer.at)):
+            answer.state = Answer.State.KEPT
+            self.remarks.append(_("该居民此后已搬迁，回答只保存在本任务中，未写入档案。"))
+            return
+
+        person = roll.stop.person
+        path = person.place_path if person else roll.stop.home.path
+        require(self.by.can("people.edit", path), _("该居民的档案已转至其他社区。"))
         stored = roll.read()
         was_shown = is_shown_value(shown_digest, roll.fact.key, stored)
         if whole_value == UNCHANGED:
             if was_shown:
-                roll.confirm()
+                roll.confirm(answer)
             return
 
         new_text = _to_roll_text(whole_value)
         is_newest = was_shown and not roll.has_changed_since(self.known_at)
 
         if roll.is_same(new_text, stored):
-            roll.confirm()
+            roll.confirm(answer)
         elif is_newest or roll.is_own_earlier_answer(answer, stored):
             roll.apply(answer, new_text)
         else:
             answer.state = Answer.State.CONFLICT
-            answer.sealed = seal_value(FactChange(new_text))
+            answer.sealed = seal_value([new_text])
             self.remarks.append(
                 _("档案中的“%(question)s”已被修改过，本次回答未写入档案，请核实。") % {"question": roll.question.title}
             )
@@ -180,7 +189,7 @@ class AnswerWriter:
         stop = self.attempt.stop
         consequences = question.list_consequences(answer.value)
         is_call_for_help = Consequence.HELP in consequences
-        is_nameless_call = is_call_for_help and not load_people_at_stops([stop])[stop.pk]
+        is_nameless_call = is_call_for_help and not load_people_at_stops([stop], to_local_date(answer.at))[stop.pk]
         sign = _read_danger_in_answer(question, answer)
         sure_kind = sign.kind if sign and sign.is_sure else None
 
@@ -222,11 +231,14 @@ class AnswerWriter:
             words = f"{stop.round.get_kind_display()}：{question.label.rstrip('？?')}，{answer.value}。{answer.note}"
             if danger and detect_danger(words) != danger:  # the question's own words hide it, or name another
                 words = drop_what_is_mended(join_answer_words(question, answer.value, answer.note))
+
+        # The fault is at the door that was visited, wherever its resident lives now.
+        door = locate_visits({stop: to_local_date(answer.at)})[stop]
         events.publish_event(
             events.FaultFound(
                 answer=str(answer.uuid),
                 words=words,
-                place_path=stop.home.path,
+                place_path=find_latest_successor(door).path,
                 person=str(stop.person.uuid) if stop.person else "",
                 photo=self._check_photo(question, photo),
                 urgent=is_urgent,

@@ -16,15 +16,15 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.answers import AnswerInput, AnswerWriter
 from mulin.apps.rounds.actions.projection import refresh_stops
+from mulin.apps.rounds.actions.roll_updates import confirm_marks
 from mulin.apps.rounds.models import ROUND_PERMISSION, Attempt, Channel, Round, Stop
 from mulin.apps.rounds.queries.roll_values import get_asked_facts
 from mulin.apps.rounds.queries.stops import RELATED, find_kept_stop, load_people_at_stops, load_progress
 from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.people.actions.marks import confirm_resident_marks_still_true
 from mulin.core.people.changes.contacts import choose_channel
 from mulin.core.people.changes.fact_editing import get_mark_code
-from mulin.core.people.models import Mark, Person
+from mulin.core.people.models import Person
 from mulin.core.people.rules.presence import describe_departure, has_departed, require_present
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
@@ -154,7 +154,7 @@ def _record_attempt(
     stop: Stop, entry: StopInput, visit: DoorVisit, by: Viewer, now: datetime, *, strict: bool
 ) -> list[str]:
     require(entry.outcome in Outcome.values, _("请选择结果。"))
-    people = load_people_at_stops([stop])[stop.pk]
+    people = load_people_at_stops([stop], to_local_date(visit.time.at))[stop.pk]
     channel = _choose_attempt_channel(visit.channel, entry.outcome, people, met=entry.met)
     attempt = Attempt.objects.create(
         stop=stop, visit=visit.uuid, at=visit.time.at, channel=channel, outcome=entry.outcome, recorded_by=by.ref
@@ -168,7 +168,7 @@ def _record_attempt(
     return writer.remarks
 
 
-def _confirm_checked_marks(stops: Sequence[Stop], by: Viewer, now: datetime) -> None:
+def _confirm_checked_marks(stops: Sequence[Stop], day: date, by: Viewer, now: datetime) -> None:
     """Renew the day on which people's marks (tags and custom columns) were last checked.
 
     A CHECK round asks whether the roll is still right. Noting its stop as reached without any answer is labelled
@@ -176,10 +176,7 @@ def _confirm_checked_marks(stops: Sequence[Stop], by: Viewer, now: datetime) -> 
     """
     checks = [stop for stop in stops if stop.round.kind == Round.Kind.CHECK]
     facts = get_asked_facts(question for stop in checks for question in stop.round.questions)
-    marks = Mark.objects.in_force_on(to_local_date(now)).filter(
-        person__in=[stop.person_id for stop in checks], kind__in=list(map(get_mark_code, facts.values()))
-    )
-    confirm_resident_marks_still_true(marks=list(marks), by=by, now=now)
+    confirm_marks(checks, [get_mark_code(fact) for fact in facts.values()], day, by, now)
 
 
 def record_stop_outcomes(
@@ -194,7 +191,7 @@ def record_stop_outcomes(
         locked_stops = lock_stops((stop.uuid for stop in stops), by)
         current_stops = Stop.objects.filter(pk__in=[stop.pk for stop in locked_stops.values()])
         unfinished_stops = list(current_stops.exclude(outcome=Stop.Outcome.REACHED).select_related(*RELATED))
-        people = load_people_at_stops(unfinished_stops)
+        people = load_people_at_stops(unfinished_stops, to_local_date(time.at))
         if outcome == Outcome.REACHED:
             require_present(*(stop.person for stop in unfinished_stops), on=to_local_date(time.at), by=by)
 
@@ -216,7 +213,7 @@ def record_stop_outcomes(
 
         Attempt.objects.bulk_create(attempts)
         if outcome == Outcome.REACHED:
-            _confirm_checked_marks([attempt.stop for attempt in attempts], by, now)
+            _confirm_checked_marks([attempt.stop for attempt in attempts], to_local_date(time.at), by, now)
         refresh_stops((attempt.stop_id for attempt in attempts), now, [attempt.visit for attempt in attempts])
     return len(attempts)
 

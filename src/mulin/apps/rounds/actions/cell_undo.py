@@ -1,7 +1,7 @@
-"""Undoing an edit of a cell in a round's table, from snapshots of what the cell stands for.
+"""Undoing an edit of a cell in a round's table, from snapshots of the cell's answers.
 
-The text that the cell showed is not enough: it masks numbers, omits notes, and shows 不愿回答 in place of
-the roll's value.
+The text that the cell showed is not enough: it masks numbers, omits notes, and shows 不愿回答 in place of the roll's
+value. The snapshots hold only the round's own rows; what an answer changed in the roll is undone in its journal.
 """
 
 from __future__ import annotations
@@ -22,14 +22,14 @@ from mulin.apps.rounds.actions.corrections import (
     lock_stop,
 )
 from mulin.apps.rounds.actions.projection import refresh_stops
-from mulin.apps.rounds.actions.roll_updates import RollSnapshot
+from mulin.apps.rounds.actions.roll_updates import RollField, is_edit_superseded, read_given_text
 from mulin.apps.rounds.models import Answer, Attempt, Stop
 from mulin.apps.rounds.rules.questions import RoundQuestion
 from mulin.core.gate import Viewer
 from mulin.core.refusals import Changed
 
 Rows = list[dict[str, Any]]  # as Django serialises them
-CellSnapshot = dict[str, Any]  # the `Rows` of "answers" and "attempts", and for a fact a `RollSnapshot` under "roll"
+CellSnapshot = dict[str, Rows]  # under "answers" and "attempts"
 
 
 def _list_answers_in_force(stop: Stop, question: RoundQuestion) -> QuerySet[Answer]:
@@ -51,14 +51,25 @@ def _save_rows(rows: Rows) -> None:
         row.save()
 
 
-def take_cell_snapshot(stop: Stop, question: RoundQuestion, viewer: Viewer, now: datetime) -> CellSnapshot:
-    """Return what an edit of a cell may change."""
-    roll = find_roll_field(stop, question.key, viewer, now)
+def _list_states(answers: Rows) -> list[tuple[int, str]]:
+    return [(row["pk"], row["fields"]["state"]) for row in answers]
+
+
+def take_cell_snapshot(stop: Stop, question: RoundQuestion) -> CellSnapshot:
+    """Return what an edit of a cell may change in the round."""
     return {
         "answers": _serialize_rows(_list_answers_in_force(stop, question)),
         "attempts": _serialize_rows(Attempt.objects.filter(stop=stop)),
-        "roll": list(roll.take_snapshot()) if roll else None,
     }
+
+
+def _apply_again(roll: RollField, answer: Answer) -> None:
+    """Write an answer that the edit had taken back to the roll once more, as a new act."""
+    if answer.edit_id and is_edit_superseded(answer.edit_id):
+        raise Changed(_("相关内容此后又被修改，无法恢复原值。"))
+
+    roll.apply(answer, read_given_text(answer))
+    answer.save()
 
 
 def restore_cell(
@@ -68,7 +79,7 @@ def restore_cell(
     with transaction.atomic():
         stop = lock_stop(stop, by)
         answers = _list_answers_in_force(stop, question)
-        if _serialize_rows(answers) != after["answers"]:
+        if _list_states(_serialize_rows(answers)) != _list_states(after["answers"]):
             raise Changed(_("相关内容此后又被修改，无法恢复原值。"))
 
         # An edit that empties a row deletes its attempt. One that a worker has withdrawn since must stay withdrawn.
@@ -77,18 +88,22 @@ def restore_cell(
         if any(row["fields"]["attempt"] not in visits_by_attempt for row in before["answers"]):
             raise Changed(_("相关内容此后又被修改，无法恢复原值。"))
 
-        roll = find_roll_field(stop, question.key, by, now)
-        if roll and before["roll"] != after["roll"]:
-            roll.restore(RollSnapshot(*before["roll"]), RollSnapshot(*after["roll"]))
-
         new_answers = answers.exclude(pk__in=_list_keys(before["answers"]))
         earlier_reports = [row["fields"]["report_number"] for row in before["answers"]]
         remarks = describe_kept_reports(new_answers.exclude(report_number__in=earlier_reports))
+
+        roll = find_roll_field(stop, question.key, by, now)
         if roll:
+            remarks += [roll.undo(answer) for answer in new_answers.filter(state=Answer.State.APPLIED)]
             new_answers.delete()
         else:
             new_answers.update(replaced=True)  # they still know their reports, so that none is registered twice
-        _save_rows(before["answers"])
+
+        removed_rows = [row for row in before["answers"] if row["pk"] not in _list_keys(after["answers"])]
+        _save_rows(removed_rows)
+        if roll:
+            for answer in answers.filter(pk__in=_list_keys(removed_rows), state=Answer.State.APPLIED):
+                _apply_again(roll, answer)
 
         delete_emptied_table_attempts(stop)
         refresh_stops([stop.pk], now, set(visits_by_attempt.values()))

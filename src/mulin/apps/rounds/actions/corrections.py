@@ -4,9 +4,9 @@ A round's table has a row for each stop (a target to visit) and a cell for each 
 attempt, which is one knock or call at the stop. Some questions ask for a fact, a field of the roll (the register of
 residents). An answer can be in one of these states:
 
-- APPLIED: it was written to the roll. Its `sealed` is an encrypted `FactChange` with the roll's value before and after.
-- CONFLICT: it was not written, because the roll may have a newer value. Its `sealed` has only the value that was given.
-- KEPT: it was in conflict, and a worker chose to keep the roll's value.
+- APPLIED: it was written to the roll. Its `edit` is that act in the roll's journal.
+- CONFLICT: it was not written, because the roll may have a newer value. Its `sealed` has the value that was given.
+- KEPT: it was in conflict and a worker chose to keep the roll's value, or the resident had moved on.
 - REFUSED: Mulin could not take it, for example because it was invalid, and nobody was there to correct it.
 - "" (empty): it needed none of this, as when the roll already had the value.
 
@@ -25,13 +25,12 @@ from django.utils.translation import gettext as _
 from mulin.apps.rounds.actions.answers import AnswerInput, AnswerWriter
 from mulin.apps.rounds.actions.attempts import VisitTime, lock_stops
 from mulin.apps.rounds.actions.projection import refresh_stops
-from mulin.apps.rounds.actions.roll_updates import FactChange, RollField
+from mulin.apps.rounds.actions.roll_updates import RollField, read_given_text
 from mulin.apps.rounds.models import Answer, Attempt, Channel, Stop
 from mulin.apps.rounds.queries.roll_values import get_asked_facts
 from mulin.apps.rounds.queries.stops import load_progress
 from mulin.apps.rounds.rules.progress import UNRESOLVED, StopProgress
 from mulin.apps.rounds.rules.questions import RoundQuestion
-from mulin.apps.rounds.sealing import open_value
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.changes.fact_editing import mask_fact_text
@@ -87,10 +86,13 @@ def withdraw_attempt(*, attempt: Attempt, by: Viewer, now: datetime) -> list[str
 
 
 def _read_text_before_answer(roll: RollField, answer: Answer) -> str:
-    """Return what the roll's field held before an answer was given."""
-    if answer.state == Answer.State.APPLIED:
-        return FactChange(*open_value(answer.sealed)).before
-    return roll.read()  # the answer did not change the roll
+    """Return what the roll's field would hold if an answer were taken back, or raise `Refusal`."""
+    with transaction.atomic():
+        if answer.state == Answer.State.APPLIED:
+            roll.undo(answer)
+        earlier_text = roll.read()
+        transaction.set_rollback(True)
+    return earlier_text
 
 
 def _is_undo_of_answer(roll: RollField | None, answer: Answer, value: str) -> bool:
@@ -101,9 +103,7 @@ def _is_undo_of_answer(roll: RollField | None, answer: Answer, value: str) -> bo
     with catch_refusal():
         earlier_text = _read_text_before_answer(roll, answer)
         return value == mask_fact_text(roll.fact, earlier_text)  # cells mask phone and identity numbers
-
-    # `catch_refusal` swallowed an error: the earlier text could not be decrypted, so it cannot be compared.
-    return False
+    return False  # the answer cannot be taken out of the roll any more
 
 
 def _get_or_create_attempt(progress: StopProgress, day: date | None, by: Viewer, now: datetime) -> Attempt:
@@ -218,7 +218,7 @@ def delete_emptied_table_attempts(stop: Stop) -> None:
 
 
 def _accept_answer(roll: RollField, answer: Answer) -> None:
-    given_text = FactChange(*open_value(answer.sealed)).given
+    given_text = read_given_text(answer)
     if roll.is_same(given_text, roll.read()):
         # The roll has the value already, for example from another round's answer. The empty state says that this
         # answer changed nothing, so there is nothing to undo and its sealed value is no longer needed.

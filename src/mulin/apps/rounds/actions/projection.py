@@ -14,11 +14,16 @@ from uuid import UUID
 from django.db.models import F
 
 from mulin.apps.rounds.models import Attempt, Channel, Round, Stop
-from mulin.apps.rounds.queries.stops import RELATED, load_people_at_stops, load_progress
+from mulin.apps.rounds.queries.stops import (
+    RELATED,
+    load_people_at_stops,
+    load_progress,
+    load_round_communities,
+    locate_visits,
+)
 from mulin.core.dates import to_local_date
 from mulin.core.people.changes.contacts import Finding, replace_contacts
 from mulin.core.people.models import ContactRecord
-from mulin.core.people.queries.act_places import Act, locate_acts
 from mulin.core.places.models import Place
 from mulin.core.records.locking import bulk_save_locked_rows
 
@@ -48,11 +53,6 @@ def refresh_stops(stop_ids: Iterable[int], now: datetime, visits: Collection[UUI
         _update_contacts(visits, now)
 
 
-def _load_round_communities(stops: Iterable[Stop]) -> dict[str, Place]:
-    paths = {stop.round.place_path for stop in stops}
-    return {place.path: place for place in Place.objects.filter(path__in=paths).defer("shape")}
-
-
 def _set_noted_places(stops: Sequence[Stop]) -> None:
     """Note where each person was first tried, and forget it if no attempt is left."""
     days = {}
@@ -60,13 +60,10 @@ def _set_noted_places(stops: Sequence[Stop]) -> None:
         if stop.noted_at is None:
             stop.noted_place = None
         elif stop.person_id and stop.noted_place_id is None:
-            days[stop] = (stop.person_id, to_local_date(stop.noted_at))
+            days[stop] = to_local_date(stop.noted_at)
 
-    communities = _load_round_communities(days)
-    acts = {stop: Act(person_id, day, communities[stop.round.place_path]) for stop, (person_id, day) in days.items()}
-    places = locate_acts(list(acts.values()))
-    for stop, act in acts.items():
-        stop.noted_place = places[act]
+    for stop, place in locate_visits(days).items():
+        stop.noted_place = place
 
 
 def _rank_attempt(attempt: Attempt) -> int:
@@ -92,15 +89,17 @@ def _update_contacts(visits: Collection[UUID], now: datetime) -> None:
     attempts = Attempt.objects.filter(visit__in=visits).exclude(outcome=Attempt.Outcome.SKIPPED)
     stops = list(Stop.objects.filter(pk__in=attempts.values("stop")).select_related(*RELATED))
     progress = load_progress(stops)
-    people = load_people_at_stops(stops)
+    days = {to_local_date(attempt.at) for attempt in attempts}
+    people_by_day = {day: load_people_at_stops(stops, day) for day in days}
     former_residents = _load_former_residents(visits)
-    communities = _load_round_communities(stops)
+    communities = load_round_communities(stops)
 
     contacts: dict[tuple[UUID, int], ContactRecord] = {}
     for attempt in sorted(attempts.order_by("pk"), key=_rank_attempt, reverse=True):
         stop_progress = progress[attempt.stop_id]
         area = stop_progress.stop.place or communities[stop_progress.stop.round.place_path]
-        person_ids = [person.merged_into_id or person.pk for person in people[attempt.stop_id]]
+        people = people_by_day[to_local_date(attempt.at)][attempt.stop_id]
+        person_ids = [person.merged_into_id or person.pk for person in people]
         person_ids += former_residents[attempt.visit, stop_progress.stop.place_id]
         for position, person_id in enumerate(person_ids):
             contact = contacts.setdefault((attempt.visit, person_id), _build_contact(attempt, person_id, area))

@@ -139,7 +139,7 @@ def confirm_reply(*, reply: Reply, by: Viewer, now: datetime) -> list[str]:
         raise Refusal(_("请先指定填写人。"))
 
     # Anybody can write under any name through the link, and a reply by card may have been assigned to somebody else.
-    residents = load_people_at_stops([reply.stop])[reply.stop.pk]
+    residents = load_people_at_stops([reply.stop], to_local_date(reply.received_at))[reply.stop.pk]
     is_own_reply = reply.by_card and any(clean_typed_name(person.name) == reply.name for person in residents)
     visit = DoorVisit(
         uuid=reply.uuid,

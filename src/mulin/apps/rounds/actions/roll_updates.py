@@ -1,49 +1,63 @@
 """Carrying an answer into the roll, field by field and never over a newer value, and taking it out again.
 
 The roll is the register of residents, and a fact is one of its fields. A stop is one person or place to visit.
-`Answer.sealed` is encrypted. If the encryption key has been replaced since, `open_value` raises `Refusal`.
+Each applied answer is one act in the roll's journal, and is taken back by undoing that act.
 """
 
 from __future__ import annotations
 
-from datetime import datetime
-from typing import NamedTuple
+from collections.abc import Collection
+from datetime import date, datetime
 
 from django.db import transaction
+from django.db.models import Q
 from django.utils.translation import gettext as _
 
+from mulin.apps.rounds.actions import unjournalled
 from mulin.apps.rounds.models import Answer, Stop
-from mulin.apps.rounds.queries.roll_values import load_roll_values
-from mulin.apps.rounds.queries.stops import RELATED
+from mulin.apps.rounds.queries.roll_values import read_roll_text
+from mulin.apps.rounds.queries.stops import RELATED, locate_visits
 from mulin.apps.rounds.rules.questions import RoundQuestion
 from mulin.apps.rounds.sealing import open_value, seal_value
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people import journal
 from mulin.core.people.actions.dwellings import update_dwelling
+from mulin.core.people.actions.journal import undo_change
 from mulin.core.people.actions.marks import confirm_resident_marks_still_true
-from mulin.core.people.changes.fact_editing import find_fact_change_time, get_mark_code, write_fact
-from mulin.core.people.changes.side_values import SideValues, read_side_values, restore_side_values
+from mulin.core.people.changes import former_values
+from mulin.core.people.changes.fact_editing import ID_NUMBER, get_mark_code, write_fact
 from mulin.core.people.facts import NO, Fact, FactType
-from mulin.core.people.models import Edit
-from mulin.core.refusals import Changed, catch_refusal
+from mulin.core.people.facts.dwellings import DOOR_USE
+from mulin.core.people.journal import acts
+from mulin.core.people.models import Change, Edit, IdentityNumber, Mark
+from mulin.core.places.queries import find_latest_successor
+from mulin.core.refusals import Changed, catch_refusal, require
 
 
-class FactChange(NamedTuple):
-    """What `Answer.sealed` holds: the text that was given, and the roll's before and after it was applied."""
-
-    given: str
-    before: str = ""
-    after: str = ""
-    side_before: SideValues | None = None  # None in the answers of releases that did not keep them
-    side_after: SideValues | None = None
+def _is_out_of_reach(stop: Stop, viewer: Viewer) -> bool:
+    """Return whether a stop's person has moved to a community whose records the viewer does not keep."""
+    return stop.person is not None and stop.has_moved_away and not viewer.can("people.edit", stop.person.place_path)
 
 
-class RollSnapshot(NamedTuple):
-    """A fact's text in the roll, and what is stored beside it."""
+def confirm_marks(stops: Collection[Stop], codes: Collection[str], day: date, viewer: Viewer, now: datetime) -> None:
+    """Note that tags and columns were found true on the day of a visit; a later check of them stays."""
+    person_ids = [stop.person_id for stop in stops if not _is_out_of_reach(stop, viewer)]
+    marks = Mark.objects.in_force_on(day).filter(person__in=person_ids, kind__in=codes).exclude(checked_on__gt=day)
+    confirm_resident_marks_still_true(marks=list(marks), on=day, by=viewer, now=now)
 
-    text: str
-    side_values: SideValues
+
+def read_given_text(answer: Answer) -> str:
+    """Return the unmasked text of an answer that is applied or in conflict, or raise `Refusal`."""
+    given_text: str = open_value(answer.sealed)[0]
+    return given_text
+
+
+def is_edit_superseded(edit_id: int) -> bool:
+    """Return whether a later act, which still stands, changed one of the facts that an act changed."""
+    changes = list(Change.objects.filter(edit=edit_id))
+    others = list(Change.objects.filter(person__in={change.person_id for change in changes}))
+    return any(acts.is_superseded(change, others) for change in changes)
 
 
 class RollField:
@@ -61,14 +75,23 @@ class RollField:
         return Stop.objects.select_related(*RELATED).get(pk=self.stop.pk)
 
     def read(self) -> str:
-        """Return the roll's text."""
+        """Return the roll's text, or raise `Refusal` if the record is now another community's."""
         stop = self._reload_stop()
-        return load_roll_values([stop], self.viewer, self.now, log=False).get_text(stop, self.question)
+        require(not _is_out_of_reach(stop, self.viewer), _("该居民的档案已转至其他社区。"))
+        return read_roll_text(stop, self.fact, self.viewer, self.now)
 
-    def _write(self, text: str) -> None:
+    def has_moved_on(self, day: date) -> bool:
+        """Return whether the person has moved since a day, to where an answer of that day cannot follow her."""
+        person = self.stop.person
+        if person and self.fact.key == DOOR_USE.key:
+            visited_door = locate_visits({self.stop: day})[self.stop]
+            return find_latest_successor(visited_door) != person.place
+        return _is_out_of_reach(self.stop, self.viewer)
+
+    def _write(self, text: str, day: date) -> None:
         stop = self._reload_stop()
         if stop.person:
-            write_fact(stop.person, self.fact, text, self.viewer, self.now)
+            write_fact(stop.person, self.fact, text, self.viewer, self.now, on=day)
         else:
             # The only fact that a round may ask about a place is what the dwelling is used for.
             update_dwelling(door=stop.home, use=text, by=self.viewer, now=self.now)
@@ -79,9 +102,18 @@ class RollField:
         return answer_value == stored or is_no_for_missing_tag
 
     def has_changed_since(self, moment: datetime) -> bool:
-        """Return whether the roll's value was replaced after a time."""
-        changed_at = find_fact_change_time(self.stop.person, self.fact) if self.stop.person else None
-        return changed_at is not None and changed_at > moment
+        """Return whether the roll's value was replaced after a time, other than by an earlier answer typed late."""
+        person = self.stop.person
+        if person is None:
+            return False
+        if self.fact.key == ID_NUMBER:  # it may be older than the journal
+            return IdentityNumber.objects.filter(person=person, recorded_at__gt=moment).exists()
+
+        earlier_answers = Answer.objects.filter(attempt__stop__person=person, at__lte=moment).exclude(edit=None)
+        is_no_later = Q(on=None) | Q(on__lte=to_local_date(moment))
+        is_earlier_answer = Q(edit__in=earlier_answers.values("edit")) & is_no_later
+        fields = former_values.list_outdating_fields(self.fact.column or self.fact.key)
+        return person.changes.standing().filter(~is_earlier_answer, field__in=fields, edit__at__gt=moment).exists()
 
     def is_own_earlier_answer(self, answer: Answer, stored: str) -> bool:
         """Return whether the roll holds what the same worker noted here before, which makes this a correction."""
@@ -95,63 +127,80 @@ class RollField:
         last_answer = earlier_answers.order_by("at", "pk").last()
         if last_answer is None:
             return False
+        if last_answer.edit_id:
+            is_standing = Change.objects.standing().filter(edit=last_answer.edit_id).exists()
+            return is_standing and not is_edit_superseded(last_answer.edit_id)
 
         with catch_refusal():
-            return FactChange(*open_value(last_answer.sealed)).after == stored
+            return unjournalled.read_replacement(last_answer).after == stored
         return False  # the earlier answer cannot be decrypted, so it is unknown what it put in the roll
 
-    def confirm(self) -> None:
+    def confirm(self, answer: Answer) -> None:
         """Renew the day on which a tag or column was last checked."""
-        if not self.stop.person:
-            return
         if code := get_mark_code(self.fact):
-            marks = self.stop.person.marks.in_force_on(to_local_date(self.now)).filter(kind=code)
-            confirm_resident_marks_still_true(marks=list(marks), by=self.viewer, now=self.now)
-
-    def take_snapshot(self) -> RollSnapshot:
-        """Return all that an answer may change in the roll."""
-        person = self.stop.person
-        return RollSnapshot(self.read(), read_side_values(person, self.fact.key) if person else {})
+            confirm_marks([self.stop], [code], to_local_date(answer.at), self.viewer, self.now)
 
     def apply(self, answer: Answer, given: str) -> None:
-        """Store a text in the roll and remember in the answer what it replaced; the caller saves the answer."""
-        before = self.take_snapshot()
+        """Store a text in the roll, and note in the answer how that is undone; the caller saves the answer."""
+        before = self.read()
         # An answer that is accepted over a newer value holds from today, and any other from the visit.
-        answered_at = self.now if self.has_changed_since(answer.at) else min(answer.at, self.now)
-        with journal.record_edit(Edit.Source.ROUND, by=self.viewer, now=self.now, on=to_local_date(answered_at)):
-            self._write(given)
-        after = self.take_snapshot()
+        day = to_local_date(self.now if self.has_changed_since(answer.at) else min(answer.at, self.now))
+        with journal.record_edit(Edit.Source.ROUND, by=self.viewer, now=self.now, on=day) as recorder:
+            self._write(given, day)
+        after = self.read()
 
+        edit = recorder.saved_edit
         answer.state = Answer.State.APPLIED
-        answer.sealed = seal_value(FactChange(given, before.text, after.text, before.side_values, after.side_values))
+        answer.edit = None
+        if edit and all(map(acts.is_undoable_kind, edit.changes.all())):
+            answer.edit = edit
+            answer.sealed = seal_value([given])
+        elif edit or before != after:
+            answer.sealed = seal_value([given, before, after])
+        else:  # the roll held the same in other words, such as a contact's name and number in two columns
+            answer.state = ""
+            answer.sealed = b""
+            self.confirm(answer)
 
-    def restore(self, before: RollSnapshot, after: RollSnapshot) -> None:
-        """Take back the change between two snapshots; raise `Changed` if the roll has changed again."""
-        if self.read() != after.text:
+    def undo(self, answer: Answer) -> str:
+        """Undo what an applied answer changed, or raise `Refusal`; return a remark if some of it may have stayed."""
+        require(not _is_out_of_reach(self.stop, self.viewer), _("该居民的档案已转至其他社区。"))
+        if answer.edit_id is None:
+            return self._restore_replaced_text(answer)
+
+        changes = Change.objects.standing().filter(edit=answer.edit_id)
+        change = changes.first()
+        if change:  # it may have been undone in the resident's record
+            require(all(map(acts.is_undoable_kind, changes)), _("原值未保留，无法撤销，请直接修改。"))
+            undo_change(change=change, by=self.viewer, now=self.now)
+        return ""
+
+    def _restore_replaced_text(self, answer: Answer) -> str:
+        replacement = unjournalled.read_replacement(answer)
+        if self.read() != replacement.after:
             raise Changed(_("相关内容此后又被修改，无法恢复原值。"))
 
-        person = self.stop.person
-        with journal.record_edit(Edit.Source.UNDO, [person] if person else [], by=self.viewer, now=self.now):
-            if person is None or not before.side_values:
-                self._write(before.text)
-                return
-            with restore_side_values(
-                person, self.fact.key, before.side_values, after.side_values, viewer=self.viewer, now=self.now
-            ):
-                self._write(before.text)
+        # On the answer's own day, a tag that it gave is deleted, and one that it ended goes on.
+        day = to_local_date(min(answer.at, self.now))
+        with journal.record_edit(Edit.Source.UNDO, by=self.viewer, now=self.now):
+            self._write(replacement.before, day)
+            if self.read() != replacement.before:  # earlier versions dated a tag by the day of typing
+                self._write(replacement.before, to_local_date(self.now))
+            if self.stop.person:
+                unjournalled.restore_contact_number(self.stop.person, replacement, self.viewer, self.now)
+
+        if not unjournalled.may_have_changed_more(self.fact):
+            return ""
+        return _("随“%(question)s”一并修改的电话、日期等可能未恢复，请核对居民档案。") % {
+            "question": self.question.title
+        }
 
     def revert(self, answer: Answer) -> str:
         """Give the roll back what an answer replaced; return a remark if that was not, or perhaps not wholly, done."""
         with catch_refusal() as caught, transaction.atomic():
-            change = FactChange(*open_value(answer.sealed))
-            before = RollSnapshot(change.before, change.side_before or {})
-            self.restore(before, RollSnapshot(change.after, change.side_after or {}))
+            return self.undo(answer)
 
         words = {"question": self.question.title, "reason": caught.why}
         if isinstance(caught.refusal, Changed):
             return _("档案中的“%(question)s”后来又被修改过，因此未恢复原值。") % words
-        if caught.refusal:
-            return _("档案中的“%(question)s”未恢复原值：%(reason)s") % words
-        if change.side_before is None and self.take_snapshot().side_values:
-            return _("随“%(question)s”一并修改的电话、日期等未能恢复，请核对居民档案。") % words
-        return ""
+        return _("档案中的“%(question)s”未恢复原值：%(reason)s") % words

@@ -6,7 +6,7 @@ residents) that it asks for. It is empty if the answers stay with the round.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from datetime import datetime
 from functools import partial
 from typing import NamedTuple
@@ -20,7 +20,14 @@ from mulin.apps.rounds.actions.corrections import set_answer
 from mulin.apps.rounds.models import Attempt, Round, Stop
 from mulin.apps.rounds.queries.doors import read_day
 from mulin.apps.rounds.queries.roll_values import RollValues, get_asked_facts, load_roll_values
-from mulin.apps.rounds.queries.stops import RELATED, load_people_at_stops, load_progress, log_round_access
+from mulin.apps.rounds.queries.stops import (
+    RELATED,
+    SETTLED,
+    load_people_at_stops,
+    load_progress,
+    locate_visits,
+    log_round_access,
+)
 from mulin.apps.rounds.rules.answer_parsing import LONGEST_ANSWER
 from mulin.apps.rounds.rules.consequences import Consequence
 from mulin.apps.rounds.rules.progress import StopProgress
@@ -84,11 +91,13 @@ class StopRow(NamedTuple):
 class RoundColumns:
     """The builder of one round's rows and columns for a request."""
 
-    def __init__(self, request: Request, round_: Round, now: datetime) -> None:
+    def __init__(self, request: Request, round_: Round, now: datetime, left_since: Collection[int]) -> None:
         self.request = request
         self.viewer = request.viewer
         self.round = round_
         self.now = now
+        self.day = read_day(request.GET)
+        self.left_since = left_since
         self.outcomes = name_outcomes(round_)
         self.facts = get_asked_facts(round_.questions)
         passed_on = {name: request.GET[name] for name in ("grid", "day", "how") if request.GET.get(name)}
@@ -98,8 +107,14 @@ class RoundColumns:
         """Look up the answers, the roll's values and the residents of some stops at once."""
         for stop in stops:
             stop.round = self.round
+        if self.day:
+            # Somebody who has moved away is shown at the door of that day, never at her new address.
+            untried_stops = [stop for stop in stops if stop.has_moved_away and not stop.noted_place_id]
+            for stop, place in locate_visits(dict.fromkeys(untried_stops, self.day)).items():
+                stop.noted_place = place
+
         progress = load_progress(stops)
-        people = load_people_at_stops(stops)
+        people = load_people_at_stops(stops, self.day)
         roll = load_roll_values(stops, self.viewer, self.now)
         names = get_public_actor_names(stop.noted_by for stop in stops)
 
@@ -107,7 +122,7 @@ class RoundColumns:
         return [StopRow(progress[stop.pk], people[stop.pk], roll, names.get(stop.noted_by, "")) for stop in stops]
 
     def _build_stop_url(self, stop: Stop) -> str:
-        if stop.has_moved_away:
+        if stop.has_moved_away or (stop.pk in self.left_since and stop.outcome not in SETTLED):
             return ""
         if self.round.kind == Round.Kind.PAIRING and stop.person:
             return reverse("people:person", args=[stop.person.uuid])
@@ -136,8 +151,7 @@ class RoundColumns:
         return load_roll_values([stop], self.viewer, self.now, log=False).get_cell_value(stop, question, answer)
 
     def _write_cell(self, question: RoundQuestion, stop: Stop, value: str) -> str:
-        day = read_day(self.request.GET)
-        remarks = set_answer(stop=stop, question=question, value=value, day=day, by=self.viewer, now=self.now)
+        remarks = set_answer(stop=stop, question=question, value=value, day=self.day, by=self.viewer, now=self.now)
         return "".join(remarks)
 
     def _restore_cell(
@@ -163,7 +177,8 @@ class RoundColumns:
             # In a round that fills the gaps of a spreadsheet, `prefilled` has the keys of the questions that the sheet
             # already answers for this stop. Their cells are locked, except for facts, which can still be corrected.
             is_prefilled = not question.fact and question.key in stop.prefilled.split()
-            return None if is_prefilled or stop.has_moved_away else stop
+            was_elsewhere = stop.has_moved_away and stop.pk not in self.left_since
+            return None if is_prefilled or was_elsewhere else stop
 
         editor = CellEditor(
             subject=get_editable_stop,
@@ -171,7 +186,7 @@ class RoundColumns:
             write=partial(self._write_cell, question),
             choices=self._list_cell_choices(question),
             max_length=LONGEST_ANSWER,
-            snapshot=lambda stop: take_cell_snapshot(stop, question, self.viewer, self.now),
+            snapshot=lambda stop: take_cell_snapshot(stop, question),
             restore=partial(self._restore_cell, question),
         )
 

@@ -43,6 +43,7 @@ from mulin.core.web.submit import INVALID_FORM_STATUS
 
 MOST_KEPT_DOORS = 1000
 CLOCK_TOLERANCE = timedelta(hours=1)
+_MILLISECOND = timedelta(milliseconds=1)
 STOP_PLACEHOLDER = "__stop__"
 SHELL = offline.OfflineShell(
     name="doors",
@@ -152,12 +153,14 @@ class EnvelopeForm(forms.Form):
     live = forms.BooleanField(required=False)
     walk = forms.CharField(required=False, max_length=500)
 
-    def compute_moment(self, now: datetime) -> datetime:
-        """Return when the answers were given, by the server's clock."""
+    def compute_moment(self, earliest: datetime, now: datetime) -> datetime | None:
+        """Return when the answers were given, by the server's clock; None if the phone's was reset since."""
         waited_ms = self.cleaned_data["sent_at"] - self.cleaned_data["heard_at"]
-        max_ms = MAX_AGE // timedelta(milliseconds=1)
-        plausible_ms = min(max(waited_ms, 0), max_ms)
-        return now - timedelta(milliseconds=plausible_ms)
+        longest_ms = (now - earliest) // _MILLISECOND
+        tolerance_ms = CLOCK_TOLERANCE // _MILLISECOND
+        if not -tolerance_ms <= waited_ms <= longest_ms + tolerance_ms:
+            return None
+        return now - _MILLISECOND * max(min(waited_ms, longest_ms), 0)
 
 
 def _open_envelope(parts: MultiValueDict[str, UploadedFile], phone_key: str) -> SentDoor:
@@ -186,15 +189,14 @@ def _record_envelope(request: Request, envelope: EnvelopeForm) -> dict[str, str]
         return {"url": save_door_and_continue(request, sent_door, walk, now, values["uuid"])}
 
     # These answers waited on the phone, and the worker has moved on. With `strict=False`, an answer that cannot be
-    # stored does not make the whole visit fail.
-    moment = envelope.compute_moment(now)
-    visit = sent_door.build_visit(moment, values["uuid"])
-    remarks = []
+    # stored does not make the whole visit fail. None of them is older than its round.
+    earliest = max([now - MAX_AGE, *(section.stop.round.made_at for section in sent_door.sections)])
+    moment = envelope.compute_moment(earliest, now)
+    visit = sent_door.build_visit(moment or now, values["uuid"])
 
-    # Nobody answers before the round is made, so such a phone's clock was reset while the answers waited.
-    begun_at = max((section.stop.round.made_at for section in sent_door.sections), default=moment)
-    if visit.time.at == moment and moment < begun_at - CLOCK_TOLERANCE:
-        visit = replace(visit, time=VisitTime(at=now, known_at=begun_at))
+    remarks = []
+    if moment is None and visit.time.at == now:  # otherwise the form names its day
+        visit = replace(visit, time=VisitTime(at=now, known_at=earliest))
         remarks.append(_("手机时间有误，已按上传时间登记。"))
 
     remarks += record_door_visit(visit=visit, by=request.viewer, now=now, strict=False)

@@ -29,9 +29,9 @@ from mulin.apps.rounds.desk.rounds import TITLE
 from mulin.apps.rounds.forms.door import VisitForm
 from mulin.apps.rounds.forms.rounds import StopOutcomeForm
 from mulin.apps.rounds.models import ROUND_PERMISSION, Round, Stop
-from mulin.apps.rounds.policies import RESULTS
+from mulin.apps.rounds.policies import PAPER, RESULTS
 from mulin.apps.rounds.queries.doors import read_channel, read_day
-from mulin.apps.rounds.queries.stops import load_people_at_stops, select_stops
+from mulin.apps.rounds.queries.stops import list_stops_left_since, load_people_at_stops, select_stops
 from mulin.core import gate, parsing
 from mulin.core.access.grid_workers import get_grid_worker_names
 from mulin.core.dates import to_local_date
@@ -118,7 +118,11 @@ class RoundPage:
         self.viewer = request.viewer
         self.round = round_
         self.now = now
-        self.stops = select_stops(self.viewer, RESULTS).filter(round=round_)
+        # The sheet of an earlier day also has those who have died or left since; a sheet to print does not.
+        paper_day = None if "print" in request.GET else read_day(request.GET)
+        self.left_since = list_stops_left_since(round_, paper_day) if paper_day else set[int]()
+        purpose = PAPER if self.left_since else RESULTS
+        self.stops = select_stops(self.viewer, purpose, left_since=self.left_since).filter(round=round_)
         self.grids = GridListing(request, ROUND_PERMISSION, "path")
         self.grids.grids = [grid for grid in self.grids.grids if grid.place_path == round_.place_path]
         # The parameters that the page's own links pass on.
@@ -219,7 +223,7 @@ class RoundPage:
 
     def build_listing(self) -> Listing:
         """Return the table."""
-        columns = RoundColumns(self.request, self.round, self.now)
+        columns = RoundColumns(self.request, self.round, self.now, self.left_since)
         total_counts = self.count_stops()
         chosen_grids = [value for value in self.request.GET.getlist("grid") if value]
         counts = self.count_stops(chosen_grids)

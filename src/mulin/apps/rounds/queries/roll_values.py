@@ -151,6 +151,15 @@ def _load_door_texts(stops: Sequence[Stop]) -> dict[int, dict[str, str]]:
     return {stop_id: {DOOR_USE.key: use_by_door.get(door_id, "")} for stop_id, door_id in door_id_by_stop.items()}
 
 
+def read_roll_text(stop: Stop, fact: Fact, viewer: Viewer, now: datetime) -> str:
+    """Return one fact's whole text for an action that is about to write it; no look is logged."""
+    if stop.person is None:
+        return _load_door_texts([stop])[stop.pk].get(fact.key, "")
+
+    values = load_fact_values([stop.person], [fact.key], viewer=viewer, now=now, purpose=PURPOSE, log=False)
+    return format_fact_text(values[stop.person.pk].get(fact.key))
+
+
 def load_roll_values(stops: Sequence[Stop], viewer: Viewer, now: datetime, *, log: bool = True) -> RollValues:
     """Load the roll's values of the facts that these stops ask for.
 

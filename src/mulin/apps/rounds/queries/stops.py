@@ -3,22 +3,28 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Sequence
-from datetime import datetime
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from datetime import date, datetime
 
 from django.db.models import BooleanField, Case, Exists, F, OuterRef, Q, QuerySet, When
 from django.db.models.functions import Coalesce
+from django.utils import timezone
 from django.utils.translation import gettext_noop
 
 from mulin.apps.rounds.models import Answer, Attempt, Round, Stop
 from mulin.apps.rounds.rules.progress import StopProgress
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people import profile
 from mulin.core.people.access_log import log_person_access
 from mulin.core.people.models import Person
+from mulin.core.people.past.roll import Home, PastRoll, build_absence_filter
 from mulin.core.people.queries import list_current_residents
+from mulin.core.people.queries.act_places import Act, locate_acts
+from mulin.core.people.rules.presence import build_presence_filter
 from mulin.core.places.models import Kind as PlaceKind
+from mulin.core.places.models import Place
 
 PURPOSE = gettext_noop("上门走访和日常服务")
 SETTLED = (Stop.Outcome.REACHED, Stop.Outcome.SKIPPED)
@@ -33,13 +39,16 @@ def _build_present_filter() -> Q:
     return is_place_target_present | is_person_present
 
 
-def select_stops(viewer: Viewer, purpose: str = "list") -> QuerySet[Stop]:
+def select_stops(viewer: Viewer, purpose: str = "list", *, left_since: Collection[int] = ()) -> QuerySet[Stop]:
     """Return the visible stops, annotated with their place's `path` and with `is_open`.
 
     A stop is one target of a round, such as a person or a door, and is open while there is something to do at it. A
-    target that has left the community is returned only if its stop is settled or partly done.
+    target that has left the community is returned only if its stop is settled or partly done, or if its key is in
+    `left_since` (see `list_stops_left_since`).
     """
     is_present = _build_present_filter()
+    if left_since:
+        is_present |= Q(pk__in=left_since)
     # A PAIRING round finds out who needs a helper. That is answered for anybody who has been registered for care at
     # some time since the round was made, so such a stop needs no visit.
     is_care_recipient = profile.build_care_recipient_filter("person", "round__made_at")
@@ -98,13 +107,46 @@ def load_progress(stops: Sequence[Stop]) -> dict[int, StopProgress]:
     return {stop.pk: StopProgress(stop, attempts_by_stop[stop.pk], answers_by_stop[stop.pk]) for stop in stops}
 
 
-def load_people_at_stops(stops: Sequence[Stop]) -> dict[int, list[Person]]:
-    """Return by stop its person, or those who live in its household or at its door, the eldest first."""
-    door_ids = {stop.place_id for stop in stops if stop.place and stop.place.kind == PlaceKind.DOOR}
-    residents_by_door = defaultdict[int, list[Person]](list)
-    residents = list_current_residents().filter(place__in=door_ids)
-    for person in residents.order_by(F("birth_year").asc(nulls_last=True), "pk"):
-        residents_by_door[person.place_id].append(person)
+def _load_homes_on(day: date, at_home: Q) -> dict[int, Home]:
+    """Return by resident the home at the end of an earlier day, for those whose home then met a condition."""
+    past = PastRoll(day)
+    residents = Person.objects.filter(past.rewrite(at_home), build_presence_filter(day))
+    return dict(past.iter_homes(residents.exclude(arrived_on__gt=day).exclude(build_absence_filter(day))))
+
+
+def _map_former_doors(door_ids: Collection[int]) -> dict[int, int]:
+    """Map some doors, and those that have become them by a move or a merge, to these doors."""
+    doors = {door_id: door_id for door_id in door_ids}
+    successor_ids = list(door_ids)
+    while successor_ids:
+        predecessors = dict(Place.objects.filter(successor__in=successor_ids).values_list("pk", "successor"))
+        doors |= {pk: doors[successor_id] for pk, successor_id in predecessors.items()}
+        successor_ids = list(predecessors)
+    return doors
+
+
+def _load_residents_by_door(
+    door_ids: Collection[int], day: date | None
+) -> defaultdict[int, list[tuple[Person, int | None]]]:
+    """Return by door those who live there, or did on a day, each with the key of their household; the eldest first."""
+    eldest_first = (F("birth_year").asc(nulls_last=True), "pk")
+    residents = defaultdict[int, list[tuple[Person, int | None]]](list)
+    if day is None or day >= to_local_date(timezone.now()):
+        for person in list_current_residents().filter(place__in=door_ids).order_by(*eldest_first):
+            residents[person.place_id].append((person, person.household_id))
+    elif door_ids:
+        doors = _map_former_doors(door_ids)
+        homes = _load_homes_on(day, Q(place__in=list(doors)))
+        for person in Person.objects.filter(pk__in=homes).order_by(*eldest_first):
+            home = homes[person.pk]
+            residents[doors[home.place]].append((person, home.household))
+    return residents
+
+
+def load_people_at_stops(stops: Sequence[Stop], day: date | None = None) -> dict[int, list[Person]]:
+    """Return by stop its person, or those in its household or at its door today or on a day, the eldest first."""
+    door_ids = {stop.place.pk for stop in stops if stop.place and stop.place.kind == PlaceKind.DOOR}
+    residents_by_door = _load_residents_by_door(door_ids, day)
 
     people_by_stop = {}
     for stop in stops:
@@ -112,11 +154,40 @@ def load_people_at_stops(stops: Sequence[Stop]) -> dict[int, list[Person]]:
             people_by_stop[stop.pk] = [stop.person]
             continue
 
-        members = list(residents_by_door[stop.place_id]) if stop.place_id else []
-        if stop.household_id is not None:
-            members = [person for person in members if person.household_id == stop.household_id]
-        people_by_stop[stop.pk] = members
+        residents = residents_by_door[stop.place_id] if stop.place_id else []
+        people_by_stop[stop.pk] = [
+            person for person, household_id in residents if stop.household_id in {None, household_id}
+        ]
     return people_by_stop
+
+
+def list_stops_left_since(round_: Round, day: date) -> set[int]:
+    """Return the keys of a round's stops whose person or household was there on a day, and has died or left since."""
+    present_stops = round_.stops.filter(_build_present_filter())
+    stops = list(round_.stops.exclude(pk__in=present_stops.values("pk")).select_related(*RELATED))
+    people = load_people_at_stops(stops, day)
+
+    person_ids = [stop.person_id for stop in stops if stop.person_id]
+    homes = _load_homes_on(day, Q(pk__in=person_ids) & Q(place_path__below=round_.place_path))
+    return {stop.pk for stop in stops if (stop.person_id in homes if stop.person_id else people[stop.pk])}
+
+
+def load_round_communities(stops: Iterable[Stop]) -> dict[str, Place]:
+    """Return the communities of some stops' rounds by path."""
+    paths = {stop.round.place_path for stop in stops}
+    return {place.path: place for place in Place.objects.filter(path__in=paths).defer("shape")}
+
+
+def locate_visits(days: Mapping[Stop, date]) -> dict[Stop, Place]:
+    """Return where each stop was visited on its day: at its place, or where its person lived then."""
+    communities = load_round_communities(days)
+    acts = {
+        stop: Act(stop.person_id, day, communities[stop.round.place_path])
+        for stop, day in days.items()
+        if stop.person_id
+    }
+    places = locate_acts(list(acts.values()))
+    return {stop: places[acts[stop]] if stop in acts else stop.home for stop in days}
 
 
 def log_round_access(people: Iterable[Person], viewer: Viewer, now: datetime) -> None:

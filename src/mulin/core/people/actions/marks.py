@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import date, datetime, timedelta
 
-from django.db.models import Q
+from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 
 from mulin.core.dates import add_months, to_local_date
@@ -134,13 +134,15 @@ def update_resident_mark(
     return current
 
 
-def confirm_resident_marks_still_true(*, marks: Sequence[Mark], by: Viewer, now: datetime) -> None:
-    """Record that these marks on residents' records were reviewed and are still true."""
+def confirm_resident_marks_still_true(
+    *, marks: Sequence[Mark], by: Viewer, now: datetime, on: date | None = None
+) -> None:
+    """Record that these marks on residents' records were reviewed, today or on the day `on`, and were still true."""
     current_marks = list(Mark.objects.filter(pk__in=[mark.pk for mark in marks]).select_related("person"))
     kinds = get_resident_mark_kinds_by_code()
     for current in current_marks:
         require_permission_at(by, SENSITIVE, current.person.place_path)
-        set_resident_mark_reviewed(current, kinds[current.kind], by, to_local_date(now))
+        set_resident_mark_reviewed(current, kinds[current.kind], by, on or to_local_date(now))
     Mark.objects.bulk_update(current_marks, ["checked_on", "checked_by", "check_due_on"])
 
 
@@ -151,24 +153,41 @@ def delete_resident_mark(*, mark: Mark, by: Viewer, now: datetime) -> None:
         _close_lapsed_reviews(mark, now)
 
 
-def set_resident_column(*, person: Person, kind: str, value: str, by: Viewer, now: datetime) -> None:
-    """Set or empty a resident's value in a column; for a yes/no mark, any value gives it and an empty one ends it."""
+def set_resident_column(
+    *, person: Person, kind: str, value: str, by: Viewer, now: datetime, on: date | None = None
+) -> None:
+    """Set or empty a resident's value in a column; for a yes/no mark, any value gives it and an empty one ends it.
+
+    `on` is the day on which that was learnt, if not today. A yes/no mark holds or ceases from that day.
+    """
     today = to_local_date(now)
-    with journal.record_edit(Edit.Source.FORM, [person], by=by, now=now):
+    day = on or today
+    with journal.record_edit(Edit.Source.FORM, [person], by=by, now=now, on=on):
         resident = Person.records.select_for_update(no_key=True).get(pk=person.pk)
         require_permission_at(by, SENSITIVE, resident.place_path)
 
         if kind == mark_kinds.CONTACT:  # lists show the contact's name, and never the number
             value, phone = split_off_phone(value)
             if phone:
-                set_resident_column(person=resident, kind=mark_kinds.CONTACT_PHONE, value=phone, by=by, now=now)
+                set_resident_column(person=resident, kind=mark_kinds.CONTACT_PHONE, value=phone, on=on, by=by, now=now)
 
-        mark = resident.marks.in_force_on(today).filter(kind=kind).order_by("checked_on", "pk").last()
+        marks = Mark.objects.filter(person=resident, kind=kind).order_by("checked_on", "pk")
+        mark = marks.in_force_on(day).last() or marks.in_force_on(today).last()
 
         if _get_kind_in_use(kind, resident).is_flag:
-            _set_resident_flag(resident, kind, mark, holds=bool(value), by=by, now=now)
+            _set_resident_flag(resident, kind, mark, holds=bool(value), day=day, by=by, now=now)
         else:
             _set_resident_text(resident, kind, mark, value=value, by=by, now=now)
+
+        if day < today:
+            _date_new_reviews(marks, mark, day, by, now)
+
+
+def _date_new_reviews(marks: QuerySet[Mark], earlier: Mark | None, day: date, by: Viewer, now: datetime) -> None:
+    """Count the marks that were just written as reviewed on an earlier day, unless `earlier` was reviewed since."""
+    last_review_day = max(day, earlier.checked_on) if earlier else day
+    written_marks = list(marks.filter(checked_on=to_local_date(now)))
+    confirm_resident_marks_still_true(marks=written_marks, on=last_review_day, by=by, now=now)
 
 
 def _set_resident_text(person: Person, kind: str, mark: Mark | None, *, value: str, by: Viewer, now: datetime) -> None:
@@ -183,32 +202,33 @@ def _set_resident_text(person: Person, kind: str, mark: Mark | None, *, value: s
         update_resident_mark(mark=mark, value=value, starts_on=mark.starts_on, ends_on=mark.ends_on, by=by, now=now)
 
 
-def _set_resident_flag(person: Person, kind: str, mark: Mark | None, *, holds: bool, by: Viewer, now: datetime) -> None:
-    """Give or end a yes/no mark; `mark` is the one in force, if any.
+def _set_resident_flag(
+    person: Person, kind: str, mark: Mark | None, *, holds: bool, day: date, by: Viewer, now: datetime
+) -> None:
+    """Give or end a yes/no mark from a day on; `mark` is the one in force, if any.
 
-    A mark is ended as of yesterday. A slip can be put right on the same day without leaving a trace in the dates:
-    giving the mark again reopens the one that just ended, and ending one that was given today deletes it.
+    A mark is ended as of the day before. A slip can be put right on the same day without leaving a trace in the dates:
+    giving the mark again reopens the one that just ended, and ending one that was given on that day deletes it.
     """
     if holds and mark is None:
-        _give_resident_flag(person, kind, by=by, now=now)
+        _give_resident_flag(person, kind, day, by=by, now=now)
     elif not holds and mark is not None:
-        _end_resident_flag(mark, by=by, now=now)
+        _end_resident_flag(mark, day, by=by, now=now)
 
 
-def _give_resident_flag(person: Person, kind: str, *, by: Viewer, now: datetime) -> None:
-    today = to_local_date(now)
-    just_ended = person.marks.filter(kind=kind, ends_on=today - timedelta(days=1)).order_by("pk").last()
+def _give_resident_flag(person: Person, kind: str, day: date, *, by: Viewer, now: datetime) -> None:
+    just_ended = person.marks.filter(kind=kind, ends_on=day - timedelta(days=1)).order_by("pk").last()
     if just_ended is None:
-        add_resident_mark(person=person, kind=kind, starts_on=today, by=by, now=now)
+        add_resident_mark(person=person, kind=kind, starts_on=day, by=by, now=now)
     else:  # reopen it
         update_resident_mark(
             mark=just_ended, value=just_ended.value, starts_on=just_ended.starts_on, ends_on=None, by=by, now=now
         )
 
 
-def _end_resident_flag(mark: Mark, *, by: Viewer, now: datetime) -> None:
-    yesterday = to_local_date(now) - timedelta(days=1)
-    if mark.starts_on and mark.starts_on > yesterday:  # given today, so it cannot end yesterday
+def _end_resident_flag(mark: Mark, day: date, *, by: Viewer, now: datetime) -> None:
+    last_day = day - timedelta(days=1)
+    if mark.starts_on and mark.starts_on > last_day:  # it cannot end before it began
         delete_resident_mark(mark=mark, by=by, now=now)
     else:
-        update_resident_mark(mark=mark, value=mark.value, starts_on=mark.starts_on, ends_on=yesterday, by=by, now=now)
+        update_resident_mark(mark=mark, value=mark.value, starts_on=mark.starts_on, ends_on=last_day, by=by, now=now)

@@ -18,11 +18,10 @@ from mulin.core.people.actions.personal_details import (
     update_personal_details,
 )
 from mulin.core.people.actions.registration import update_person
-from mulin.core.people.changes import former_values
 from mulin.core.people.facts import NO, YES, Fact, FactType, Value
 from mulin.core.people.facts.dwellings import DOOR_USE
 from mulin.core.people.facts.marks import PREFIX
-from mulin.core.people.models import IdentityNumber, Person
+from mulin.core.people.models import Person
 from mulin.core.people.rules.phone import mask_phone, split_off_phone
 from mulin.core.refusals import require
 from mulin.core.workbench.action_pages import Text
@@ -93,22 +92,12 @@ def mask_fact_text(fact: Fact, text: str) -> str:
     return text.replace(phone, mask_phone(phone)) if phone else text
 
 
-def find_fact_change_time(person: Person, fact: Fact) -> datetime | None:
-    """Return when a person's value of a fact was last replaced, as far as that is remembered."""
-    if fact.key == ID_NUMBER:
-        return IdentityNumber.objects.filter(person=person).values_list("recorded_at", flat=True).first()
-
-    fields = former_values.list_outdating_fields(fact.column or fact.key)
-    changes = person.changes.standing().filter(field__in=fields).order_by("-edit__at")
-    return changes.values_list("edit__at", flat=True).first()
-
-
-def write_fact(person: Person, fact: Fact, text: str, viewer: Viewer, now: datetime) -> None:
-    """Store a fact's text, or with "" remove it, through the action that checks it."""
+def write_fact(person: Person, fact: Fact, text: str, viewer: Viewer, now: datetime, *, on: date | None = None) -> None:
+    """Store a fact's text, or with "" remove it, through the action that checks it; `on` dates a tag or column."""
     if code := get_mark_code(fact):
         clears_mark = fact.type is FactType.YES_NO and text == NO
         value = "" if clears_mark else text
-        set_resident_column(person=person, kind=code, value=value, by=viewer, now=now)
+        set_resident_column(person=person, kind=code, value=value, on=on, by=viewer, now=now)
     elif fact.key == PHONE:
         update_person(person=person, name=person.name, birth_year=person.birth_year, phone=text, by=viewer, now=now)
     elif fact.key == ID_NUMBER and text:
