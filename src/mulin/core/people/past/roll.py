@@ -102,7 +102,8 @@ class PastRoll:
         return list_dated_changes(*fields).filter(on__gt=self.day)
 
     def _build_changed_filter(self, field: str) -> Q:
-        return Q(pk__in=self._list_later_changes(field).values("person"))
+        # A look-up for each resident, since a list of all who have changed would be the whole sub-district's.
+        return Q(Exists(self._list_later_changes(field).filter(person=OuterRef("pk"))))
 
     def _build_changed_from_filter(self, field: str, old_value: Q, column: str = "pk") -> Q:
         """Return a `Q` for those whose field has changed since, from a value that meets a `Q` on `Change`."""
@@ -143,7 +144,8 @@ class PastRoll:
         visible = gate.filter_visible(Person.records.all(), viewer, "search")
         if not _reads_whole_street(viewer):
             moved = Person.records.filter(self.build_moved_from_filter(viewer, "people.read"))
-            visible = visible.filter(~has_moved) | moved
+            # Those who moved come first, so that the dearer test for a second home is seldom reached.
+            visible = moved | visible.filter(~has_moved)
 
         own_moves = self._list_later_changes(Change.PLACE).filter(person=OuterRef("pk")).order_by("on", "pk")
         old_path = Subquery(own_moves.values("old_place__path")[:1])
