@@ -13,7 +13,7 @@ REQUIRED_FIGURES: dict[str, tuple[str, ...]] = {
     "danger": ("dangers.noticed", "letters.advised", "letters.asked", "titles.advised", "titles.asked"),
     "export": ("job.cpu_s", "peak.mb"),
     "names": ("lines1000.queries", "lines1000.wrong", "lines1000.cpu_s"),
-    "past": ("worker.list.ratio", "office.list.ratio"),
+    "past": ("worker.list.ratio", "office.list.ratio", "import.new.ratio", "import.changed.ratio"),
     "sharing": ("import.s", "import.broken_named", "find.cpu_ms", "loan.cpu_ms", "loan.queries"),
     "tally": ("polls.equal", "count5000.cpu_s"),
     "collective": ("share5000.cpu_s", "share5000.fen_off", "read_in.cpu_s", "board.queries", "board.cpu_ms"),

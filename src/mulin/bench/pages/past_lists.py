@@ -49,8 +49,8 @@ def _sign_in(role: str, place: Place, now: datetime) -> Browser:
     return build_signed_in_browser(login, method="password")
 
 
-def _time_pages(rounds: int, **pages: Callable[[], bytes]) -> dict[str, float]:
-    """Return each page's CPU milliseconds, with those of a database server."""
+def time_with_database_server(rounds: int, **pages: Callable[[], object]) -> dict[str, float]:
+    """Return each page's or task's CPU milliseconds, with those of a database server."""
     server_seconds = dict.fromkeys(pages, 0.0)
 
     def request(name: str) -> None:
@@ -78,11 +78,13 @@ def bench_past_lists(resident_count: int, rounds: int) -> Iterator[Figure]:
         request = _sign_in(role, Place.objects.get(path=path), now).send_request
         for name, query in (("list", ""), ("filtered", "community=BG/CA/&age=60..")):
             plain_url = f"{list_url}?{query}"
-            cost = _time_pages(rounds, plain=partial(request, plain_url), past=partial(request, f"{plain_url}&{day}"))
+            cost = time_with_database_server(
+                rounds, plain=partial(request, plain_url), past=partial(request, f"{plain_url}&{day}")
+            )
             note = f"{cost['past']:.0f} ms; today's list took {cost['plain']:.0f} ms beside it"
             yield Figure(
                 f"{role}.{name}.ratio", cost["past"] / cost["plain"], "×", rounds, target=FILTER_RATIO, note=note
             )
 
-        cost = _time_pages(rounds, month=partial(request, reverse("population")))
+        cost = time_with_database_server(rounds, month=partial(request, reverse("population")))
         yield Figure(f"{role}.population.cpu_ms", cost["month"], "ms", rounds, note="人口变动 of a month")
