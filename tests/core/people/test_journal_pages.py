@@ -12,6 +12,7 @@ from django.utils import timezone
 from mulin.core.access import actions as access
 from mulin.core.access.models import Look
 from mulin.core.gate import SYSTEM
+from mulin.core.people.actions.marks import add_resident_mark
 from mulin.core.people.models import Change, Person
 from tests.browsing import Page
 from tests.core.people.journal_guard import journal_guard as journal_guard  # noqa: PLC0414 - a fixture
@@ -118,6 +119,19 @@ def test_a_departure_and_a_return_have_their_days(street):
         ["2026年6月1日", "居住状态", "已迁出", "在住"],
         ["2026年3月1日", "居住状态", "在住", "已迁出"],
     ]
+
+
+def test_an_undo_says_which_figure_it_changes(street):
+    alone = {"kind": "alone", "starts_on": date(2026, 12, 3), "by": SYSTEM, "now": timezone.now()}
+    for name in ("贺敏", "高立群"):
+        add_resident_mark(person=get_person(name), **alone)
+    confirmation = open_record(street, "贺敏", "changes/").follow("撤销")
+    assert "2026年12月28日，桂花社区的独居人数将由 2 变为 1。" in confirmation.text
+
+    confirmation.submit()
+    open_record(street, "贺敏", "left/").submit(on="2026-11-09")
+    confirmation = open_record(street, "贺敏", "changes/").follow("撤销")
+    assert "2026年11月30日，桂花社区的居民人数将由 0 变为 1。" in confirmation.text
 
 
 def test_the_form_and_the_table_both_refuse_a_second_head(street):

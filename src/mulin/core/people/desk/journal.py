@@ -27,6 +27,7 @@ from mulin.core.people.access_log import log_person_access
 from mulin.core.people.actions import journal as actions
 from mulin.core.people.desk.cells import describe_age
 from mulin.core.people.desk.resident_record import build_person_action_page_header, get_person_or_404
+from mulin.core.people.desk.undo_consequences import describe_undo_consequences
 from mulin.core.people.entry_text import get_actor_names
 from mulin.core.people.forms.residents import build_arrival_field
 from mulin.core.people.journal import acts
@@ -202,14 +203,17 @@ def _get_editable_change(viewer: Viewer, uuid: UUID) -> Change:
     return change
 
 
-def _build_act_subject(change: Change, viewer: Viewer) -> ActionSubject:
+def _build_act_subject(change: Change, viewer: Viewer, *, for_undo: bool = False) -> ActionSubject:
     """Build the header of a page about a change, with the words for all that its act changed."""
     changes = list(gate.filter_visible(acts.select_changes_of_act(change), viewer, "read"))
     _log_shown_changes(changes, viewer)
 
     wording = ChangeWording(changes)
     act = [(other.person.name, wording.describe(other)) for other in _omit_implied_changes(changes)]
-    return _build_history_subject(change.person, act=act)
+    is_undoable = for_undo and not acts.find_undo_obstacle(changes)
+    # A template calls it, so that it is only worked out for a page that is shown.
+    consequences = partial(describe_undo_consequences, changes if is_undoable else [], viewer, timezone.now())
+    return _build_history_subject(change.person, act=act, consequences=consequences)
 
 
 @declare_page_access(verb="people.edit", post=True)
@@ -218,7 +222,7 @@ def undo_resident_change(request: Request, uuid: UUID) -> HttpResponse:
     """Show all that an act changed, and undo it."""
     viewer = request.viewer
     change = _get_editable_change(viewer, uuid)
-    subject = _build_act_subject(change, viewer)
+    subject = _build_act_subject(change, viewer, for_undo=True)
     if change.undone:
         messages.info(request, _("这次登记已撤销。"))
         return redirect(subject.url)
