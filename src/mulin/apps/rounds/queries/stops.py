@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from datetime import date, datetime
+from typing import Any
 
 from django.db.models import BooleanField, Case, Exists, F, OuterRef, Q, QuerySet, When
 from django.db.models.functions import Coalesce
@@ -119,7 +120,8 @@ def _map_former_doors(door_ids: Collection[int]) -> dict[int, int]:
     doors = {door_id: door_id for door_id in door_ids}
     successor_ids = list(door_ids)
     while successor_ids:
-        predecessors = dict(Place.objects.filter(successor__in=successor_ids).values_list("pk", "successor"))
+        former_doors = Place.objects.filter(successor__in=successor_ids)
+        predecessors: dict[int, Any] = dict(former_doors.values_list("pk", "successor"))
         doors |= {pk: doors[successor_id] for pk, successor_id in predecessors.items()}
         successor_ids = list(predecessors)
     return doors
