@@ -329,6 +329,14 @@ def test_a_damaged_record_is_asked_about(street: NewStreet, cell: str) -> None:
     assert "“标签记录”中有 1 种内容" in preview.text
 
 
+def test_a_retyped_arrival_is_read_or_asked_about(street: NewStreet) -> None:
+    table = "姓名,门牌,入住记录\n甄大海,3-501,迁入\u00a02025-03-01\n甄小河,3-501,去年搬来\n"
+
+    preview = street.open("/desk/import/people/").submit(file=SimpleUploadedFile("名单.csv", table.encode()))
+
+    assert "“入住记录”中有 1 种内容无法导入：去年搬来" in preview.text
+
+
 def preview_records(street: NewStreet, name: str, records: object, role: str = "secretary", row_type: str = "") -> Page:
     rows = [
         ("姓名", "门牌", "档案类别", "档案记录"),

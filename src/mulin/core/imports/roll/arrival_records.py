@@ -8,9 +8,12 @@ from django.utils.translation import gettext as _
 
 from mulin.core.imports.plan import ImportRow, Wrong
 from mulin.core.imports.questions import ImportDraft
+from mulin.core.imports.roll.fact_columns import list_distinct_values
+from mulin.core.imports.steps.dropped_values import ask_about_dropped_values
 from mulin.core.people.actions.registration import clean_arrival_day
 from mulin.core.people.models import Person
 from mulin.core.people.rules.choices import Arrival
+from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.refusals import Refusal
 
 HEADING = "入住记录"
@@ -24,15 +27,26 @@ def format_arrival_cell(person: Person) -> str:
     return f"{_WORDS[person.arrival]} {person.arrived_on}" if person.arrival and person.arrived_on else ""
 
 
+def _is_arrival_cell(text: str) -> bool:
+    word, _space, day = collapse_whitespace(text).partition(" ")
+    return word in _ARRIVALS and bool(day)
+
+
 def read_arrival_column(draft: ImportDraft) -> None:
-    """Give each row its cell, if it begins as an export writes it; another list may use the heading otherwise."""
-    if HEADING in draft.sheet.head:
-        column = draft.sheet.head.index(HEADING)
-        for line in draft.sheet.lines:
-            word, _space, day = line.cells[column].text.partition(" ")
-            if word in _ARRIVALS and day:
-                draft.set_text(line.number, _ROW_TEXT, line.cells[column].text)
-                draft.mark_columns_read(column)
+    """Give each row its cell, if any begins as an export writes it; another list may use the heading otherwise."""
+    if HEADING not in draft.sheet.head:
+        return
+
+    column = draft.sheet.head.index(HEADING)
+    texts = list_distinct_values(draft, column)
+    if not any(map(_is_arrival_cell, texts)):
+        return
+
+    draft.mark_columns_read(column)
+    ask_about_dropped_values(draft, column, [text for text in texts if not _is_arrival_cell(text)])
+    for line in draft.sheet.lines:
+        if _is_arrival_cell(line.cells[column].text):
+            draft.set_text(line.number, _ROW_TEXT, collapse_whitespace(line.cells[column].text))
 
 
 def parse_arrival(row: ImportRow, birth_year: int | None, now: datetime) -> tuple[tuple[str, str | date], ...]:
