@@ -20,6 +20,7 @@ from mulin.apps.sharing.actions.stations import open_lending_station
 from mulin.core.imports import history, lists, workbooks
 from mulin.core.imports.models import Import
 from mulin.core.imports.registry import IMPORT_TYPES
+from mulin.core.imports.roll import own_columns
 from mulin.core.imports.undo import undoing
 from mulin.core.spreadsheet import read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
@@ -33,6 +34,7 @@ from tests.apps.sharing.station_setup import create_facility
 UNCHECKED = {
     history.create_import_record: Open("it only notes that a file was read; `import_list` checks each row"),
     lists.prepare_import_draft: Open("it writes nothing"),
+    own_columns.write_kinds: Open("it saves only the columns that the import's step has allowed this user"),
     workbooks.find_unfinished_workbook: Open("it writes nothing"),
     workbooks.list_sheet_choices: Open("it writes nothing"),
     message_import.import_messages_file: Open("only the operator's command calls it; `import_list` checks each row"),

@@ -123,7 +123,7 @@ class RollReader:
 
     def _load_records(self, pks: Sequence[int]) -> dict[int, list[tuple[RecordType, Any]]]:
         """Return by person the consents and the like that name her, and nobody of another community."""
-        records_by_person = defaultdict(list)
+        records_by_person: dict[int, list[tuple[RecordType, Any]]] = defaultdict(list)
         for record_type in RECORD_TYPES:
             first, second = record_type.people
             rows = self._rows.select(record_type.model).filter(Q(**{f"{first}__in": pks}) | Q(**{f"{second}__in": pks}))
