@@ -66,7 +66,7 @@ ON_VOICE = {"surveys", "diary", "reports"}  # the apps that may import `voice` a
 NO_POLICY = {
     "records.Series": "a counter; only numbering reads it",
     "records.Chain": "the head of a chain; only writing, sealing and verifying read it",
-    "people.ContactCount": "numbers without names; only the work summary adds them up",
+    "people.ErasedCount": "numbers without names, which are only added to figures",
     "records.Entry": "shown with its thread, which has a policy; the public register shows what was done, no words",
     "worklog.Writeup": "read with its meeting or activity, whose policy covers it",
     "worklog.Note": "read with its write-up",

@@ -16,10 +16,14 @@ from time_machine import TimeMachineFixture
 from mulin.apps.care.models import Visit
 from mulin.apps.care.table import export_visit_rows
 from mulin.apps.rounds.models import Stop
-from mulin.core.gate import SYSTEM
+from mulin.apps.timebank.models import Help
+from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.people.actions import move_person
+from mulin.core.people.actions.calls import record_call
 from mulin.core.people.changes.erasure import erase_person
 from mulin.core.people.models import ContactRecord
+from mulin.core.people.participation import count_residents_by_compound
+from mulin.core.records.indicator_definitions import MonthRange
 from tests.browsing import Page
 from tests.contact_pages import add_resident
 from tests.new_street import NOW, NewStreet, list_verify_findings, read_word_text, street
@@ -71,6 +75,10 @@ def test_last_years_visits_stay_when_the_resident_moves(street: NewStreet, time_
     assert read_last_years_work(street, other_path) == []
     assert list_verify_findings() == []
 
+    # So does he in December's indicators.
+    residents = count_residents_by_compound(MonthRange(date(2026, 12, 1), date(2026, 12, 31)))
+    assert {observation.path for observation in residents} == {"BG/GH/3/"}
+
     # The round keeps his row at the old door, which leads nowhere: his record is now the other community's.
     table = street.open(table.url, "worker")
     assert "已完成 2 / 2" in table.text
@@ -84,6 +92,11 @@ def test_last_years_visits_stay_when_the_resident_moves(street: NewStreet, time_
     assert "高立群" not in street.open(f"/desk/care/visits/?place={other_path}", "office").text
     assert list(export_visit_rows(Visit.objects.all()))[1][:3] == ("高立群", "桂花社区", "3幢101")
 
+    # What his new community did before he came is its own work.
+    new_worker = Viewer(ref="login:new", grants=(Grant("care.work", other_path),))
+    record_call(person=get_person("高立群"), reached=True, on=date(2026, 12, 30), by=new_worker, now=timezone.now())
+    assert read_last_years_work(street, other_path) == ["电话联系1人次"]
+
 
 @pytest.mark.parametrize("is_typed_late", [False, True])
 def test_a_month_typed_five_weeks_late_gives_the_same_figures(
@@ -93,9 +106,13 @@ def test_a_month_typed_five_weeks_late_gives_the_same_figures(
 
     def type_december() -> None:
         for name in ("高立群", "陆文华", "贺敏"):
-            enter_visit(street, "office", person=name, day="2026-12-10")
-        enter_visit(street, "office", person="高立群", helper="段建军", day="2026-12-11")
-        open_record(street, "高立群", role="office").follow("补记电话").submit(finding="reached", on="2026-12-12")
+            enter_visit(street, person=name, day="2026-12-10")
+        enter_visit(street, person="高立群 3-101", helper="段建军", day="2026-12-11")
+        call_form = street.open("/desk/care/visits/", "worker").follow("补记电话")
+        call_form.submit(person="高立群", finding="reached", on="2026-12-12")
+        for helper, recipient in (("高立群", ""), ("贺敏", "高立群")):
+            hours_form = street.open("/desk/hours/?do=past", "worker")
+            hours_form.submit(helpers=helper, recipient=recipient, day="2026-12-28", began="07:00", ended="08:00")
         street.write_up(category="party_day", title="十二月主题党日", day="2026-12-20", names="贺敏\n陆文华")
 
     street.add_members("贺敏\n陆文华\n段建军")
@@ -116,6 +133,16 @@ def test_a_month_typed_five_weeks_late_gives_the_same_figures(
     assert read_last_years_work(street, other_path) == []
     assert "高立群 3幢101" in street.open("/desk/care/visits/?from=2026-12-01&to=2026-12-31", "worker").text
 
+    assert sorted(Help.objects.values_list("place_path", flat=True)) == ["BG/GH/", "BG/GH/3/101/"]
+
+    # He is found only for the days on which he lived here, and nothing tells where he went.
+    call_form = street.open("/desk/care/visits/", "worker").follow("补记电话")
+    assert "未找到“高立群”" in call_form.send(person="高立群", finding="reached", on="2027-01-06").text
+    undo_form = call_form.follow("撤销电话记录")
+    assert "住址" not in undo_form.text
+    undo_form.submit()
+    assert "电话联系1人次" not in read_last_years_work(street)
+
     party_day = street.open("/desk/worklog/?period=last_year").open_first_row()
     paper = read_word_text(party_day.follow("下载台账").content)
     assert "党员人数|3人|实到人数|2人" in paper
@@ -128,14 +155,22 @@ def test_an_erasure_keeps_the_number_of_visits_and_calls(street: NewStreet, time
     enter_visit(street, person="高立群", day="2026-12-10")
     enter_visit(street, person="高小燕", day="2026-12-10")  # the same door and day, so the same visit
     enter_visit(street, person="高立群", day="2026-12-11")
+    for name, day in (("高立群", "2026-12-14"), ("高立群", "2026-12-15"), ("陆文华", "2026-12-16")):
+        enter_visit(street, person=name, helper="贺敏", day=day)
     open_record(street, "高立群").follow("补记电话").submit(finding="reached", on="2026-12-12")
     time_machine.move_to(NOW + timedelta(days=8), tick=True)
     street.sign_everybody_out()
 
-    for name in ("高立群", "高小燕"):
+    for name in ("高立群", "高小燕", "贺敏", "陆文华"):
         erase_person(person=get_person(name), by=SYSTEM, now=timezone.now())
-        assert read_last_years_work(street) == ["入户走访2户次", "电话联系1人次"]
+        assert read_last_years_work(street) == ["入户走访2户次", "电话联系1人次", "上门走访3次"]
     assert not ContactRecord.objects.exists()
+
+    for days, sentence in (
+        ("12-01", "1名帮扶人上门走访3次，看望居民2人"),
+        ("12-15", "1名帮扶人上门走访2次，看望居民2人"),
+    ):
+        assert sentence in street.open(f"/desk/worklog/summary/?from=2026-{days}&to=2026-12-31", "office").text
 
 
 @pytest.mark.both_databases

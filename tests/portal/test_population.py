@@ -9,12 +9,15 @@ import pytest
 from django.test import Client
 
 from mulin.core.access.models import Look
-from mulin.core.gate import Grant, Viewer
+from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.people import facts
-from mulin.core.people.actions import add_person
+from mulin.core.people.actions import add_person, record_departure
+from mulin.core.people.actions.journal import correct_change_day, undo_change
 from mulin.core.people.actions.marks import add_resident_mark
+from mulin.core.people.changes.erasure import erase_person
+from mulin.core.people.declarations.journal import ChangeData
 from mulin.core.people.facts import Condition
-from mulin.core.people.models import Edit, Person
+from mulin.core.people.models import Change, Edit, ErasedCount, Person
 from mulin.core.people.population import Population
 from mulin.core.refusals import Refusal
 from tests.core.street_setup import sign_in_with_role
@@ -120,6 +123,57 @@ def test_undated_entries_are_a_term_of_their_own_and_change_no_earlier_month(
         "上月末3 +新纳入0 +出生0 +迁入0 +补录1 −退出0 −死亡0 −迁出1 =本月末3",
     ]
     assert "其中 1 人是此后补录的" in worker.get("/desk/people/?on=2026-06-30").text
+
+
+def test_erasure_and_retention_leave_past_figures_as_they_were(world: World, roll: Roll, worker: Client) -> None:
+    office = sign_in_with_role("office", world.street)
+    areas = ("", "&area=community%3DBG/GH/", "&area=community%3DBG/HB/")
+
+    def read_figures() -> list[str]:
+        exports = [office.get(f"{JUNE}{area}&figures=1&save=csv").text for area in areas]
+        return [export.splitlines()[1] for export in exports]
+
+    figures = read_figures()
+    for person in Person.objects.filter(name__in=["周德明", "周建华", "龙志强", "何丽"]):
+        erase_person(person=person, by=SYSTEM, now=TYPED)
+
+    assert read_figures() == figures
+    assert "另有 2 条记录已删除" in worker.get(f"{JUNE}&term=moved_out").text
+    assert "可能偏少" in worker.get(JUNE + DIBAO).text
+    assert read_sums(worker.get(f"{PAGE}?days=2026-07-01..2026-07-31").text) == [
+        "上月末10 +出生0 +迁入0 −死亡0 −迁出1 −核减1 =本月末8"
+    ]
+    assert {path.count("/") for path in ErasedCount.objects.values_list("place_path", flat=True)} == {2}
+
+    ChangeData.retention[0].remove(list(Change.objects.all()), TYPED)
+    assert read_figures() == figures
+
+
+def test_a_death_after_a_move_away_leaves_the_move_in_its_month(world: World, roll: Roll, worker: Client) -> None:
+    long = Person.objects.get(name="龙志强")
+    record = f"/desk/people/{long.uuid}/"
+    both_months = f"{PAGE}?from=2026-06-01&to=2026-07-31"
+    sums = read_sums(worker.get(JUNE).text), read_sums(worker.get(both_months).text)
+
+    for day in (date(2026, 7, 3), date(2026, 7, 2)):
+        record_departure(person=long, on=day, died=True, by=world.worker, now=TYPED)
+    assert (read_sums(worker.get(JUNE).text), read_sums(worker.get(both_months).text)) == sums
+    assert "7月2日去世" in worker.get(record).text
+
+    move, _death, correction = long.changes.exclude(field="registration").order_by("pk")
+    correct_change_day(change=move, on=date(2026, 6, 29), by=world.worker, now=TYPED)
+    undo_change(change=correction, by=world.worker, now=TYPED)
+    assert (Person.objects.get(pk=long.pk).known_left_on, long.changes.standing().get(field="departure").on) == (
+        date(2026, 7, 3),
+        date(2026, 6, 29),
+    )
+
+    undo_change(change=long.changes.standing().get(field="later_death"), by=world.worker, now=TYPED)
+    assert Person.objects.get(pk=long.pk).departure_label == "已迁出"
+
+    # A death on the day of the move says that there was no move.
+    record_departure(person=long, on=date(2026, 6, 29), died=True, by=world.worker, now=TYPED)
+    assert "−死亡2 −迁出1" in read_sums(worker.get(JUNE).text)[0]
 
 
 def test_the_page_says_what_it_cannot_know(worker: Client) -> None:

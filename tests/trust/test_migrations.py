@@ -26,6 +26,7 @@ REVIEWED: dict[str, str] = {
     "election/0003_rules_among_procedures.py: DeleteModel RuleVersion": "its rows are copied first, and back again",
     "timebank/0006_proof_moves_out.py: DeleteModel Proof": "in Django's state only; `people` takes the table",
     "people/0020_delete_former_values.py: DeleteModel FormerValue": "its rows are moved into the journal first",
+    "people/0024_erased_counts.py: DeleteModel ContactCount": "its rows are copied to `ErasedCount` first",
     **{
         f"voice/0023_surveys_move_out.py: DeleteModel {name}": "in Django's state only; `surveys` takes the table"
         for name in ("SurveyWords", "SurveyAnswer", "Invitation", "Survey", "PopulationFigure")

@@ -394,6 +394,7 @@ class HomeVisitNoted:
     at: datetime
     met: bool = True
     in_danger: bool = False
+    place_path: str = ""  # where it counts, by default at the home of that day
 
 
 @dataclass(frozen=True)

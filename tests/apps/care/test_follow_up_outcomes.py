@@ -135,7 +135,7 @@ def test_the_death_of_somebody_who_moved_away_is_registered(world: World, desk: 
     world.wang.refresh_from_db()
 
     assert has_died(world.wang)
-    assert world.wang.left_on == date(2026, 3, 3)
+    assert (world.wang.left_on, world.wang.later_death_on) == (date(2026, 3, 1), date(2026, 3, 3))
     assert list_tasks_of_kind(world.worker, "care.danger") == []
 
 

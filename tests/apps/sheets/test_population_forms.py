@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
+from datetime import date
+
+import lxml.html
 import pytest
 
 from mulin.core.people.actions import add_person
+from mulin.core.people.actions.marks import add_resident_mark
 from tests.apps.sheets.form_filling import build_sheet, read_rows
 from tests.sample_month import TYPED, type_june
 
@@ -51,6 +55,30 @@ def test_a_tag_in_the_title_narrows_the_figures_and_a_missing_term_is_asked_abou
 
     assert "本期还有新纳入的居民，表中没有对应栏目" in page
     assert read_rows(worker.download()) == ["桂花新村社区 4 1 1 3"]
+
+
+def test_a_half_year_ends_in_june(worker):
+    page = worker.upload(build_sheet("2026年上半年人口变动表", "社区 出生 死亡 迁出 期末人数"))
+
+    assert "本期尚未结束" not in page
+    assert read_rows(worker.download()) == ["桂花新村社区 1 1 2 10"]
+
+
+def test_a_late_entry_is_announced_beside_the_figures_until_the_form_is_updated(world, roll, worker):
+    june = "/desk/people/population/?from=2026-06-01&to=2026-06-30"
+    dibao = f"{june}&group=mark.dibao%3Dyes"
+    worker.upload(build_sheet("2026年6月低保人员变动月报表", "社区 上月末人数 新纳入 本月末人数"))
+    worker.download()
+    assert "更新这张表" not in worker.client.get(dibao).text
+
+    add_resident_mark(person=roll["jiang"], kind="dibao", starts_on=date(2026, 6, 20), by=world.worker, now=TYPED)
+    assert "《2026年6月低保人员变动月报表》填的是 3 人，此后补记了 1 人。" in worker.client.get(dibao).text
+    assert "“低保 期末”填的是 3 人，现为 4 人。" in worker.client.get(june).text
+
+    (address,) = lxml.html.fromstring(worker.client.get(dibao).text).xpath("//form[button='更新这张表']/@action")
+    worker.follow(worker.client.post(address))
+    assert read_rows(worker.download()) == ["桂花新村社区 4 2 4"]
+    assert "更新这张表" not in worker.client.get(dibao).text
 
 
 def test_a_start_before_the_roll_stays_empty(worker):

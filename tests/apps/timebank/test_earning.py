@@ -98,9 +98,10 @@ def list_findings() -> list[str]:
 
 
 def test_hours_stay_in_the_community_that_a_helper_leaves(world: World) -> None:
-    claims.approve_help(row=create_confirmed_help(world), by=world.colleague, now=later(hours=30))
+    help_session = create_confirmed_help(world)
 
-    move_person(person=world.li, to=world.yx, by=SYSTEM, now=later(days=30))
+    move_person(person=world.li, to=world.yx, by=SYSTEM, now=later(days=3))
+    claims.approve_help(row=help_session, by=world.colleague, now=later(days=4))
 
     totals = compute_totals_by_home(date(2026, 1, 1), date(2026, 12, 31))
     assert add_up_totals(totals, world.gh.path) == HoursTotal(times=1, minutes=120, helpers=1)

@@ -25,7 +25,7 @@ NOBODY = {
     "records.RetentionRule": "settings; who set them is a reference to a login",
     "people.Edit": "who of the staff wrote the roll and when, but not about whom",
     "people.MarkKind": "what is kept and why, public; who proposed and approved it are references to logins",
-    "people.ContactCount": "numbers of visits and calls of a community and a day; the worker is a reference to a login",
+    "people.ErasedCount": "numbers of a community and a day; the worker is a reference",
     "places.Place": "streets, houses and doors; who lives there is said by people.Person",
     "places.PlaceChange": "names of places, and for an undo the keys and paths of the rows that followed",
     "places.Grid": "a name, a public telephone and a reference to a login",

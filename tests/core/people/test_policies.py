@@ -216,7 +216,7 @@ def test_vacancy(town):
 @access_table(
     ContactRecord,
     """
-    visible: list read | may: read
+    visible: list read made | may: read
         shared                  STAFF
         from a private note     worker
     may: care.work

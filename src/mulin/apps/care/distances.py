@@ -28,6 +28,9 @@ from mulin.apps.care.rules.codes import VISIT_INTERVALS
 from mulin.apps.care.rules.due import FIRST_DAYS, compute_first_visit_due
 from mulin.core.dates import to_local_date
 from mulin.core.people import participation
+from mulin.core.people.participation import get_home_at_end
+from mulin.core.people.queries.act_places import Act, locate_acts
+from mulin.core.people.rules.presence import build_presence_filter
 from mulin.core.places.doors import group_doors_by_building
 from mulin.core.records import indicator_definitions
 from mulin.core.records.indicator_definitions import (
@@ -69,7 +72,7 @@ def _list_pair_walking_times(span: MonthRange) -> list[_PairWalk]:
 
     def load_walks() -> list[_PairWalk]:
         rows = _select_pairs_at_period_end(span).values_list("person", "person__place_path", "walk", "walk_guessed")
-        return [_PairWalk(*row) for row in rows]
+        return [_PairWalk(pk, get_home_at_end(span, pk, path), walk, is_guessed) for pk, path, walk, is_guessed in rows]
 
     return span.memoize("pairs", load_walks)
 
@@ -83,21 +86,21 @@ def _measure_urgent_households_paired(span: MonthRange) -> Iterator[Observation]
     """Yield whether each household that is urgent at the period's end has a helper.
 
     A household that was urgent at the start but no longer at the end drops out of the figure, and is reported as
-    `silent`. That is only done for residents who still live here, so a move or a death is not reported.
+    `silent`. That is only done for residents who still lived here, so a move or a death is not reported.
     """
     paired_ids = {walk.person_id for walk in _list_pair_walking_times(span)}
     start_assessments = _select_assessments_current_at_time(span.start).filter(
-        risk__gte=URGENT_RISK, person__left_on=None
+        build_presence_filter(span.last, "person"), risk__gte=URGENT_RISK
     )
     urgent_at_start = dict(start_assessments.values_list("person", "person__place_path"))
     end_assessments = _select_assessments_current_at_time(span.end).filter(risk__gte=URGENT_RISK)
     urgent_at_end = dict(end_assessments.values_list("person", "person__place_path"))
 
     for person_id, path in urgent_at_end.items():
-        yield Observation(path, good=int(person_id in paired_ids))
+        yield Observation(get_home_at_end(span, person_id, path), good=int(person_id in paired_ids))
     for person_id, path in urgent_at_start.items():
         if person_id not in urgent_at_end:
-            yield Observation(path, good=None, silent=True)
+            yield Observation(get_home_at_end(span, person_id, path), good=None, silent=True)
 
 
 def _were_visits_on_time(began_on: date, interval: int, visit_days: Iterable[date], span: MonthRange) -> bool:
@@ -171,14 +174,12 @@ def _measure_walking_times(span: MonthRange) -> Iterator[Observation]:
 
 def _remeasure_estimated_walking_times(span: MonthRange) -> Iterator[Observation]:
     """Yield mapped walking times for pairs whose walk was only estimated, once both buildings are on the map."""
-    guessed_pairs = (
-        _select_pairs_at_period_end(span)
-        .filter(walk_guessed=True)
-        .select_related("person__place", "helper__person__place")
-    )
+    guessed_pairs = _select_pairs_at_period_end(span).filter(walk_guessed=True).values_list("person", "helper__person")
+    sides = [(Act(resident, span.last), Act(helper, span.last)) for resident, helper in guessed_pairs]
+    homes = locate_acts([side for pair in sides for side in pair])
     routes = [
-        (pair.person.place_path, get_building_path(pair.person.place), get_building_path(pair.helper.person.place))
-        for pair in guessed_pairs
+        (homes[resident].path, get_building_path(homes[resident]), get_building_path(homes[helper]))
+        for resident, helper in sides
     ]
     buildings = {path for _door, *route_ends in routes for path in route_ends}
 
@@ -200,12 +201,17 @@ def _remeasure_estimated_walking_times(span: MonthRange) -> Iterator[Observation
 def _map_households_to_timely_answer(span: MonthRange) -> dict[str, bool]:
     """Return, for each household that asked for contact, whether it was always answered within a day."""
     asks = Ask.objects.filter(asked_at__range=(span.end - contacts.MEASURED_PERIOD, span.end))
+    rows = list(asks.values_list("person", "asked_at", "answered_at"))
+    acts = [Act(person_id, to_local_date(asked_at)) for person_id, asked_at, _answered_at in rows]
+    homes = locate_acts(acts)
+
     is_timely_by_path: dict[str, bool] = {}
-    for path, asked_at, answered_at in asks.values_list("person__place_path", "asked_at", "answered_at"):
+    for act, (_person_id, asked_at, answered_at) in zip(acts, rows, strict=True):
         # An open request that is less than a day old is not late yet, so it does not count.
         if answered_at is None and span.end - asked_at <= contacts.ANSWER_DEADLINE:
             continue
 
+        path = homes[act].path
         is_timely = answered_at is not None and answered_at - asked_at <= contacts.ANSWER_DEADLINE
         is_timely_by_path[path] = is_timely_by_path.get(path, True) and is_timely
     return is_timely_by_path

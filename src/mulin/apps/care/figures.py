@@ -7,6 +7,7 @@ from datetime import date
 from django.db.models import Count
 from django.utils.translation import gettext_lazy as _
 
+from mulin.apps.care.erased_visits import CONFIRMED_VISITS, RESIDENTS, count_erased
 from mulin.apps.care.models import Visit
 from mulin.core.dates import end_of_day, start_of_day
 from mulin.core.records import figures
@@ -22,7 +23,11 @@ def _count_confirmed_visits(place: str, since: date, until: date) -> int | None:
     )
     visits = visits.filter(place__path__below=place)
     totals = visits.aggregate(visits=Count("pk"), households=Count("pair__person", distinct=True))
-    return int(totals["visits"]) if totals["households"] >= MIN_HOUSEHOLDS else None
+    erased_count = count_erased(CONFIRMED_VISITS, place, since, until)
+    erased_households = min(erased_count, count_erased(RESIDENTS, place, since, until))
+    if totals["households"] + erased_households < MIN_HOUSEHOLDS:
+        return None
+    return int(totals["visits"]) + erased_count
 
 
 def register_figures() -> None:

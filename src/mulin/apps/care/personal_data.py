@@ -9,7 +9,7 @@ from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.care import merging
+from mulin.apps.care import erased_visits, merging
 from mulin.apps.care.actions import notices, portraits
 from mulin.apps.care.actions.care_thread import KIND
 from mulin.apps.care.actions.contacts import delete_contact_photo
@@ -22,6 +22,7 @@ from mulin.core.notifications.models import Notification
 from mulin.core.people.data_sections import DataSection
 from mulin.core.people.merging import MergeRules
 from mulin.core.people.models import Person
+from mulin.core.people.past.erased_counts import keep_past_figures
 from mulin.core.people.personal_data import PersonalDataRow
 from mulin.core.people.personal_models import (
     ALL_ROWS,
@@ -160,6 +161,10 @@ class PairData(PersonalModel[Pair]):
 
     def select_notices(self, rows: QuerySet[Pair]) -> QuerySet[Notification]:
         return Notification.objects.filter(about__in=list(map(notices.build_notice_reference, rows)))
+
+    def remove(self, rows: QuerySet[Pair], by: Viewer, now: datetime) -> None:
+        with keep_past_figures(rows.values_list("person", flat=True), only=erased_visits.SOURCE):
+            rows.delete()
 
     def erase(self, rows: QuerySet[Pair], person: Person, by: Viewer, now: datetime) -> None:
         for pair in rows.filter(state=Pair.State.ACTIVE):

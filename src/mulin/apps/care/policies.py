@@ -86,6 +86,7 @@ class VisitPolicy(_CarePolicy):
     """Access to visits: as for their pair, and for confirming staff while a visit awaits confirmation.
 
     With the purpose `made`, a visit belongs to the workers of the place where it was made, wherever the resident lives.
+    They may confirm it, and so may those of her present home, who have her telephone.
     """
 
     path = "pair__person__place_path"
@@ -93,7 +94,8 @@ class VisitPolicy(_CarePolicy):
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
         """Filter visits for a viewer; the purpose `confirm` gives those that await confirmation."""
         if purpose == "confirm":
-            return rows.filter(viewer.build_scope_filter(CONFIRM, self.path), state=Visit.State.ENDED)
+            in_scope = viewer.build_scope_filter(CONFIRM, "place__path") | viewer.build_scope_filter(CONFIRM, self.path)
+            return rows.filter(in_scope, state=Visit.State.ENDED)
         if purpose == MADE:
             located: QuerySet[Any] = rows.annotate(home_path=Coalesce("place__path", self.path))
             return located.filter(viewer.build_scope_filter(CARE_PERMISSION, "home_path"))

@@ -14,7 +14,9 @@ from django.utils.translation import gettext_lazy as _
 from numpy.typing import NDArray
 
 from mulin.apps.culture.models import Occasion, Presence, SignUp
+from mulin.core.dates import to_local_date
 from mulin.core.people import participation
+from mulin.core.people.queries.act_places import Act, locate_acts
 from mulin.core.places.doors import group_doors_by_building
 from mulin.core.places.queries import get_community_path
 from mulin.core.places.walking_network import WalkingMap, load_walking_map
@@ -100,14 +102,19 @@ def _list_seat_request_outcomes(span: MonthRange) -> Iterator[Observation]:
         SignUp.State.DOUBLE,  # repeats another sign-up
     }
 
-    for home_path, activity_path, state, lost_draw in sign_ups.values_list(
-        "person__place_path", "activity__place_path", "state", "lost"
-    ):
+    rows = list(sign_ups.values_list("person", "activity__closes_at", "activity__place_path", "state", "lost"))
+    acts = [
+        Act(person_id, to_local_date(closes_at)) if person_id and closes_at else None
+        for person_id, closes_at, *_rest in rows
+    ]
+    homes = locate_acts([act for act in acts if act])
+
+    for act, (_person_id, _closes_at, activity_path, state, lost_draw) in zip(acts, rows, strict=True):
         # GONE is a cancelled sign-up. After a lost draw it counts as getting no place; otherwise it is withdrawn.
         is_withdrawn = state == SignUp.State.GONE and not lost_draw
         is_left_out = state in left_out_states or is_withdrawn
         got_place = None if is_left_out else int(state == SignUp.State.IN)
-        yield Observation(home_path or activity_path, good=got_place, silent=is_left_out)
+        yield Observation(homes[act].path if act else activity_path, good=got_place, silent=is_left_out)
 
 
 def register_distances() -> None:

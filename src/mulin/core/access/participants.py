@@ -88,12 +88,16 @@ class ParticipantQuestions(NameQuestions):
         super().__init__(form, [replace(entry, is_certain=self._is_certain(entry)) for entry in entries], prefix)
 
     @classmethod
-    def for_field(cls, form: forms.Form, name: str, viewer: Viewer, *, on: date | None = None) -> Self:
+    def for_field(
+        cls, form: forms.Form, name: str, viewer: Viewer, *, on: date | None = None, with_moved: bool = False
+    ) -> Self:
         """Read the list in a form's first visible field, before validation, and put the questions below it."""
         entries: list[ListedName] = []
         with catch_refusal() as reading:
             text = form.fields[name].to_python(form[name].value()) or ""
-            entries = match_name_list(text, viewer, within="", on=on, most=MAX_ROLL_NAMES, with_guests=True)
+            entries = match_name_list(
+                text, viewer, within="", on=on, most=MAX_ROLL_NAMES, with_guests=True, with_moved=with_moved
+            )
 
         questions = cls(form, [entry for entry in entries if not entry.is_unit], viewer)
         questions.reading_error = reading.why

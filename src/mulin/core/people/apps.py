@@ -21,6 +21,7 @@ class PeopleConfig(AppConfig):
         from mulin.core.people.changes import departures
         from mulin.core.people.declarations import contacts, history
         from mulin.core.people.desk import resident_list
+        from mulin.core.people.past import erased_counts, erased_lives
         from mulin.core.records import entry_text as records_entry_text
 
         policies.register_policies()
@@ -34,6 +35,7 @@ class PeopleConfig(AppConfig):
         events.subscribe(events.ConsentWithdrawn, departures.on_consent_withdrawn)
         checks.register_checks()
         contacts.register_contact_record()
+        erased_counts.register_count_source(erased_lives.SOURCE, erased_lives.prepare_population_count)
         tasks.register_tasks()
         history.register_history()
         facts.register_builtin_facts()

@@ -9,8 +9,8 @@ from django.db.models import Q
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.people.models import Person
+from mulin.core.people.past.roll import PastRoll
 from mulin.core.people.rules.ages import compute_latest_birth_date
-from mulin.core.people.rules.presence import build_presence_filter
 from mulin.core.records import indicator_definitions
 from mulin.core.records.indicator_definitions import IndicatorDefinition, IndicatorLink, MonthRange, Observation
 from mulin.core.registry import Registry
@@ -24,14 +24,21 @@ def register(name: str, source: ParticipantSource) -> None:
     _SOURCES.add(name, source)
 
 
+def get_home_at_end(span: MonthRange, person_id: int, present_path: str) -> str:
+    """Return the path of a resident's home at the end of a period."""
+    return span.memoize("former homes", PastRoll(span.last).load_former_paths).get(person_id, present_path)
+
+
 def _map_residents_to_compounds(span: MonthRange, older_than: int) -> dict[int, str]:
-    residents = Person.objects.filter(build_presence_filter(span.last), added_at__lt=span.end)
+    is_known_by_then = Q(added_at__lt=span.end) | Q(arrived_on__isnull=False)
+    residents = Person.objects.filter(PastRoll(span.last).build_resident_filter(), is_known_by_then)
     if older_than:
         by_year = Q(birth_date=None, birth_year__lt=span.last.year - older_than)
         residents = residents.filter(by_year | Q(birth_date__lte=compute_latest_birth_date(older_than, span.last)))
 
     compound_paths = {}
-    for person_id, path in residents.values_list("pk", "place_path"):
+    for person_id, present_path in residents.values_list("pk", "place_path"):
+        path = get_home_at_end(span, person_id, present_path)
         segments = path.split("/", 3)[:3]  # sub-district, community, compound
         compound_paths[person_id] = "/".join(segments).rstrip("/") + "/"
     return compound_paths

@@ -6,11 +6,11 @@ that day, and so does the viewer's permission.
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 from datetime import date, datetime, timedelta
-from functools import cache, cached_property, reduce
+from functools import cache, cached_property, partial, reduce
 from operator import or_
 
 from django.db.models import Q
@@ -25,7 +25,7 @@ from mulin.core.people.facts.catalogue import EVERYBODY
 from mulin.core.people.facts.households import build_household_key
 from mulin.core.people.facts.selection import CheckedCondition
 from mulin.core.people.models import Change, Person
-from mulin.core.people.past import lives
+from mulin.core.people.past import erased_lives, lives
 from mulin.core.people.past.limits import find_first_day_of_roll, list_journal_limits
 from mulin.core.people.past.roll import Home, PastRoll, list_dated_changes
 from mulin.core.people.rules.choices import HukouKind
@@ -41,17 +41,23 @@ _COLUMNS = {"sex": "sex", "hukou": "hukou_kind", "hukou_area": "hukou_area"}  # 
 
 @dataclass(frozen=True)
 class Balance:
-    """The residents in each figure of one period; the start plus the increases minus the decreases is the end."""
+    """The residents in each figure of one period; the start plus the increases minus the decreases is the end.
+
+    `erased` is what deleted records add to the figures. It is known only for everybody in whole communities; for
+    less, `lacks_erased` says that the figures may be too low.
+    """
 
     first: date
     last: date
     area: tuple[Condition, ...]
     group: tuple[Condition, ...]
     entries: dict[Term, list[Entry]]
+    erased: Counter[Term] = field(default_factory=Counter)
+    lacks_erased: bool = False
 
     def count(self, *terms: Term) -> int:
         """Count the entries of some figures; whoever moved in twice counts twice."""
-        return sum(len(self.entries[term]) for term in terms)
+        return sum(len(self.entries[term]) + self.erased[term] for term in terms)
 
     def build_url(self, *terms: Term) -> str:
         """Return the URL of the page of these figures, with the list of the residents in `terms`."""
@@ -107,6 +113,10 @@ class Population:
     @cached_property
     def _lives(self) -> dict[int, lives.Life]:
         return lives.load_lives(Person.objects.filter(self._ever_here))
+
+    @cached_property
+    def _erased_changes(self) -> erased_lives.ErasedChanges:
+        return erased_lives.load_erased_changes()
 
     def _check(self, condition: Condition) -> CheckedCondition:
         if condition not in self._checked_conditions:
@@ -165,11 +175,26 @@ class Population:
         entries: dict[Term, list[Entry]] = {term: [] for term in Term}
         for pk in set(self._lives).intersection(*steps_by_condition):
             life = self._lives[pk]
-            if tally.is_in_area(life.first_path) or len(life.steps) > 1:
+            if not group and len(life.steps) == 1 and life.steps[0].day < first:  # most people, so worth a shortcut
+                if tally.is_in_area(life.first_path):
+                    entries[Term.OPENING].append(Entry(pk, Term.OPENING, life.first_path))
+                    entries[Term.CLOSING].append(Entry(pk, Term.CLOSING, life.first_path))
+            elif tally.is_in_area(life.first_path) or len(life.steps) > 1:
                 group_steps = [step for steps in steps_by_condition for step in steps[pk]]
                 for entry in tally.iter_entries(pk, life.first_path, [*life.steps, *group_steps]):
                     entries[entry.term].append(entry)
-        return Balance(first, last, area, group, entries)
+        return self._add_erased(Balance(first, last, area, group, entries), tally)
+
+    def _add_erased(self, balance: Balance, tally: Tally) -> Balance:
+        """Return a balance with the residents whose records were deleted, or with the warning that it lacks them."""
+        count_erased = partial(erased_lives.count_erased_terms, self._erased_changes, tally.first, tally.last)
+        is_narrowed = balance.group or any(condition.key != "community" for condition in balance.area)
+        if not is_narrowed:
+            return replace(balance, erased=count_erased(tally.is_in_area))
+
+        communities = [condition for condition in balance.area if condition.key == "community"]
+        in_communities = count_erased(self._build_area_test(communities, facts=()))
+        return replace(balance, lacks_erased=any(in_communities.values()))
 
     def count_households(self, balance: Balance, term: Term) -> tuple[int, int]:
         """Count the households at the start or the end, and the residents who are in none."""
@@ -193,4 +218,6 @@ class Population:
         first_day = self.find_first_day(balance)
         if first_day and first_day >= balance.first:
             sentences.append(_("居民档案自 %(day)s 起登记，此前的人数无法得知。") % {"day": first_day})
+        if balance.lacks_erased:
+            sentences.append(_("已删除的档案只计入全社区的人数，按网格、标签等统计的人数可能偏少。"))
         return sentences

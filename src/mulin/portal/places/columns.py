@@ -145,7 +145,7 @@ STAYING = {
     """,
     "it follows its person, on the event `PeopleMoved`": "timebank.Holder timebank.Application timebank.Help",
     "the register or a hash covers it, or it is a figure of the past": """
-        records.Measured people.ContactCount people.Proof people.RecordReview imports.Import takedowns.Takedown
+        records.Measured people.ErasedCount people.Proof people.RecordReview imports.Import takedowns.Takedown
         surveys.Survey surveys.Invitation surveys.SurveyAnswer surveys.PopulationFigure timebank.Signature
         reports.Brief reports.MonthNote reports.MonthSubmission reports.Topic
         sheets.Collection sheets.Fill sheets.Answer nearby.Study nearby.MapFile care.Run district.Offer

@@ -32,6 +32,7 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import serve_list
 from mulin.core.workbench.action_pages import Text
 from mulin.core.worklog.periods import MONTH, QUARTER, YEAR, Period, get_period_of_day, parse_requested_period
+from mulin.portal.population.outdated_forms import FormNotice, list_form_notices
 from mulin.portal.population.people import build_resident_listing
 
 TITLE = gettext_lazy("人口变动")
@@ -150,8 +151,13 @@ class _PopulationPage:
             "end": self._get_label(Term.CLOSING),
             "households": households,
             "moved_within": self._build_figure(balance, Term.MOVED_WITHIN),
+            "form_notices": self._list_form_notices(balance),
             "has_undated": bool(balance.count(Term.ENTERED, Term.REMOVED)),
         }
+
+    def _list_form_notices(self, balance: Balance) -> list[FormNotice]:
+        is_narrowest = balance is (self.of_group or self.everybody)
+        return list_form_notices(self.population, balance) if is_narrowest and self._get_forms_url() else []
 
     def _list_period_choices(self) -> Choices:
         months = [get_period_of_day(shift_month(self.today, -back), MONTH) for back in range(_OFFERED_MONTHS)]
@@ -181,6 +187,13 @@ class _PopulationPage:
         )
         return url if is_offered else ""
 
+    def _describe_erased(self) -> str:
+        """Return why the list is shorter or longer than its figure, or ""."""
+        count = sum(self.listed.erased[term] for term in self.terms)
+        if count < 0:
+            return _("名单比人数多 %(n)s 条：部分搬迁记录已过保存期限，名单按现有档案列出。") % {"n": -count}
+        return _("另有 %(n)s 条记录已删除，只计入人数。") % {"n": count} if count else ""
+
     @property
     def list_title(self) -> str:
         """The heading of the list, which also names its file."""
@@ -199,7 +212,8 @@ class _PopulationPage:
             "area": _to_query(*self.area),
             "group_choices": self._add_current_choice(_list_group_choices(self.viewer), self.group),
             "group": _to_query(*self.group),
-            "limits": self.population.list_limits(self.everybody),
+            "limits": self.population.list_limits(self.of_group or self.everybody),
+            "erased_note": self._describe_erased(),
             "sums": [self._build_sum(balance) for balance in (self.everybody, self.of_group) if balance],
             "figures_url": self._build_url(self.period, figures="1"),
             "forms_url": self._get_forms_url(),
@@ -213,7 +227,7 @@ class _PopulationPage:
 
         area = self.population.describe(self.area) or str(dict(_list_area_choices(self.viewer))[""])
         days = self.period.first, min(self.period.last, self.today)
-        remark = "".join(self.population.list_limits(self.everybody))
+        remark = "".join(self.population.list_limits(self.of_group or self.everybody))
         for balance in filter(None, (self.everybody, self.of_group)):
             group = self.population.describe(balance.group) or _("全部居民")
             yield [*days, area, group, *(balance.count(term) for term in terms), remark]

@@ -27,8 +27,9 @@ from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.events import publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
+from mulin.core.people.queries.act_places import locate_permitted_act
 from mulin.core.people.rules.presence import require_not_departed
-from mulin.core.places.permission import require_permission_at
+from mulin.core.places.models import Place
 from mulin.core.refusals import require
 
 MAX_AGE = timedelta(days=366)
@@ -47,7 +48,6 @@ class PastVisit:
 
 
 def _validate_past_visit(visit: PastVisit, by: Viewer, now: datetime) -> None:
-    require_permission_at(by, CARE_PERMISSION, visit.person.place_path)
     require(visit.outcome in OUTCOMES, _("请选择走访结果。"))
     require(visit.helper != visit.person, _("帮扶人和帮扶对象不能是同一个人。"))
     require(not (visit.helper and is_actor_among_people(by, visit.helper)), _("您本人的走访须由他人登记。"))
@@ -123,7 +123,7 @@ def _get_booked_or_new_visit(visit: PastVisit, pair: Pair, by: Viewer, now: date
     return stored_visit
 
 
-def _record_helper_visit(visit: PastVisit, visitor: Person, by: Viewer, now: datetime) -> None:
+def _record_helper_visit(visit: PastVisit, visitor: Person, place: Place, by: Viewer, now: datetime) -> None:
     pair = _get_or_create_pair(visit, visitor, by, now)
     stored_visit = _get_booked_or_new_visit(visit, pair, by, now)
 
@@ -140,16 +140,17 @@ def _record_helper_visit(visit: PastVisit, visitor: Person, by: Viewer, now: dat
     notices.withdraw_pending_notices([stored_visit], now)
     update_next_visit_due(pair, now)
     follow_ups.create_follow_up_for_outcome(stored_visit, now)
-    update_visit_contacts([stored_visit], now)
+    update_visit_contacts([stored_visit], now, area=place)
 
 
 def record_past_visit(*, visit: PastVisit, by: Viewer, now: datetime) -> None:
     """Record one visit that has taken place; a worker's own visit goes into the worker's diary."""
+    place = locate_permitted_act(visit.person, to_local_date(visit.began_at), CARE_PERMISSION, by)
     _validate_past_visit(visit, by, now)
 
     with transaction.atomic():
         if visit.helper:
-            _record_helper_visit(visit, visit.helper, by, now)
+            _record_helper_visit(visit, visit.helper, place, by, now)
             return
 
         with translation.override("zh-hans"):
@@ -164,5 +165,6 @@ def record_past_visit(*, visit: PastVisit, by: Viewer, now: datetime) -> None:
                 at=now,
                 met=visit.outcome != NOT_MET,
                 in_danger=visit.outcome == DANGER,
+                place_path=place.path,
             )
         )

@@ -9,14 +9,15 @@ from mulin.apps.care.models import Visit
 from mulin.apps.care.rules.codes import DANGER, NOT_MET
 from mulin.core.people.changes.contacts import Channel, Finding, replace_contacts
 from mulin.core.people.models import ContactRecord
+from mulin.core.places.models import Place
 
 FINDINGS = {NOT_MET: Finding.MISSED, DANGER: Finding.NEEDS_HELP}
 
 
-def update_visit_contacts(visits: Collection[Visit], now: datetime) -> None:
+def update_visit_contacts(visits: Collection[Visit], now: datetime, *, area: Place | None = None) -> None:
     """Write the contacts of these visits as they are stored now; only one that has ended and is not denied has any.
 
-    Such a visit is given the place of its contact.
+    Such a visit is given the place of its contact, which is within `area` if that is known.
     """
     ended_visits = Visit.objects.filter(pk__in=[visit.pk for visit in visits]).exclude(outcome="")
     rows = ended_visits.exclude(state=Visit.State.DENIED).values_list(
@@ -26,6 +27,7 @@ def update_visit_contacts(visits: Collection[Visit], now: datetime) -> None:
         ContactRecord(
             person_id=person_id,
             at=began_at,
+            place=area,
             channel=Channel.HELPER,
             finding=FINDINGS.get(outcome, Finding.REACHED),
             actor=str(helper_uuid),

@@ -246,7 +246,10 @@ def confirm_or_deny_visit(*, visit: Visit, happened: bool, by: Viewer, now: date
 
         resident = locked_visit.pair.person
         is_visited_person = by.person == str(resident.uuid)
-        if not is_visited_person and not by.can(CONFIRM_PERMISSION, resident.place_path):
+        may_confirm = by.can(CONFIRM_PERMISSION, resident.place_path) or by.can(
+            CONFIRM_PERMISSION, locked_visit.home.path
+        )
+        if not is_visited_person and not may_confirm:
             raise Http404
 
         is_denied_later = locked_visit.state == State.CONFIRMED and not happened

@@ -28,6 +28,7 @@ from mulin.core.dates import drop_unknown_time, to_local_date, to_local_time
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
+from mulin.core.people.desk.calls import build_past_call_action
 from mulin.core.places.grid_filters import GridListing
 from mulin.core.places.list_filters import build_door_search, build_place_filter
 from mulin.core.places.queries import list_cached_communities
@@ -179,7 +180,7 @@ def list_visits(request: Request) -> HttpResponse:
             Column(_("状态"), lambda visit: Cell(describe_visit_state(visit), note=visit.get_outcome_display())),
         ],
         export=Export(_build_visits_disclosure, table=export_visit_rows, rows=visits),
-        actions={"past": build_past_visits_action(request)},
+        actions={"past": build_past_visits_action(request), "call": build_past_call_action(request)},
         primary=Link(_("安排下周走访"), reverse("care:week"), "calendar-days"),
     )
     return serve_list(request, listing)
@@ -220,6 +221,12 @@ def list_visits_to_confirm(request: Request) -> HttpResponse:
         _save_visit_confirmation(request, now)
         return redirect("care:confirming")
 
+    def build_resident_phone_cell(visit: Visit) -> Cell:
+        resident = visit.pair.person
+        if viewer.can(visits.CONFIRM_PERMISSION, resident.place_path):
+            return build_phone_cell(resident)
+        return Cell(_("档案已转出"), style="soft")
+
     def build_answer_column(label: str, answer: str) -> Column:
         return Column(label, lambda visit: Cell(label, post=f"{request.path}?visit={visit.uuid}&so={answer}"))
 
@@ -232,8 +239,8 @@ def list_visits_to_confirm(request: Request) -> HttpResponse:
         ),
         filters=[SearchFilter(_("姓名"), ["pair__person__name", "pair__helper__person__name"])],
         columns=[
-            Column(_("走访对象"), lambda visit: Cell(visit.pair.person.name, note=visit.pair.person.place)),
-            Column(_("电话"), lambda visit: build_phone_cell(visit.pair.person)),
+            Column(_("走访对象"), lambda visit: Cell(visit.pair.person.name, note=visit.home)),
+            Column(_("电话"), build_resident_phone_cell),
             Column(_("时间"), _build_visit_times_cell, sort="ended_at"),
             Column(_("帮扶人"), "pair__helper__person__name"),
             Column(_("走访结果"), _build_visit_outcome_cell, wraps=True),

@@ -67,7 +67,9 @@ class VisitLine:
         if not typed_name.strip():
             return []
 
-        entries = match_name_list(typed_name, viewer, within="", on=self.day, with_guests=column == "helper")
+        entries = match_name_list(
+            typed_name, viewer, within="", on=self.day, with_guests=column == "helper", with_moved=True
+        )
         return entries if len(entries) == 1 and not entries[0].is_unit else []
 
     @property

@@ -121,7 +121,7 @@ def select_visits_to_confirm(viewer: Viewer) -> QuerySet[Visit]:
     visits = gate.filter_visible(Visit.objects.all(), viewer, "confirm")
     actor_uuid = get_actor_uuid(viewer)
     visits = visits.exclude(recorder=actor_uuid).exclude(began_by=actor_uuid)
-    return visits.select_related("pair__person__place", "pair__helper__person").order_by("ended_at", "pk")
+    return visits.select_related("place", "pair__person__place", "pair__helper__person").order_by("ended_at", "pk")
 
 
 def load_current_assessments(people: Iterable[int]) -> dict[int, Assessment]:

@@ -13,6 +13,7 @@ from datetime import date, datetime
 from uuid import UUID, uuid4
 
 from django.db import IntegrityError, transaction
+from django.db.models import Q
 from django.http import Http404
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
@@ -43,6 +44,7 @@ from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Household, Person
+from mulin.core.people.past.roll import PastRoll
 from mulin.core.people.queries import list_current_residents
 from mulin.core.places.mentions import find_leading_door
 from mulin.core.places.models import Place
@@ -288,7 +290,8 @@ def update_diary_entry(
 def _follow_changed_door(entry: DiaryEntry, former_place: Place) -> None:
     """If a visit's door was corrected, tag the residents of the new door instead of those of the old one."""
     if entry.place != former_place:
-        entry.people.remove(*entry.people.filter(place=former_place))
+        lived_there = PastRoll(to_local_date(entry.heard_at)).rewrite(Q(place=former_place.pk))
+        entry.people.remove(*entry.people.filter(lived_there))
         tag_visited_people(entry, person=None)
 
 
@@ -326,7 +329,9 @@ def tag_diary_entry(*, uuid: UUID, people: Iterable[str], household: str, by: Vi
         if len(visible_people) != len(person_uuids):
             raise Http404
 
-        entry.people.set(visible_people)
+        # The form does not offer those who have left since, so it cannot mean to take them out.
+        offered = gate.filter_visible(list_current_residents(), by, "read")
+        entry.people.set([*visible_people, *entry.people.exclude(pk__in=offered.values("pk"))])
         if household:
             entry.household = gate.get_visible_or_404(Household.objects.all(), by, "read", uuid=household)
         else:

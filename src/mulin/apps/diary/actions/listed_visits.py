@@ -13,8 +13,9 @@ from mulin.core import events
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Grant, Viewer
 from mulin.core.people.models import Person
-from mulin.core.people.queries.act_places import Act, locate_acts
+from mulin.core.people.queries.act_places import locate_act
 from mulin.core.places.models import Kind as PlaceKind
+from mulin.core.places.models import Place
 from mulin.core.places.queries import find_community_of_path
 from mulin.core.records import search
 from mulin.core.refusals import require
@@ -34,8 +35,7 @@ def on_home_visit_noted(event: events.HomeVisitNoted) -> None:
     The care app publishes the event after checking that the worker may record care visits to this resident.
     """
     person = Person.objects.select_related("place").get(uuid=event.person)
-    act = Act(person.pk, to_local_date(event.visited_at))
-    home = locate_acts([act])[act]
+    home = Place.objects.filter(path=event.place_path).first() or locate_act(person, to_local_date(event.visited_at))
     community = find_community_of_path(home.path) or home
     # The same worker, resident and time always give the same uuid. A visit entered without a clock time is dated
     # midnight, so it can be entered only once a day.

@@ -7,9 +7,11 @@ from datetime import datetime
 from django.db.models import F
 
 from mulin.apps.diary.models import DiaryEntry, VisitResult
+from mulin.core.dates import to_local_date
 from mulin.core.people.changes.contacts import IN_PERSON, Channel, Finding, choose_channel, replace_contacts
 from mulin.core.people.models import ContactRecord, Person
-from mulin.core.people.queries import list_current_residents
+from mulin.core.people.past.roll import PastRoll
+from mulin.core.people.queries.act_places import locate_act
 from mulin.core.places.models import Kind
 
 CONTACTS: dict[str, tuple[str, str]] = {
@@ -26,15 +28,16 @@ def tag_visited_people(entry: DiaryEntry, person: Person | None) -> None:
     """Tag a new visit with the residents who were visited.
 
     `person` is the resident from whose page the entry was begun, if any. That resident is tagged, unless the visit was
-    at another door than their own. Otherwise a visit at a door tags all residents there. Names in its text narrow that
-    only if the result may raise an alarm: a name in the text does not say who was met.
+    at another door than their own. Otherwise a visit at a door tags all who lived there that day. Names in its
+    text narrow that only if the result may raise an alarm: a name in the text does not say who was met.
     """
+    day = to_local_date(entry.heard_at)
     is_at_door = entry.place.kind == Kind.DOOR
-    is_at_another_door = person is not None and is_at_door and person.place_id != entry.place_id
+    is_at_another_door = person is not None and is_at_door and locate_act(person, day) != entry.place
     if person and not is_at_another_door:
         entry.people.add(person)
     elif is_at_door:
-        residents = list(list_current_residents().filter(place=entry.place))
+        residents = list(Person.objects.filter(PastRoll(day).build_home_filter(entry.place)))
         named_residents = [resident for resident in residents if resident.name in entry.text]
         is_narrowed = named_residents and entry.visit_result in _ALARMING_RESULTS
         entry.people.add(*(named_residents if is_narrowed else residents))

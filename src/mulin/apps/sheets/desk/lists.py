@@ -16,7 +16,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.sheets import encryption
-from mulin.apps.sheets.actions.fills import delete_remembered_form
+from mulin.apps.sheets.actions.fills import delete_remembered_form, update_form_fill
 from mulin.apps.sheets.actions.uploads import Upload, start_form_fill
 from mulin.apps.sheets.forms.fills import UploadForm
 from mulin.apps.sheets.forms.setup import MODES
@@ -190,7 +190,7 @@ def _choose_place_for_form_fill(viewer: Viewer, remembered: RememberedForm, pers
 
 @declare_page_access(verb=FILL_PERMISSION, get=False, post=True)
 def refill_remembered_form(request: Request, uuid: UUID) -> HttpResponse:
-    """Start filling in a blank form that was saved for reuse."""
+    """Start filling in a blank form that was saved for reuse; with `?fill=`, for the day and place of that fill."""
     viewer = request.viewer
     person_param = request.GET.get("person")
     remembered = gate.get_visible_or_404(RememberedForm.objects.all(), viewer, "read", uuid=uuid)
@@ -198,16 +198,22 @@ def refill_remembered_form(request: Request, uuid: UUID) -> HttpResponse:
         raise Http404
 
     person = get_person_or_404(viewer, parse_uuid(person_param), FILL_PERMISSION) if person_param else None
+    earlier = None
+    if "fill" in request.GET:
+        earlier = gate.get_visible_or_404(remembered.fills.all(), viewer, "read", uuid=parse_uuid(request.GET["fill"]))
+
     with refusal_as_message(request, messages.WARNING):
         require(remembered.blank, _("上次上传的文件含有名单，系统未保存。请重新上传，原来的填写设置仍可使用。"))
         secret = encryption.get_browser_secret(request)
         fill = start_form_fill(
             upload=Upload(remembered.file_name, bytes(remembered.blank), secret, is_stored_blank=True),
-            place=_choose_place_for_form_fill(viewer, remembered, person),
+            place=earlier.place if earlier else _choose_place_for_form_fill(viewer, remembered, person),
             person=person.uuid if person else None,
             by=viewer,
             now=timezone.now(),
         )
+        if earlier:
+            update_form_fill(fill=fill, setup=FormSetup.from_json(earlier.setup), day=earlier.day, by=viewer)
         return encryption.set_secret_cookie(redirect("sheets:fill", fill.uuid), secret)
 
     return redirect("sheets:forms")

@@ -1,6 +1,6 @@
 """The cells of a count table that ask for figures of population change, such as 出生 or 上月末人数.
 
-Their period is the month, quarter or year of the form's reference date, and ends on that date.
+Their period is the month, quarter, half year or year of the form's reference date, and ends on that date.
 """
 
 from __future__ import annotations
@@ -11,9 +11,11 @@ from functools import cached_property
 
 from django.utils.translation import gettext as _
 
+from mulin.apps.sheets.queries.counted_changes import CountedChange, build_counted_change
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.rules import labels, population_words
 from mulin.apps.sheets.rules.labels import Measure
+from mulin.apps.sheets.rules.population_words import get_report_period
 from mulin.core.dates import choose_default_month, to_local_date
 from mulin.core.people.facts import UNKNOWN, Condition, SelectionCount
 from mulin.core.people.population import Balance, Population
@@ -66,6 +68,7 @@ class ChangeCounter:
         self.opened = opened
         self.population = Population(opened.viewer, opened.now)
         self._balances: dict[int, Balance] = {}  # those that were used, by identity
+        self.counted: dict[str, CountedChange] = {}  # by the URL of the figure
         self._asked_terms: set[Term] = set()
         self._first_days: dict[tuple[Condition, ...], date | None] = {}
 
@@ -77,10 +80,10 @@ class ChangeCounter:
 
     def _compute_balance(self, measure: Measure) -> Balance:
         unit = measure.unit or self._usual_unit
-        require(unit, _("只能按月、季度或年统计人口变动"))
+        require(unit, _("只能按月、季度、半年或年统计人口变动"))
         conditions = self.opened.select_residents(*measure.conditions).conditions
         return self.population.compute_balance(
-            get_period_of_day(self.opened.day, unit).first, self.opened.day, conditions
+            get_report_period(self.opened.day, unit).first, self.opened.day, conditions
         )
 
     def _require_roll_by(self, day: date, balance: Balance) -> None:
@@ -104,6 +107,7 @@ class ChangeCounter:
                 raise Refusal(_("人口增减只能按人统计"))
             return SelectionCount(*self.population.count_households(balance, terms[0]), url, url)
 
+        self.counted[url] = build_counted_change(balance, terms)
         lacking = self._compute_balance_of_lacking(measure)
         if lacking is None:
             return SelectionCount(balance.count(*terms), 0, url, url)
@@ -126,7 +130,7 @@ class ChangeCounter:
         earliest = min(balances, key=lambda balance: balance.first)
         questions = self.population.list_limits(earliest)
         last_day = min(self.opened.day, self.population.today)
-        if last_day < get_period_of_day(self.opened.day, self._usual_unit or MONTH).last:
+        if last_day < get_report_period(self.opened.day, self._usual_unit or MONTH).last:
             question = _("人口变动只统计到 %(day)s，本期尚未结束。如需填报其他时段，请在“范围和日期”中修改。")
             questions.append(question % {"day": last_day})
 

@@ -120,6 +120,10 @@ def plan_count_table(formatter: CellFormatter) -> None:
         _plan_area_rows(formatter, row_counter)
     formatter.plan.questions += row_counter.counter.changes.list_questions()
 
+    written_urls = {cell.count.url for row in formatter.plan.rows for cell in row.figures.values() if cell.count}
+    counted = row_counter.counter.changes.counted
+    formatter.plan.counted_changes = [change for url, change in counted.items() if url in written_urls]
+
 
 def _list_counted_columns(opened: OpenForm) -> list[Slot]:
     """Return the columns that count whom their label names (`AS_LABELLED`) or whom a worker chose (`COUNT`)."""

@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from uuid import UUID
 
 from mulin.apps.sheets.queries.count_tables import CountCell
+from mulin.apps.sheets.queries.counted_changes import CountedChange
 from mulin.apps.sheets.queries.matching import RowMatch
 from mulin.apps.sheets.queries.row_subjects import RowSubject
 from mulin.apps.sheets.rules.setup import Slot
@@ -78,6 +79,7 @@ class FillPlan:
     questions: list[str] = field(default_factory=list)  # what a worker has to confirm before the file goes out
     update: PlannedUpdate | None = None  # set while an uploaded list is brought up to date
     elsewhere_keys: set[str] = field(default_factory=set)  # a count table's rows and columns about other communities
+    counted_changes: list[CountedChange] = field(default_factory=list)  # its figures of population change
     is_empty: bool = False  # nothing would be written but serial numbers and the names of places
 
     @property

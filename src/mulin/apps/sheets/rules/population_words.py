@@ -3,15 +3,18 @@
 from __future__ import annotations
 
 import re
-from datetime import date
+from datetime import date, timedelta
 
 from mulin.apps.sheets.rules.titles import find_title_month
+from mulin.core.dates import add_months
 from mulin.core.people.rules.population import DECREASES, INCREASES, Term
 from mulin.core.worklog.periods import MONTH, QUARTER, YEAR, Period, get_period_of_day
 
 INCREASE = "increase"
 DECREASE = "decrease"
 TERMS_BY_FIGURE = {term.value: (term,) for term in Term} | {INCREASE: INCREASES, DECREASE: DECREASES}
+HALF_YEAR = "half_year"  # only of a title: in a label, 上半年末 may be the start or the end
+_JULY = 7
 _UNITS = {"月": MONTH, "季": QUARTER, "年": YEAR, "期": ""}
 _UNIT = "(?P<unit>[月季年期])度?"
 _PATTERNS = (
@@ -31,8 +34,9 @@ _PATTERNS = (
     ("减少", DECREASE),
     ("变动", ""),
 )
-_TITLE_WORDS = re.compile("变动|变化|增减|[季年]度?(?=报)")
-_OTHER_PERIOD = re.compile(r"半年|[周日]报|\d月?[-~至—]\d+月")
+_TITLE_WORDS = re.compile("变动|变化|增减|[上下]?半年度?|[季年]度?(?=报)")
+_OTHER_PERIOD = re.compile(r"[周日]报|\d月?[-~至—]\d+月")
+_HALF_YEAR = re.compile("(?P<half>[上下])半年")
 _YEAR_ALONE = re.compile(r"(20\d\d) ?年")
 
 
@@ -54,17 +58,45 @@ def strip_population_words(title: str) -> str:
 
 
 def find_title_unit(title: str) -> str:
-    """Return whether a report covers a month, a quarter or a year; "" for any other period."""
+    """Return whether a report covers a month, a quarter, half a year or a year; "" for any other period."""
     if _OTHER_PERIOD.search(title):
         return ""
+    if "半年" in title:
+        return HALF_YEAR
     if "季" in title:
         return QUARTER
     return YEAR if "年" in title and "月" not in title else MONTH
 
 
+def get_report_period(day: date, unit: str) -> Period:
+    """Return the month, quarter, half year or year that contains a day."""
+    if unit != HALF_YEAR:
+        return get_period_of_day(day, unit)
+    first = date(day.year, 1 if day.month < _JULY else _JULY, 1)
+    return Period(first, add_months(first, 6) - timedelta(days=1))
+
+
+def _find_title_half_year(title: str, today: date) -> Period | None:
+    """Return the half year that a title names; without a year, the last such one that has begun."""
+    half = _HALF_YEAR.search(title)
+    if half is None:
+        return None
+
+    month = 1 if half["half"] == "上" else _JULY
+    latest_year = today.year if month <= today.month else today.year - 1
+    year = _YEAR_ALONE.search(title)
+    return get_report_period(date(int(year[1]) if year else latest_year, month, 1), HALF_YEAR)
+
+
 def find_title_period(title: str, today: date) -> Period | None:
-    """Return the month, quarter or year that a title names."""
+    """Return the month, quarter, half year or year that a title names.
+
+    >>> find_title_period("下半年人口变动表", date(2027, 1, 5)).last
+    datetime.date(2026, 12, 31)
+    """
     unit = find_title_unit(title)
+    if unit == HALF_YEAR:
+        return _find_title_half_year(title, today)
     if unit == YEAR:
         year = _YEAR_ALONE.search(title)
         return get_period_of_day(date(int(year[1]), 1, 1), YEAR) if year else None

@@ -26,9 +26,11 @@ from mulin.apps.timebank.models.helps import ENTERED_AFTERWARDS
 from mulin.apps.timebank.rules.participants import get_actor_ledger_id, is_viewer_among_participants, strip_ref_prefix
 from mulin.apps.timebank.rules.refusal_text import describe_ledger_refusal
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.events import HelpConfirmed, HelpGiven
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
+from mulin.core.people.queries.act_places import Act, locate_acts
 from mulin.core.places.queries import get_community_path
 from mulin.core.records.locking import bulk_save_locked_rows
 from mulin.core.refusals import Refusal, require
@@ -240,10 +242,21 @@ def _may_approve_help_after_deadline(help_session: Help) -> bool:
     return was_corrected or had_objection or has_reason_for_delay
 
 
+def _set_helpers_homes(help_sessions: Sequence[Help]) -> None:
+    """Note in which community each helper lived on the day of the help; the caller saves."""
+    acts = {
+        help_session: Act(help_session.helper_id, to_local_date(help_session.began))
+        for help_session in help_sessions
+        if help_session.helper_id and help_session.began
+    }
+    homes = locate_acts(list(acts.values()))
+    for help_session, act in acts.items():
+        help_session.home_path = get_community_path(homes[act].path)
+
+
 def _apply_ledger_result(help_session: Help, result: Result, by: Viewer, now: datetime) -> None:
     """Copy the ledger's result onto a session of help, and notify a recipient who paid from a card."""
     help_session.why = get_ledger_hold_reason([result])
-    help_session.home_path = get_community_path(help_session.helper.place_path) if help_session.helper else ""
     help_session.state = State.HELD if help_session.why else State.CREDITED
     help_session.approver = get_actor_ledger_id(by)
     help_session.decided_at = now
@@ -269,6 +282,7 @@ def approve_help(*, row: Help, by: Viewer, now: datetime, issue_new_hours: bool 
         command = _build_credit_command(row, by, now, accounts)
         (result,) = post_ledger_commands([command], now=now, allow_late=_may_approve_help_after_deadline(row))
         _apply_ledger_result(row, result, by, now)
+        _set_helpers_homes([row])
         row.save()
 
     return row
@@ -316,6 +330,7 @@ def approve_help_batch(*, uuids: Sequence[UUID], by: Viewer, now: datetime) -> l
                 _apply_ledger_result(help_session, result, by, now)
                 approved_sessions.append(help_session)
 
+        _set_helpers_homes(approved_sessions)
         bulk_save_locked_rows(approved_sessions, ["minutes", "why", "home_path", "state", "approver", "decided_at"])
 
     return refusals

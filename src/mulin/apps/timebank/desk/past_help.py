@@ -21,6 +21,7 @@ from mulin.core.dates import ZONE
 from mulin.core.forms.fields import ClockField, DayField, TokenForm, read_sent_day
 from mulin.core.gate import Viewer
 from mulin.core.people.forms.person_field import PersonField, resolve_person_field
+from mulin.core.people.queries.act_places import Act, locate_acts, locate_permitted_act
 from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import require
 from mulin.core.web.pages import Request
@@ -45,16 +46,20 @@ class PastHelpForm(TokenForm):
         label=pgettext_lazy("help", "服务对象"),
         required=False,
         day="day",
+        with_moved=True,
         help_text=gettext_lazy("为社区服务的请留空"),
     )
 
     def __init__(self, *args: Any, viewer: Viewer) -> None:
         super().__init__(*args)
-        self.questions = ParticipantQuestions.for_field(self, "helpers", viewer, on=read_sent_day(self["day"]))
+        self.questions = ParticipantQuestions.for_field(
+            self, "helpers", viewer, on=read_sent_day(self["day"]), with_moved=True
+        )
 
     def choose_community_path(self, viewer: Viewer) -> str:
-        """Return where help without a recipient was given: in the first known helper's community, or the worker's."""
-        paths = [person.place_path for _entry, person in self.questions.list_people() if person]
+        """Return where help without a recipient was given: where its first helper then lived, or the worker is."""
+        acts = [Act(person.pk, self.cleaned_data["day"]) for _entry, person in self.questions.list_people() if person]
+        paths = [home.path for home in locate_acts(acts).values() if viewer.can(MANAGE_HOURS_PERMISSION, home.path)]
         paths += [grant.path for grant in viewer.grants if grant.verb == MANAGE_HOURS_PERMISSION]
         return get_community_path(paths[0])
 
@@ -67,7 +72,11 @@ def build_past_help_action(request: Request) -> Action:
     def save_past_help(form: PastHelpForm) -> str:
         cleaned = form.cleaned_data
         recipient = resolve_person_field(form, "recipient", viewer) if cleaned["recipient"] else None
-        place_path = recipient.place_path if recipient else form.choose_community_path(viewer)
+        if recipient:
+            place_path = locate_permitted_act(recipient, cleaned["day"], MANAGE_HOURS_PERMISSION, viewer).path
+        else:
+            place_path = form.choose_community_path(viewer)
+
         helpers = form.questions.get_or_create_people(place_path)
         require(helpers, _("请填写志愿者姓名。"))
 

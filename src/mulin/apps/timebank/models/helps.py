@@ -63,7 +63,7 @@ class Help(models.Model):
     `uuid` is its key in the ledger: printed on the slip, it earns once however often it is entered.
     `recorder`, `confirmer` and `approver` are references (a person's or a login's uuid), so that nobody holds
     two of these roles. With `from_card` the recipient pays with saved hours; otherwise new hours are issued.
-    `home_path` is the helper's community when it was credited. `arranger` planned it; `earlier` keeps the
+    `home_path` is the helper's community on the day of the help. `arranger` planned it; `earlier` keeps the
     references of those whose plan or record was replaced, because they must not approve it either.
     """
 

@@ -181,6 +181,8 @@ def _restore_record(
             undo_departure(person=person, by=by, now=now, report=report)
             # Who heads the household is only known once all its members are restored.
             columns = {"relation": person.relation, "left_day_unknown": False, **columns}
+        elif change.field == Change.LATER_DEATH:
+            departures.restore_later_death(person, change.old, by=by, now=now, report=report)
         else:
             _restore_related_row(change, values)
 
@@ -267,7 +269,7 @@ def correct_change_day(*, change: Change, on: date, by: Viewer, now: datetime) -
 
         if change.field == Change.DEPARTURE and order.find_next_change(change) is None:
             person = Person.records.get(pk=change.person_id)
-            record_departure(person=person, on=on, died=person.died, by=by, now=now)
+            record_departure(person=person, on=on, died=person.died and not person.later_death_on, by=by, now=now)
             return
 
         redated = [other for other in changes if _is_dated_with(other, change)]

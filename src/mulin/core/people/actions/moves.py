@@ -44,7 +44,7 @@ def move_person(
     with journal.record_edit(source, [person], by=by, now=now, on=on):
         resident = lock_unchanged_person(person, based_on)
         require_permission_at(by, "people.edit", resident.place_path)
-        if on and (left_on := resident.known_left_on):
+        if on and not resident.left_day_unknown and (left_on := resident.left_on):
             require(on >= left_on, _("迁回日期不能早于迁出日期（%(day)s）。") % {"day": format_short_date(left_on)})
 
         require_residential_place(to)
@@ -100,6 +100,13 @@ def undo_departure(
     return resident
 
 
+def _has_moved_away_before(person: Person, day: date) -> bool:
+    if person.left_on is None or person.left_day_unknown or day <= person.left_on:
+        return False
+    own_departures = Departure.objects.filter(person=person)
+    return own_departures.exists() and not own_departures.filter(died=True, died_on=None).exists()
+
+
 def record_departure(
     *,
     person: Person,
@@ -112,7 +119,8 @@ def record_departure(
 ) -> Person:
     """Record that a person moved away or died, or correct that record; their reports are kept.
 
-    Some things, such as the person's login, continue after a move and end only if the person `died`.
+    Some things, such as the person's login, continue after a move and end only if the person `died`. A death after
+    the day of a recorded move leaves that move as it is; one on that day or before corrects it.
     """
     require_permission_at(by, "people.edit", person.place_path)
     require(died or not person.guest, _("来宾不在此居住，无需登记迁出。"))
@@ -128,11 +136,23 @@ def record_departure(
             message = _("迁出或去世日期不能早于迁入、出生或迁回日期（%(day)s）。")
             raise Refusal(message % {"day": format_short_date(arrived_on)})
 
+        if died and not day_unknown and _has_moved_away_before(resident, day):
+            record_date_correction(
+                resident, gettext_noop("去世日期"), resident.later_death_on, day, ref=by.ref, now=now
+            )
+            departures.record_later_death(resident, day, by=by, now=now)
+            publish_event(PersonLeft(str(resident.uuid), now))
+            return Person.records.get(pk=resident.pk)
+
+        if died:
+            Departure.objects.filter(person=resident).update(died_on=None)
+        elif (died_on := resident.later_death_on) and day >= died_on:
+            raise Refusal(_("迁出日期须早于去世日期（%(day)s）。") % {"day": format_short_date(died_on)})
+
         is_correction = resident.left_on is not None
         # This records nothing if no day was known before, as for a first departure, or if the day is the same.
-        record_date_correction(
-            resident, gettext_noop("迁出或去世日期"), resident.known_left_on, day, ref=by.ref, now=now
-        )
+        former_day = None if resident.left_day_unknown else resident.left_on
+        record_date_correction(resident, gettext_noop("迁出或去世日期"), former_day, day, ref=by.ref, now=now)
 
         # A corrected day keeps the first moment, by which `undo_departure` finds what ended.
         if not is_correction or resident.left_noted_at is None:

@@ -21,6 +21,7 @@ from mulin.core.people.queries.act_places import Act, locate_acts
 
 CONTACT_PERMISSION = "care.work"
 CALL_SOURCE = "people"  # of a call that is noted on the resident's own record
+MADE = "made"  # the purpose for which a contact is also shown where it was made
 Channel = ContactRecord.Channel
 Finding = ContactRecord.Finding
 IN_PERSON = Q(channel__in=PERSONAL_CHANNELS) & ~Q(finding=Finding.MISSED)

@@ -6,7 +6,7 @@ The caller holds a transaction.
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from datetime import date, datetime
 from typing import Any
 from uuid import uuid4
@@ -41,10 +41,12 @@ def has_died(person: Person) -> bool:
 
 
 def annotate_deaths(people: QuerySet[Person]) -> QuerySet[Person]:
-    """Annotate people with `departure_died`, so that a list needs no query for each of those who left."""
+    """Annotate people with `departure_died` and `later_death_on`, so that a list needs no query for each row."""
     # Of several departures, a death comes first.
-    first_died = Departure.objects.filter(person=OuterRef("pk")).order_by("-died").values("died")[:1]
-    return people.annotate(departure_died=Subquery(first_died))  # type: ignore[no-redef]
+    own_departures = Departure.objects.filter(person=OuterRef("pk"))
+    first_died = own_departures.order_by("-died").values("died")[:1]
+    died_on = own_departures.filter(died_on__isnull=False).values("died_on")[:1]
+    return people.annotate(departure_died=Subquery(first_died), later_death_on=Subquery(died_on))  # type: ignore[no-redef]
 
 
 def list_departure_consequences(person: Person, now: datetime) -> list[str]:
@@ -61,9 +63,9 @@ def run_departure_handlers(
 ) -> None:
     """End everything in every app that still runs for a departed person, and record how to undo it.
 
-    Terms end with the day of the departure, or with the later day `on`.
+    Terms end with the day of the departure, or with the later day `on`; if she `died`, that is the day of her death.
     """
-    departure = Departure.objects.create(person=person, died=died, noted_at=now)
+    departure = Departure.objects.create(person=person, died=died, died_on=on if died else None, noted_at=now)
     takes_part = person.takes_part_after_move
     undo_data = {}
     for name, handler in life_events.list_life_event_handlers().items():
@@ -138,6 +140,7 @@ def correct_departure(person: Person, *, died: bool, by: Viewer, now: datetime) 
             if handler.dated and handler.end is not None and name in undo_data:
                 merging.undo_recorded_steps(undo_data[name][STEPS])
                 context = _build_departure_context(person, died=departure.died, by=by, now=now, quiet=True)
+                context.day = departure.died_on or context.day
                 handler.end(context)
                 undo_data[name][STEPS] = context.steps
         _save_undo_steps(departure, undo_data)
@@ -146,6 +149,28 @@ def correct_departure(person: Person, *, died: bool, by: Viewer, now: datetime) 
     is_new_death = died and not any(earlier.died for earlier in departures)
     if not departures or is_new_death:
         run_departure_handlers(person, died=died, by=by, now=now)
+
+
+def record_later_death(person: Person, on: date, *, by: Viewer, now: datetime) -> None:
+    """Record the death of somebody who had moved away before, or correct its day."""
+    if Departure.objects.filter(person=person, died_on__isnull=False).update(died_on=on):
+        correct_departure(person, died=True, by=by, now=now)
+    else:
+        run_departure_handlers(person, died=True, on=on, by=by, now=now)
+
+
+def restore_later_death(
+    person: Person, day_text: str, *, by: Viewer, now: datetime, report: Callable[[str], object] | None
+) -> None:
+    """Give a death after a move its former day back, or undo it if it had none; the move stays."""
+    if day_text:
+        record_later_death(person, date.fromisoformat(day_text), by=by, now=now)
+        return
+
+    warnings = undo_departures(Departure.objects.filter(person=person, died_on__isnull=False), by=by, now=now)
+    if report is not None:
+        for sentence in dict.fromkeys(warnings):
+            report(sentence)
 
 
 def undo_departures(rows: QuerySet[Departure], *, by: Viewer, now: datetime, mistake: bool = True) -> list[str]:

@@ -12,9 +12,12 @@ from datetime import datetime
 from django.db import transaction
 from django.dispatch import Signal
 
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
+from mulin.core.people.past.erased_counts import keep_past_figures
+from mulin.core.people.past.erased_lives import record_removal_from_roll
 from mulin.core.people.personal_data import ErasureResult, PersonalDataStore
 from mulin.core.records import vacuum
 
@@ -40,11 +43,15 @@ def erase_person(*, person: Person, by: Viewer, now: datetime) -> list[AppErasur
         main_record, *merged_records = personal_data.list_records_of_person(current)
         records_to_erase = [*reversed(merged_records), main_record]
 
+        record_ids = [record.pk for record in records_to_erase]
+        record_removal_from_roll(record_ids, to_local_date(now))
+
         results = []
-        # By rank, dependent data goes first and the person's own row last.
-        for store in sorted(personal_data.list_personal_data_stores(), key=lambda store: store.rank):
-            total = personal_data.sum_erasure_results(store.erase(record, by, now) for record in records_to_erase)
-            results.append(AppErasureResult(store, total))
+        with keep_past_figures(record_ids):
+            # By rank, dependent data goes first and the person's own row last.
+            for store in sorted(personal_data.list_personal_data_stores(), key=lambda store: store.rank):
+                total = personal_data.sum_erasure_results(store.erase(record, by, now) for record in records_to_erase)
+                results.append(AppErasureResult(store, total))
 
         person_erased.send(sender=Person, now=now)
         vacuum.optimize_fts_tables()

@@ -2,26 +2,34 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections import Counter
+from collections.abc import Collection, Iterator
 from datetime import date, datetime
-from functools import partial
 from typing import NamedTuple
 
-from django.db.models import Q, QuerySet, Sum
+from django.db.models import Q, QuerySet
 from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core import gate
-from mulin.core.dates import start_of_day, to_local_date
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people import history, profile
 from mulin.core.people.changes import contacts
-from mulin.core.people.changes.contacts import CALL_SOURCE, CONTACT_PERMISSION, Channel, Finding
+from mulin.core.people.changes.contacts import CALL_SOURCE, CONTACT_PERMISSION, MADE, Channel, Finding
 from mulin.core.people.data_sections import DataSection
 from mulin.core.people.entry_text import get_actor_names
 from mulin.core.people.history import HistoryItem
-from mulin.core.people.models import ContactCount, ContactRecord, Person
+from mulin.core.people.models import ContactRecord, Person
+from mulin.core.people.past.erased_counts import (
+    Counted,
+    Recount,
+    keep_past_figures,
+    register_count_source,
+    select_erased_counts,
+    sum_erased_counts,
+)
 from mulin.core.people.personal_data import PersonalDataRow
 from mulin.core.people.personal_models import Link, PersonalModel, Retention
 from mulin.core.places.models import Kind
@@ -31,14 +39,21 @@ from mulin.core.publications.work_summary import SummaryPart, SummaryScope, Summ
 from mulin.core.records.day_corrections import mark_late_entry
 
 TEN_YEARS = 3653
+_VISITS = "contacts.visits"
+_CALLS = "contacts.calls"
 CONTACTS = DataSection("contacts", gettext_lazy("走访记录"), rank=57)
 
 
 class ContactRecordPolicy:
-    """Access to contact records: the care workers of the resident's place, and a private one only for its author."""
+    """Access to contact records: the care workers of the resident's place, and a private one only for its author.
+
+    With the purpose `made`, those of the place where the contact was made see it too.
+    """
 
     def visible(self, rows: QuerySet[ContactRecord], viewer: Viewer, purpose: str) -> QuerySet[ContactRecord]:
         in_scope = viewer.build_scope_filter(CONTACT_PERMISSION, "person__place_path")
+        if purpose == MADE:
+            in_scope |= viewer.build_scope_filter(CONTACT_PERMISSION, "place__path")
         return rows.filter(in_scope, Q(private=False) | Q(actor=viewer.ref))
 
     def may(self, viewer: Viewer, verb: str, row: ContactRecord) -> bool:
@@ -88,32 +103,31 @@ def _collect_counted_contacts(records: QuerySet[ContactRecord]) -> set[_CountedC
     return counted
 
 
-def _keep_anonymous_counts(person: Person) -> None:
-    """Store the number of visits and calls that would be lost with a person's contacts."""
-    own_records = ContactRecord.objects.filter(person=person)
-    others_records = ContactRecord.objects.filter(place__in=own_records.values("place")).exclude(person=person)
-    lost = _collect_counted_contacts(own_records) - _collect_counted_contacts(others_records)
+def _prepare_contact_count(person_ids: Collection[int]) -> Recount:
+    """Return a function that counts the visits and calls that rest on some people's contacts alone."""
+    own_records = ContactRecord.objects.filter(person__in=person_ids)
+    others_records = ContactRecord.objects.filter(place__in=own_records.values("place")).exclude(person__in=person_ids)
 
-    ContactCount.objects.bulk_create(
-        ContactCount(
-            place_path=contact.community_path,
-            at=start_of_day(contact.day),
-            actor=contact.actor,
-            visits=int(not contact.is_call),
-            calls=int(contact.is_call),
+    def count_contacts() -> Counter[Counted]:
+        own_contacts = _collect_counted_contacts(own_records) - _collect_counted_contacts(others_records)
+        return Counter(
+            Counted(_CALLS if contact.is_call else _VISITS, contact.community_path, contact.day, contact.actor)
+            for contact in own_contacts
         )
-        for contact in lost
-    )
+
+    return count_contacts
+
+
+def _count_erased_contacts(kind: str, scope: SummaryScope) -> int:
+    rows = select_erased_counts(kind, scope.first_day, scope.last_day).filter(place_path__startswith=scope.path)
+    return sum_erased_counts(rows.filter(actor=scope.viewer.ref) if scope.own_work else rows)
 
 
 def _list_summary_parts(scope: SummaryScope) -> Iterator[SummaryPart]:
-    build_filter = partial(scope.build_filter, at="at", actor=Q(actor=scope.viewer.ref))
-    counted = _collect_counted_contacts(ContactRecord.objects.filter(build_filter(path="place__path")))
-    erased = ContactCount.objects.filter(build_filter(path="place_path")).aggregate(
-        visit_count=Sum("visits", default=0), call_count=Sum("calls", default=0)
-    )
-    visit_count = sum(not contact.is_call for contact in counted) + erased["visit_count"]
-    call_count = sum(contact.is_call for contact in counted) + erased["call_count"]
+    in_scope = scope.build_filter(at="at", path="place__path", actor=Q(actor=scope.viewer.ref))
+    counted = _collect_counted_contacts(ContactRecord.objects.filter(in_scope))
+    visit_count = sum(not contact.is_call for contact in counted) + _count_erased_contacts(_VISITS, scope)
+    call_count = sum(contact.is_call for contact in counted) + _count_erased_contacts(_CALLS, scope)
 
     opening = "" if scope.own_work else "社区工作人员"
     sentences = join_counted_clauses((visit_count, "入户走访{}户次"), (call_count, "电话联系{}人次"), opening=opening)
@@ -142,9 +156,12 @@ class ContactRecordData(PersonalModel[ContactRecord]):
         for record in rows.order_by("at", "pk"):
             yield PersonalDataRow(record.at, record.get_channel_display(), record.finding_text, _("走访记录"))
 
+    def remove(self, rows: QuerySet[ContactRecord], by: Viewer, now: datetime) -> None:
+        with keep_past_figures(rows.values_list("person", flat=True), only="contacts"):
+            rows.delete()
+
     def erase(self, rows: QuerySet[ContactRecord], person: Person, by: Viewer, now: datetime) -> None:
         """Delete all contacts with a person, listed here or not, and take them out of those made as a helper."""
-        _keep_anonymous_counts(person)
         ContactRecord.objects.filter(person=person).delete()
         ContactRecord.objects.filter(actor=str(person.uuid)).update(actor="")
 
@@ -160,3 +177,4 @@ def register_contact_record() -> None:
     )
     history.register("contacts", _list_contact_history, history.Topic.VISITS)
     work_summary.register("contacts", _list_summary_parts)
+    register_count_source("contacts", _prepare_contact_count)

@@ -12,6 +12,8 @@ from django.utils.translation import gettext_lazy
 from mulin.core.people.declarations.residence import RESIDENCE
 from mulin.core.people.journal.wording import ChangeWording
 from mulin.core.people.models import Change, Edit, Person
+from mulin.core.people.past import erased_lives
+from mulin.core.people.past.erased_counts import keep_past_figures
 from mulin.core.people.personal_data import PersonalDataRow
 from mulin.core.people.personal_models import Link, PersonalModel, Retention
 from mulin.core.records.retention import compute_retention_cutoff
@@ -21,7 +23,9 @@ TWO_YEARS = 731
 
 
 def _delete_expired_changes(changes: Sequence[Change], _now: datetime) -> int:
-    Change.objects.filter(pk__in=[change.pk for change in changes]).delete()
+    mover_ids = [change.person_id for change in changes if change.field in {Change.PLACE, Change.RETURN}]
+    with keep_past_figures(mover_ids, only=erased_lives.SOURCE):
+        Change.objects.filter(pk__in=[change.pk for change in changes]).delete()
     Edit.objects.filter(changes=None, undone_changes=None).exclude(source=Edit.Source.UPGRADE).delete()
     return len(changes)
 

@@ -60,7 +60,7 @@ def _list_person_data(person: Person) -> Iterator[PersonalDataRow]:
         departure_day = _("日期不详") if person.left_day_unknown else person.left_on.isoformat()
 
     address_label = _("登记的社区") if person.guest else _("住址")
-    left_by_death = person.left_on and has_died(person)
+    left_by_death = person.left_on and has_died(person) and not person.later_death_on
     departure_label = _("去世日期") if left_by_death else _("迁出日期")
     facts = [
         (_("姓名"), person.name),
@@ -73,6 +73,7 @@ def _list_person_data(person: Person) -> Iterator[PersonalDataRow]:
         (_("原名单编号"), person.source_key),
         (_("迁入或出生日期"), person.arrived_on.isoformat() if person.arrived_on else ""),
         (departure_label, departure_day),
+        (_("去世日期"), str(person.later_death_on or "")),
     ]
 
     for label, text in facts:

@@ -159,7 +159,8 @@ def _build_resident_or_departed_filter(value: str, context: FactContext) -> Cond
     """
     here = build_on_roll_filter(context)
     came_back = build_presence_filter(context.named_day) & ~here
-    has_died = Q(pk__in=Departure.objects.filter(died=True).values("person")) & ~came_back
+    deaths = Departure.objects.filter(died=True).exclude(died_on__gt=context.day)
+    has_died = Q(pk__in=deaths.values("person")) & ~came_back
     has_moved = (Q(pk__in=Departure.objects.values("person")) | came_back) & ~has_died
     conditions = {HERE.code: here, LEFT.code: ~here, MOVED.code: ~here & has_moved, DIED.code: ~here & has_died}
     return ConditionMatch(conditions[value])
@@ -171,7 +172,8 @@ def _load_residence_states(context: FactContext) -> dict[int, Value]:
     As a value, `LEFT` is only for a person who has left without a `Departure` that says why.
     """
     # Deaths come last, so that they replace a move of the same person in `states`.
-    departures = Departure.objects.filter(context.build_people_filter()).order_by("died")
+    departures = Departure.objects.filter(context.build_people_filter()).exclude(died_on__gt=context.day)
+    departures = departures.order_by("died")
     states = {person_id: DIED if died else MOVED for person_id, died in departures.values_list("person", "died")}
     came_back = set()
     if context.past:

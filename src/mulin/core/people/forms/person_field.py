@@ -44,11 +44,19 @@ class UnrecordedPerson:
 class PersonField(forms.CharField):
     """A field for a name, perhaps with a door, or for initials, a telephone or a card.
 
-    `day`, `door` and `phone` name other fields of the form. Without a day, the act is today's.
+    `day`, `door` and `phone` name other fields of the form. Without a day, the act is today's. `with_moved` adds
+    those who lived here on the day and have moved since; they come as copies, which must not be saved.
     """
 
     def __init__(
-        self, *, day: str = "", door: str = "", phone: str = "", with_guests: bool = False, **options: Any
+        self,
+        *,
+        day: str = "",
+        door: str = "",
+        phone: str = "",
+        with_guests: bool = False,
+        with_moved: bool = False,
+        **options: Any,
     ) -> None:
         options.setdefault("max_length", _LONGEST_TEXT)
         super().__init__(**options)
@@ -56,6 +64,7 @@ class PersonField(forms.CharField):
         self.door_field = door
         self.phone_field = phone
         self.with_guests = with_guests
+        self.with_moved = with_moved
 
     def widget_attrs(self, widget: forms.Widget) -> dict[str, Any]:
         """Mark the input, so that a walk over all pages finds it."""
@@ -95,7 +104,8 @@ class _TypedPerson:
         self.text: str = form.cleaned_data[name]
         self.answer: str = form.data.get(form.add_prefix(f"{name}_is"), "")
 
-        scope = Scope(viewer, within, preferred, with_guests=field.with_guests)
+        day = on or field.get_day(form)
+        scope = Scope(viewer, within, preferred, field.with_guests, lived_here_on=day if field.with_moved else None)
         door = door or form.cleaned_data.get(field.door_field, "")
         phone = form.cleaned_data.get(field.phone_field, "")
         day = on or field.get_day(form)

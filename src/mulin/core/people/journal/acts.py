@@ -17,7 +17,7 @@ _HOME = (Change.PLACE, Change.HOUSEHOLD)
 _LINKED_FIELDS = {
     **dict.fromkeys(_BIRTH, _BIRTH),
     **dict.fromkeys(_HOME, _HOME),
-    **dict.fromkeys(PRESENCE_FIELDS, PRESENCE_FIELDS),
+    **dict.fromkeys(PRESENCE_FIELDS, (*PRESENCE_FIELDS, Change.LATER_DEATH)),
     "relation": (Change.HOUSEHOLD,),
     Change.HOUSEHOLD_NUMBER: (Change.HOUSEHOLD,),
 }

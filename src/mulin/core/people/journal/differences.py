@@ -217,6 +217,17 @@ class RecordComparison:
                 day_unknown=self.after.columns["left_day_unknown"],
             )
 
+        if self.before.later_death_on != self.after.later_death_on:
+            yield self._build_later_death()
+
+    def _build_later_death(self) -> Change:
+        """Return the change of a death after a move away. It has no `on`, as nothing on the roll changed that day."""
+        old_day = self.before.later_death_on
+        new_day = self.after.later_death_on
+        undo_values: Values | None = {} if new_day else None
+        days = {"old": str(old_day or ""), "new": str(new_day or "")}
+        return self._build_change(Change.LATER_DEATH, undo_values, on=None, day_unknown=False, **days)
+
     def _build_return(self) -> Change:
         departure = self.before.columns
         change = self._build_change(

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection
 from dataclasses import dataclass, field
+from datetime import date
 from typing import Any
 from uuid import UUID
 
@@ -26,7 +27,8 @@ class RecordState:
     marks: dict[int, Values] = field(default_factory=dict)
     id_number: UUID | None = None
     household_number: str = ""
-    died: bool = False
+    died: bool = False  # as a resident
+    later_death_on: date | None = None
     reviews: list[str] = field(default_factory=list)  # the reasons of the household's open reviews
 
 
@@ -41,8 +43,10 @@ def lock_and_read_records(person_ids: Collection[int]) -> dict[int, RecordState]
         states[person_id].id_number = uuid
 
     departed_ids = [person_id for person_id, state in states.items() if state.columns["left_on"]]
-    for person_id in Departure.objects.filter(person__in=departed_ids, died=True).values_list("person", flat=True):
-        states[person_id].died = True
+    deaths = Departure.objects.filter(person__in=departed_ids, died=True)
+    for person_id, died_on in deaths.values_list("person", "died_on"):
+        states[person_id].died = died_on is None
+        states[person_id].later_death_on = died_on
 
     _read_households(states.values())
     return states

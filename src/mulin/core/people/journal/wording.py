@@ -29,6 +29,7 @@ _LABELS = {
     Change.REGISTRATION: gettext_lazy("建立档案"),
     Change.DEPARTURE: gettext_lazy("居住状态"),
     Change.RETURN: gettext_lazy("居住状态"),
+    Change.LATER_DEATH: gettext_lazy("迁出后去世"),
 }
 
 

@@ -41,6 +41,7 @@ class MentionedPeople:
         names = {build_name_key(mention.name) for mention in mentions} - {""}
         self._load_namesakes(names)
         if not scope.is_registering:
+            self.load_records(scope.moved_people.keys())
             self._load_people_at_doors_and_phones(mentions)
             self._load_completed_names(names)
 
@@ -126,12 +127,14 @@ class MentionedPeople:
         )
         for is_visible, is_here, is_present, is_guest, sex, *values in rows:
             person = build_registered_person(values)
+            if then := self._scope.moved_people.get(person.pk):
+                person = person._replace(path=then.place_path, phone="")
             is_preferred = person.pk in self._preferred_ids
-            is_in_scope = is_preferred or (is_visible and is_here)
+            is_in_scope = is_preferred or bool(then) or (is_visible and is_here)
             if person.pk in self._records or (is_guest and not is_in_scope):
                 continue
 
-            if not is_visible and not is_preferred:
+            if not is_visible and not is_in_scope:
                 self.hidden_ids.add(person.pk)
             person = person._replace(
                 left=not is_present, sex=sex, is_guest=is_guest, is_in_scope=is_in_scope, is_preferred=is_preferred
@@ -144,7 +147,7 @@ class MentionedPeople:
     def _add_earlier_entry(self, entry: RegisteredPerson) -> None:
         """Index the name, door and telephone of a merged record, or former ones, under the present record."""
         person = self._records.get(entry.pk)
-        if person is None:
+        if person is None or person.pk in self._scope.moved_people:  # her other homes are not the viewer's to know
             return
 
         # A merged record without a door must not make every address fit.

@@ -82,16 +82,18 @@ def match_name_list(
     on: date | None = None,
     most: int = MAX_NAMES,
     with_guests: bool = False,
+    with_moved: bool = False,
 ) -> list[ListedName]:
     """Return whom a list's names mean in a place on a day, by default today, and show the user its remarks.
 
-    A repeated entry counts once.
+    A repeated entry counts once. `with_moved` adds those who lived here on the day and have moved since.
     """
     too_many = _("每次最多 %(n)s 人，请分批登记。") % {"n": most}
     lines = [line for line in text.splitlines() if line.strip()]
     require(len(lines) <= 2 * most, too_many)  # some may be headings
 
-    resolved_lines = resolve_lines(lines, Scope(viewer, within, preferred, with_guests), on=on or timezone.localdate())
+    scope = Scope(viewer, within, preferred, with_guests, lived_here_on=on if with_moved else None)
+    resolved_lines = resolve_lines(lines, scope, on=on or timezone.localdate())
     entries = {}
     for line in resolved_lines:
         for name, resolution in line.list_answers():

@@ -125,6 +125,7 @@ def _resolve_batch(mentions: Sequence[Mention], scope: Scope, on: date) -> list[
         matches.append(match_row_to_person(row, entries, _NO_OTHER_ROWS, documents.get_documents(mention)))
 
     people = _load_people({entry.pk for match in matches for entry in _list_entries(match)})
+    people |= scope.moved_people
     resolutions = []
     for mention, match in zip(mentions, matches, strict=True):
         checked_match = _ask_unless_confirmed(mention, match, people) if scope.is_registering else match

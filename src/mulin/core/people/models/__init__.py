@@ -1,6 +1,7 @@
 """The models of people, households and what is recorded about them."""
 
-from mulin.core.people.models.contacts import ContactCount, ContactRecord
+from mulin.core.people.models.contacts import ContactRecord
+from mulin.core.people.models.erased_counts import ErasedCount
 from mulin.core.people.models.journal import Change, Edit
 from mulin.core.people.models.residence import Dwelling, RecordReview
 from mulin.core.people.models.residents import (
@@ -36,7 +37,6 @@ __all__ = [
     "SENSITIVE",
     "Change",
     "Consent",
-    "ContactCount",
     "ContactRecord",
     "DataRequest",
     "Delegation",
@@ -44,6 +44,7 @@ __all__ = [
     "Different",
     "Dwelling",
     "Edit",
+    "ErasedCount",
     "Handover",
     "HandoverSubject",
     "Household",

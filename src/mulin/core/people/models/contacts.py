@@ -67,19 +67,6 @@ class ContactRecord(models.Model):
         return self.get_finding_display()
 
 
-class ContactCount(models.Model):
-    """One worker's visits and calls on one day to people who were erased since, so that past figures stay the same.
-
-    `place_path` is the community and `at` the start of the day: a door or an hour could tell who it was.
-    """
-
-    place_path = models.CharField(max_length=120)
-    at = models.DateTimeField()
-    actor = models.CharField(max_length=60, blank=True)
-    visits = models.PositiveIntegerField(default=0)
-    calls = models.PositiveIntegerField(default=0)
-
-
 # Only a contact by one of these ends an alarm or is the resident's own visit.
 PERSONAL_CHANNELS = (
     ContactRecord.Channel.VISIT,

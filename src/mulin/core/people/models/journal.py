@@ -65,6 +65,7 @@ class Change(models.Model):
     REGISTRATION = "registration"
     DEPARTURE = "departure"
     RETURN = "return"
+    LATER_DEATH = "later_death"  # after a move away; its values are days
     MARK_PREFIX = "mark."
 
     # The number in a list of residents; only an import's change of it is recorded.

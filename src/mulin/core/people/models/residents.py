@@ -106,8 +106,16 @@ class Person(models.Model):
 
     @property
     def known_left_on(self) -> date | None:
-        """The departure date if one was stated, for display; rules use `left_on`."""
-        return None if self.left_day_unknown else self.left_on
+        """The day that goes with `departure_label`, if one was stated, for display; rules use `left_on`."""
+        if self.left_day_unknown:
+            return None
+        return (self.died and self.later_death_on) or self.left_on
+
+    @cached_property
+    def later_death_on(self) -> date | None:
+        """The day of death of somebody who had moved away before; a list sets this as it does `departure_died`."""
+        later_deaths = Departure.objects.filter(person=self, died_on__isnull=False)
+        return later_deaths.values_list("died_on", flat=True).first()
 
     @cached_property
     def departure_died(self) -> bool | None:
@@ -162,10 +170,14 @@ class Merge(models.Model):
 
 
 class Departure(models.Model):
-    """A person's move away or death; `done` holds what it ended and how to undo it (`people.changes.departures`)."""
+    """A person's move away or death; `done` holds what it ended and how to undo it (`people.changes.departures`).
+
+    `died_on` is set only for a death after a move away, whose day stays in `Person.left_on`.
+    """
 
     person = models.ForeignKey(Person, on_delete=models.CASCADE, related_name="+")
     died = models.BooleanField(default=False)
+    died_on = models.DateField(null=True, blank=True)
     noted_at = models.DateTimeField()
     done = models.TextField(default="{}")
 

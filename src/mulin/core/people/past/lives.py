@@ -19,6 +19,7 @@ from mulin.core.people.rules.choices import Arrival
 from mulin.core.people.rules.population import Stage, Step, Term
 
 _DAY = timedelta(days=1)
+_ANYBODYS = Q()
 _ARRIVAL_TERMS = {Arrival.BORN.value: Term.BORN, Arrival.MOVED_IN.value: Term.MOVED_IN}
 _DEPARTURE_TERMS = {True: Term.DIED, False: Term.MOVED_OUT, None: Term.REMOVED}  # by whether it was a death
 GroupSteps = Iterator[tuple[int, Step]]
@@ -31,10 +32,11 @@ class Life(NamedTuple):
     steps: list[Step]
 
 
-def load_lives(people: QuerySet[Person]) -> dict[int, Life]:
-    """Return the people's pasts by their keys."""
-    moves = _group_by_person(Change.PLACE, "on", "day_unknown", "old_place__path")
-    absences = _load_absence_steps(people)
+def load_lives(people: QuerySet[Person], *, are_few: bool = False) -> dict[int, Life]:
+    """Return the people's pasts by their keys; unless they `are_few`, it is faster to read everybody's changes."""
+    whose = Q(person__in=people.values("pk")) if are_few else _ANYBODYS
+    moves = _group_by_person(Change.PLACE, "on", "day_unknown", "old_place__path", whose=whose)
+    absences = _load_absence_steps(people, whose)
 
     lives = {}
     columns = ("pk", "place_path", "arrival", "arrived_on", "added_at")
@@ -60,16 +62,16 @@ def _build_entry_step(added_at: datetime, steps: Sequence[Step]) -> Step:
     return Step(day, Stage.ARRIVAL, Term.ENTERED, Change.REGISTRATION, sign=1)
 
 
-def _group_by_person(field: str, *columns: str) -> dict[int, list[tuple[Any, ...]]]:
+def _group_by_person(field: str, *columns: str, whose: Q = _ANYBODYS) -> dict[int, list[tuple[Any, ...]]]:
     """Return some columns of a field's dated changes by person, earliest first."""
-    rows = list_dated_changes(field).order_by("person", "on", "pk").values_list("person", *columns)
+    rows = list_dated_changes(field).filter(whose).order_by("person", "on", "pk").values_list("person", *columns)
     return {pk: [row[1:] for row in own_rows] for pk, own_rows in groupby(rows, key=lambda row: row[0])}
 
 
-def _load_absence_steps(people: QuerySet[Person]) -> dict[int, list[Step]]:
+def _load_absence_steps(people: QuerySet[Person], whose: Q) -> dict[int, list[Step]]:
     """Return the departures and returns by person, in their order."""
     steps = defaultdict[int, list[Step]](list)
-    for pk, absences in _group_by_person(Change.RETURN, "old", "new", "on", "day_unknown").items():
+    for pk, absences in _group_by_person(Change.RETURN, "old", "new", "on", "day_unknown", whose=whose).items():
         for left_text, reason, returned_on, is_return_undated in absences:
             leaving_term = Term.MOVED_OUT if reason == Change.MOVED else Term.REMOVED
             return_term = Term.ENTERED if is_return_undated else Term.MOVED_IN
@@ -79,8 +81,9 @@ def _load_absence_steps(people: QuerySet[Person]) -> dict[int, list[Step]]:
             steps[pk].append(Step(returned_on, Stage.ABSENCE, return_term, Change.RETURN, sign=1))
 
     departed: Any = annotate_deaths(people.exclude(left_on=None))
-    for pk, left_on, is_undated, died in departed.values_list("pk", "left_on", "left_day_unknown", "departure_died"):
-        term = Term.REMOVED if is_undated else _DEPARTURE_TERMS[died]
+    columns = ("pk", "left_on", "left_day_unknown", "departure_died", "later_death_on")
+    for pk, left_on, is_undated, died, later_death_on in departed.values_list(*columns):
+        term = Term.REMOVED if is_undated else _DEPARTURE_TERMS[died and not later_death_on]
         steps[pk].append(Step(left_on, Stage.ABSENCE, term, Change.DEPARTURE, sign=-1))
     return steps
 

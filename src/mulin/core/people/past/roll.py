@@ -20,6 +20,7 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Change, Household, Mark, Person
 from mulin.core.people.queries.sensitive_reads import BATCH, get_present_path
+from mulin.core.people.rules.presence import build_presence_filter
 from mulin.core.places.models import Place
 
 DATED_DETAILS = ("relation", "hukou_kind", "hukou_area", "hukou_address")
@@ -137,6 +138,21 @@ class PastRoll:
         """Return a `Q` for those who have moved since, from a home where the viewer holds a permission."""
         from_scope = viewer.build_scope_filter(verb, "old_place__path", lookup="below")
         return self._build_changed_from_filter(Change.PLACE, from_scope, column)
+
+    def build_home_filter(self, place: Place) -> Q:
+        """Return a `Q` for those who lived at a place on the day."""
+        is_at_place: Q = self.rewrite(Q(place=place.pk))
+        return is_at_place & self.build_resident_filter()
+
+    def build_resident_filter(self) -> Q:
+        """Return a `Q` for those who were on the roll on the day, or may have been."""
+        has_arrived = Q(arrived_on=None) | Q(arrived_on__lte=self.day)
+        return has_arrived & build_presence_filter(self.day) & ~build_absence_filter(self.day)
+
+    def load_former_paths(self) -> dict[int, str]:
+        """Return the homes of those who have moved since, by their keys."""
+        moves = self._list_later_changes(Change.PLACE).order_by("-on", "-pk")  # so the earliest one stays
+        return dict(moves.values_list("person", "old_place__path"))
 
     def select_visible(self, people: QuerySet[Person], viewer: Viewer) -> QuerySet[Person]:
         """Keep the people whose home on the day the viewer may read, with that home's path as the alias `HOME_PATH`."""

@@ -7,8 +7,11 @@ from collections.abc import Sequence
 from datetime import date
 from typing import NamedTuple
 
+from mulin.core.gate import Viewer
 from mulin.core.people.models import Change, Person
 from mulin.core.places.models import Place
+from mulin.core.places.permission import require_permission_at
+from mulin.core.places.queries import find_community_of_path
 
 
 class Act(NamedTuple):
@@ -49,3 +52,24 @@ def locate_acts(acts: Sequence[Act]) -> dict[Act, Place]:
         home = next(former_homes, homes[act.person_id])
         places[act] = act.area if act.area and not act.allows(home) else home
     return places
+
+
+def locate_act(person: Person, day: date) -> Place:
+    """Return a resident's home on a day."""
+    act = Act(person.pk, day)
+    return locate_acts([act])[act]
+
+
+def locate_permitted_act(person: Person, day: date, verb: str, by: Viewer) -> Place:
+    """Return where something that a worker did for a resident counts, or raise 404 if she may not record it.
+
+    That is the home of the day. What her present community did before she lived there is that community's own work.
+    """
+    home = locate_act(person, day)
+    if by.can(verb, home.path):
+        return home
+
+    present_path = Person.records.values_list("place_path", flat=True).get(pk=person.pk)
+    require_permission_at(by, verb, present_path)
+    community = find_community_of_path(present_path)
+    return community if community and not home.path.startswith(community.path) else home
