@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from datetime import date, datetime, timedelta
+from functools import cache
 from itertools import groupby, pairwise
 from typing import Any, NamedTuple
 
@@ -38,9 +39,16 @@ def load_lives(people: QuerySet[Person], *, are_few: bool = False) -> dict[int, 
     moves = _group_by_person(Change.PLACE, "on", "day_unknown", "old_place__path", whose=whose)
     absences = _load_absence_steps(people, whose)
 
+    # Most people came with an import and have not moved, so they can share their steps.
+    get_entry_steps = cache(lambda added_at: [_build_entry_step(added_at, ())])
+
     lives = {}
     columns = ("pk", "place_path", "arrival", "arrived_on", "added_at")
     for pk, present_path, arrival, arrived_on, added_at in people.order_by().values_list(*columns):
+        if not (arrived_on or pk in moves or pk in absences):
+            lives[pk] = Life(present_path, get_entry_steps(added_at))
+            continue
+
         own_moves = moves.get(pk, [])
         paths = [*(old_path for _day, _is_undated, old_path in own_moves), present_path]
         steps = absences.get(pk, [])
