@@ -36,3 +36,13 @@ def test_helpers_are_thanked_by_name_only_if_they_agreed() -> None:
 
     withdraw_consent(person=world.li, purpose=Purpose.NEWS, by=world.worker, now=later(hours=32))
     assert "李志强" not in read_news_text(world.street.path)
+
+
+@pytest.mark.django_db
+def test_help_counts_in_the_period_in_which_it_was_given_however_late_it_is_approved() -> None:
+    world = build_world()
+
+    claims.approve_help(row=create_confirmed_help(world), by=world.colleague, now=later(days=12))
+
+    assert "2小时" in read_news_text(world.street.path)
+    assert not list(news.build_timebank_stories(NewsPeriod(world.street.path, later(days=9), later(days=20))))

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from django.db.models import Count, Sum
+from django.db.models import Count, QuerySet, Sum
 
 from mulin.apps.timebank.models import Help, Service
 from mulin.apps.timebank.queries.anchored_head import find_last_sealed_ledger_hash
@@ -50,10 +50,15 @@ def format_minutes_in_chinese(minutes: int) -> str:
     return f"{hours}小时"
 
 
+def _list_given_help(span: NewsPeriod, state: str) -> QuerySet[Help]:
+    """Return the help in a state that began in the period, whenever it was typed and decided."""
+    local_help = Help.objects.filter(state=state, place_path__below=span.path)
+    return local_help.filter(began__gt=span.since, began__lte=span.until).order_by()
+
+
 def build_timebank_stories(span: NewsPeriod) -> Iterator[Story]:
-    """Yield a newspaper story on the hours credited in a period and place."""
-    credited_help = Help.objects.filter(state=Help.State.CREDITED, place_path__below=span.path)
-    credited_help = credited_help.filter(decided_at__gt=span.since, decided_at__lte=span.until).order_by()
+    """Yield a newspaper story on the credited help that was given in a period and place."""
+    credited_help = _list_given_help(span, Help.State.CREDITED)
     sums = credited_help.aggregate(times=Count("pk"), minutes=Sum("minutes"), helpers=Count("helper", distinct=True))
     if not sums["times"]:
         return
@@ -88,21 +93,18 @@ def build_timebank_stories(span: NewsPeriod) -> Iterator[Story]:
 
 def _describe_rejected_and_unmet_help(span: NewsPeriod) -> Iterator[str]:
     """Yield sentences on rejected help and on requests that nobody has taken up."""
-    local_help = Help.objects.filter(place_path__below=span.path)
-    refused_help = local_help.filter(state=Help.State.REFUSED, decided_at__gt=span.since, decided_at__lte=span.until)
-    if refused_count := refused_help.count():
+    if refused_count := _list_given_help(span, Help.State.REFUSED).count():
         yield f"另有{refused_count}次未通过审核，未计入。"
 
     if span.past:  # what is still waiting is known only of the present
         return
-    if waiting_count := local_help.filter(state=Help.State.ASKED).count():
+    if waiting_count := Help.objects.filter(state=Help.State.ASKED, place_path__below=span.path).count():
         yield f"还有{waiting_count}件求助尚待认领。"
 
 
 def _write_thanks_to_helpers(span: NewsPeriod) -> Iterator[str]:
     """Yield a sentence thanking the helpers who agreed to be named, without amounts or ranking."""
-    helps = Help.objects.filter(state=Help.State.CREDITED, place_path__below=span.path)
-    helps = helps.filter(decided_at__gt=span.since, decided_at__lte=span.until)
+    helps = _list_given_help(span, Help.State.CREDITED)
 
     # The query only narrows the candidates; `has_consented` decides.
     candidates = Person.with_guests.filter(
