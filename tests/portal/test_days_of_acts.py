@@ -11,6 +11,7 @@ from django.db import connection
 from django.utils import timezone
 
 from mulin.apps.care.models import Assessment
+from mulin.apps.culture.models import Association
 from mulin.apps.governance.models import Demand
 from mulin.apps.mediation.models import Case
 from mulin.core.people.models import DataRequest
@@ -130,3 +131,32 @@ def test_an_assessment_and_the_end_of_care_are_entered_with_their_days(street: N
 
     assessment = Assessment.objects.get()
     assert (assessment.assessed_on, timezone.localdate(assessment.ended_at)) == (date(2026, 11, 3), date(2026, 11, 25))
+
+    record.open("?do=correct_day").submit(assessed_on="2026-11-04", ended_at="2026-11-26 09:00")
+
+    assessment = Assessment.objects.get()
+    assert (assessment.assessed_on, timezone.localdate(assessment.ended_at)) == (date(2026, 11, 4), date(2026, 11, 26))
+
+
+def test_an_association_is_founded_and_dissolved_on_its_days_which_can_be_corrected(street: NewStreet) -> None:
+    def read_days() -> list[tuple[date, date]]:
+        association = Association.objects.get()
+        group = association.group
+        days = [(timezone.localdate(association.thread.opened_at), group.ended_on)]
+        days += group.offices.values_list("starts_on", "ends_on")
+        return days + list(group.memberships.order_by("pk").values_list("starts_on", "ends_on"))
+
+    form = street.open("/desk/associations/?do=found")
+    page = form.submit(name="桂花合唱团", leader="高立群", purpose="唱歌", on="2026-03-01")
+    page.follow("新增成员").submit(names="贺敏")  # since a day that nobody knows
+    assert "日期须在 3月1日 至今天之间" in page.follow("解散社团").send(why="人少", on="2026-02-01").text
+
+    page = page.follow("解散社团").submit(why="人少", on="2026-11-20")
+
+    assert page.text.count("12月28日补记") == 2
+    assert read_days() == [(date(2026, 3, 1), date(2026, 11, 20))] * 3 + [(date(2026, 11, 20), date(2026, 11, 20))]
+
+    page.follow("更正日期").submit(association_begun_0="2026-04-01", association_closed_0="2026-11-10")
+
+    assert read_days() == [(date(2026, 4, 1), date(2026, 11, 10))] * 3 + [(date(2026, 11, 10), date(2026, 11, 10))]
+    assert list_verify_findings() == []

@@ -6,9 +6,12 @@ household asked for the end. Such a pair is marked `parted`, so that the two are
 
 from __future__ import annotations
 
-import pytest
+from datetime import date
 
-from mulin.apps.care.actions import pair_ending, pair_resuming, pairing
+import pytest
+from django.urls import reverse
+
+from mulin.apps.care.actions import follow_ups, pair_ending, pair_resuming, pairing
 from mulin.apps.care.desk.people import describe_pair_end
 from mulin.apps.care.models import FollowUp, Pair
 from mulin.core.gate import SYSTEM
@@ -24,6 +27,8 @@ from tests.apps.care.town import (
     read_pending_news,
     record_need,
 )
+from tests.browsers import signed_in
+from tests.browsing import Page
 from tests.world import World, later
 
 pytestmark = pytest.mark.django_db
@@ -115,3 +120,18 @@ def test_a_pair_ends_on_the_day_its_helper_left_and_returns_if_that_was_a_mistak
     undo_departure(**as_system)
     pair.refresh_from_db()
     assert (pair.state, pair.end_recorded_at) == ("active", None)
+
+
+def test_the_days_of_an_end_and_of_its_follow_up_are_corrected(world: World, pair: Pair) -> None:
+    pair_ending.end_pair(pair=pair, side="home", by=world.worker, now=later(days=8))
+    follow_up = FollowUp.objects.get()
+    follow_ups.record_follow_up_result(row=follow_up, result="spoke", by=world.worker, now=later(days=9))
+    worker = signed_in("gh-worker", "worker", world.gh)
+
+    form = Page(worker, reverse("care:pair", args=[pair.uuid])).follow("更正日期")
+    assert "日期须在" in form.send(ended_at="2026-02-01 09:00").text
+    assert "3月10日补记" in form.submit(ended_at="2026-03-05 09:00").text
+    Page(worker, reverse("care:follow_up", args=[follow_up.uuid])).follow("更正日期").submit(done_on="2026-03-06")
+
+    assert Pair.objects.get().had_ended_by(later(days=4))
+    assert FollowUp.objects.get().done_on == date(2026, 3, 6)

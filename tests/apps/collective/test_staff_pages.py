@@ -14,8 +14,11 @@ from django.test import Client
 from django.urls import reverse
 
 from mulin.apps.collective.actions import rent_payments, resolutions, statements
+from mulin.apps.collective.desk.components import get_staff_url
 from mulin.core.access.models import Look
+from mulin.core.records.checks import run_integrity_checks
 from tests.apps.collective.village import Village, as_system, day, sign_village_contract
+from tests.browsing import Page
 from tests.queries import no_query_per_row
 from tests.staff_pages import read_filled_button, read_rows
 
@@ -133,3 +136,19 @@ def test_no_list_sends_a_query_per_row(village, keeper):
     for name in ("desk", "contracts", "assets", "money", "statements", "members", "payouts"):
         with no_query_per_row():
             assert keeper.get(build_books_url(village, name)).status_code == 200
+
+
+def test_an_assets_state_is_typed_late_but_does_not_replace_a_newer_one(village, keeper):
+    asset = village.books.assets.get(code="Z04")
+    form = Page(keeper, f"{build_books_url(village, 'assets')}?do=state&id={asset.uuid}")
+
+    form.submit(state="used", on=day(ago=10).isoformat())
+    assert "日期须在" in form.open(form.url).send(state="idle", on=day(ago=20).isoformat()).text
+
+    overview = Page(keeper, get_staff_url(village.books))
+    assert "日补记" in overview.text
+    overview.follow("更正日期").submit(assets_answered_0=day(ago=30).isoformat())
+    form.open(form.url).submit(state="gone", note="已拆除", on=day(ago=20).isoformat())
+
+    assert village.books.assets.get(code="Z04").state == "gone"
+    assert list(run_integrity_checks()) == []

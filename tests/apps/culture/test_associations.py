@@ -29,6 +29,7 @@ from mulin.core.records import checks, money
 from mulin.core.records.models import Thread
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
+from tests.browsing import Page
 from tests.open_tasks import list_tasks_starting_with
 from tests.world import NOON, World, build_world, later
 
@@ -307,3 +308,15 @@ def test_erasing_the_leader_removes_the_leaders_phone_from_the_association(world
     erasure = store.erase(world.li, world.clerk, NOON)
     assert erasure.gone == 1  # the number of associations whose phone was cleared
     assert not Association.objects.get().group.phone
+
+
+def test_a_suspension_and_its_end_are_typed_late_and_stay_in_order(world: World, choir: Association) -> None:
+    add_members(world, choir, 9)
+    record_filing(world, choir)
+    page = Page(signed_in("gh-worker", "worker", world.gh), f"/associations/{choir.number}/keep/")
+
+    page = page.follow("暂停活动").submit(why="天热", on="2026-03-10")
+    assert "日期须在" in page.follow("恢复活动").send(on="2026-03-09").text
+    page = page.follow("恢复活动").submit(on="2026-03-20")
+
+    assert page.text.count("日补记") == 2

@@ -29,6 +29,7 @@ from mulin.core.refusals import Refusal
 from mulin.engines.tally import Reading
 from tests.apps.election.election_setup import FOUR_WIN, Poll
 from tests.browsers import signed_in
+from tests.browsing import Page
 from tests.staff_pages import read_filled_button
 
 # A winner needs 21 of the 41 ballots. Both lists elect 冯三, 刘四, 李五 and 陈六 as members.
@@ -220,3 +221,17 @@ def test_personal_data_export_labels_an_objection_to_the_result(hall, world):
     lines = personal_data.find_personal_data_store("election").lines(world.wang)
 
     assert [line.what for line in lines if line.text == "第七张念错了"] == ["对结果的异议"]
+
+
+@pytest.mark.parametrize("action", ["annul", "recount"])
+def test_a_decision_typed_late_ends_the_new_terms_on_its_day(hall, world, time_machine, action):
+    hall.nominate_seven().vote(DING_WINS).conclude()
+    time_machine.move_to(hall.now + timedelta(days=35))
+    form = Page(signed_in("office-1", "office", world.street), f"/desk/elections/{hall.number}/?do={action}")
+    decided_on = hall.today + timedelta(days=10)
+    assert "日期须在" in form.send(reason="唱票有误", on=str(hall.today - timedelta(days=1))).text
+
+    form.submit(reason="唱票有误", on=str(decided_on))
+
+    assert hall.state.votes[0].set_aside.on == decided_on
+    assert world.committee.offices.get(holder_name="丁一").ends_on == hall.today + timedelta(days=9)

@@ -6,6 +6,7 @@ fixture `town` is a `Poll` that has done so. A page offers the next step on its 
 
 from __future__ import annotations
 
+from datetime import timedelta
 from uuid import uuid4
 
 import pytest
@@ -14,8 +15,10 @@ from django.urls import reverse
 from mulin.apps.election.actions import ballot_boxes, results, scheduling, voters
 from mulin.core.access.models import Look
 from mulin.core.people.models import Person
+from mulin.core.records.writing import parse_entry_rows
 from tests.apps.election.election_setup import Poll
 from tests.browsers import signed_in
+from tests.browsing import Page
 from tests.staff_pages import read_filled_button, read_rows
 
 
@@ -178,3 +181,22 @@ def test_a_nominees_sex_must_be_known_and_agree_with_the_record(hall, world, nom
 
     assert message in response.text
     assert hall.state.candidates == {}
+
+
+def test_changes_of_the_posted_list_and_a_check_are_typed_late_and_show_as_such(town, office):
+    def days_ago(count):
+        return (town.today - timedelta(days=count)).isoformat()
+
+    form = Page(office, f"{get_election_url(town, 'register')}?do=voter")
+    assert "日期须在" in form.send(who="赵新 不在册", ground="hukou", on=days_ago(21)).text  # posted 20 days ago
+    form.submit(who="赵新 不在册", ground="hukou", on=days_ago(5))
+    Page(office, f"{get_election_url(town, 'register')}?q=选民03").open_first_row().follow("从名单删除").submit(
+        on=days_ago(4)
+    )
+    town.nominate("丁一", checker="")
+    candidate = Page(office, get_election_url(town, "candidates")).open_first_row()
+    candidate.open("?do=check").submit(checker="选举委员会", on=days_ago(3))
+
+    entries = town.row.thread.entries.filter(verb__in=["voters_changed", "candidate_checked"]).order_by("seq")
+    assert [line.payload["on"] for line in parse_entry_rows(entries)] == [days_ago(5), days_ago(4), days_ago(3)]
+    assert Page(office, get_election_url(town, "keep")).text.count("日补记") == 4  # with the posting of the list

@@ -271,3 +271,9 @@ def test_a_redemption_is_entered_with_its_day_and_shows_as_late(world: World, ca
 
     assert to_local_date(Help.objects.get(state="asked").asked_at) == date(2026, 3, 10)
     assert "日补记" in record.text
+
+    record.open(reverse("timebank:help", args=[Help.objects.get(state="asked").uuid])).follow("更正日期").submit(
+        asked_at="2026-03-12 09:00"
+    )
+
+    assert to_local_date(Help.objects.get(state="asked").asked_at) == date(2026, 3, 12)

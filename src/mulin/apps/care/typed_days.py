@@ -1,24 +1,28 @@
-"""Correcting the recorded arrival and departure times of a past visit."""
+"""Correcting the typed days of care: a visit's times, an assessment, the end of a pair, a follow-up's result."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
-from datetime import datetime
+from datetime import date, datetime, timedelta
+from functools import partial
 from operator import attrgetter
 from typing import Any
 
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.care.actions.assessments import CARE_PERMISSION
+from mulin.apps.care.actions.follow_ups import is_involved_in_follow_up
 from mulin.apps.care.actions.visit_contacts import update_visit_contacts
 from mulin.apps.care.actions.visits import CHECK_OUT_LIMIT, require_no_overlapping_visit, update_next_visit_due
-from mulin.apps.care.models import Visit
+from mulin.apps.care.models import Assessment, FollowUp, Pair, Visit
 from mulin.apps.care.rules.participants import get_actor_uuid, is_actor_among_people
 from mulin.core import gate
-from mulin.core.dates import to_local_date
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.events import VisitMoved, publish_event
 from mulin.core.people.rules.presence import require_not_departed
+from mulin.core.records.act_days import compute_act_moment, require_day_since
 from mulin.core.records.day_corrections import (
+    CorrectableDate,
     CorrectableDateSource,
     list_column_dates,
     record_date_correction,
@@ -52,10 +56,7 @@ def _apply_visit_time_correction(visit: Visit, _was: Mapping[str, Any], writer: 
     """
     by = writer.by
     now = writer.now
-    require(
-        not is_actor_among_people(by, visit.pair.person, visit.pair.helper.person),
-        _("此事与您本人有关，请交由同事办理。"),
-    )
+    _require_uninvolved(is_involved=is_actor_among_people(by, visit.pair.person, visit.pair.helper.person))
     if visit.state in {Visit.State.ENDED, Visit.State.CONFIRMED}:
         # The time bank handles this event by reversing the hours that it credited for the visit.
         publish_event(VisitMoved(help=str(visit.uuid), by=by.ref, person=get_actor_uuid(by), at=now))
@@ -75,10 +76,94 @@ def update_visit_times(visit: Visit, times: tuple[datetime, datetime], ref: str,
     _validate_and_save_times(visit, now)
 
 
+def _require_uninvolved(*, is_involved: bool) -> None:
+    require(not is_involved, _("此事与您本人有关，请交由同事办理。"))
+
+
+def _list_assessment_days(assessment: Assessment) -> list[CorrectableDate]:
+    day = CorrectableDate("assessed_on", _("评估日期"), assessment.assessed_on, typed_at=assessment.recorded_at)
+    return [day, *list_column_dates(assessment, ended_at=_("结束时间"))]
+
+
+def _save_assessment_days(assessment: Assessment, was: Mapping[str, Any], writer: RegisterWriter) -> None:
+    """Check and save an assessment's days, and move the ends of the assessment and the pairs that depend on them."""
+    _require_uninvolved(is_involved=is_actor_among_people(writer.by, assessment.person))
+    day = assessment.assessed_on
+    require(day < assessment.expires_on, _("评估有效期最长一年，到期须重新评估。"))
+    if assessment.ended_at:
+        require_day_since(to_local_date(assessment.ended_at), start_of_day(day), writer.now)
+    assessment.save(update_fields=["assessed_on", "ended_at"])
+
+    pairs = Pair.objects.filter(person=assessment.person)
+    if "assessed_on" in was:
+        _move_end_of_previous_assessment(assessment, was["assessed_on"], writer.now)
+        latest_due = day + timedelta(days=assessment.every)
+        # Only a due day that the old day of the assessment had set follows it.
+        old_due = was["assessed_on"] + timedelta(days=assessment.every)
+        pairs.filter(state=Pair.State.ACTIVE, next_due=old_due, next_due__gt=latest_due).update(next_due=latest_due)
+
+    if "ended_at" in was and assessment.ended_at:
+        for pair in pairs.filter(ended_at=was["ended_at"]):
+            pair.ended_at = max(assessment.ended_at, pair.began_at or pair.made_at)
+            record_date_correction(
+                pair, _("结束时间"), was["ended_at"], pair.ended_at, ref=writer.by.ref, now=writer.now
+            )
+            _save_pair_end(pair, was, writer)
+
+
+def _move_end_of_previous_assessment(assessment: Assessment, old_day: date, now: datetime) -> None:
+    previous = Assessment.objects.filter(person=assessment.person, pk__lt=assessment.pk).order_by("pk").last()
+    if previous is None or previous.ended_at is None:
+        return
+
+    was_replaced = to_local_date(previous.ended_at) == old_day
+    if was_replaced:
+        previous.ended_at = compute_act_moment(
+            assessment.assessed_on, since=start_of_day(previous.assessed_on), now=now
+        )
+        previous.save(update_fields=["ended_at"])
+    else:
+        require_day_since(assessment.assessed_on, previous.ended_at, now)
+
+
+def _list_pair_end(pair: Pair) -> list[CorrectableDate]:
+    if pair.began_at is None or pair.ended_at is None:
+        return []
+    return [CorrectableDate("ended_at", _("结束时间"), pair.ended_at, typed_at=pair.end_recorded_at or pair.ended_at)]
+
+
+def _save_pair_end(pair: Pair, was: Mapping[str, Any], writer: RegisterWriter) -> None:
+    """Check and save a pair's end. The time of typing stays, because an undo finds the end's effects by it."""
+    _require_uninvolved(is_involved=is_actor_among_people(writer.by, pair.person, pair.helper.person))
+    began_at = pair.began_at or pair.made_at
+    ended_at = pair.ended_at or writer.now
+    require_day_since(to_local_date(ended_at), began_at, writer.now)
+
+    pair.ended_at = max(ended_at, began_at)
+    pair.end_recorded_at = pair.end_recorded_at or was["ended_at"]
+    pair.save(update_fields=["ended_at", "end_recorded_at"])
+
+
+def _list_follow_up_day(follow_up: FollowUp) -> list[CorrectableDate]:
+    if follow_up.done_at is None:
+        return []
+    day = follow_up.done_on or to_local_date(follow_up.done_at)
+    return [CorrectableDate("done_on", _("处理日期"), day, typed_at=follow_up.done_at)]
+
+
+def _save_follow_up_day(follow_up: FollowUp, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
+    _require_uninvolved(is_involved=is_involved_in_follow_up(follow_up, writer.by))
+    require_day_since(follow_up.done_on, follow_up.caused_at, writer.now)
+    follow_up.save(update_fields=["done_on"])
+
+
+_source = partial(CorrectableDateSource, may_correct=lambda row, by: gate.has_permission(by, CARE_PERMISSION, row))
+register(Assessment, _source(list_days=_list_assessment_days, follow=_save_assessment_days))
+register(Pair, _source(list_days=_list_pair_end, follow=_save_pair_end))
+register(FollowUp, _source(list_days=_list_follow_up_day, follow=_save_follow_up_day))
 register(
     Visit,
-    CorrectableDateSource(
-        may_correct=lambda visit, by: gate.has_permission(by, CARE_PERMISSION, visit),
+    _source(
         list_days=lambda visit: list_column_dates(visit, **LABELS) if visit.ended_at else [],
         follow=_apply_visit_time_correction,
         note=_("下次走访日期将重新计算。已计入的时长将全部冲销，更正后重新核实、审核。"),

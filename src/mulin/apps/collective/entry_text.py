@@ -10,6 +10,8 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.collective.board_text import format_full_date, format_yuan
 from mulin.apps.collective.rules import rent
 from mulin.core.records import entry_text
+from mulin.core.records.act_days import read_day_fact
+from mulin.core.records.day_corrections import mark_late_entry
 from mulin.core.records.writing import EntryData
 
 KINDS = ("books", "contract", "payout", "statement")
@@ -97,7 +99,9 @@ def describe_collective_entry(line: EntryData) -> str:
         return UNDECIDED[facts["obstacle"]] % facts
 
     phrases = [*_list_phrases_describing_changes(line.verb, facts), facts.get("why"), facts.get("resolution")]
-    return " · ".join(filter(None, phrases))
+    text = " · ".join(filter(None, phrases))
+    day = read_day_fact(facts)
+    return mark_late_entry(text, day, line.at) if day else text
 
 
 def _get_entry_title_and_text(line: EntryData) -> tuple[str, str]:

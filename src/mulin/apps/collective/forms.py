@@ -15,6 +15,7 @@ from mulin.apps.collective import board_text
 from mulin.apps.collective.models import Asset, Books, Payout
 from mulin.apps.collective.rules import rent
 from mulin.core.dates import add_months
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import AmountField, AreaField, DayField, ParsedTextField, TokenField, WholeNumberField
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.groups.models import GroupKind
@@ -140,6 +141,7 @@ class AssetStateForm(AssetSelectionForm):
         label=_("资产状态"), required=False, choices=[("", _("资产仍在，状态不变")), *Asset.State.choices]
     )
     note = PublicTextField(label=_("说明（公开）"), max_length=200, required=False)
+    on = ActDayField()
 
 
 class ProposeForm(TokenForm):

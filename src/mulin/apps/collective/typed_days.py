@@ -1,4 +1,4 @@
-"""Correctable dates of a collective: statement postings, contract signings and membership periods."""
+"""Correctable dates of a collective: statement postings, contract signings, memberships and assets' states."""
 
 from __future__ import annotations
 
@@ -10,17 +10,24 @@ from typing import Any
 
 from django.utils.translation import gettext_lazy as _
 
+from mulin.apps.collective.actions.assets import require_state_changes_in_order
 from mulin.apps.collective.actions.contracts import require_actor_not_tenant
 from mulin.apps.collective.actions.members import validate_stake_start
 from mulin.apps.collective.actions.transaction import BooksTransaction
 from mulin.apps.collective.board_text import format_full_date
-from mulin.apps.collective.models import Contract, LocalRule, Stake, Statement
+from mulin.apps.collective.models import Books, Contract, LocalRule, Stake, Statement
 from mulin.apps.collective.policies import KEEPER_PERMISSION
 from mulin.apps.collective.rules.law import CHANGED
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.records.day_corrections import CorrectableDate, CorrectableDateSource, list_column_dates, register
-from mulin.core.records.writing import RegisterWriter
+from mulin.core.records.day_corrections import (
+    CorrectableDate,
+    CorrectableDateSource,
+    list_column_dates,
+    list_entry_dates,
+    register,
+)
+from mulin.core.records.writing import RegisterWriter, load_thread_entries
 from mulin.core.refusals import require
 
 APPLIED = "day_applied"  # the verb of the entry that holds the row's new hash
@@ -83,6 +90,18 @@ def _on_stake_dates_corrected(stake: Stake, old_dates: Mapping[str, Any], writer
     stake.save()
     BooksTransaction(writer, stake.books).record_row_hashes(stake.books.thread, APPLIED, [stake])
 
+
+register(
+    Books,
+    CorrectableDateSource(
+        may_correct=lambda books, by: by.can(KEEPER_PERMISSION, books.place_path),
+        list_days=lambda books: list_entry_dates(
+            load_thread_entries(books.thread), {"assets_answered": ("on", _("变更资产状态"))}
+        ),
+        follow=lambda books, _was, writer: require_state_changes_in_order(books, writer),
+        thread=attrgetter("thread"),
+    ),
+)
 
 # `follow` checks and saves a row whose dates were corrected; `parent` is the row that is locked first.
 _source = partial(CorrectableDateSource, may_correct=_may_correct_dates, parent=attrgetter("books"))

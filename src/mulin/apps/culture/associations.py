@@ -23,6 +23,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.queries import list_groups_managed_by, may_manage_group
 from mulin.core.records import checks, entry_text, tasks
+from mulin.core.records.day_corrections import describe_late_entry
 from mulin.core.records.models import Entry
 from mulin.core.records.writing import EntryData, group_entries_by_thread
 from mulin.core.refusals import Refusal
@@ -82,7 +83,8 @@ ENTRY_TEXTS: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
 
 
 def _describe_association_entry(line: EntryData) -> tuple[str, str]:
-    return ENTRY_TEXTS[line.verb](line.payload)
+    sentence, detail = ENTRY_TEXTS[line.verb](line.payload)
+    return sentence, " ".join(filter(None, (detail, describe_late_entry(line))))
 
 
 def _verify_associations() -> Iterator[int | checks.Finding]:

@@ -252,6 +252,7 @@ def show_follow_up(request: Request, uuid: UUID) -> HttpResponse:
         parent=_build_parent_link(follow_up),
         template="care/follow_up.html",
         facts="care/follow_up_facts.html",
+        dated=follow_up,
         context=build_context,
     )
     links = []

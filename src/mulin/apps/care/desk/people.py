@@ -254,6 +254,7 @@ def show_care_record(request: Request, uuid: UUID, action: str = "") -> HttpResp
         parent=build_care_overview_link(),
         template="care/person.html",
         facts="care/person_facts.html",
+        dated=assessment or Assessment.objects.filter(person=person).order_by("pk").last(),
         context=lambda: _build_care_record_context(viewer, person, assessment, helper, today),
     )
     actions = _build_care_record_actions(request, person, assessment, helper)

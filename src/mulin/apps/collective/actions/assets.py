@@ -4,17 +4,19 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
-from datetime import datetime
+from datetime import date, datetime
 from typing import Any
 
 from django.utils.translation import gettext as _
 
 from mulin.apps.collective.actions.transaction import books_transaction
 from mulin.apps.collective.models import Asset, Books, Contract
-from mulin.core.dates import to_local_date
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.named_people import require_named_people_present
 from mulin.core.places.normalization import build_name_key
+from mulin.core.records.act_days import build_day_fact, read_day_fact, require_day_since
+from mulin.core.records.writing import RegisterWriter
 from mulin.core.refusals import Refusal, require
 
 UPDATED_FIELDS = ("code", "name", "kind", "area", "fen", "where", "state", "keeper", "missing_on")
@@ -118,8 +120,29 @@ def add_or_update_asset(*, books: Books, said: Mapping[str, Any], by: Viewer, no
         save_assets(books=books, rows=[asset], by=by, now=now, key=key)
 
 
+def require_state_changes_in_order(books: Books, writer: RegisterWriter) -> None:
+    """Refuse a change of state that is dated before the one that it replaced, since the last one typed holds."""
+    latest_days: dict[str, date] = {}
+    for entry in writer.list_thread_entries(books.thread):
+        day = read_day_fact(entry.payload) if entry.verb == "assets_answered" else None
+        if day is None:
+            continue
+
+        for asset_uuid in entry.payload["rows"]:
+            require_day_since(day, start_of_day(latest_days.get(asset_uuid, day)), writer.now)
+            latest_days[asset_uuid] = day
+
+
 def set_asset_state(
-    *, books: Books, assets: Sequence[Asset], state: str, note: str, by: Viewer, now: datetime, key: str = ""
+    *,
+    books: Books,
+    assets: Sequence[Asset],
+    state: str,
+    note: str,
+    by: Viewer,
+    now: datetime,
+    on: date | None = None,
+    key: str = "",
 ) -> None:
     """Set some assets' state and clear their missing-from-import flag; an empty `state` keeps the old one."""
     with books_transaction(books, *assets, by=by, now=now, key=key) as locked:
@@ -141,7 +164,8 @@ def set_asset_state(
             asset.missing_on = None
             asset.save()
 
-        locked.record_row_hashes(books.thread, "assets_answered", assets)
+        locked.record_row_hashes(books.thread, "assets_answered", assets, (), **build_day_fact(on, now))
+        require_state_changes_in_order(books, locked.writer)
 
 
 def undo_asset_import(*, books: Books, rows: Sequence[Asset], by: Viewer, now: datetime) -> list[Asset]:

@@ -279,6 +279,7 @@ def show_bookkeeping_desk(request: Request, number: str) -> HttpResponse:
         parent=Link(_("集体资产"), reverse("collective:overview")),
         template="collective/desk.html",
         facts="collective/books_facts.html",
+        dated=books,
         context=lambda: context | _build_books_context(books),
     )
     links = [

@@ -14,7 +14,7 @@ from datetime import date, datetime
 from typing import Any
 
 from django.db import transaction
-from django.db.models import QuerySet
+from django.db.models import Max, QuerySet
 from django.http import Http404
 from django.utils.translation import gettext as _
 
@@ -23,7 +23,7 @@ from mulin.apps.culture.models import Association, FilingRule, Occasion, YearAcc
 from mulin.apps.culture.queries import associations as queries
 from mulin.apps.culture.rules import associations
 from mulin.core import gate
-from mulin.core.dates import start_of_day, to_local_date
+from mulin.core.dates import start_of_day, to_act_moment, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups import actions as groups
 from mulin.core.groups.models import Group, GroupKind, Membership, Office
@@ -37,7 +37,7 @@ from mulin.core.places.normalization import build_name_key, collapse_whitespace
 from mulin.core.places.optimistic_locking import compute_row_fingerprint
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
-from mulin.core.records.act_days import require_day_since
+from mulin.core.records.act_days import build_day_fact, read_day_fact, require_day_since
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Changed, Refusal, require
@@ -48,6 +48,9 @@ FILE = "association.file"  # the permission of the sub-district's staff who file
 KEEP = "keep"  # granted to everybody with RUN at the place, and also to the association's own officers
 LEADER = "负责人"
 PROFILE_FIELDS = ("kind", "field", "purpose", "meets", "open_to")
+_ORDERED_STEPS = ("association_asleep", "association_woke", "association_closed")
+# An association of many years may be entered today with its old filing, so these three follow no earlier step.
+_FIRST_STEPS = ("association_begun", "association_filed", "association_registered")
 
 
 @dataclass(frozen=True)
@@ -74,11 +77,42 @@ def _require_not_closed(association: Association) -> None:
     require(association.state != associations.CLOSED, _("%(name)s已解散。") % {"name": association})
 
 
+def require_steps_in_order(writer: RegisterWriter, association: Association) -> None:
+    """Refuse a suspension, resumption or dissolution that is dated before the step that it follows."""
+    previous_at = association.thread.opened_at
+    for entry in writer.list_thread_entries(association.thread):
+        day = read_day_fact(entry.payload) if entry.verb in {*_FIRST_STEPS, *_ORDERED_STEPS} else None
+        if entry.verb in _ORDERED_STEPS:
+            require_day_since(day, previous_at, writer.now)
+        if day:
+            previous_at = start_of_day(day)
+
+
+def end_terms_by_last_day(group: Group, day: date, now: datetime) -> None:
+    """End what outlasts the day on which an association was dissolved; refuse a day before it was last active."""
+    memberships = group.memberships.all()
+    latest_days = [
+        memberships.filter(start_unknown=False).aggregate(day=Max("starts_on"))["day"],
+        group.offices.aggregate(day=Max("starts_on"))["day"],
+        Occasion.objects.filter(activity__group=group, cancelled=False).aggregate(day=Max("starts_at__date"))["day"],
+    ]
+    for latest_day in sorted(filter(None, latest_days), reverse=True):
+        require_day_since(day, start_of_day(latest_day), now)
+
+    # Where the start is unknown, the row holds the day of typing.
+    memberships.filter(start_unknown=True, starts_on__gt=day).update(starts_on=day)
+    memberships.filter(starts_on__lte=day, ends_on__gt=day).update(ends_on=day)
+    group.offices.filter(starts_on__lt=day, ends_on__gt=day).update(ends_on=day)
+
+
 def _apply_association_transition(writer: RegisterWriter, association: Association, verb: str, **facts: Any) -> None:
     """Write the entry `verb`, and save the association with the state that follows and any fields the caller set."""
     earlier_verbs = [entry.verb for entry in writer.list_thread_entries(association.thread)]
     association.state = associations.compute_association_state([*earlier_verbs, verb])
     writer.add_entry(association.thread, verb, facts)
+    if verb in _ORDERED_STEPS:
+        require_steps_in_order(writer, association)
+
     association.save()
     writer.update_thread(association.thread, state=association.state)
 
@@ -110,11 +144,15 @@ def found_association(
     now: datetime,
     founders: str = associations.NEIGHBOURS,
     members: Sequence[Person] = (),
+    on: date | None = None,
     key: str = "",
 ) -> Association:
     """Create an association in the state "idea", with a number and public page at once so that others can join."""
     require_permission_at(by, RUN, place.path)
     associations.require_resident_founders(founders, about.name)
+    day = on or to_local_date(now)
+    groups.require_plausible_year(day)
+
     with write_to_register(by=by, now=now) as writer:
         if (earlier_number := idempotency.claim_form_token(key, now=now)) is not None:
             return queries.get_association_queryset().get(thread__number=earlier_number)
@@ -131,6 +169,9 @@ def found_association(
             title=collapse_whitespace(about.name),
             public=True,
         )
+
+        if day < to_local_date(now):
+            writer.update_thread(thread, opened_at=to_act_moment(day, now))
 
         is_new_group = group is None
         if group is None:
@@ -149,11 +190,12 @@ def found_association(
             group.save(update_fields=["phone"])
 
         association = Association.objects.create(thread=thread, group=group, **_clean_profile_fields(about))
-        writer.add_entry(thread, "association_begun", {"kind": association.kind, "field": association.field})
-        require_present(leader, on=to_local_date(now), by=by)
-        require_present(*members, on=to_local_date(now), by=by, as_guest=True)
-        _appoint_leader(association, leader, now, is_new_group=is_new_group)
-        _create_memberships(association, [leader, *members], now, is_new_group=is_new_group)
+        facts = {"kind": association.kind, "field": association.field, **build_day_fact(on, now)}
+        writer.add_entry(thread, "association_begun", facts)
+        require_present(leader, on=day, by=by)
+        require_present(*members, on=day, by=by, as_guest=True)
+        _appoint_leader(association, leader, now, is_new_group=is_new_group, on=on)
+        _create_memberships(association, [leader, *members], now, is_new_group=is_new_group, on=on)
         idempotency.store_form_token_result(key, thread.number)
 
     return association
@@ -396,15 +438,17 @@ def record_association_filing(
             _notify_officers_of_new_state(association, by, now)
 
 
-def reactivate_association(*, number: str, by: Viewer, now: datetime) -> None:
+def reactivate_association(*, number: str, by: Viewer, now: datetime, on: date | None = None) -> None:
     """Mark a dormant association as active again."""
     with write_to_register(by=by, now=now) as writer:
         association = lock_association(number, by)
         association.why = ""
-        _apply_association_transition(writer, association, "association_woke")
+        _apply_association_transition(writer, association, "association_woke", **build_day_fact(on, now))
 
 
-def suspend_or_close_association(*, number: str, why: str, for_good: bool, by: Viewer, now: datetime) -> None:
+def suspend_or_close_association(
+    *, number: str, why: str, for_good: bool, by: Viewer, now: datetime, on: date | None = None
+) -> None:
     """Mark an association as dormant, or close it and post its last annual account.
 
     Only the sub-district may close a filed association.
@@ -427,7 +471,7 @@ def suspend_or_close_association(*, number: str, why: str, for_good: bool, by: V
         association.why = collapse_whitespace(why)
         association.applied_at = None
         verb = "association_closed" if for_good else "association_asleep"
-        _apply_association_transition(writer, association, verb)
+        _apply_association_transition(writer, association, verb, **build_day_fact(on, now))
         if not for_good:
             return
 
@@ -435,10 +479,13 @@ def suspend_or_close_association(*, number: str, why: str, for_good: bool, by: V
         # which asks for the page to be refreshed. A refusal here rolls the transition back.
         require(not was_filed or by.can(FILE, association.group.place_path), _("已备案的社团须由街道办解散。"))
         _notify_officers_of_new_state(association, by, now)
-        if was_filed:
-            _store_annual_account(writer, association, to_local_date(now).year)
+
+        day = on or to_local_date(now)
         if association.group.ended_on is None:
-            groups.dissolve_group(group=association.group, by=SYSTEM, now=now)
+            end_terms_by_last_day(association.group, day, now)
+            association.group = groups.dissolve_group(group=association.group, on=day, by=SYSTEM, now=now)
+        if was_filed:
+            _store_annual_account(writer, association, day.year)
 
 
 def _store_annual_account(writer: RegisterWriter, association: Association, year: int) -> None:

@@ -67,7 +67,7 @@ def _filter_associations_by_state(rows: QuerySet[Association], ticked: list[str]
 
 def _build_list_actions(by: Viewer) -> dict[str, Action]:
     def create_association(form: association_forms.FoundAssociationForm) -> str:
-        arguments = {name: form.cleaned_data[name] for name in ("place", "founders", "key")}
+        arguments = {name: form.cleaned_data[name] for name in ("place", "founders", "on", "key")}
         # Checked first, so that a refusal comes before the question of which resident is the leader.
         associations.require_resident_founders(arguments["founders"], form.cleaned_data["name"])
         association = actions.found_association(

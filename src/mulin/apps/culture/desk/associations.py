@@ -37,6 +37,7 @@ from mulin.core.notifications.arrangements_desk import add_dependency_check
 from mulin.core.people.forms.person_field import resolve_person_field
 from mulin.core.people.models import Person
 from mulin.core.records import money
+from mulin.core.records.day_corrections import describe_late_entry
 from mulin.core.records.models import Money
 from mulin.core.records.money_forms import MoneyForm, MoneyReversalForm
 from mulin.core.web.pages import Request, declare_page_access
@@ -101,14 +102,15 @@ def _build_filing_actions(association: Association, by: Viewer, rules: Iterable[
         "sleep": build_action(
             _("暂停活动"),
             lambda form: actions.suspend_or_close_association(for_good=False, **form.cleaned_data, **arguments),
-            association_forms.AssociationReasonForm,
+            association_forms.StoppingForm,
             offered=state in associations.ACTIVE,
             note=_("须先取消未举办的场次。暂停后可以恢复。"),
             icon="pause",
         ),
         "wake": build_action(
             _("恢复活动"),
-            lambda _form: actions.reactivate_association(**arguments),
+            lambda form: actions.reactivate_association(**form.cleaned_data, **arguments),
+            association_forms.StepDayForm,
             offered=state == associations.ASLEEP,
             icon="rotate-ccw",
         ),
@@ -132,7 +134,7 @@ def _build_filing_actions(association: Association, by: Viewer, rules: Iterable[
         filing_actions["close"] = build_action(
             _("解散社团"),
             lambda form: actions.suspend_or_close_association(for_good=True, **form.cleaned_data, **arguments),
-            association_forms.AssociationReasonForm,
+            association_forms.StoppingForm,
             offered=state != associations.CLOSED and (may_file or state == associations.IDEA),
             note=_("解散后不可恢复。已备案的社团将同时公示本年度账目。"),
             icon="circle-x",
@@ -369,7 +371,9 @@ def manage_association(request: Request, number: str) -> HttpResponse:
         template="culture/association_keep.html",
         facts="culture/association_facts.html",
         dated=association,  # adds the action that corrects the association's mistyped dates
-        context=lambda: context | {"history": build_register_timeline(association.thread, ENTRIES)},
+        context=lambda: (
+            context | {"history": build_register_timeline(association.thread, ENTRIES, describe=describe_late_entry)}
+        ),
         layout="desk.html" if is_staff else "base.html",
     )
 

@@ -86,6 +86,7 @@ class FoundAssociationForm(PlaceChoicesMixin, AssociationProfileForm, LeaderForm
         widget=forms.RadioSelect,
         initial=associations.NEIGHBOURS,
     )
+    on = ActDayField(label=_("成立日期"))
     key = TokenField()
     field_order = ("name", "place", "founders", "leader")
 
@@ -126,9 +127,19 @@ class RemoveMemberForm(forms.Form):
 
 
 class AssociationReasonForm(forms.Form):
-    """The public reason for suspending or closing an association, or returning its filing request."""
+    """The public reason for a step of an association, such as returning its filing request."""
 
     why = PublicTextField(label=_("原因"), max_length=200, help_text=_("内容将公开，请勿填写居民姓名。"))
+
+
+class StepDayForm(forms.Form):
+    """The day on which an association's state changed."""
+
+    on = ActDayField()
+
+
+class StoppingForm(StepDayForm, AssociationReasonForm):
+    """The public reason for suspending or closing an association, and the day."""
 
 
 class AccountYearForm(forms.Form):

@@ -58,7 +58,7 @@ def list_current_memberships(association: Association) -> QuerySet[Membership]:
 
 
 def build_annual_account_due_filter(year: int) -> Q:
-    """Build the filter for associations that must post a year's account: active, and entered before that July."""
+    """Build the filter for associations that must post a year's account: active, and founded before that July."""
     return Q(state__in=associations.ACTIVE, thread__opened_at__lt=start_of_day(date(year, 7, 1)))
 
 

@@ -64,7 +64,7 @@ def list_candidates_in_same_family(
 
 
 def _record_eligibility_check(
-    locked: ElectionTransaction, candidate: Candidate, checker: str, kin: Sequence[int] = ()
+    locked: ElectionTransaction, candidate: Candidate, checker: str, on: date | None, kin: Sequence[int] = ()
 ) -> None:
     """Record that `checker` (one or more typed names) found a candidate eligible.
 
@@ -78,7 +78,7 @@ def _record_eligibility_check(
     for name in ballot_marks.split_typed_names(candidate.checker):
         locked.require_no_conflict(name)
 
-    payload: dict[str, str | list[str]] = {"key": str(candidate.order)}
+    payload: dict[str, str | list[str]] = {"key": str(candidate.order), **build_day_fact(on, locked.writer.now)}
     if kin:
         payload["kin"] = list_candidates_in_same_family(locked, candidate, kin)
     locked.apply_entry("candidate_checked", payload)
@@ -200,7 +200,7 @@ def nominate_candidate(
 
         _cancel_conflicted_eligibility_checks(locked, candidate)
         if collapse_whitespace(checker):
-            _record_eligibility_check(locked, candidate, checker)
+            _record_eligibility_check(locked, candidate, checker, on)
 
         locked.notify_people([person], "您已被提名为候选人。如不愿参选，请告知选举委员会。")
 
@@ -323,7 +323,15 @@ def update_candidate_profile(
 
 
 def confirm_candidate_eligible(
-    *, number: str, order: int, checker: str, by: Viewer, now: datetime, kin: Sequence[int] = (), key: str = ""
+    *,
+    number: str,
+    order: int,
+    checker: str,
+    by: Viewer,
+    now: datetime,
+    kin: Sequence[int] = (),
+    on: date | None = None,
+    key: str = "",
 ) -> None:
     """Record that a candidate was found eligible or, in a party election, confirmed by the higher body."""
     with election_transaction(number, by=by, now=now, key=key) as locked:
@@ -336,7 +344,7 @@ def confirm_candidate_eligible(
             ineligibility = describe_voter_ineligibility(candidate.person, locked.state.day, of_age=True)
             require(not ineligibility, ineligibility)
 
-        _record_eligibility_check(locked, candidate, checker, kin)
+        _record_eligibility_check(locked, candidate, checker, on, kin)
         # A write-in was never nominated, so the checks made at nomination are made now.
         if candidate.proposer == _Proposer.BALLOT:
             _enforce_candidate_conflict_rules(locked, candidate)
@@ -346,7 +354,14 @@ def confirm_candidate_eligible(
 
 
 def confirm_several_candidates(
-    *, number: str, orders: Sequence[int], checker: str, by: Viewer, now: datetime, key: str = ""
+    *,
+    number: str,
+    orders: Sequence[int],
+    checker: str,
+    by: Viewer,
+    now: datetime,
+    on: date | None = None,
+    key: str = "",
 ) -> None:
     """Confirm several candidates as eligible at once.
 
@@ -362,7 +377,7 @@ def confirm_several_candidates(
             return votes
 
         for order in sorted(orders, key=count_recommendations, reverse=True):
-            confirm_candidate_eligible(number=number, order=order, checker=checker, by=by, now=now)
+            confirm_candidate_eligible(number=number, order=order, checker=checker, on=on, by=by, now=now)
 
 
 def withdraw_candidate(

@@ -120,21 +120,23 @@ def _delete_or_shorten_term(office: Office) -> None:
         Office.objects.filter(pk=office.pk).update(ends_on=office.starts_on + ONE_DAY)
 
 
-def _end_newly_elected_terms(locked: ElectionTransaction, today: date) -> list[int]:
-    """End the newly elected's terms as of yesterday, and return the ids of their offices."""
-    yesterday = today - ONE_DAY
+def _end_newly_elected_terms(locked: ElectionTransaction, decided_on: date) -> list[int]:
+    """End the newly elected's terms on the day before the decision, and return the ids of their offices."""
+    last_day = decided_on - ONE_DAY
+    is_today = decided_on == to_local_date(locked.writer.now)
+    day_text = "今天" if is_today else f"{decided_on.month}月{decided_on.day}日"
     offices = [candidate.office for candidate in locked.candidates.values() if candidate.office]
     office_ids = [office.pk for office in offices]
     locked.row.candidates.update(office=None)
 
     for office in offices:
-        if office.ends_on and office.ends_on < today:
+        if office.ends_on and office.ends_on < decided_on:
             continue
 
-        locked.notify_people([office.person], f"选举结果已撤销，您的{office.title}职务从今天起终止。")
-        can_end_yesterday = office.starts_on < yesterday  # a term's `ends_on` must be later than its `starts_on`
-        if can_end_yesterday:
-            Office.objects.filter(pk=office.pk).update(ends_on=yesterday)
+        locked.notify_people([office.person], f"选举结果已撤销，您的{office.title}职务从{day_text}起终止。")
+        can_end_then = office.starts_on < last_day  # a term's `ends_on` must be later than its `starts_on`
+        if can_end_then:
+            Office.objects.filter(pk=office.pk).update(ends_on=last_day)
         else:
             _delete_or_shorten_term(office)
 
@@ -171,7 +173,7 @@ def _reinstate_previous_members(group: Group, begun_on: date, today: date) -> No
             group.memberships.filter(pk=membership.pk).update(ends_on=None)
 
 
-def _reinstate_previous_office_holders(locked: ElectionTransaction, begun_on: date) -> None:
+def _reinstate_previous_office_holders(locked: ElectionTransaction, begun_on: date, decided_on: date) -> None:
     """Reinstate the previous office holders until a new body takes office, except those no longer eligible."""
     group = locked.row.group
     today = to_local_date(locked.writer.now)
@@ -179,7 +181,7 @@ def _reinstate_previous_office_holders(locked: ElectionTransaction, begun_on: da
     later_elections = Election.objects.filter(group=group, pk__gt=locked.row.pk).exclude(phase=Election.Phase.CANCELLED)
     require(not later_elections.exists(), _("该组织此后已另行选举，本次结果不能撤销。"))
 
-    new_office_ids = _end_newly_elected_terms(locked, today)
+    new_office_ids = _end_newly_elected_terms(locked, decided_on)
     for office, previous_end in _list_replaced_terms_of_office(locked, begun_on, new_office_ids):
         try:
             require_eligible_for_office(group, office.person, today)
@@ -201,14 +203,14 @@ def _reinstate_previous_office_holders(locked: ElectionTransaction, begun_on: da
 
 
 def _invalidate_election_result(
-    locked: ElectionTransaction, *, verb: str, reason: str, news: str, **extra_payload: int
+    locked: ElectionTransaction, *, verb: str, reason: str, news: str, on: date | None, **extra_payload: int
 ) -> None:
     """Write the entry `verb`, tell candidates and objectors the `news`, and undo any taking of office."""
     cleaned_reason = clean_required_line(reason, max_length=200, missing_message=_("请填写原因。"))
     begun_on = locked.state.begun_on  # the day the elected took office; read before the entry changes the state
-    locked.apply_entry(
-        verb, {"reason": cleaned_reason, "body": _get_viewer_election_authority(locked), **extra_payload}
-    )
+    decided_on = on or to_local_date(locked.writer.now)
+    facts = {"reason": cleaned_reason, "body": _get_viewer_election_authority(locked), "on": decided_on.isoformat()}
+    locked.apply_entry(verb, {**facts, **extra_payload})
 
     # `candidate.stands` is false for a write-in (a name added to a ballot) whose eligibility is unchecked. Such a
     # candidate may still have won, so the winners are told as well.
@@ -226,24 +228,28 @@ def _invalidate_election_result(
     locked.notify_people(list(dict.fromkeys(people)), f"{news}：{cleaned_reason}")
 
     if begun_on:
-        _reinstate_previous_office_holders(locked, begun_on)
+        _reinstate_previous_office_holders(locked, begun_on, decided_on)
 
 
-def order_recount(*, number: str, vote: int, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
+def order_recount(
+    *, number: str, vote: int, reason: str, by: Viewer, now: datetime, on: date | None = None, key: str = ""
+) -> None:
     """Order a recount of one vote; once the elected have taken office, only the higher body may."""
     with election_transaction(number, by=by, now=now, key=key) as locked:
         if not locked.is_replay:
             _invalidate_election_result(
-                locked, verb="recount_ordered", reason=reason, news="将重新计票，原公布的票数作废", vote=vote
+                locked, verb="recount_ordered", reason=reason, news="将重新计票，原公布的票数作废", on=on, vote=vote
             )
 
 
-def annul_election(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
+def annul_election(
+    *, number: str, reason: str, by: Viewer, now: datetime, on: date | None = None, key: str = ""
+) -> None:
     """Annul an election, which only the higher body may do."""
     with election_transaction(number, by=by, now=now, key=key) as locked:
         if _get_viewer_election_authority(locked) != HIGHER:
             raise Http404
         if not locked.is_replay:
             _invalidate_election_result(
-                locked, verb="election_annulled", reason=reason, news="选举被认定无效，将重新投票"
+                locked, verb="election_annulled", reason=reason, news="选举被认定无效，将重新投票", on=on
             )

@@ -97,12 +97,12 @@ def find_already_registered_voters(locked: ElectionTransaction, people: Sequence
     }
 
 
-def _record_voter_register_change(locked: ElectionTransaction, difference: int) -> None:
+def _record_voter_register_change(locked: ElectionTransaction, difference: int, on: date | None) -> None:
     """Refuse if the register is closed; once the list is posted, record by how many voters it grows or shrinks."""
     require_election_ongoing(locked)
     preparation.require_open_voter_register(locked.state, locked.writer.now)
     if locked.state.find_first_posting_date("list"):
-        locked.apply_entry("voters_changed", {"by": difference})
+        locked.apply_entry("voters_changed", {"by": difference, **build_day_fact(on, locked.writer.now)})
 
 
 def _describe_registration_obstacle(
@@ -135,6 +135,7 @@ def register_voters(
     by: Viewer,
     now: datetime,
     of_age: bool = False,
+    on: date | None = None,
     key: str = "",
 ) -> list[str]:
     """Add people to the voter register and return why any were left out; refuse if all were."""
@@ -173,7 +174,7 @@ def register_voters(
                 representatives_by_door[person.place_id] = name
 
         require(new_voters, "".join(refusals[:_MAX_REFUSALS_SHOWN]) or _("请选择要登记的居民。"))
-        _record_voter_register_change(locked, len(new_voters))
+        _record_voter_register_change(locked, len(new_voters), on)
         Voter.objects.bulk_create(new_voters)
 
     return refusals
@@ -186,14 +187,14 @@ def _get_registered_voter(locked: ElectionTransaction, voter: UUID) -> Voter:
     return registered_voter
 
 
-def remove_voter(*, number: str, voter: UUID, by: Viewer, now: datetime, key: str = "") -> None:
+def remove_voter(*, number: str, voter: UUID, by: Viewer, now: datetime, on: date | None = None, key: str = "") -> None:
     """Remove a voter and end the proxies given or held; once the list is posted, the voter is notified."""
     with election_transaction(number, by=by, now=now, key=key) as locked:
         if locked.is_replay:
             return
 
         registered_voter = _get_registered_voter(locked, voter)
-        _record_voter_register_change(locked, difference=-1)
+        _record_voter_register_change(locked, difference=-1, on=on)
 
         # `held` are the voters whose proxy this one holds, and `holder` is whoever holds this one's.
         givers = list(registered_voter.held.select_related("person"))

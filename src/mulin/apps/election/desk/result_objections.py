@@ -7,7 +7,6 @@ from django.utils.translation import gettext as _
 from mulin.apps.election.actions import result_objections
 from mulin.apps.election.desk.step_actions import ElectionDesk
 from mulin.apps.election.forms import result_objections as forms
-from mulin.apps.election.forms.step_form import ReasonForm
 from mulin.apps.election.policies import may_oversee_election
 from mulin.core.workbench import Action
 
@@ -61,7 +60,7 @@ def build_result_challenge_actions(desk: ElectionDesk) -> dict[str, Action]:
     if is_higher_body:
         actions["annul"] = desk.build_action(
             _("认定选举无效"),
-            ReasonForm,
+            forms.InvalidationForm,
             result_objections.annul_election,
             then=desk.build_page_url("keep"),
             offered=bool(state.decided_votes) and is_between_votes,

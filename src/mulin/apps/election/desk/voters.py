@@ -380,7 +380,7 @@ def manage_voter(request: Request, number: str, uuid: UUID) -> HttpResponse:
         ),
         "strike": desk.build_action(
             _("从名单删除"),
-            forms.VoterStepForm,
+            forms.RemoveVoterForm,
             voters.remove_voter,
             about=voter,
             then=desk.build_page_url("register"),

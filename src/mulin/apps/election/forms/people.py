@@ -47,7 +47,16 @@ def _build_age_verified_field() -> forms.Field:
     )
 
 
-class RegistrationGroundForm(StepForm):
+class _ListChangeForm(StepForm):
+    """A base form for a change of the voter register, which has a day of its own once the list is posted."""
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        if self.file.state.find_first_posting_date("list"):
+            self.fields["on"] = ActDayField(label=_("变更日期"))
+
+
+class RegistrationGroundForm(_ListChangeForm):
     """A base form for the legal ground on which people are registered as voters."""
 
     ground = forms.ChoiceField(label=_("登记依据"), widget=forms.RadioSelect)
@@ -101,6 +110,10 @@ class VoterStepForm(StepForm):
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the action's arguments, adding the voter's uuid."""
         return {**super().build_action_arguments(), "voter": self.about.uuid}
+
+
+class RemoveVoterForm(VoterStepForm, _ListChangeForm):
+    """The form for striking a voter from the register."""
 
 
 class ProxyForm(VoterStepForm):
@@ -329,6 +342,7 @@ class ConfirmCandidatesForm(StepForm):
 
     orders = forms.TypedMultipleChoiceField(label=_("正式候选人"), coerce=int, widget=forms.CheckboxSelectMultiple)
     checker = forms.CharField(label=_("审查人"), max_length=80, help_text=_("例如：选举委员会或街道党工委"))
+    on = ActDayField(label=_("审查日期"))
 
     def adapt_fields(self) -> None:
         """Offer the unchecked nominees, the most recommended first."""
@@ -429,6 +443,7 @@ class EligibilityCheckForm(CandidateStepForm):
     kin = forms.TypedMultipleChoiceField(
         label=_("候选人中的近亲属"), coerce=int, required=False, widget=forms.CheckboxSelectMultiple
     )
+    on = ActDayField(label=_("审查日期"))
 
     def adapt_fields(self) -> None:
         """Ask about close relatives among the other candidates, but only for a write-in.

@@ -49,7 +49,13 @@ class ResultRulingForm(StepForm):
         self.set_choices("order", [(order, gettext("第 %(n)s 件") % {"n": order}) for order in pending_orders])
 
 
-class RecountForm(ReasonForm):
+class InvalidationForm(ReasonForm):
+    """The form for the public reason and the day of a decision that sets a result aside."""
+
+    on = ActDayField(label=_("决定日期"))
+
+
+class RecountForm(InvalidationForm):
     """The form for choosing a vote to recount and giving the reason."""
 
     vote = forms.TypedChoiceField(label=_("重新计票的轮次"), coerce=int, widget=forms.RadioSelect)

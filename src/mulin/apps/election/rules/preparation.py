@@ -112,7 +112,11 @@ def require_open_voter_register(state: ElectionState, at: datetime) -> None:
 
 def apply_voters_changed(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Adjust the length of the posted voter list and mark that notice as outdated."""
+    # The register closes by the time of typing, so an earlier day does not reopen it.
     require_open_voter_register(state, at)
+    if posted_on := state.find_first_posting_date("list"):
+        require_day_since(read_day_fact(fact), start_of_day(posted_on), at)
+
     change_in_voters = fact["by"]
     return replace(
         state,

@@ -68,9 +68,12 @@ def _invalidate_counted_votes(
     require(not state.running_vote, _("还有投票尚未产生结果，请先完成计票或宣布作废。"))
     _require_higher_body_after_inauguration(state, fact)
 
+    day = read_day_fact(fact)
+    require_day_since(day, state.counted_votes[-1].ended_at or at, at)
+
     votes = list(state.votes)
     for number, kind in kinds_by_vote.items():
-        set_aside = SetAside(kind, body=fact["body"], reason=fact["reason"], on=to_local_date(at))
+        set_aside = SetAside(kind, body=fact["body"], reason=fact["reason"], on=day or to_local_date(at))
         votes[number - 1] = replace(votes[number - 1], phase="set_aside", set_aside=set_aside)
 
     outdated_notices = state.outdated_notices | {"result"}

@@ -173,6 +173,7 @@ def show_card_application(request: Request, uuid: UUID) -> HttpResponse:
         parent=Link(_("申请审核"), list_url),
         template="timebank/application.html",
         facts="timebank/application_facts.html",
+        dated=application,
         default_post="decline" if "why" in request.POST else "agree",
         context=build_context,
     )

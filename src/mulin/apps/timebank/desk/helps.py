@@ -45,6 +45,7 @@ from mulin.core.places.queries import get_community_title
 from mulin.core.records.day_corrections import mark_late_entry
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, TimelineItem, serve_action, serve_record
+from mulin.core.workbench.day_pages import CORRECT_DAY
 
 State = Help.State
 # The key of the action that comes next in each state; the keys are posted as `do`.
@@ -82,10 +83,7 @@ def _list_help_timeline(help_session: Help) -> list[TimelineItem]:
     names |= {str(person.uuid): person.name for person in (help_session.helper, help_session.served) if person}
 
     items = []
-    # Help that a worker arranged directly was created and planned at the same moment, without a request or an offer.
-    # Help that was entered afterwards (`unbooked`) had none either.
-    was_arranged_directly = help_session.asked_at == help_session.planned_at
-    if not was_arranged_directly and not help_session.unbooked:
+    if help_session.was_asked_for:
         title = _("登记需求") if help_session.requested else _("志愿报名")
         title = mark_late_entry(title, help_session.asked_at, help_session.ask_recorded_at)
         items.append(TimelineItem(drop_unknown_time(help_session.asked_at), title, icon="inbox"))
@@ -409,6 +407,10 @@ def show_help_record(request: Request, uuid: UUID) -> HttpResponse:
             Link(_("打印服务单"), reverse("timebank:slip_pdf", args=[uuid]), "printer"),
             Link(_("改期"), plan_url, "calendar-days"),
         ]
+
+    # A record's action "correct" usually leads on to its dates, but here it corrects the hours worked.
+    if help_session.was_asked_for:
+        links.append(Link(_("更正日期"), f"{record.url}?do={CORRECT_DAY}", "calendar-days"))
 
     next_step: str | Link = action_key
     if help_session.state in helping.UNMATCHED_STATES:

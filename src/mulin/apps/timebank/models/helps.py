@@ -136,6 +136,12 @@ class Help(models.Model):
         return bool(self.objection) and self.service == Service.ACTIVITY and self.served_id is None
 
     @property
+    def was_asked_for(self) -> bool:
+        """Return whether the help began as a request or an offer, unlike help arranged directly or typed afterwards."""
+        was_arranged_directly = self.asked_at == self.planned_at
+        return not was_arranged_directly and not self.unbooked
+
+    @property
     def status_label(self) -> str:
         """Return the label of the help's state, or of its open objection."""
         if not self.objected_at:
