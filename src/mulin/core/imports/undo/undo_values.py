@@ -1,4 +1,4 @@
-"""The old values that an import replaced: retained a month for undoing, and part of a person's data."""
+"""The old values that an import replaced outside the journal: retained a month for undoing, and part of a person's data."""
 
 from __future__ import annotations
 
@@ -12,7 +12,6 @@ from django.utils.translation import gettext_lazy
 
 from mulin.core.imports.models import Changed, Import, Made
 from mulin.core.people.data_sections import DataSection
-from mulin.core.people.facts import Fact, Value, list_detail_facts
 from mulin.core.people.models import Person
 from mulin.core.people.personal_data import PersonalDataRow
 from mulin.core.people.personal_models import Link, PersonalModel, Retention
@@ -22,24 +21,7 @@ from mulin.core.records.retention import RetentionCategory
 MONTH = 30
 YEAR = 365
 UNDO_RETENTION_KEY = "imports.undo"
-LABELS = {
-    "name": gettext_lazy("姓名"),
-    "place_path": gettext_lazy("门牌"),
-    "phone": gettext_lazy("电话"),
-    "birth_year": gettext_lazy("出生年份"),
-    "value": gettext_lazy("具体情况"),
-    "ends_on": gettext_lazy("结束日期"),
-    "checked_on": gettext_lazy("上次核实"),
-    "source_key": gettext_lazy("编号"),
-    "left_on": gettext_lazy("已迁出或去世"),
-}
 CHANGES = DataSection("imports-changes", gettext_lazy("经导入更新的档案"), rank=31)
-
-
-def _format_stored_value(detail: Fact | None, value: Value) -> object:
-    if not value:
-        return "—"
-    return detail.describe(value) if detail else value
 
 
 def _list_imports_past_undo_period(now: datetime, days: int) -> QuerySet[Import]:
@@ -71,21 +53,10 @@ class ChangedData(PersonalModel[Changed]):
     )
 
     def describe(self, rows: QuerySet[Changed], person: Person) -> Iterator[PersonalDataRow]:
-        details = {fact.column: fact for fact in list_detail_facts()}
-        labels = {**LABELS, **{column: fact.label for column, fact in details.items()}}
         for change in rows.select_related("source"):
             old = json.loads(change.old)
             new = json.loads(change.new)
-            descriptions = []
-            for name in old:
-                if name in labels:
-                    old_text = _format_stored_value(details.get(name), old[name])
-                    new_text = _format_stored_value(details.get(name), new[name])
-                    descriptions.append(f"{labels[name]}：{old_text} → {new_text}")
-            if not descriptions:  # none of the changed columns has a label
-                descriptions = [f"{old[name]} → {new[name]}" for name in old]
-
-            text = "；".join(descriptions)
+            text = "；".join(f"{old[name]} → {new[name]}" for name in old)
             yield PersonalDataRow(change.source.at, _("档案经名单导入更新，原内容保留以备撤销"), text, _("导入"))
 
 

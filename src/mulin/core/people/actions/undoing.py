@@ -11,7 +11,6 @@ from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
 from mulin.core.people import journal, search
-from mulin.core.people.actions.moves import undo_departure
 from mulin.core.people.changes import departures, reviews
 from mulin.core.people.changes.households import delete_unused_households, get_or_create_household
 from mulin.core.people.models import Edit, Household, Person
@@ -51,13 +50,9 @@ def delete_unused_people(
 
 
 def restore_person_fields(*, person: Person, values: Mapping[str, Any], by: Viewer, now: datetime) -> None:
-    """Restore a person's fields to earlier values; undoing a departure also restores what it ended."""
+    """Restore a person's fields to earlier values; if these are of a departure, it ends things again."""
     require_permission_at(by, "people.edit", person.place_path)
     with journal.record_edit(Edit.Source.UNDO, [person], by=by, now=now):
-        clears_departure = "left_on" in values and values["left_on"] is None
-        if person.left_on and clears_departure:
-            undo_departure(person=person, by=by, now=now)
-
         leaves_again = person.left_on is None and values.get("left_on") is not None
         old_household_id = person.household_id
         for column, value in values.items():
