@@ -1,4 +1,4 @@
-"""The old values that an import replaced outside the journal: retained a month for undoing, and part of a person's data."""
+"""The old values that an import replaced outside the journal: kept a month for undoing, and as personal data."""
 
 from __future__ import annotations
 
