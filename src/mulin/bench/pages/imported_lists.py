@@ -24,12 +24,13 @@ from mulin.core.spreadsheet.fields import guess_column_mapping
 from mulin.demo.names import NameGenerator
 
 IMPORT_RATIO = 1.3
+_HEADINGS = ("姓名", "社区", "门牌", "出生年份", "电话", "户籍类别")
 _SHARE = 25  # a list has one row for so many residents: with 50,000, twice the batch of a background import
 
 
 def _format_row(name: str, path: str, year: int | None, phone: str) -> str:
     _street, community, _estate, building, flat = path.strip("/").split("/")
-    return f"{name},{community},{building}-{flat},{year},{phone},本地户籍"
+    return ",".join((name, community, f"{building}-{flat}", str(year), phone, "本地户籍"))
 
 
 def _build_lists(residents: Sequence[Person], chance: random.Random) -> dict[str, bytes]:
@@ -40,7 +41,7 @@ def _build_lists(residents: Sequence[Person], chance: random.Random) -> dict[str
         phone = f"139{number:08}"
         rows["changed"].append(_format_row(person.name, person.place_path, person.birth_year, phone))
         rows["new"].append(_format_row(names.pick_full_name(2022, woman=False), person.place_path, 2022, phone))
-    return {kind: "\n".join(["姓名,社区,门牌,出生年份,电话,户籍类别", *lines]).encode() for kind, lines in rows.items()}
+    return {kind: "\n".join([",".join(_HEADINGS), *lines]).encode() for kind, lines in rows.items()}
 
 
 def _import_and_roll_back(data: bytes, outcome: str, *, with_journal: bool) -> None:

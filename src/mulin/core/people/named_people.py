@@ -75,7 +75,7 @@ def map_names_to_departed(names: Iterable[NamedText], by: Viewer) -> dict[NamedT
         if name.text.strip() and name.text.strip() != by.name:
             names_by_community[get_community_path(name.place_path) or name.place_path].append(name)
 
-    departed_by_name = {}
+    departed_by_name: dict[NamedText, list[Person]] = {}
     for community_path, community_names in names_by_community.items():
         departed = _list_departed_in_community(community_names, community_path, by)
         departed_by_name.update(zip(community_names, departed, strict=True))

@@ -155,7 +155,7 @@ class EnvelopeForm(forms.Form):
 
     def compute_moment(self, earliest: datetime, now: datetime) -> datetime | None:
         """Return when the answers were given, by the server's clock; None if the phone's was reset since."""
-        waited_ms = self.cleaned_data["sent_at"] - self.cleaned_data["heard_at"]
+        waited_ms: int = self.cleaned_data["sent_at"] - self.cleaned_data["heard_at"]
         longest_ms = (now - earliest) // _MILLISECOND
         tolerance_ms = CLOCK_TOLERANCE // _MILLISECOND
         if not -tolerance_ms <= waited_ms <= longest_ms + tolerance_ms:

@@ -7,9 +7,10 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from mulin.core.imports.roll.households import Door, HouseholdAssignments, load_doors
+from mulin.core.imports.roll.pending_resident import PendingResident
 from mulin.core.people.changes.households import build_household
 from mulin.core.people.journal import get_open_edit
 from mulin.core.people.models import Household, Person
@@ -17,9 +18,6 @@ from mulin.core.people.queries import list_current_residents
 from mulin.core.people.queries.sensitive_reads import split_into_batches
 from mulin.core.people.rules.choices import Relation
 from mulin.core.places.models import Kind
-
-if TYPE_CHECKING:
-    from mulin.core.imports.roll.resident_changes import PendingResident
 
 _FIRST_NEW_KEY = 2**62  # plus its line, the key of a new resident who is not saved yet
 
@@ -159,7 +157,7 @@ class HouseholdRehearsal:
                 setattr(person, column, value)
 
             door.household_of.pop(person, None)  # the key is replaced too, since it carries the relation
-            own_household = stored_households.get(person.household_id)
+            own_household = stored_households.get(person.household_id or 0)
             door.household_of[person] = default_household if _changes_door(resident) else own_household
 
 

@@ -26,9 +26,10 @@ from mulin.core.imports.roll.households import HouseholdAssignments
 from mulin.core.imports.roll.identity_number_matching import match_resident_by_identity_number
 from mulin.core.imports.roll.own_columns import list_missing_kinds
 from mulin.core.imports.roll.party_members import BranchMemberships
+from mulin.core.imports.roll.pending_resident import PendingResident
 from mulin.core.imports.roll.person_columns import ImportedPerson, PersonRowParser, build_row_name_key
 from mulin.core.imports.roll.record_changes import RecordChanges
-from mulin.core.imports.roll.resident_changes import PendingResident, ResidentChanges
+from mulin.core.imports.roll.resident_changes import ResidentChanges
 from mulin.core.imports.roll.resident_details import StoredDetails
 from mulin.core.imports.roll.resident_index import ResidentIndex
 from mulin.core.imports.roll.resident_updates import ResidentUpdatePlanner

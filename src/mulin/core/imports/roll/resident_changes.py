@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from datetime import datetime
 
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.groups.models import Group
 from mulin.core.imports.journal import ImportJournal
 from mulin.core.imports.place_index import PlaceIndex, ResolvedHome
 from mulin.core.imports.roll.departures import Departure
@@ -19,35 +18,20 @@ from mulin.core.imports.roll.household_heads import load_head_seats, step_down_s
 from mulin.core.imports.roll.households import HouseholdAssignments
 from mulin.core.imports.roll.own_columns import write_kinds
 from mulin.core.imports.roll.party_members import BranchMemberships
-from mulin.core.imports.roll.person_columns import ImportedPerson
+from mulin.core.imports.roll.pending_resident import PendingResident
 from mulin.core.imports.roll.record_changes import RecordChanges
-from mulin.core.imports.roll.resident_details import DetailChanges, attach_identity_numbers_and_marks
+from mulin.core.imports.roll.resident_details import attach_identity_numbers_and_marks
 from mulin.core.people.actions import ImportedPerson as PersonToRegister
 from mulin.core.people.actions import bulk_register_people, record_departure
 from mulin.core.people.actions.imported_facts import save_imported_id_numbers_and_marks
 from mulin.core.people.journal import record_edit
 from mulin.core.people.journal.order import find_last_arrival_day
-from mulin.core.people.matching.rows import RegisteredPerson
 from mulin.core.people.models import Edit, MarkKind, Person
 from mulin.core.places.bulk import bulk_create_doors, bulk_create_places
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path
 
 WRITE_BATCH_SIZE = 2000  # rows written at a time: each needs much memory until it is stored
-NO_CHANGES = DetailChanges()
-
-
-@dataclass(frozen=True, slots=True)
-class PendingResident:
-    """A resident to be created or updated; values that the list omits stay unchanged."""
-
-    listed: ImportedPerson  # the person as the row describes them
-    home: ResolvedHome  # where they live after the import
-    record: RegisteredPerson | None = None  # None for a new resident
-    departure: Departure | None = None  # of a new resident who has left already
-    detail_changes: DetailChanges = NO_CHANGES
-    branch: Group | None = None  # the Party branch to join
-    line: int = 0
 
 
 class ResidentChanges:

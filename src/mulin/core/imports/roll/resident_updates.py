@@ -14,8 +14,9 @@ from mulin.core.imports.roll import household_columns
 from mulin.core.imports.roll.columns import PEOPLE
 from mulin.core.imports.roll.corrections import NewerCorrections
 from mulin.core.imports.roll.departures import Departure
+from mulin.core.imports.roll.pending_resident import PendingResident
 from mulin.core.imports.roll.person_columns import ImportedPerson, PersonRowParser
-from mulin.core.imports.roll.resident_changes import PendingResident, ResidentChanges
+from mulin.core.imports.roll.resident_changes import ResidentChanges
 from mulin.core.imports.roll.resident_details import DetailChanges, StoredDetails
 from mulin.core.imports.roll.resident_index import ResidentIndex
 from mulin.core.people.changes import former_values

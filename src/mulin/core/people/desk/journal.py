@@ -115,6 +115,8 @@ def _set_line_day(line: ChangeLine, person: Person) -> None:
         line.day = person.arrived_on
         if person.arrival:
             line.words = line.words._replace(label=str(person.get_arrival_display()))
+    elif change.field == Change.LATER_DEATH and change.new:
+        line.day = date.fromisoformat(change.new)
     elif not change.day_unknown:
         line.day = change.on
 

@@ -32,7 +32,9 @@ def _list_counted_ids(population: Population, day: date, community_path: str, ma
 
 
 def _has_mark_after_undo(change: Change, day: date) -> bool:
-    other_marks = Mark.objects.filter(person=change.person_id, kind=change.mark_kind).exclude(pk=read_mark_id(change))
+    other_marks = Mark.objects.filter(person=change.person_id, kind=change.mark_kind).exclude(
+        pk=read_mark_id(change) or 0
+    )
     if other_marks.in_force_on(day).exists():
         return True
     if not change.old:

@@ -111,6 +111,8 @@ class ChangeWording:
             return _("未填")
         if change.field == Change.ID_NUMBER:
             return _("已登记")
+        if change.field == Change.LATER_DEATH:
+            return format_date_with_year(date.fromisoformat(text))
 
         detail = self._details.get(change.field)
         return str(detail.describe(text)) if detail and detail.choices else text
