@@ -163,6 +163,8 @@ NO_POLICY = {
     "voice.Dispatch": "reached only from its matter, which has a policy, or by its link",
     "voice.UnitContact": "its one page asks for the verb and the place",
     "voice.Assistance": "reached only from its matter, which has a policy",
+    "voice.Escalation": "listed only by the monthly report of its place",
+    "voice.FormerPlace": "only says for which place a report counts a row",
     "voice.Evaluation": "reached only from its matter or voice, which have policies",
     "voice.CallRequest": "listed by the place of its matter for those who record there, and for the unit that asked",
     "voice.WeChatLink": "read only for the WeChat user, card or receipt that it names",

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import math
 from collections import defaultdict
-from datetime import date, timedelta
+from datetime import date, datetime, timedelta
 
 import numpy as np
 
@@ -20,6 +20,7 @@ from mulin.core.meetings.models import Attendance
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.places.walking_network import load_walking_map
+from mulin.core.records.writing import load_thread_entries
 from mulin.engines import reach
 
 DAY = timedelta(days=1)
@@ -97,8 +98,20 @@ class Recount:
         for voice in Voice.objects.all():
             if self.is_within(voice.heard_at) and voice.state != "mistake":
                 self.add("closed-at-once", voice.place_path, voice.state not in {"waiting", "linked"})
-            if self.is_within(voice.recorded_at + DAY) and voice.state != "mistake":
-                self.add("left-waiting", voice.place_path, voice.state == "waiting")
+            if self.is_within(voice.heard_at + DAY) and voice.state != "mistake":
+                self.add("left-waiting", voice.place_path, self._was_left_waiting(voice))
+
+    def _was_left_waiting(self, voice):
+        is_waiting = True
+        for entry in load_thread_entries(voice.thread):
+            done_at = datetime.fromisoformat(entry.payload["done_at"]) if "done_at" in entry.payload else entry.at
+            if to_local_date(done_at) > self.last and "elsewhere" not in entry.payload:
+                continue
+            if entry.verb in {"opened", "linked_to", "answered", "referred", "withdrawn", "petition_received"}:
+                is_waiting = False
+            elif entry.verb in {"back_to_waiting", "unlinked_from"}:
+                is_waiting = True
+        return is_waiting
 
     def _count_care(self):
         """Count the indicators of pairs, in which a helper regularly visits a person who needs care.

@@ -12,20 +12,26 @@ import pytest
 from django.core.cache import cache
 from django.db import transaction
 from django.test import Client
+from django.urls import reverse
 from django.utils import timezone
 from time_machine import TimeMachineFixture
 
+from mulin.apps.reports.actions.brief import BriefText, create_brief
+from mulin.apps.reports.queries.brief import compute_brief_evidence
 from mulin.apps.reports.queries.overview import Period
+from mulin.apps.reports.work_summary import compose_work_summary
 from mulin.apps.voice import distances
 from mulin.apps.voice.actions.deadlines import escalate_overdue_matters, resume_expired_pauses
 from mulin.apps.voice.actions.evaluations import close_evaluation_windows
-from mulin.apps.voice.models import Commitment, Matter, Voice
+from mulin.apps.voice.models import Commitment, Escalation, Matter, Voice
 from mulin.apps.voice.queries.tickets import build_ticket_replies
 from mulin.core.dates import ZONE
 from mulin.core.notifications.models import Notification
 from mulin.core.records.indicator_definitions import MonthRange
 from mulin.core.records.models import Entry
+from mulin.core.worklog.periods import MONTH, get_period_of_day
 from mulin.district.street.counting import compute_monthly_matter_statistics
+from mulin.portal.places.actions import merge_communities, undo_place_change
 from tests.browsers import signed_in
 from tests.browsing import Page
 from tests.new_street import list_verify_findings, read_word_text
@@ -98,6 +104,10 @@ class Desk:
         assert page.main.xpath('.//input[@name="on"]'), action
         return page.send(on=day, **typed)
 
+    def act_for_speaker(self, name: str, what: str, day: date) -> Page:
+        page = self.open(reverse("voice:hers", args=[self.numbers[name]]), "gh-colleague")
+        return page.press("代本人保存", what=what, text="还在漏水", on=day)
+
     def finish(self, name: str, day: date) -> Page:
         return self.step(name, "deliver", day, without_photo="on", text="修好了")
 
@@ -133,6 +143,19 @@ def list_steps_of_march(desk: Desk) -> Iterator[tuple[int, Callable[[date], obje
     yield 4, lambda day: desk.step("长凳", "promise", day, text="换凳腿", due="2026-03-15")
     yield 4, lambda day: desk.step("井盖", "promise", day, text="换井盖", due="2026-03-20")
     yield 4, lambda day: desk.step("水管", "pause", day, reason="material", until="2026-04-01")
+    for name in ("井盖松动", "积水", "异味", "噪音"):
+        yield 4, lambda day, name=name: desk.hear(name, day)
+    yield 4, lambda day: desk.accept("井盖松动", day)
+    for name in ("积水", "异味"):
+        yield 4, lambda day, name=name: desk.open_voice(name, "link").submit(number=desk.numbers["水管"], on=day)
+    yield 5, lambda day: desk.step("井盖松动", "merge", day, into=desk.numbers["井盖"], reason="同一个井盖")
+    yield 5, lambda day: desk.step("井盖", "category", day, category="noise", reason="车过有响声")
+    yield 5, lambda day: desk.step("井盖", "assist", day, unit=desk.world.water.uuid, text="查管线")
+    yield 5, lambda day: desk.step("井盖", "call", day, text="哪一个井盖")
+    yield 5, lambda day: desk.step("水管", "split", day, voices=desk.numbers["积水"], title="积水", reason="另一处")
+    yield 5, lambda day: desk.step("水管", "unlink", day, number=desk.numbers["异味"], reason="不是一件事")
+    yield 5, lambda day: desk.act_for_speaker("水管", "more", day)
+    yield 5, lambda day: desk.act_for_speaker("噪音", "withdraw", day)
     yield 5, lambda day: desk.finish("路灯", day)
     yield 5, lambda day: desk.finish("树枝", day)  # the committee's own work, and nobody rates it
     yield 5, lambda day: desk.step("电梯", "explain", day, text="等大修", ground="维修计划")
@@ -141,18 +164,38 @@ def list_steps_of_march(desk: Desk) -> Iterator[tuple[int, Callable[[date], obje
     yield 12, lambda day: desk.finish("长凳", day)
     yield 13, lambda day: desk.call_back("长凳", day)
     yield 16, lambda day: desk.call_back("长凳也坏", day)
+    yield 17, lambda day: desk.step("井盖", "unassist", day, unit=desk.world.water.uuid, text="查完了")
     yield 23, lambda day: desk.step("井盖", "urge", day, "office-1", text="请尽快", due="2026-03-25")
     yield 24, lambda day: desk.step("井盖", "watch", day, "office-1", text="月底前办结", due="2026-03-31")
 
 
+def read_brief(desk: Desk) -> list[object]:
+    """Return the figures, rates and timeline of a brief about all matters."""
+    now = timezone.now()
+    brief = create_brief(
+        asking=BriefText("维修", "区住建局", "请支持"), place=desk.world.street, by=desk.world.clerk, now=now
+    )
+    brief.matters.set(Matter.objects.exclude(phase="merged"))
+    evidence = compute_brief_evidence(brief, now=now)
+    events = sorted((event.day, event.kind, event.matter.title) for event in evidence.events)  # the hour is unknown
+    return [evidence.figures, evidence.rates, evidence.categories, evidence.months, events]
+
+
 def read_every_report(desk: Desk) -> dict[str, Any]:
-    """Return March in each report, without the escalations, which Mulin makes itself when it learns of a delay."""
+    """Return March in each report."""
     month = desk.open(f"{MARCH}month.json", "office-1").response.json()
     overview = desk.open("/office/office.json", "office-1").response.json()
     span = MonthRange(march(1), march(31))
     voices = list(Voice.objects.select_related("thread").order_by("pk"))
     return {
-        "month": [row for row in month["figures"] if row["what"] != "raised"],
+        "month": month["figures"],
+        "april": desk.read_month("2026-04"),
+        "escalations": sorted(Escalation.objects.values_list("matter__title", "step", "at")),
+        "brief": read_brief(desk),
+        "summary": compose_work_summary(
+            get_period_of_day(march(1), MONTH), desk.world.gh, desk.world.worker, timezone.now(), own_work=False
+        ),
+        "left waiting": [observation.good for observation in distances._measure_voices_left_waiting(span)],
         "rates": month["rates"],
         "overview": {name: value for name, value in overview.items() if name != "made_at"},
         "public rates": desk.open("/rates/?month=202603").text,
@@ -174,6 +217,8 @@ def type_march(desk: Desk, typed_on: date | None) -> dict[str, Any]:
 
         desk.go_to(date(2026, 5, 25))
         assert list_verify_findings() == []
+        if typed_on is None:  # typed at once, the escalations that fell due are those that Mulin made
+            assert Escalation.objects.count() == Entry.objects.filter(verb="late_told").count()
         reports = read_every_report(desk) | {"totals": desk.read_month()}
         transaction.set_rollback(True)
     return reports
@@ -184,20 +229,21 @@ def test_a_month_typed_five_weeks_late_gives_the_same_figures(world: World, time
     at_once = type_march(Desk(world, time_machine), None)
     late = type_march(Desk(world, time_machine), FIVE_WEEKS_LATE)
 
-    assert at_once.pop("totals").pop("raised") == 6
-    assert late.pop("totals") == {
-        "heard": 8,
-        "opened": 6,
+    assert sum(late["left waiting"]) == 1
+    assert late["totals"] == {
+        "heard": 12,
+        "opened": 7,
         "promised": 2,
         "delivered": 3,
         "solved": 1,
         "not_solved": 2,
         "unjudged": 1,
         "reopened": 1,
-        "late": 2,
+        "late": 3,
+        "raised": 9,
         "urged": 1,
         "watched": 1,
-        "rates": {"answered": (5, 6), "solved": (1, 3), "satisfied": (2, 3)},
+        "rates": {"answered": (5, 7), "solved": (1, 3), "satisfied": (2, 3)},
     }
     for name, report in at_once.items():
         assert late[name] == report, name
@@ -213,12 +259,13 @@ def open_bench_matter(desk: Desk) -> str:
 def test_work_done_in_time_and_typed_next_month_is_not_overdue_and_shows_both_days(desk: Desk) -> None:
     number = open_bench_matter(desk)
     desk.go_to(date(2026, 4, 2))
-    assert desk.read_month()["late"] == 1
+    assert (desk.read_month()["late"], desk.read_month()["raised"]) == (1, 3)
 
     staff_page = desk.finish("长凳", march(12))
 
     figures = desk.read_month()
-    assert (figures["delivered"], figures.get("late")) == (1, None)
+    assert (figures["delivered"], figures.get("late"), figures.get("raised")) == (1, None, None)
+    assert "已逾期，自动上报" in staff_page.text
     assert timezone.localdate(Entry.objects.get(verb="delivered").at) == date(2026, 4, 2)
     assert re.search("办结 .*4月2日补记 3月12日", staff_page.text)
     for url in (f"/t/{number}/", f"/t/{number}/large/"):
@@ -313,6 +360,12 @@ def test_a_call_back_made_in_time_can_be_entered_after_the_matter_closed(desk: D
     tell_form.submit(on=march(28))
     told_times = Notification.objects.filter(outcome="told").values_list("done_at", flat=True)
     assert {timezone.localdate(told_at) for told_at in told_times} == {march(28)}
+    told_list = desk.open("/desk/told/").follow("已通知的消息")
+    day_form = told_list.open(f"?list=told&do=day&id={Notification.objects.filter(outcome='told').latest('pk').uuid}")
+    assert "不能早于消息产生的日期" in day_form.send(on=march(9)).text
+    assert "原为 2026年3月28日，更正为 2026年3月29日" in day_form.submit(on=march(29)).text
+    call_form = desk.open(f"/desk/judge/{number}/", "gh-colleague")
+    assert "3月29日 未接通" in call_form.press("未接通或稍后再打", **{"rung-on": march(29)}).text
     desk.go_to(date(2026, 5, 6))
     assert desk.read_month("2026-04")["unjudged"] == 1
 
@@ -351,3 +404,68 @@ def test_a_petitions_letter_and_a_hotline_reply_take_their_day(desk: Desk) -> No
     assert "逾期" not in served.text
     assert "4月8日补记" in served.text
     assert list_verify_findings() == []
+
+
+def test_a_pause_and_a_merge_that_were_left_at_today_can_be_put_on_their_days(desk: Desk) -> None:
+    today = date(2026, 4, 8)
+    desk.go_to(today)
+    for name in ("长凳", "凳子"):
+        desk.hear(name, march(3))
+        desk.accept(name, march(3))
+    assert "已由" in desk.step("长凳", "told", march(3)).text
+    assert (
+        "不能早于受理或重办日期（3月3日）"
+        in desk.step("凳子", "category", march(2), category="noise", reason="错").text
+    )
+    desk.step("凳子", "merge", today, number=desk.numbers["长凳"], reason="同一条")
+    desk.step("长凳", "promise", march(4), text="换凳腿", due="2026-03-15")
+    desk.step("长凳", "pause", today, reason="material", until="2026-04-20")
+    desk.step("长凳", "resume", today)
+    assert (desk.read_month()["opened"], desk.read_month()["late"]) == (2, 2)
+
+    desk.correct_days("凳子", merged_0=march(4))
+    assert "不能早于挂起日期" in desk.correct_days("长凳", resumed_0=march(30)).text
+    desk.correct_days("长凳", paused_0=march(5), resumed_0=march(30))
+
+    assert Commitment.objects.get().due_on == date(2026, 4, 9)
+    assert desk.read_month() == {
+        "heard": 2,
+        "opened": 1,
+        "promised": 1,
+        "rates": {"answered": (1, 1), "solved": (0, 0), "satisfied": (0, 0)},
+    }
+    assert "3月5日 · 4月8日补记" in Page(Client(), f"/t/{desk.numbers['长凳']}/").text
+    assert list_verify_findings() == []
+
+
+@pytest.mark.both_databases
+def test_the_past_of_a_matter_stays_with_the_community_that_it_left(desk: Desk) -> None:
+    def read_community(path: str, month: str) -> dict[str, int]:
+        report = desk.open(f"/office/month/{month}/month.json?place={path}", "office-1").response.json()
+        totals = {row["what"]: row["n"] for row in report["figures"] if row["n"] and not row["by"]}
+        return totals | {name: rate["n"] for name, rate in report["rates"].items() if rate["n"]}
+
+    world = desk.world
+    open_bench_matter(desk)
+    desk.step("长凳", "promise", march(10), text="换凳腿", due="2026-03-20")
+    desk.go_to(date(2026, 4, 8))
+    desk.step("长凳", "urge", march(23), "office-1", text="请尽快", due="2026-03-25")
+    desk.step("长凳", "watch", march(24), "office-1", text="月底前办结", due="2026-03-31")
+    desk.finish("长凳", date(2026, 4, 3))
+    desk.call_back("长凳", date(2026, 4, 6))
+    in_march = dict.fromkeys(("heard", "opened", "promised", "late", "urged", "watched", "answered"), 1) | {"raised": 3}
+    in_april = dict.fromkeys(("delivered", "solved", "satisfied"), 1)
+
+    # The merger is entered late too, after the matter has closed.
+    admin = world.clerk.with_grant("places.edit", world.street.path).with_grant("access.manage", "")
+    change = merge_communities(place=world.gh, into=world.yx, on=date(2026, 4, 1), by=admin, now=timezone.now())
+
+    assert (read_community(world.gh.path, "2026-03"), read_community(world.yx.path, "2026-03")) == (in_march, {})
+    assert (read_community(world.gh.path, "2026-04"), read_community(world.yx.path, "2026-04")) == ({}, in_april)
+    for figure in ("raised", "urged", "watched", "opened"):
+        assert world.gh.name in desk.open(f"{MARCH}rows/{figure}/", "office-1").text
+    assert world.yx.name in desk.open(f"/office/rows/solved/?place={world.yx.path}", "office-1").text
+
+    undo_place_change(change=change, by=admin, now=timezone.now())
+
+    assert (read_community(world.gh.path, "2026-03"), read_community(world.gh.path, "2026-04")) == (in_march, in_april)

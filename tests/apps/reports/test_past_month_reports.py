@@ -17,6 +17,7 @@ from django.core.cache import cache
 from django.test import Client
 
 from mulin.apps.voice.actions import categories, evaluations, intake, linking, matter_merging, unit_actions
+from mulin.apps.voice.actions.deadlines import escalate_overdue_matters
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Matter
 from mulin.core.gate import Viewer
@@ -66,6 +67,7 @@ def test_what_is_judged_merged_or_moved_later_changes_no_figure(world: World, cl
     waiting_slip = intake.record_voice(
         by=world.worker, now=later(days=2), words="也漏", channel="counter", place=world.door
     )
+    escalate_overdue_matters(now=clock["now"])  # the timed work, which notices what is overdue
 
     report_before = read_march_report(world)
     late_figures = {row["what"]: row["n"] for row in report_before.figures if row["section"] == "late"}

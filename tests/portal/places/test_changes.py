@@ -154,6 +154,7 @@ def test_nobody_is_filed_at_an_ended_door(street: NewStreet) -> None:
 
 def test_a_moved_building_takes_the_living_along_and_leaves_the_past(town: NewStreet) -> None:
     running, answered = report(town, "BG/GH/3/101/"), report(town, "BG/GH/3/102/", answered=True)
+    Voice.objects.filter(pk=answered.pk).update(heard_at=answered.heard_at.replace(2026, 12, 1))  # before the move
     for community, places in (("BG/GH/", [get_place("BG/GH/3/")]), ("BG/HT/", [])):
         create_grid(community=get_place(community), name="第一网格", places=places, **as_system())
     record_departure(person=get_person("孙国平"), on=date(2026, 12, 1), **as_system())

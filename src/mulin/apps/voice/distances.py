@@ -14,6 +14,8 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.actions.intake import FIRST_RESPONSE_TIME
 from mulin.apps.voice.models import Evaluation, Round, Voice
+from mulin.apps.voice.queries import as_of
+from mulin.apps.voice.queries.past_places import select_place_at, select_round_place
 from mulin.apps.voice.queries.rates import JUDGED
 from mulin.apps.voice.rules.state import RoundResult
 from mulin.core.people import participation
@@ -27,13 +29,14 @@ from mulin.core.records.indicator_definitions import (
     Observation,
 )
 
-ROUND_KEY_FIELDS = ("place_path", "matter__thread__number", "number")
+ROUND_KEY_FIELDS = ("counted_in", "matter__thread__number", "number")
 WAITING = (IndicatorLink(_("查看待办事项"), "voice:matters", query="state=running&place={path}"),)
 
 
 def _list_matter_rounds_in_period(span: MonthRange, column: str) -> QuerySet[Round]:
     months = [day.year * 100 + day.month for day in (span.first, span.last)]  # stored as numbers such as 202611
-    rounds = Round.objects.filter(**{f"{column}__range": months}, place_path__startswith=span.path)
+    rounds = Round.objects.annotate(counted_in=select_round_place(column))
+    rounds = rounds.filter(**{f"{column}__range": months}, counted_in__startswith=span.path)
     return rounds.exclude(result=RoundResult.MERGED).order_by(f"-{column}", "-pk")
 
 
@@ -68,7 +71,7 @@ def _list_voices_received_in_period(span: MonthRange) -> QuerySet[Voice]:
 
 
 def _measure_voices_closed_without_matter(span: MonthRange) -> Iterator[Observation]:
-    for path, state in _list_voices_received_in_period(span).values_list("place_path", "state"):
+    for path, state in _list_voices_received_in_period(span).values_list(select_place_at("heard_at"), "state"):
         is_closed_without_matter = state in {Voice.State.ANSWERED, Voice.State.REFERRED, Voice.State.WITHDRAWN}
         yield Observation(path, good=int(is_closed_without_matter))
 
@@ -76,17 +79,18 @@ def _measure_voices_closed_without_matter(span: MonthRange) -> Iterator[Observat
 def _measure_voices_left_waiting(span: MonthRange) -> Iterator[Observation]:
     # A voice counts in the month in which its time for a first response ran out.
     voices = Voice.objects.filter(
-        recorded_at__gte=span.start - FIRST_RESPONSE_TIME, recorded_at__lt=span.end - FIRST_RESPONSE_TIME
-    )
-    for path, state in voices.exclude(state=Voice.State.MISTAKE).values_list("place_path", "state"):
-        yield Observation(path, good=int(state == Voice.State.WAITING))
+        heard_at__gte=span.start - FIRST_RESPONSE_TIME, heard_at__lt=span.end - FIRST_RESPONSE_TIME
+    ).exclude(state=Voice.State.MISTAKE)
+    waiting_ids = set(voices.filter(as_of.match_voices_waiting_at(span.end)).values_list("pk", flat=True))
+    for voice_id, path in voices.values_list("pk", as_of.select_past_voice_place(span.end)):
+        yield Observation(path, good=int(voice_id in waiting_ids))
 
 
 def register_distances() -> None:
     """Register the indicators on residents' reports, and count their authors as participating residents.
 
-    With `chance` a figure gets an interval. A `caveat` shows how the other figures could be dressed up. `recounted`
-    is false where a later count would differ. `rows` says what is listed behind a figure, and `doors` are its links.
+    With `chance` a figure gets an interval. A `caveat` shows how the other figures could be dressed up. `rows` says
+    what is listed behind a figure, and `doors` are its links.
     """
     participation.register(
         "voice", lambda span: _list_voices_received_in_period(span).values_list("speaker", flat=True)
@@ -142,12 +146,11 @@ def register_distances() -> None:
             key="left-waiting",
             heading="voice",
             title=_("积压未处理的反映"),
-            sentence=_("每 100 条反映中，有 %(n)s 条登记已超过一天，到月底仍未处理。"),
+            sentence=_("每 100 条反映中，有 %(n)s 条已超过一天，到月底仍未处理。"),
             of=THINGS,
             nobody=_("暂无居民反映。"),
-            how=_("每条反映计入登记满一天时所在的月份。该比例偏高时，答复率和解决率可能虚高。"),
+            how=_("每条反映计入提出后满一天时所在的月份。该比例偏高时，答复率和解决率可能虚高。"),
             count=_measure_voices_left_waiting,
-            recounted=False,
             caveat=True,
             shape=Aggregation.SUMMED,
             chance=True,

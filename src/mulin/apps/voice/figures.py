@@ -7,10 +7,17 @@ from datetime import date
 from typing import Any
 
 from django.db.models import Q, QuerySet
+from django.db.models.expressions import Combinable
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.voice.models import Commitment, Matter, Voice
+from mulin.apps.voice.models import Commitment, Matter, Round, Voice
 from mulin.apps.voice.queries.act_days import match_done_between
+from mulin.apps.voice.queries.past_places import (
+    annotate_step_place,
+    select_commitment_place,
+    select_place_at,
+    select_round_place,
+)
 from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
 from mulin.apps.voice.rules.matter import Phase
 from mulin.apps.voice.rules.state import RoundResult
@@ -24,19 +31,20 @@ def _build_date_range_filter(column: str, since: date, until: date) -> Q:
     return Q(**{f"{column}__gte": start_of_day(since), f"{column}__lt": end_of_day(until)})
 
 
-def _build_row_counter(rows: QuerySet[Any], time_column: str, path_column: str) -> Callable[[str, date, date], int]:
+def _build_row_counter(rows: QuerySet[Any], time_column: str, path: Combinable) -> Callable[[str, date, date], int]:
     """Return a function that counts the rows within a period and a place."""
 
     def count_rows(place: str, since: date, until: date) -> int:
         in_period = _build_date_range_filter(time_column, since, until)
-        return rows.filter(in_period, **{f"{path_column}__below": place}).count()
+        return rows.alias(counted_in=path).filter(in_period, counted_in__below=place).count()
 
     return count_rows
 
 
 def _list_threads_of_opened_matters(place: str, since: date, until: date) -> QuerySet[Thread]:
     matters = Matter.objects.exclude(phase=Phase.MERGED).filter(_build_date_range_filter("opened_at", since, until))
-    return Thread.objects.filter(matter__in=matters.filter(place_path__below=place))
+    matters = matters.alias(counted_in=select_place_at("opened_at")).filter(counted_in__below=place)
+    return Thread.objects.filter(matter__in=matters)
 
 
 def _list_threads_of_solved_matters(place: str, since: date, until: date) -> QuerySet[Thread]:
@@ -44,16 +52,17 @@ def _list_threads_of_solved_matters(place: str, since: date, until: date) -> Que
 
     When a problem recurs, the result of its round changes from SOLVED to AGAIN, so the round no longer matches.
     """
-    matters = Matter.objects.exclude(phase=Phase.MERGED).filter(
-        _build_date_range_filter("rounds__ended_at", since, until),
-        rounds__result=RoundResult.SOLVED,
-        place_path__below=place,
+    rounds = Round.objects.alias(counted_in=select_round_place("end_month")).filter(
+        _build_date_range_filter("ended_at", since, until), result=RoundResult.SOLVED, counted_in__below=place
     )
+    matters = Matter.objects.exclude(phase=Phase.MERGED).filter(pk__in=rounds.values("matter"))
     return Thread.objects.filter(matter__in=matters)
 
 
 def _count_reopenings(place: str, since: date, until: date) -> int:
-    reopenings = Entry.objects.filter(thread__kind="matter", verb="reopened", thread__place_path__below=place)
+    reopenings = annotate_step_place(Entry.objects.all()).filter(
+        thread__kind="matter", verb="reopened", counted_in__below=place
+    )
     in_period = match_done_between(start_of_day(since), end_of_day(until))
     return exclude_undone_verdicts(reopenings.filter(in_period)).count()
 
@@ -64,7 +73,7 @@ def register_figures() -> None:
     reopened = QuotableFigure("reopened", _("未解决重办次数"), _count_reopenings)
     # `against` names the figure to show beside one that would look too good alone.
     for figure in (
-        QuotableFigure("heard", _("收到的反映"), _build_row_counter(heard, "heard_at", "place_path")),
+        QuotableFigure("heard", _("收到的反映"), _build_row_counter(heard, "heard_at", select_place_at("heard_at"))),
         QuotableFigure(
             "opened",
             _("新受理的事项"),
@@ -74,7 +83,7 @@ def register_figures() -> None:
         QuotableFigure(
             "delivered",
             _("单位办结次数"),
-            _build_row_counter(delivered, "delivered_at", "matter__place_path"),
+            _build_row_counter(delivered, "delivered_at", select_commitment_place("delivered_at")),
             against=reopened,
         ),
         QuotableFigure(

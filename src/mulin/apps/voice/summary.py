@@ -11,6 +11,7 @@ from django.db.models import Q, QuerySet
 
 from mulin.apps.voice.models import Matter, Voice, VoiceLink
 from mulin.apps.voice.queries.categories import get_category_name
+from mulin.apps.voice.queries.past_places import select_place_at
 from mulin.apps.voice.rules.state import JUDGING, LIVE, Phase
 from mulin.core.publications import work_summary
 from mulin.core.publications.work_summary import SummaryPart, SummaryScope, SummaryTopic, join_counted_clauses
@@ -20,8 +21,8 @@ TOP_CATEGORIES = 3
 
 def _list_reports(scope: SummaryScope) -> QuerySet[Voice]:
     """Return a scope's reports, dated as in the monthly report: by the day on which they were heard."""
-    chosen = scope.build_filter(at="heard_at", path="place_path", actor=Q(recorded_by=scope.viewer.ref))
-    return Voice.objects.filter(chosen).exclude(state=Voice.State.MISTAKE)
+    chosen = scope.build_filter(at="heard_at", path="heard_in", actor=Q(recorded_by=scope.viewer.ref))
+    return Voice.objects.alias(heard_in=select_place_at("heard_at")).filter(chosen).exclude(state=Voice.State.MISTAKE)
 
 
 def _list_matters_of_reports(reports: QuerySet[Voice]) -> list[Matter]:

@@ -33,6 +33,11 @@ from mulin.core.records.writing import RegisterWriter, load_thread_entries
 # By the verb of an entry: the key of a date in its payload, and that date's label.
 HEARD: dict[str, tuple[str, Text]] = {"heard": ("heard_at", _("反映日期"))}
 _VOICE_STEP_LABELS: dict[str, Text] = {"answered": _("答复日期"), "referred": _("转办日期"), "passed_on": _("转办日期")}
+_SPEAKER_STEP_LABELS: dict[str, Text] = {
+    "corrected": _("补充日期"),
+    "withdrawn": _("撤回日期"),
+    "back_to_waiting": _("重新受理的日期"),
+}
 _LETTER_LABELS: dict[str, Text] = dict.fromkeys(petition.LETTERS, _("出具日期"))
 
 
@@ -45,9 +50,10 @@ def _list_correctable_received_date(voice: Voice) -> list[CorrectableDate]:
 
 
 def _list_correctable_voice_dates(voice: Voice) -> list[CorrectableDate]:
-    if voice.state in Voice.GONE:
+    if voice.state == Voice.State.MISTAKE:
         return []
-    return [*_list_correctable_received_date(voice), *step_days.list_step_dates(voice.thread, _VOICE_STEP_LABELS)]
+    steps = step_days.list_step_dates(voice.thread, _VOICE_STEP_LABELS | _SPEAKER_STEP_LABELS)
+    return [*_list_correctable_received_date(voice), *steps]
 
 
 def _sync_voice_received_date(voice: Voice, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
@@ -57,7 +63,7 @@ def _sync_voice_received_date(voice: Voice, _was: Mapping[str, Any], writer: Reg
     voice.save(update_fields=["heard_at"])
 
     for entry in entries:
-        is_step_on_voice = entry.verb in {*_VOICE_STEP_LABELS, "opened", "linked_to"}
+        is_step_on_voice = entry.verb in {*_VOICE_STEP_LABELS, *_SPEAKER_STEP_LABELS, "opened", "linked_to"}
         if is_step_on_voice and act_times.DONE_AT in entry.payload:
             act_times.require_after_hearing(act_times.get_act_day(entry), voice.heard_at)
 

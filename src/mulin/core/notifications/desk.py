@@ -33,6 +33,7 @@ from mulin.core.notifications.models import Channel
 from mulin.core.notifications.profile import CHANNEL_LABELS
 from mulin.core.notifications.queries import RecipientRow
 from mulin.core.notifications.table import build_recipient_export_rows
+from mulin.core.notifications.told_list import serve_told_list
 from mulin.core.notifications.views import build_preference_form_context
 from mulin.core.people.desk.resident_record import build_person_action_page_header, get_person_or_404
 from mulin.core.places.queries import find_community_of_path, find_subdistrict, get_duty_phone
@@ -105,16 +106,21 @@ def _build_contact_outcome_button(label: str, outcome: str, recipient: Recipient
 @declare_page_access(verb="people.edit", post=True)
 def list_residents_to_notify(request: Request) -> HttpResponse:
     """Show the residents whom staff must notify and what to tell them; one click records each outcome."""
+    tabs = [
+        ListTab(_("全部")),
+        *(ListTab(CHANNEL_LABELS[way], f"?way={way}") for way in actions.MANUAL_CHANNELS),
+        ListTab(_("联系不上"), "?reach=no"),
+        ListTab(_("已通知的消息"), "?list=told"),
+    ]
+    if request.GET.get("list") == "told":
+        return serve_told_list(request, tabs)
+
     viewer = request.viewer
     pending_rows = list(queries.list_recipients_to_call_or_visit(viewer))
     listing = Listing(
         title=gettext_lazy("通知居民"),
         rows=queries.build_recipient_rows(pending_rows, viewer, timezone.now()),
-        views=[
-            ListTab(_("全部")),
-            *(ListTab(CHANNEL_LABELS[way], f"?way={way}") for way in actions.MANUAL_CHANNELS),
-            ListTab(_("联系不上"), "?reach=no"),
-        ],
+        views=tabs,
         filters=[
             SearchFilter(_("姓名、门牌或内容"), ["contact__name", "contact__door", "words", "shown_number"]),
             ChoiceFilter("way", _("通知方式"), [(way, CHANNEL_LABELS[way]) for way in actions.MANUAL_CHANNELS]),

@@ -100,7 +100,7 @@ def build_recipient_rows(
         who = str(message.person_id or message.number)
         messages_by_recipient.setdefault((who, message.way), []).append(message)
 
-    contacts = _resolve_contacts_by_number(pending_messages, [row["first"] for row in rows])
+    contacts = resolve_contacts_by_number(pending_messages, [row["first"] for row in rows])
     return [
         RecipientRow(
             number=row["first"],
@@ -130,7 +130,7 @@ def _list_pending_messages_for_rows(rows: list[dict[str, Any]], viewer: Viewer |
     return list(Notification.objects.filter(is_to_recipients, done_at=None, way__in=MANUAL_CHANNELS).order_by("pk"))
 
 
-def _resolve_contacts_by_number(messages: list[Notification], numbers: list[str]) -> dict[str, Contact]:
+def resolve_contacts_by_number(messages: list[Notification], numbers: list[str]) -> dict[str, Contact]:
     """Ask the app that sent each number's messages how to reach the recipient; each app is asked once."""
     apps_by_number = {message.number: message.app for message in messages if message.number in numbers}
     contacts: dict[str, Contact] = {}

@@ -12,6 +12,8 @@ from django.db import transaction
 from django.db.models import F, Max, Q
 from django.utils.translation import gettext as _
 
+from mulin.apps.voice.actions.former_places import record_former_places
+from mulin.apps.voice.models import Matter, Voice
 from mulin.core.access.actions import grant_role, revoke_role
 from mulin.core.access.actions.stand_ins import appoint_stand_in
 from mulin.core.access.models import RoleGrant
@@ -112,7 +114,10 @@ def _record_change(change: PlaceChange, work: _Work, **undo_notes: object) -> Pl
 def _record_succession(change: PlaceChange, succession: Succession, work: _Work) -> PlaceChange:
     change.after = _format_stored_address(succession.successors[change.place])
     grant_ids = _hand_on_roles(change.place, succession.successors, work)
-    return _record_change(change, work, created=[place.pk for place in succession.created], grants=grant_ids)
+    _record_change(change, work, created=[place.pk for place in succession.created], grants=grant_ids)
+    if change.kind != PlaceChange.Kind.DOUBLE:  # a double's past goes along
+        record_former_places(change, voices=work.writer.map_old_paths(Voice), matters=work.writer.map_old_paths(Matter))
+    return change
 
 
 def _hand_on_roles(place: Place, successors: Mapping[Place, Place], work: _Work) -> list[int]:

@@ -17,8 +17,9 @@ from django.db.models import Model, Q, QuerySet
 from django.utils.functional import Promise
 from django.utils.translation import pgettext_lazy
 
-from mulin.apps.voice.models import Voice
+from mulin.apps.voice.models import Matter, Round, Voice
 from mulin.apps.voice.rules.state import Phase
+from mulin.core.dates import end_of_day
 from mulin.core.groups.models import GroupKind
 from mulin.core.places.models import Place
 from mulin.core.places.queries import COMMUNITIES
@@ -83,18 +84,29 @@ class Following:
         return rows.filter(self.when if isinstance(self.when, Q) else self.when(scope))
 
 
+def _is_open_round(scope: Scope) -> Q:
+    """Match the rounds that run, and those that ended after the day of a change which is entered late."""
+    return Q(ended_at=None, matter__phase__in=_OPEN) | Q(ended_at__gte=end_of_day(scope.on))
+
+
+def _is_open_matter(scope: Scope) -> Q:
+    ended_since = Round.objects.filter(ended_at__gte=end_of_day(scope.on))
+    return Q(phase__in=_OPEN) | Q(pk__in=ended_since.values("matter"))
+
+
 def _is_open_voice(scope: Scope) -> Q:
     """Match the requests whose problem lies in the place; `Voice.place` is only where the speaker lives."""
-    is_waiting_here = Q(state=Voice.State.WAITING) & (Q(spot=None) | Q(spot__path__below=scope.path))
-    of_open_matters = Voice.objects.filter(
-        links__undone_at=None, links__matter__phase__in=_OPEN, links__matter__place_path__below=scope.path
-    )
+    was_heard_since = Q(heard_at__gte=end_of_day(scope.on)) & ~Q(state=Voice.State.LINKED)
+    is_here = Q(spot=None) | Q(spot__path__below=scope.path)
+    is_waiting_here = (Q(state=Voice.State.WAITING) | was_heard_since) & is_here
+    open_matters = Matter.objects.filter(_is_open_matter(scope), place_path__below=scope.path)
+    of_open_matters = Voice.objects.filter(links__undone_at=None, links__matter__in=open_matters)
     return is_waiting_here | Q(pk__in=of_open_matters.values("pk"))
 
 
 ALL = Q()
 PEOPLE = Following("people.Person", lambda scope: Q(left_on=None) | Q(left_on__gt=scope.on))
-MATTERS = Following("voice.Matter", Q(phase__in=_OPEN), title=pgettext_lazy("place change", "事项"))
+MATTERS = Following("voice.Matter", _is_open_matter, title=pgettext_lazy("place change", "事项"))
 FOLLOWING = (
     PEOPLE,
     Following("people.Household", ALL),
@@ -116,7 +128,8 @@ FOLLOWING = (
     Following("places.WayEdit", ALL),
     MATTERS,
     Following("voice.Voice", _is_open_voice),
-    Following("voice.Round", Q(ended_at=None, matter__phase__in=_OPEN)),
+    Following("voice.Round", _is_open_round),
+    Following("voice.FormerPlace"),
     Following("voice.Sheet", Q(voice=None)),
     # The other community has routes of its own for the whole, and its own committee.
     Following("voice.Route", ~Q(place__kind__in=COMMUNITIES) & ~Q(unit__kind=GroupKind.COMMITTEE)),

@@ -59,6 +59,13 @@ class RowWriter:
         if model in _SEARCH_KINDS:
             refresh_search_index(_SEARCH_KINDS[model], keys)
 
+    def map_old_paths(self, model: type[Model]) -> dict[int, str]:
+        """Return, by primary key, the earlier `place_path` of a model's rows that were given another."""
+        label = get_stored_label(model)
+        return {
+            step.key: step.old["place_path"] for step in self.steps if step.label == label and "place_path" in step.old
+        }
+
     def restore_rows(self, steps: Sequence[Step]) -> None:
         """Give rows their earlier values, unless they were deleted or have changed since."""
         steps_by_label = defaultdict(list)

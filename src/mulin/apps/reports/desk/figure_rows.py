@@ -1,8 +1,8 @@
 """Drill-down lists of the rows behind the overview's figures.
 
 A figure is described by a `FigureQuery`. Its `rows` are the queryset that is counted. The model differs from figure to
-figure, so its `day`, `path`, `category` and `unit` are ORM lookups, which lead from a row to its date, the path of its
-place, its category and the unit that handles it.
+figure, so its `day`, `category` and `unit` are ORM lookups, which lead from a row to its date, its category and the
+unit that handles it.
 
 `COMMUNITY` and `OFFICE` are the permissions to see the overview of a community and of the sub-district.
 """
@@ -66,7 +66,7 @@ def _build_drill_down_filters(request: Request, figure: FigureQuery) -> list[Fil
     # The same on every tab, so that a chosen unit stays a valid choice.
     units = Group.objects.filter(Q(Exists(unit_rounds)) | Q(Exists(unit_commitments))).order_by("name")
     return [
-        build_place_filter(list_permitted_communities(request.viewer, COMMUNITY), figure.path),
+        build_place_filter(list_permitted_communities(request.viewer, COMMUNITY), "counted_in"),
         ChoiceFilter(
             "category",
             _("类别"),
@@ -106,7 +106,7 @@ def list_records_behind_statistic(request: Request, what: str) -> HttpResponse:
 
     figure = build_overview_figure_queries(to_local_date(timezone.now()))[what]
     row_spec = ROW_KINDS[figure.rows.model]
-    rows = figure.rows.filter(viewer.build_scope_filter(COMMUNITY, figure.path))
+    rows = figure.placed_rows.filter(viewer.build_scope_filter(COMMUNITY, "counted_in"))
 
     query = request.GET.copy()
     # The tabs keep the filters but start again from the first page.

@@ -11,8 +11,9 @@ from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
 from mulin.apps.voice.desk.matter_columns import build_status_cell
-from mulin.apps.voice.models import Commitment, Matter, Round, Voice
+from mulin.apps.voice.models import Commitment, Escalation, Matter, Round, Voice
 from mulin.apps.voice.queries import categories
+from mulin.apps.voice.rules import deadlines
 from mulin.apps.voice.rules.state import RoundResult
 from mulin.core.dates import to_local_date
 from mulin.core.i18n.stored_titles import translate_stored_text
@@ -33,6 +34,12 @@ RESULTS = {
 }
 MATTER = pgettext_lazy("kind", "事项")
 UNIT = _("承办单位")
+_COMMUNITY = Column(_("社区"), lambda row: get_community_title(row.counted_in), sort="counted_in")
+_ESCALATION_LEVELS = {
+    deadlines.COMMUNITY: _("社区"),
+    deadlines.OFFICE: _("街道办"),
+    deadlines.LEADERS: _("街道领导班子"),
+}
 
 
 class RowListSpec(NamedTuple):
@@ -65,10 +72,6 @@ def _build_number_column(lookup: str) -> Column:
     return Column(_("编号"), lookup, shown=False)
 
 
-def _build_community_column(lookup: str) -> Column:
-    return Column(_("社区"), lambda row: get_community_title(resolve_attribute_path(row, lookup)), sort=lookup)
-
-
 def _build_day_column(label: Any, lookup: str) -> Column:
     def get_local_day(row: Model) -> object:
         moment = resolve_attribute_path(row, lookup)
@@ -98,7 +101,7 @@ ROW_KINDS: dict[type[Model], RowListSpec] = {
         [
             Column(_("编号"), lambda row: Cell(row.thread.number, reverse("voice:thread", args=[row.thread.number]))),
             Column(_("来源"), lambda row: row.get_channel_display(), sort="channel"),
-            _build_community_column("place_path"),
+            _COMMUNITY,
             _build_day_column(_("反映日期"), "heard_at"),
         ],
     ),
@@ -107,7 +110,7 @@ ROW_KINDS: dict[type[Model], RowListSpec] = {
         [
             Column(MATTER, _build_matter_cell),
             _build_number_column("thread__number"),
-            _build_community_column("place_path"),
+            _COMMUNITY,
             Column(_("类别"), lambda row: categories.get_category_name(row.category), sort="category"),
             Column(UNIT, "holder__title", sort="holder__name"),
             Column(_("状态"), build_status_cell, sort="phase"),
@@ -131,12 +134,22 @@ ROW_KINDS: dict[type[Model], RowListSpec] = {
         [
             Column(MATTER, lambda row: _build_matter_cell(row.matter)),
             _build_number_column("matter__thread__number"),
-            _build_community_column("place_path"),
+            _COMMUNITY,
             Column(UNIT, "unit__title", sort="unit__name"),
             Column(_("轮次"), "number", sort="number", numeric=True),
             Column(_("回访结果"), _build_round_result_cell, sort="result"),
             _build_day_column(_("开始日期"), "started_at"),
             _build_day_column(_("结束日期"), "ended_at"),
+        ],
+    ),
+    Escalation: RowListSpec(
+        ("matter__thread",),
+        [
+            Column(MATTER, lambda row: _build_matter_cell(row.matter)),
+            _build_number_column("matter__thread__number"),
+            _COMMUNITY,
+            Column(_("上报层级"), lambda row: str(_ESCALATION_LEVELS[row.step]), sort="step"),
+            _build_day_column(_("应上报日期"), "at"),
         ],
     ),
     Entry: RowListSpec(
@@ -149,7 +162,7 @@ ROW_KINDS: dict[type[Model], RowListSpec] = {
                 ),
             ),
             _build_number_column("thread__number"),
-            _build_community_column("thread__place_path"),
+            _COMMUNITY,
             Column(_("日期"), _get_day_of_step, sort="at"),
         ],
     ),
@@ -158,7 +171,7 @@ ROW_KINDS: dict[type[Model], RowListSpec] = {
         [
             Column(_("会议"), lambda row: _build_meeting_cell(row.title, row)),
             _build_number_column("thread__number"),
-            _build_community_column("place_path"),
+            _COMMUNITY,
             _build_day_column(_("日期"), "starts_at"),
         ],
     ),

@@ -6,8 +6,15 @@ from datetime import date
 from typing import Any, NamedTuple
 
 from django.db.models import F, Q, QuerySet
+from django.db.models.expressions import Combinable
 
 from mulin.apps.voice.models import Commitment, Matter, Round
+from mulin.apps.voice.queries.past_places import (
+    select_commitment_place,
+    select_place_at,
+    select_place_on,
+    select_round_place,
+)
 from mulin.apps.voice.queries.rates import JUDGED
 from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.apps.voice.rules.state import RoundResult
@@ -21,28 +28,42 @@ ON_TIME = Q(delivered_at__lt=F("due_on")) | Q(delivered_at__date__lte=F("due_on"
 
 
 class FigureQuery(NamedTuple):
-    """The queryset that a figure counts, with the lookups of its date, place, category and unit."""
+    """The queryset that a figure counts, with the lookups of its date, category and unit.
+
+    `place` is where the counted thing happened; `placed_rows` has it as `counted_in`.
+    """
 
     rows: QuerySet[Any]
     day: str
-    path: str
+    place: Combinable
     category: str
     unit: str
 
+    @property
+    def placed_rows(self) -> QuerySet[Any]:
+        """The rows, each with its place."""
+        rows: QuerySet[Any] = self.rows.annotate(counted_in=self.place)
+        return rows
 
-def _build_matter_count_query(matters: QuerySet[Matter]) -> FigureQuery:
-    return FigureQuery(matters, day="opened_at__date", path="place_path", category="category", unit="holder")
+
+def _build_matter_count_query(matters: QuerySet[Matter], place: Combinable) -> FigureQuery:
+    return FigureQuery(matters, day="opened_at__date", place=place, category="category", unit="holder")
 
 
 def _build_commitment_count_query(condition: Q, day: str) -> FigureQuery:
     # The default manager leaves out work that a unit finished without promising it first. These figures count it too.
     commitments = Commitment.with_unpromised.filter(condition)
-    return FigureQuery(commitments, day=day, path="matter__place_path", category="matter__category", unit="owner")
+    if day == "due_on":
+        place = select_place_on(day, "matter__thread", "matter__place_path")
+    else:
+        place = select_commitment_place("delivered_at")
+    return FigureQuery(commitments, day=day, place=place, category="matter__category", unit="owner")
 
 
 def _build_handling_round_count_query(*results: str) -> FigureQuery:
     rounds = Round.objects.filter(result__in=[str(result) for result in results])
-    return FigureQuery(rounds, day="ended_at__date", path="place_path", category="matter__category", unit="unit")
+    place = select_round_place("end_month")
+    return FigureQuery(rounds, day="ended_at__date", place=place, category="matter__category", unit="unit")
 
 
 def build_overview_figure_queries(today: date) -> dict[str, FigureQuery]:
@@ -56,9 +77,10 @@ def build_overview_figure_queries(today: date) -> dict[str, FigureQuery]:
     given_up = Q(delivered_at=None, dropped_at__date__gt=F("due_on"))
     open_public_matters = Matter.objects.filter(phase__in=[*LIVE], thread__public=True)
     return {
-        "opened": _build_matter_count_query(Matter.objects.exclude(phase=Phase.MERGED)),
+        "opened": _build_matter_count_query(Matter.objects.exclude(phase=Phase.MERGED), select_place_at("opened_at")),
         "pinned": _build_matter_count_query(
-            open_public_matters.filter(place__kind=Kind.BUILDING).exclude(category__in=PRIVATE_CATEGORIES)
+            open_public_matters.filter(place__kind=Kind.BUILDING).exclude(category__in=PRIVATE_CATEGORIES),
+            F("place_path"),
         ),
         "delivered": _build_commitment_count_query(delivered, "delivered_at__date"),
         "due": _build_commitment_count_query(delivered | overdue | given_up, "due_on"),

@@ -10,13 +10,20 @@ from collections.abc import Callable, Iterable, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from django.db.models import CharField, Count, F, Q, QuerySet, Value
+from django.db.models import CharField, Count, F, Manager, OuterRef, Q, QuerySet, Subquery, Value
 from django.db.models.expressions import Combinable
 
-from mulin.apps.voice.models import Commitment, Matter, Round, Voice
+from mulin.apps.voice.models import Commitment, Escalation, Matter, Round, Voice
 from mulin.apps.voice.queries import as_of
 from mulin.apps.voice.queries.act_days import match_done_between, select_given_day
 from mulin.apps.voice.queries.cached_counts import get_cached_count, select_community_path
+from mulin.apps.voice.queries.past_places import (
+    annotate_step_place,
+    select_commitment_place,
+    select_place_at,
+    select_place_before,
+    select_round_place,
+)
 from mulin.apps.voice.rules.matter import LIVE
 from mulin.apps.voice.rules.month import Month
 from mulin.apps.voice.rules.state import RoundResult
@@ -28,10 +35,12 @@ NOT_SOLVED = (RoundResult.NOT_SOLVED, RoundResult.AGAIN, RoundResult.EXPLAINED)
 
 
 class FigureType(NamedTuple):
-    """A type of monthly figure: its queryset, place lookup, breakdown key ("" for none) and ordering column."""
+    """A type of monthly figure: its queryset, breakdown key ("" for none) and ordering column.
+
+    The rows have `counted_in`, the path of the place where the counted thing happened.
+    """
 
     rows: Callable[[Month, datetime], QuerySet[Any]]
-    path: str
     breakdown_by: str | Callable[[Month], Combinable]
     order: str
 
@@ -50,14 +59,27 @@ def build_voices_in_month_filter(month: Month) -> Q:
 
 
 def _list_steps_done_in_month(verb: str, month: Month) -> QuerySet[Entry]:
-    return Entry.objects.filter(match_done_between(month.start, month.end), verb=verb)
+    return annotate_step_place(Entry.objects.filter(match_done_between(month.start, month.end), verb=verb))
 
 
 def _list_month_voices(month: Month, _now: datetime) -> QuerySet[Voice]:
-    """Return a month's voices; `heard_in` is the place path that each had at the end of the month."""
-    return Voice.objects.filter(build_voices_in_month_filter(month)).annotate(
-        heard_in=as_of.select_past_voice_place(month.end)
+    voices = Voice.objects.filter(build_voices_in_month_filter(month))
+    return voices.annotate(counted_in=as_of.select_past_voice_place(month.end))
+
+
+def _list_opened_matters(month: Month, _now: datetime) -> QuerySet[Matter]:
+    matters = Matter.objects.filter(
+        ~as_of.match_matters_merged_before(month.end), _build_within_month_filter("opened_at", month)
     )
+    return matters.annotate(counted_in=select_place_at("opened_at"))
+
+
+def _build_commitments_figure(commitments: Manager[Commitment], column: str) -> FigureType:
+    def list_commitments(month: Month, _now: datetime) -> QuerySet[Commitment]:
+        in_month = commitments.filter(_build_within_month_filter(column, month))
+        return in_month.annotate(counted_in=select_commitment_place(column))
+
+    return FigureType(rows=list_commitments, breakdown_by="", order=column)
 
 
 def _build_ended_rounds_figure(*results: str) -> FigureType:
@@ -65,104 +87,88 @@ def _build_ended_rounds_figure(*results: str) -> FigureType:
         # `stood` is the round's result as it stood at the end of the month.
         return (
             Round.objects.filter(end_month=month.number)
-            .annotate(stood=as_of.select_past_round_result(month.end))
+            .annotate(stood=as_of.select_past_round_result(month.end), counted_in=select_round_place("end_month"))
             .filter(stood__in=[str(result) for result in results])
         )
 
-    return FigureType(rows=list_ended_rounds, path="place_path", breakdown_by="", order="ended_at")
+    return FigureType(rows=list_ended_rounds, breakdown_by="", order="ended_at")
 
 
 def _list_reopened_rounds(month: Month, _now: datetime) -> QuerySet[Round]:
     """Return the second and later rounds begun in a month, except those merged away before its end."""
     later_rounds = Round.objects.filter(_build_within_month_filter("started_at", month), number__gt=1)
-    return later_rounds.exclude(result=RoundResult.MERGED, ended_at__lt=month.end)
+    later_rounds = later_rounds.exclude(result=RoundResult.MERGED, ended_at__lt=month.end)
+    return later_rounds.annotate(counted_in=select_place_at("started_at", "matter__thread"))
 
 
 def _list_overdue_matters(month: Month, now: datetime) -> QuerySet[Matter]:
     """Return the matters overdue now or, for a past month, overdue at its end."""
     if month.end <= now:
-        return Matter.objects.filter(thread__in=[*as_of.find_matters_overdue_at_time(month.end)])
-    return Matter.objects.filter(phase__in=[*LIVE], due_at__lte=now)
+        matters = Matter.objects.filter(thread__in=[*as_of.find_matters_overdue_at_time(month.end)])
+    else:
+        matters = Matter.objects.filter(phase__in=[*LIVE], due_at__lte=now)
+    return matters.annotate(counted_in=select_place_before(month.end))
+
+
+def _list_escalations(month: Month, now: datetime) -> QuerySet[Escalation]:
+    escalations = Escalation.objects.filter(_build_within_month_filter("at", month), at__lte=now)
+    return escalations.annotate(counted_in=select_place_at("at", "matter__thread", "matter__place_path"))
+
+
+def _list_supervised_matters(month: Month, _now: datetime) -> QuerySet[Matter]:
+    """Return the matters whose supervision began or went on in a month, each where that was first so."""
+    steps = _list_steps_done_in_month("watched", month)
+    first_place = steps.filter(thread=OuterRef("thread")).order_by("seq").values("counted_in")[:1]
+    return Matter.objects.filter(thread__in=steps.values("thread")).annotate(counted_in=Subquery(first_place))
+
+
+def _list_decided_items(month: Month, _now: datetime) -> QuerySet[AgendaItem]:
+    items = AgendaItem.objects.filter(
+        _build_within_month_filter("meeting__starts_at", month), meeting__state__in=HELD_STATES, postponed=False
+    )
+    return items.exclude(disposition="").annotate(counted_in=F("meeting__place_path"))
+
+
+def _list_held_meetings(month: Month, _now: datetime) -> QuerySet[Meeting]:
+    meetings = Meeting.objects.filter(_build_within_month_filter("starts_at", month), state__in=HELD_STATES)
+    return meetings.annotate(counted_in=F("place_path"))
 
 
 FIGURE_TYPES = {
-    "heard": FigureType(rows=_list_month_voices, path="heard_in", breakdown_by="channel", order="heard_at"),
+    "heard": FigureType(rows=_list_month_voices, breakdown_by="channel", order="heard_at"),
     # The voices that were linked to a matter at the end of the month, by that matter's category.
     "about": FigureType(
         rows=lambda month, now: _list_month_voices(month, now).filter(
             Q(links__undone_at=None) | Q(links__undone_at__gte=month.end), links__at__lt=month.end
         ),
-        path="heard_in",
         breakdown_by=lambda month: as_of.select_past_matter_category(month.end, "links__matter"),
         order="heard_at",
     ),
     "opened": FigureType(
-        rows=lambda month, _now: Matter.objects.filter(
-            ~as_of.match_matters_merged_before(month.end), _build_within_month_filter("opened_at", month)
-        ),
-        path="place_path",
+        rows=_list_opened_matters,
         breakdown_by=lambda month: as_of.select_past_matter_category(month.end),
         order="opened_at",
     ),
-    "promised": FigureType(
-        rows=lambda month, _now: Commitment.objects.filter(_build_within_month_filter("promised_at", month)),
-        path="matter__place_path",
-        breakdown_by="",
-        order="promised_at",
-    ),
-    "delivered": FigureType(
-        rows=lambda month, _now: Commitment.with_unpromised.filter(_build_within_month_filter("delivered_at", month)),
-        path="matter__place_path",
-        breakdown_by="",
-        order="delivered_at",
-    ),
+    "promised": _build_commitments_figure(Commitment.objects, "promised_at"),
+    "delivered": _build_commitments_figure(Commitment.with_unpromised, "delivered_at"),
     "solved": _build_ended_rounds_figure(RoundResult.SOLVED),
     "not_solved": _build_ended_rounds_figure(*NOT_SOLVED),
     "unjudged": _build_ended_rounds_figure(RoundResult.UNJUDGED),
-    "reopened": FigureType(rows=_list_reopened_rounds, path="place_path", breakdown_by="", order="started_at"),
-    "late": FigureType(rows=_list_overdue_matters, path="place_path", breakdown_by="", order="due_at"),
-    "raised": FigureType(
-        rows=lambda month, _now: Entry.objects.filter(_build_within_month_filter("at", month), verb="late_told"),
-        path="thread__place_path",
-        breakdown_by="",
-        order="at",
-    ),
+    "reopened": FigureType(rows=_list_reopened_rounds, breakdown_by="", order="started_at"),
+    "late": FigureType(rows=_list_overdue_matters, breakdown_by="", order="due_at"),
+    "raised": FigureType(rows=_list_escalations, breakdown_by="", order="at"),
     "urged": FigureType(
-        rows=lambda month, _now: _list_steps_done_in_month("urged", month),
-        path="thread__place_path",
-        breakdown_by="",
-        order="at",
+        rows=lambda month, _now: _list_steps_done_in_month("urged", month), breakdown_by="", order="at"
     ),
-    "watched": FigureType(
-        rows=lambda month, _now: Matter.objects.filter(
-            thread__in=_list_steps_done_in_month("watched", month).values("thread")
-        ),
-        path="place_path",
-        breakdown_by="",
-        order="opened_at",
-    ),
-    "decided": FigureType(
-        rows=lambda month, _now: AgendaItem.objects.filter(
-            _build_within_month_filter("meeting__starts_at", month), meeting__state__in=HELD_STATES, postponed=False
-        ).exclude(disposition=""),
-        path="meeting__place_path",
-        breakdown_by="",
-        order="meeting__starts_at",
-    ),
-    "meetings": FigureType(
-        rows=lambda month, _now: Meeting.objects.filter(
-            _build_within_month_filter("starts_at", month), state__in=HELD_STATES
-        ),
-        path="place_path",
-        breakdown_by="",
-        order="starts_at",
-    ),
+    "watched": FigureType(rows=_list_supervised_matters, breakdown_by="", order="opened_at"),
+    "decided": FigureType(rows=_list_decided_items, breakdown_by="", order="meeting__starts_at"),
+    "meetings": FigureType(rows=_list_held_meetings, breakdown_by="", order="starts_at"),
 }
 
 
 def _list_counted_records_in_place(kind: FigureType, month: Month, now: datetime) -> QuerySet[Any]:
     records: QuerySet[Any] = kind.rows(month, now)
-    return records.filter(**{f"{kind.path}__below": month.place}) if month.place else records
+    return records.filter(counted_in__below=month.place) if month.place else records
 
 
 def list_records_counted_in_month(figure_name: str, month: Month, key: str, *, now: datetime) -> QuerySet[Any]:
@@ -172,7 +178,8 @@ def list_records_counted_in_month(figure_name: str, month: Month, key: str, *, n
     if key and kind.breakdown_by:
         records = records.annotate(key=kind.build_breakdown_key(month)).filter(key=key)
     # Selected again by primary key, so that a row that a join repeats is listed once.
-    records = records.model._default_manager.filter(pk__in=records.values("pk"))
+    place = Subquery(kind.rows(month, now).filter(pk=OuterRef("pk")).values("counted_in")[:1])
+    records = records.model._default_manager.filter(pk__in=records.values("pk")).annotate(counted_in=place)
     if records.model is Entry:
         records = records.annotate(given_day=select_given_day())
     ordering = kind.order if figure_name == "late" else f"-{kind.order}"
@@ -227,7 +234,7 @@ def count_month_figures(months: Sequence[Month], figure_names: Iterable[str], no
             columns = {
                 "of_month": Value(month.number),
                 "figure": build_text_literal(figure_name),
-                "home": select_community_path(kind.path),
+                "home": select_community_path("counted_in"),
                 "key": kind.build_breakdown_key(month) if kind.breakdown_by else build_text_literal(""),
             }
             records = (

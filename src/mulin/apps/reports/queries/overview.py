@@ -15,6 +15,7 @@ from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import rates
 from mulin.apps.voice.queries.cached_counts import get_cached_count, select_community_path
 from mulin.apps.voice.queries.matters import build_state_condition, compute_week_end
+from mulin.apps.voice.queries.past_places import select_place_at
 from mulin.apps.voice.rules.matter import LIVE
 from mulin.apps.voice.rules.month import Month
 from mulin.apps.voice.rules.rates import Rate, list_months_backwards_from
@@ -146,8 +147,9 @@ class _OverviewCounter:
 
     def select_grouped_rows(self, figure: FigureQuery) -> QuerySet[Any]:
         """Return a statistic's records, each annotated with its community or, within one, its category."""
-        group = F(figure.category) if self.place else select_community_path(figure.path)
-        rows: QuerySet[Any] = figure.rows.filter(self.build_place_filter(figure.path)).order_by().annotate(group=group)
+        group = F(figure.category) if self.place else select_community_path("counted_in")
+        rows_in_place = figure.placed_rows.filter(self.build_place_filter("counted_in"))
+        rows: QuerySet[Any] = rows_in_place.order_by().annotate(group=group)
         return rows
 
     def count_by_month(self, name: str, moment: str) -> None:
@@ -194,7 +196,7 @@ class _OverviewCounter:
             for name in STATES
         }
         open_matters = Matter.objects.filter(phase__in=[*LIVE])
-        figure = self.figures["opened"]._replace(rows=open_matters)  # grouped by the same fields as the opened ones
+        figure = self.figures["pinned"]._replace(rows=open_matters)  # grouped by today's place, as the pinned ones
         for group, *counts in self.select_grouped_rows(figure).values_list("group").annotate(**state_counts):
             for name, count in zip(STATES, counts, strict=True):
                 self.overview.add_count(name, group, count)
@@ -219,16 +221,16 @@ class _OverviewCounter:
     def count_voices(self) -> None:
         """Count by community the residents' reports that are waiting, and those heard this month, also by channel."""
         month = self.overview.year.months[-1]
-        is_waiting = Q(state=Voice.State.WAITING)
-        voices = Voice.objects.filter(
-            self.build_place_filter(), is_waiting | build_voices_in_month_filter(month)
-        ).order_by()
-        count_rows = voices.values_list(select_community_path(), "channel").annotate(
-            waiting=Count("pk", filter=is_waiting), heard=Count("pk", filter=build_voices_in_month_filter(month))
+        is_waiting = Q(state=Voice.State.WAITING) & self.build_place_filter()
+        is_heard = build_voices_in_month_filter(month) & self.build_place_filter("heard_in")
+        voices = Voice.objects.alias(heard_in=select_place_at("heard_at")).filter(is_waiting | is_heard).order_by()
+        places = (select_community_path(), select_community_path("heard_in"))
+        count_rows = voices.values_list(*places, "channel").annotate(
+            waiting=Count("pk", filter=is_waiting), heard=Count("pk", filter=is_heard)
         )
 
-        for community_path, channel, waiting, heard in count_rows:
-            self.overview.add_count("waiting", community_path, waiting)
+        for present_path, community_path, channel, waiting, heard in count_rows:
+            self.overview.add_count("waiting", present_path, waiting)
             self.overview.add_count("heard", community_path, heard)
             self.overview.channels += Counter({(channel, community_path): heard})  # this leaves out a count of 0
 

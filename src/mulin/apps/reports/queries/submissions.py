@@ -14,7 +14,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.reports.models import MonthSubmission
 from mulin.apps.reports.queries.month import FIGURE_TYPES, list_records_counted_in_month
 from mulin.apps.reports.queries.month_report import get_figure_label
-from mulin.apps.voice.models import Commitment, Round
+from mulin.apps.voice.models import Commitment, Escalation, Round
 from mulin.apps.voice.queries.rates import RateScope, list_rounds_counted_in_rate
 from mulin.apps.voice.rules.month import Month
 from mulin.apps.voice.rules.rates import RateKind
@@ -24,6 +24,7 @@ NumbersByFigure = dict[str, list[str]]  # a register number for each row that th
 
 _NUMBER_LOOKUPS: dict[type[Model], str] = {
     Commitment: "matter__thread__number",
+    Escalation: "matter__thread__number",
     Round: "matter__thread__number",
     AgendaItem: "meeting__thread__number",
 }

@@ -51,10 +51,12 @@ def carry_over_assistance(away: MatterTransaction, home: MatterTransaction) -> N
         _apply_assistance_entry(home, ASSISTANCE_ASKED, unit, part_text_by_unit[str(unit.uuid)])
 
 
-def add_assisting_unit(*, number: str, unit: Group, text: str, by: Viewer, now: datetime, key: str = "") -> Matter:
+def add_assisting_unit(
+    *, number: str, unit: Group, text: str, by: Viewer, now: datetime, key: str = "", on: date | None = None
+) -> Matter:
     """Ask a second unit to do a part of a matter; the responsible unit and the deadline stay."""
     part = text.strip()[:MAX_PART_LENGTH]
-    with matter_transaction(number, "matter.open", by=by, now=now, key=key) as locked:
+    with matter_transaction(number, "matter.open", by=by, now=now, key=key, on=on) as locked:
         if locked.is_replay:
             return locked.matter
 
@@ -108,9 +110,11 @@ def report_assistance(
         return locked.save_and_notify()
 
 
-def remove_assisting_unit(*, number: str, unit: Group, text: str, by: Viewer, now: datetime, key: str = "") -> Matter:
+def remove_assisting_unit(
+    *, number: str, unit: Group, text: str, by: Viewer, now: datetime, key: str = "", on: date | None = None
+) -> Matter:
     """Take an assisting unit off a matter with a public reason, and tell it so."""
-    with matter_transaction(number, "matter.open", by=by, now=now, key=key) as locked:
+    with matter_transaction(number, "matter.open", by=by, now=now, key=key, on=on) as locked:
         if locked.is_replay:
             return locked.matter
 

@@ -34,14 +34,16 @@ def record_category_decision(
     return Decision.objects.create(matter=matter, kind=kind, category=category, was=suggested, by=by.ref, at=now)
 
 
-def recategorise_matter(*, number: str, category: str, reason: str, by: Viewer, now: datetime) -> Matter:
+def recategorise_matter(
+    *, number: str, category: str, reason: str, by: Viewer, now: datetime, on: date | None = None
+) -> Matter:
     """Change a matter's category; the register keeps the earlier one and the suggestions learn from the change."""
     if category not in categories.get_current_category_names():
         raise Refusal(_("请选择类别。"))
     if not reason.strip():
         raise Refusal(_("请填写修改类别的原因。"))
 
-    with matter_transaction(number, "matter.open", by=by, now=now) as locked:
+    with matter_transaction(number, "matter.open", by=by, now=now, on=on) as locked:
         previous_category = locked.state.category
         locked.apply_entry("recategorised", {"category": category, "was": previous_category, "reason": reason.strip()})
         Decision.objects.create(

@@ -13,6 +13,11 @@ from typing import Any
 from django.db.models import Exists, OuterRef, QuerySet
 from django.utils.translation import gettext as _
 
+from mulin.apps.voice.actions.escalations import (
+    count_steps_passed,
+    get_escalation_threshold_hours,
+    get_last_escalation_step,
+)
 from mulin.apps.voice.actions.projection import save_commitment_dates
 from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter, matter_transaction
 from mulin.apps.voice.models import Commitment, Matter, ResponseClass
@@ -20,15 +25,13 @@ from mulin.apps.voice.queries.dispatches import is_viewer_of_unit
 from mulin.apps.voice.rules import deadlines
 from mulin.apps.voice.rules.commitments import NEAREST_DEADLINE_MARKER
 from mulin.apps.voice.rules.deadlines import TimeAllowance
-from mulin.apps.voice.rules.matter import LIVE, UNANSWERED, Phase
+from mulin.apps.voice.rules.matter import LIVE, UNANSWERED, MatterState, Phase
 from mulin.apps.voice.rules.pausing import PAUSE_REASONS
 from mulin.core.dates import end_of_day, to_deadline_day, to_local_date
 from mulin.core.events import MatterLate, publish_event
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.groups.models import GroupKind
 from mulin.core.groups.queries import get_community_committee, get_subdistrict_office
 from mulin.core.i18n.language import format_short_date
-from mulin.core.places.queries import is_community_alone
 from mulin.core.records.calendar import load_working_calendar
 from mulin.core.records.workdays import WorkingCalendar
 from mulin.core.records.writing import write_to_register
@@ -65,9 +68,13 @@ def get_response_class_on_date(code: str, day: date) -> ResponseClass:
     return response_class
 
 
+def _get_response_class(state: MatterState) -> ResponseClass:
+    return ResponseClass.objects.get(code=state.klass, starts_on=state.klass_from)
+
+
 def get_matter_response_class(locked: MatterTransaction) -> ResponseClass:
     """Return the version of the response class (time limit) under which a matter was opened."""
-    return ResponseClass.objects.get(code=locked.state.klass, starts_on=locked.state.klass_from)
+    return _get_response_class(locked.state)
 
 
 def _find_working_calendar(response_class: ResponseClass) -> WorkingCalendar | None:
@@ -104,13 +111,12 @@ def compute_deadline_with_older_voice(locked: MatterTransaction, recorded_at: da
     return min(shifted_due, due).isoformat()  # linking a report may never postpone a deadline
 
 
-def _compute_dates_after_pause(locked: MatterTransaction, until: date, now: datetime) -> dict[str, Any]:
+def compute_dates_after_pause(state: MatterState, until: date, now: datetime) -> dict[str, Any]:
     """Return a pause's payload: the matter's later deadline ("due") and each open commitment's later day ("days")."""
-    state = locked.state
     if state.own_due is None:
         return {}  # the clock is not running, so `apply_entry` will refuse the pause
 
-    calendar = _find_working_calendar(get_matter_response_class(locked))
+    calendar = _find_working_calendar(_get_response_class(state))
     extend_deadline = partial(deadlines.extend_deadline_for_pause, at=now, until=until, working=calendar)
     dates: dict[str, Any] = {"due": extend_deadline(state.own_due).isoformat()}
     if state.open_commitments:
@@ -134,7 +140,7 @@ def pause_matter_clock(
             raise Refusal(_("承办单位不能自行挂起，请联系社区办理。"))
 
         payload: dict[str, Any] = {"reason": reason, "until": clean_due_date(until, locked), "text": text.strip()}
-        payload |= _compute_dates_after_pause(locked, until, locked.acted_at)
+        payload |= compute_dates_after_pause(locked.state, until, locked.acted_at)
         locked.apply_entry("paused", payload)
         save_commitment_dates(locked.matter, locked.state)
         return locked.save_and_notify()
@@ -147,7 +153,7 @@ def resume_matter_clock(*, number: str, by: Viewer, now: datetime, on: date | No
         return locked.save_and_notify()
 
 
-def _compute_dates_after_resuming(locked: MatterTransaction, now: datetime) -> dict[str, Any]:
+def compute_dates_after_resuming(state: MatterState, now: datetime) -> dict[str, Any]:
     """Return the dates that a "resumed" entry changes, which are none unless the pause ends ahead of time.
 
     Pausing moved every date on by the whole planned pause. The new dates start again from `unpaused_due`, the date
@@ -156,11 +162,10 @@ def _compute_dates_after_resuming(locked: MatterTransaction, now: datetime) -> d
     "days" holds the commitments' new dates, of which the nearest becomes the matter's deadline. If no commitment was
     moved by the pause, "due" holds the new deadline instead.
     """
-    state = locked.state
     if state.paused_at is None or state.paused_until is None or now >= end_of_day(state.paused_until):
         return {}
 
-    calendar = _find_working_calendar(get_matter_response_class(locked))
+    calendar = _find_working_calendar(_get_response_class(state))
     resume_deadline = partial(deadlines.compute_resumed_deadline, paused_at=state.paused_at, at=now, working=calendar)
     commitment_days = {
         commitment.id: to_deadline_day(resume_deadline(end_of_day(commitment.unpaused_due))).isoformat()
@@ -177,16 +182,13 @@ def _compute_dates_after_resuming(locked: MatterTransaction, now: datetime) -> d
 def resume_locked_matter_clock(locked: MatterTransaction, now: datetime) -> None:
     """End the pause of a matter that is already locked; the caller saves it."""
     # An entry without the key "due" is read as one of an earlier release, so "" is written if there is no new deadline.
-    locked.apply_entry("resumed", {"due": "", **_compute_dates_after_resuming(locked, now)})
+    locked.apply_entry("resumed", {"due": "", **compute_dates_after_resuming(locked.state, now)})
     save_commitment_dates(locked.matter, locked.state)
 
 
 def _list_overdue_matters(now: datetime) -> QuerySet[Matter, tuple[str, str, date, datetime | None, int, str]]:
     """Return the overdue matters that can still be escalated; `told` is how many steps have been taken."""
-    # Some installations are run by a single community, without its sub-district office. Nobody above the community
-    # would see an escalation there, so it stops at the community.
-    last_step = deadlines.COMMUNITY if is_community_alone() else len(deadlines.STEPS)
-    late = Matter.objects.filter(phase__in=[*LIVE], due_at__lte=now, told__lt=last_step)
+    late = Matter.objects.filter(phase__in=[*LIVE], due_at__lte=now, told__lt=get_last_escalation_step())
     return late.order_by("pk").values_list("thread__number", "klass", "klass_from", "due_at", "told", "holder__kind")
 
 
@@ -204,11 +206,6 @@ def resume_expired_pauses(*, now: datetime) -> int:
     return resumed_count
 
 
-def _count_steps_passed(steps_taken: int, holder_kind: str) -> int:
-    """Return how many steps of escalation lie behind a matter; above the office's own there are only its leaders."""
-    return max(steps_taken, deadlines.OFFICE) if holder_kind == GroupKind.OFFICE else steps_taken
-
-
 def escalate_overdue_matters(*, now: datetime) -> int:
     """Escalate each overdue matter whose next step is due, and return the number of steps taken.
 
@@ -224,8 +221,8 @@ def escalate_overdue_matters(*, now: datetime) -> int:
     response_classes = {(row.code, row.starts_on): row for row in ResponseClass.objects.all()}
     steps = 0
     for number, code, starts_on, due, told, holder_kind in overdue:
-        steps_taken = _count_steps_passed(told, holder_kind)
-        thresholds = _get_escalation_threshold_hours(response_classes[code, starts_on])
+        steps_taken = count_steps_passed(told, holder_kind)
+        thresholds = get_escalation_threshold_hours(response_classes[code, starts_on])
         if deadlines.is_escalation_due(due, steps_taken, thresholds, now=now):
             with write_to_register(by=SYSTEM, now=now) as writer:
                 steps += _escalate_overdue_matter_one_level(lock_matter(writer, number), now)
@@ -258,10 +255,6 @@ def _record_missed_commitments(now: datetime) -> None:
             locked.save_and_notify()
 
 
-def _get_escalation_threshold_hours(response_class: ResponseClass) -> tuple[int, ...]:
-    return (response_class.tell_community, response_class.tell_office, response_class.tell_leaders)
-
-
 def _escalate_overdue_matter_one_level(locked: MatterTransaction, now: datetime) -> int:
     """Tell the next level that a matter is overdue; return the number of steps taken, 1 or 0."""
     state = locked.state
@@ -270,8 +263,8 @@ def _escalate_overdue_matter_one_level(locked: MatterTransaction, now: datetime)
     # Checked again under the lock: the caller chose the matter from an unlocked query.
     if state.phase not in LIVE:
         return 0
-    thresholds = _get_escalation_threshold_hours(get_matter_response_class(locked))
-    steps_passed = _count_steps_passed(state.escalation_steps, matter.holder.kind)
+    thresholds = get_escalation_threshold_hours(get_matter_response_class(locked))
+    steps_passed = count_steps_passed(state.escalation_steps, matter.holder.kind)
     # Whoever enters a matter late needs time to enter the rest of it, so the waits count from then.
     overdue_since = max(state.due, state.entered_late_at) if state.due and state.entered_late_at else state.due
     if not deadlines.is_escalation_due(overdue_since, steps_passed, thresholds, now=now):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime
+from datetime import date, datetime
 from uuid import UUID
 
 from django.utils.translation import gettext as _
@@ -28,12 +28,12 @@ def _lock_running_dispatch(locked: MatterTransaction, dispatch: UUID) -> Dispatc
     return running
 
 
-def record_unit_told(*, number: str, dispatch: UUID, by: Viewer, now: datetime) -> None:
+def record_unit_told(*, number: str, dispatch: UUID, by: Viewer, now: datetime, on: date | None = None) -> None:
     """Record that a worker has told the unit herself (我已告知); a proof that is there already stays."""
-    with matter_transaction(number, PERMISSION, by=by, now=now) as locked:
+    with matter_transaction(number, PERMISSION, by=by, now=now, on=on) as locked:
         running = _lock_running_dispatch(locked, dispatch)
         this_dispatch = Dispatch.objects.filter(pk=running.pk)
-        if record_delivery(this_dispatch, Dispatch.Proof.TOLD, now):
+        if record_delivery(this_dispatch, Dispatch.Proof.TOLD, locked.acted_at):
             this_dispatch.update(told_by=by.ref)
 
 

@@ -423,6 +423,14 @@ def recompute_matter_outcome(locked: MatterTransaction) -> None:
     locked.apply_entry("recounted", {"outcome": str(outcome), "share": share}, on_behalf_of="")
 
 
+def recompute_outcome_after_leaving(locked: MatterTransaction) -> None:
+    """Recompute a matter's outcome without the speakers who left it, perhaps on a day before the others evaluated."""
+    if locked.done_at:
+        last_evaluated_at = locked.matter.evaluations.aggregate(last=Max("at"))["last"]
+        locked.done_at = max(filter(None, (locked.done_at, last_evaluated_at, locked.state.reported_at)))
+    recompute_matter_outcome(locked)
+
+
 def _reopen_and_escalate_matter(locked: MatterTransaction) -> None:
     """Reopen a matter one escalation level higher; at the top level, request a meeting.
 
@@ -557,7 +565,14 @@ def close_evaluation_windows(*, now: datetime) -> int:
 
 
 def record_call_attempt(
-    *, voice: Voice, declined: bool, again_at: datetime | None, by: Viewer, now: datetime, key: str = ""
+    *,
+    voice: Voice,
+    declined: bool,
+    again_at: datetime | None,
+    by: Viewer,
+    now: datetime,
+    key: str = "",
+    on: date | None = None,
 ) -> None:
     """Record a follow-up call that produced no evaluation.
 
@@ -574,9 +589,10 @@ def record_call_attempt(
         if link is None:
             raise Refusal(_("该事项不在回访期内，无需再拨打。"))
 
-        require_speaker_present(voice, to_local_date(now), by)
+        called_at = act_times.date_step_on_voice(on, heard_at=voice.heard_at, now=now) or now
+        require_speaker_present(voice, to_local_date(called_at), by)
         if again_at and not declined:
-            require(again_at > now, _("再次拨打的时间须晚于当前时间。"))
+            require(again_at > called_at, _("再次拨打的时间须晚于当前时间。"))
             window_ends = link.matter.window_ends
             if window_ends and again_at >= window_ends:
                 raise Refusal(_("评价于 %(day)s 截止，请约在此之前。") % {"day": language.format_deadline(window_ends)})
@@ -585,8 +601,10 @@ def record_call_attempt(
         earlier_tries = link.tries if link.rung_round == link.matter.round else 0
         link.tries = (earlier_tries or 0) + 1
         link.rung_round = link.matter.round
-        link.rung_at = now
-        link.ring_at = None if declined else again_at
-        link.declined_at = now if declined else None
+        # A call that is entered after a later one is counted, but what was said in the later one stands.
+        if not (earlier_tries and link.rung_at and to_local_date(link.rung_at) > to_local_date(called_at)):
+            link.rung_at = called_at
+            link.ring_at = None if declined else again_at
+            link.declined_at = called_at if declined else None
         link.save(update_fields=["rung_round", "tries", "rung_at", "ring_at", "declined_at"])
         idempotency.store_form_token_result(key, voice.thread.number)

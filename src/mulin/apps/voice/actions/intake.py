@@ -351,6 +351,13 @@ def record_voice(
     return receipt
 
 
+def _date_speakers_step(voice: Voice, day: date | None, writer: RegisterWriter) -> datetime | None:
+    """Return the moment of an earlier day's step that a worker enters for a speaker, or None if it happens now."""
+    if day is None or not gate.has_permission(writer.by, "voice.record", voice):
+        return None
+    return act_times.date_step_on_voice(day, heard_at=voice.heard_at, now=writer.now)
+
+
 def add_voice_supplement(
     *,
     number: str,
@@ -363,6 +370,7 @@ def add_voice_supplement(
     urgent: bool = False,
     was_asked: bool = False,
     key: str = "",
+    on: date | None = None,
 ) -> Correction | None:
     """Add a supplement to one's own voice, keeping the original; return None if the form token was already used.
 
@@ -398,6 +406,7 @@ def add_voice_supplement(
             **store_resident_photos(voice.thread, photos, role="added", now=now),
         }
         payload |= recordings.build_recording_payload(checked_recording)
+        payload |= act_times.build_act_payload(_date_speakers_step(voice, on, writer))
         writer.add_entry(voice.thread, "corrected", payload, on_behalf_of=get_represented_speaker(by, voice))
         idempotency.store_form_token_result(key, number)
 
@@ -409,7 +418,7 @@ def add_voice_supplement(
         return supplement
 
 
-def confirm_transcribed_voice_text(*, number: str, by: Viewer, now: datetime) -> Voice:
+def confirm_transcribed_voice_text(*, number: str, by: Viewer, now: datetime, on: date | None = None) -> Voice:
     """Confirm that the words somebody else recorded are the speaker's; confirming again changes nothing."""
     with write_to_register(by=by, now=now) as writer:
         voice = lock_voice(number)
@@ -422,9 +431,11 @@ def confirm_transcribed_voice_text(*, number: str, by: Viewer, now: datetime) ->
             raise Refusal(_("该诉求由您登记，您不能代反映人确认，请交由其他同事办理。"))
 
         if voice.confirmed_at is None:
-            voice.confirmed_at = now
+            done_at = _date_speakers_step(voice, on, writer)
+            voice.confirmed_at = done_at or now
             voice.save(update_fields=["confirmed_at"])
-            writer.add_entry(voice.thread, "confirmed", {}, on_behalf_of=get_represented_speaker(by, voice))
+            payload = act_times.build_act_payload(done_at)
+            writer.add_entry(voice.thread, "confirmed", payload, on_behalf_of=get_represented_speaker(by, voice))
     return voice
 
 
@@ -508,7 +519,7 @@ def _erase_withdrawn_voice(writer: RegisterWriter, voice: Voice, *, by: Viewer, 
     delete_resident_attachments(voice, by=by, now=now)
 
 
-def withdraw_voice(*, number: str, by: Viewer, now: datetime, forget: bool = False) -> Voice:
+def withdraw_voice(*, number: str, by: Viewer, now: datetime, forget: bool = False, on: date | None = None) -> Voice:
     """Withdraw one's own report (voice); a matter with other reports continues. `forget` also erases the text."""
     with write_to_register(by=by, now=now) as writer:
         locked_matter = speakers.lock_matter_of_voice(writer, number)
@@ -517,16 +528,19 @@ def withdraw_voice(*, number: str, by: Viewer, now: datetime, forget: bool = Fal
         require_active_voice(voice)
         speakers.forbid_withdrawal_by_interested_staff(by, voice, locked_matter)
 
+        done_at = _date_speakers_step(voice, on, writer)
+
         voice.state = Voice.State.WITHDRAWN
         voice.due_at = None
         voice.save(update_fields=["state", "due_at"])
-        writer.add_entry(voice.thread, "withdrawn", {}, on_behalf_of=get_represented_speaker(by, voice))
+        payload = act_times.build_act_payload(done_at)
+        writer.add_entry(voice.thread, "withdrawn", payload, on_behalf_of=get_represented_speaker(by, voice))
         if voice.thread.kind == "voice":  # a thread that has become a matter's keeps the matter's state
             writer.update_thread(voice.thread, state=Voice.State.WITHDRAWN, due=None)
 
         if forget:
             _erase_withdrawn_voice(writer, voice, by=by, now=now)
-        speakers.refresh_matter_evaluators([voice], writer)
+        speakers.refresh_matter_evaluators([voice], writer, done_at=done_at)
     return voice
 
 

@@ -240,11 +240,15 @@ def build_voice_unlink_payload(locked: MatterTransaction, voice: Voice, reason: 
     payload: dict[str, Any] = {"voice": voice.thread.number, "reason": reason}
     remaining_numbers = [number for number in state.voices if number != voice.thread.number]
     was_reopened = state.round > 1  # the clock then runs from the reopening, not from any report
-    governs_clock = voice.recorded_at == state.clock_start
+    governs_clock = state.clock_start in {voice.recorded_at, voice.heard_at}  # the latter if it was entered late
     if was_reopened or not governs_clock or not remaining_numbers:
         return payload
 
-    new_start = Voice.objects.filter(thread__number__in=remaining_numbers).earliest("recorded_at").recorded_at
+    links = locked.matter.links.filter(voice__thread__number__in=remaining_numbers, undone_at=None)
+    new_start = min(
+        act_times.compute_clock_start(heard_at=heard_at, recorded_at=recorded_at, accepted_at=linked_at)
+        for heard_at, recorded_at, linked_at in links.values_list("voice__heard_at", "voice__recorded_at", "at")
+    )
     payload["clock_start"] = max(new_start, state.clock_start).isoformat()
 
     if state.own_due is not None and state.phase in UNANSWERED:  # `own_due` is the deadline apart from any hotline's
@@ -252,7 +256,9 @@ def build_voice_unlink_payload(locked: MatterTransaction, voice: Voice, reason: 
     return payload
 
 
-def unlink_voice_from_matter(*, voice: str, matter: str, by: Viewer, now: datetime, reason: str) -> Matter:
+def unlink_voice_from_matter(
+    *, voice: str, matter: str, by: Viewer, now: datetime, reason: str, on: date | None = None
+) -> Matter:
     """Unlink a voice from a matter; the voice waits again, with its original deadline."""
     if not reason.strip():
         raise Refusal(_("请填写移出原因。"))
@@ -268,22 +274,27 @@ def unlink_voice_from_matter(*, voice: str, matter: str, by: Viewer, now: dateti
         if is_founding_voice_of_merged_matter:
             raise Refusal(_("该诉求随原事项合并进来，不能单独移出。如需分开办理，请使用“取消合并”。"))
 
+        locked.date_steps(on)
         locked.apply_entry("unlinked", build_voice_unlink_payload(locked, locked_voice, reason.strip()))
+        undo_voice_links(locked.matter, [locked_voice], now=locked.acted_at)
+        payload = {"matter": matter, "reason": reason.strip(), **act_times.build_act_payload(locked.done_at)}
         if locked.state.phase in JUDGING:
-            evaluations.recompute_matter_outcome(locked)
+            evaluations.recompute_outcome_after_leaving(locked)
 
-        undo_voice_links(locked.matter, [locked_voice], now=now)
         locked_voice.due_at = locked_voice.cap_at_hotline_deadline(
             deadlines.add_time_allowance(locked_voice.recorded_at, _FIRST_RESPONSE_TIME)
         )
         locked_voice.state = Voice.State.WAITING
         locked_voice.save(update_fields=["state", "due_at"])
 
-        writer.add_entry(locked_voice.thread, "unlinked_from", {"matter": matter, "reason": reason.strip()})
+        writer.add_entry(locked_voice.thread, "unlinked_from", payload)
         writer.update_thread(locked_voice.thread, state=Voice.State.WAITING, due=locked_voice.due_at, continues_in="")
         return locked.save_and_notify()
 
 
 def undo_voice_links(matter: Matter, voices: Sequence[Voice], *, now: datetime) -> None:
-    """Mark the links between these voices and a matter as undone."""
-    VoiceLink.objects.filter(matter=matter, voice__in=voices, undone_at__isnull=True).update(undone_at=now)
+    """Mark the links between these voices and a matter as undone at `now`, which may be an earlier day's moment."""
+    links = VoiceLink.objects.filter(matter=matter, voice__in=voices, undone_at__isnull=True)
+    for linked_at in links.filter(at__gt=now).values_list("at", flat=True):
+        act_times.require_after_linking(to_local_date(now), linked_at)
+    links.update(undone_at=now)

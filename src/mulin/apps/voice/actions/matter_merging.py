@@ -14,7 +14,7 @@ A matter's state has `hotline_deadlines`, by voice number. `state.own_due` is it
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import datetime
+from datetime import date, datetime
 from typing import Any
 
 from django.utils.translation import gettext as _
@@ -23,7 +23,6 @@ from mulin.apps.voice.actions import assistance, evaluations, speaker_marks
 from mulin.apps.voice.actions.categories import record_category_decision
 from mulin.apps.voice.actions.deadlines import compute_response_deadline, get_matter_response_class
 from mulin.apps.voice.actions.dispatch_texts import ReleasedContent, store_dispatch_text
-from mulin.apps.voice.actions.evaluations import recompute_matter_outcome
 from mulin.apps.voice.actions.intake import lock_voice
 from mulin.apps.voice.actions.linking import (
     build_hotline_deadline_payload,
@@ -36,6 +35,7 @@ from mulin.apps.voice.actions.matter_creation import clean_matter_text, create_m
 from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter, matter_transaction
 from mulin.apps.voice.models import Matter, Voice, VoiceLink
 from mulin.apps.voice.queries import proposals
+from mulin.apps.voice.rules import act_times
 from mulin.apps.voice.rules.matter import JUDGING, UNANSWERED, Phase
 from mulin.apps.voice.rules.tickets import TICKET_DUE_SET
 from mulin.core import gate
@@ -52,16 +52,25 @@ from mulin.core.refusals import Refusal
 PHASES_WITH_DUE_DATE = frozenset({Phase.PROMISED, Phase.PLANNED})
 
 
-def _move_voice_links(
-    voices: Sequence[Voice], *, from_matter: Matter, to_matter: Matter, by: Viewer, now: datetime, reason: str
-) -> None:
+def _date_step_on_both(source: MatterTransaction, target: MatterTransaction, day: date | None) -> None:
+    """Put a step that concerns two matters at the same moment in both."""
+    source.date_steps(day)
+    target.date_steps(day)
+    if day and source.done_at and target.done_at:
+        act_times.require_after_linking(day, target.matter.opened_at)
+        source.done_at = max(source.done_at, target.done_at)
+        target.done_at = source.done_at
+
+
+def _move_voice_links(voices: Sequence[Voice], *, away: MatterTransaction, to: MatterTransaction, reason: str) -> None:
     """Move voices' links from one matter to another."""
-    undo_voice_links(from_matter, voices, now=now)
+    writer = to.writer
+    undo_voice_links(away.matter, voices, now=to.acted_at)
     VoiceLink.objects.bulk_create(
-        VoiceLink(voice=voice, matter=to_matter, at=now, by=by.ref, reason=reason) for voice in voices
+        VoiceLink(voice=voice, matter=to.matter, at=to.acted_at, by=writer.by.ref, reason=reason) for voice in voices
     )
-    threads = [voice.thread_id for voice in voices]
-    Thread.objects.filter(pk__in=threads, kind="voice").update(continues_in=to_matter.thread.number, changed_at=now)
+    threads = Thread.objects.filter(pk__in=[voice.thread_id for voice in voices], kind="voice")
+    threads.update(continues_in=to.thread.number, changed_at=writer.now)
 
 
 def _list_voices_by_number(numbers: Sequence[str]) -> list[Voice]:
@@ -123,7 +132,7 @@ def _record_voices_joining(source: MatterTransaction, target: MatterTransaction,
     return voices
 
 
-def merge_matters(*, number: str, into: str, by: Viewer, now: datetime, reason: str) -> Matter:
+def merge_matters(*, number: str, into: str, by: Viewer, now: datetime, reason: str, on: date | None = None) -> Matter:
     """Merge one matter into another, to which its voices and receipts then lead. Undone by `unmerge_matter`.
 
     Nobody waits longer for an answer because of a merge: the matter due first must absorb the other.
@@ -143,7 +152,8 @@ def merge_matters(*, number: str, into: str, by: Viewer, now: datetime, reason: 
         target = locked_by_number[into]
         gate.require_permission(by, "matter.open", source.matter)
         gate.require_permission(by, "matter.open", target.matter)
-        _forbid_merge_losing_commitment(source, target, now)
+        _date_step_on_both(source, target, on)
+        _forbid_merge_losing_commitment(source, target, source.acted_at)
 
         source_answer_due = source.state.due if source.state.phase in UNANSWERED else None
         source.apply_entry("merged", {"into": into, "reason": reason})
@@ -155,7 +165,7 @@ def merge_matters(*, number: str, into: str, by: Viewer, now: datetime, reason: 
         if source_answer_due and target_answer_due and source_answer_due < target_answer_due:
             raise _build_merge_delays_deadline_refusal(source_answer_due, into)
 
-        _move_voice_links(voices, from_matter=source.matter, to_matter=target.matter, by=by, now=now, reason=reason)
+        _move_voice_links(voices, away=source, to=target, reason=reason)
         assistance.carry_over_assistance(source, target)
         source.save_and_notify()
         return target.save_and_notify()
@@ -197,7 +207,7 @@ def _mark_evaluator_flags_unsaved(locked: MatterTransaction) -> None:
     locked.saved_marks = {}
 
 
-def unmerge_matter(*, number: str, by: Viewer, now: datetime, reason: str) -> Matter:
+def unmerge_matter(*, number: str, by: Viewer, now: datetime, reason: str, on: date | None = None) -> Matter:
     """Undo a merge of two matters, even after delivery and evaluation, restoring reports and both deadlines.
 
     The matter returns to its earlier phase, with its commitments. A voice that was unlinked meanwhile stays
@@ -218,6 +228,7 @@ def unmerge_matter(*, number: str, by: Viewer, now: datetime, reason: str) -> Ma
                 % {"home": source.state.merged_into, "third": target.state.merged_into}
             )
 
+        _date_step_on_both(source, target, on)
         merged_voices = _list_voices_by_number(source.state.voices)
         voices = [voice for voice in merged_voices if voice.thread.number in target.state.voices]
         numbers_unlinked_meanwhile = set(source.state.voices) - {voice.thread.number for voice in voices}
@@ -229,7 +240,7 @@ def unmerge_matter(*, number: str, by: Viewer, now: datetime, reason: str) -> Ma
         for voice in voices:
             payload = build_voice_unlink_payload(target, voice, reason)
             target.apply_entry("unlinked", payload | {"back_to": number})
-        _move_voice_links(voices, from_matter=target.matter, to_matter=source.matter, by=by, now=now, reason=reason)
+        _move_voice_links(voices, away=target, to=source, reason=reason)
 
         _copy_hotline_deadlines_back(source, target, voices)
         _restore_state_before_merge(source, reason)
@@ -238,7 +249,7 @@ def unmerge_matter(*, number: str, by: Viewer, now: datetime, reason: str) -> Ma
 
         has_lost_evaluations = evaluation_count_before != len(target.state.evaluations_by_speaker)
         if has_lost_evaluations or target.state.phase in JUDGING:
-            evaluations.recompute_matter_outcome(target)
+            evaluations.recompute_outcome_after_leaving(target)
         target.save_and_notify()
         return source.save_and_notify()
 
@@ -278,6 +289,7 @@ def split_matter(
     reason: str,
     by: Viewer,
     now: datetime,
+    on: date | None = None,
 ) -> Matter:
     """Split some voices off into a new matter, which takes the number of the oldest of them.
 
@@ -290,7 +302,7 @@ def split_matter(
         raise Refusal(_("请填写拆分原因。"))
     text = clean_matter_text(title=title, description=description, category=category, klass=klass)
 
-    with matter_transaction(number, "matter.open", by=by, now=now) as source:
+    with matter_transaction(number, "matter.open", by=by, now=now, on=on) as source:
         split_voices = [lock_voice(voice_number) for voice_number in sorted({*voices})]
         split_voices.sort(key=lambda voice: (voice.recorded_at, voice.pk))
         if not split_voices:
@@ -306,25 +318,25 @@ def split_matter(
         level = source.state.level
         new_number = oldest_voice.thread.number
         # This entry is only for the history. It changes no state, so it is written directly, not by `apply_entry`.
-        source.writer.add_entry(
-            source.matter.thread, "split", {"into": new_number, "count": len(split_voices), "reason": reason}
-        )
-        undo_voice_links(source.matter, split_voices, now=now)
+        act_payload = act_times.build_act_payload(source.done_at)
+        split_payload = {"into": new_number, "count": len(split_voices), "reason": reason}
+        source.writer.add_entry(source.matter.thread, "split", split_payload | act_payload)
+        undo_voice_links(source.matter, split_voices, now=source.acted_at)
 
         is_escalated = bool(level)
         holder = source.matter.holder if is_escalated else get_community_committee(oldest_voice.place_path)
         _give_dispatch_text(source.writer, oldest_voice, category, holder)
-        extra_payload = _build_carried_over_payload(source, split_voices)
+        extra_payload = _build_carried_over_payload(source, split_voices) | {"out_of": number, "reason": reason}
         split_off = create_matter(
-            source.writer, split_voices, text, holder=holder, level=level, out_of=number, reason=reason, **extra_payload
+            source.writer, split_voices, text, holder=holder, level=level, done_at=source.done_at, **extra_payload
         )
         for voice in later_voices:
-            source.writer.add_entry(voice.thread, "linked_to", {"matter": new_number})
+            source.writer.add_entry(voice.thread, "linked_to", {"matter": new_number, **act_payload})
             source.writer.update_thread(voice.thread, continues_in=new_number)
         record_category_decision(split_off.matter, category, by=by, now=now)
 
         if source.state.phase in JUDGING:
-            recompute_matter_outcome(source)
+            evaluations.recompute_outcome_after_leaving(source)
         source.save_and_notify()
         publish_event(MatterOpened(new_number, text.title, split_off.matter.place_path, now))
         return split_off.save_and_notify()

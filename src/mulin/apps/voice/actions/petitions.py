@@ -49,7 +49,9 @@ def _clean_recused_staff(voice: Voice, refs: Iterable[str], now: datetime) -> st
     return " ".join(sorted(recused))
 
 
-def receive_petition(*, number: str, by: Viewer, now: datetime, aside: Sequence[str] = ()) -> Petition:
+def receive_petition(
+    *, number: str, by: Viewer, now: datetime, aside: Sequence[str] = (), on: date | None = None
+) -> Petition:
     """Refer a waiting report to the office as a petition, whose deadlines count from the day it was received.
 
     `aside` are the references of the staff who are recused from it.
@@ -64,7 +66,8 @@ def receive_petition(*, number: str, by: Viewer, now: datetime, aside: Sequence[
 
         day = to_local_date(voice.heard_at)
         payload = {"on": day.isoformat(), "limits": list(queries.get_petition_time_limits(day))}
-        entry = writer.add_entry(voice.thread, rules.RECEIVED, payload)
+        done_at = act_times.date_step_on_voice(on, heard_at=voice.heard_at, now=now)
+        entry = writer.add_entry(voice.thread, rules.RECEIVED, {**payload, **act_times.build_act_payload(done_at)})
         state = rules.compute_petition_state_from_entries([entry])
 
         voice.state = Voice.State.REFERRED

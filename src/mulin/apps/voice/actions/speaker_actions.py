@@ -55,15 +55,15 @@ def run_action_on_own_voice(
 
     actions: dict[str, Callable[[], object]] = {
         SpeakerAction.MORE: lambda: intake.add_voice_supplement(
-            number=number, words=text, for_unit=for_unit, by=by, now=now, key=key
+            number=number, words=text, for_unit=for_unit, by=by, now=now, key=key, on=on
         ),
-        SpeakerAction.CONFIRM: lambda: intake.confirm_transcribed_voice_text(number=number, by=by, now=now),
+        SpeakerAction.CONFIRM: lambda: intake.confirm_transcribed_voice_text(number=number, by=by, now=now, on=on),
         SpeakerAction.AGAIN: lambda: evaluations.reopen_closed_matter(
             voice=number, text=text, for_unit=for_unit, by=by, now=now, key=key, on=on
         ),
         SpeakerAction.SHOW: lambda: intake.set_voice_publication_consent(number=number, public=True, by=by, now=now),
         SpeakerAction.HIDE: lambda: intake.set_voice_publication_consent(number=number, public=False, by=by, now=now),
-        SpeakerAction.WITHDRAW: lambda: intake.withdraw_voice(number=number, by=by, now=now),
-        SpeakerAction.FORGET: lambda: intake.withdraw_voice(number=number, by=by, now=now, forget=True),
+        SpeakerAction.WITHDRAW: lambda: intake.withdraw_voice(number=number, by=by, now=now, on=on),
+        SpeakerAction.FORGET: lambda: intake.withdraw_voice(number=number, by=by, now=now, forget=True, on=on),
     }
     actions[what]()

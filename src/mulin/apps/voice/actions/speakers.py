@@ -37,19 +37,27 @@ def _list_unsettled_matter_numbers(voices: Iterable[Voice]) -> list[str]:
 
 
 def refresh_matter_evaluators(
-    voices: Iterable[Voice], writer: RegisterWriter, *, judge: Collection[str] = (), unjudged: Collection[str] = ()
+    voices: Iterable[Voice],
+    writer: RegisterWriter,
+    *,
+    judge: Collection[str] = (),
+    unjudged: Collection[str] = (),
+    done_at: datetime | None = None,
 ) -> None:
     """Recompute who may evaluate the unsettled matters of reports whose authors have changed.
 
     Call this inside `write_to_register`, with the voices already saved. The voices numbered in `judge` only followed
     and may evaluate from now on; evaluations made through those in `unjudged` were not their speakers'.
+    `done_at` is when the change happened, if that was on an earlier day.
     """
     for number in _list_unsettled_matter_numbers(voices):
         locked = lock_matter(writer, number)
+        if done_at:
+            locked.done_at = max(done_at, locked.state.clock_start)
         has_changed = speaker_marks.update_matter_evaluator_flags(locked, judge=judge, unjudged=unjudged)
         if has_changed:
             if locked.state.phase in JUDGING:
-                evaluations.recompute_matter_outcome(locked)
+                evaluations.recompute_outcome_after_leaving(locked)
             locked.save_and_notify()
 
 

@@ -12,18 +12,25 @@ from typing import Any
 
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.voice.actions.deadlines import compute_response_deadline
+from mulin.apps.voice.actions.deadlines import (
+    compute_dates_after_pause,
+    compute_dates_after_resuming,
+    compute_response_deadline,
+)
+from mulin.apps.voice.actions.escalations import save_matter_escalations
 from mulin.apps.voice.actions.projection import save_matter_state
 from mulin.apps.voice.actions.transition import lock_matter
 from mulin.apps.voice.models import Commitment, Evaluation, Matter, ResponseClass, Voice, VoiceLink
 from mulin.apps.voice.queries.act_days import CORRECTED_SEQ
 from mulin.apps.voice.rules import act_times
 from mulin.apps.voice.rules.act_times import DONE_AT
+from mulin.apps.voice.rules.assistance import ASSISTANCE_ASKED, ASSISTANCE_ENDED, ASSISTANCE_REPORTED
 from mulin.apps.voice.rules.corrections import Step, list_steps
 from mulin.apps.voice.rules.matter import apply_matter_entry
 from mulin.apps.voice.rules.second_thoughts import VERDICT_EVENT_TYPES
-from mulin.apps.voice.rules.state import FIRST_RULES, MatterState
+from mulin.apps.voice.rules.state import FIRST_RULES, CommitmentState, MatterState
 from mulin.core.dates import start_of_day, to_deadline_day, to_local_date
+from mulin.core.gate import SYSTEM
 from mulin.core.records.day_corrections import CorrectableDate, Text, write_date_correction_entry
 from mulin.core.records.models import Entry, Thread
 from mulin.core.records.writing import (
@@ -51,6 +58,13 @@ _MATTER_STEP_LABELS: dict[str, Text] = {
     "delivered": _("办结日期"),
     "explained": _("答复无法办理的日期"),
     "judged": _("回访日期"),
+    "paused": _("挂起日期"),
+    "resumed": _("恢复计时的日期"),
+    "recategorised": _("修改类别的日期"),
+    "merged": _("合并日期"),
+    ASSISTANCE_ASKED: _("增加协办单位的日期"),
+    ASSISTANCE_REPORTED: _("反馈协办情况的日期"),
+    ASSISTANCE_ENDED: _("取消协办的日期"),
 }
 _VERDICT_LABELS: dict[str, Text] = {"settled": _("结案日期"), "recounted": _("结案日期"), "reopened": _("重办日期")}
 
@@ -85,7 +99,7 @@ def _iter_step_dates(thread: Thread, labels: Mapping[str, Text]) -> Iterator[tup
 
 def list_step_dates(thread: Thread, labels: Mapping[str, Text]) -> list[CorrectableDate]:
     """Return the days of a thread's standing steps; `labels` names the wanted types of entry."""
-    return [day for _entry, day in _iter_step_dates(thread, labels)]
+    return [day for entry, day in _iter_step_dates(thread, labels) if _is_dated_by_staff(entry)]
 
 
 def _derive_opening_facts(day: date, *, matter: Matter, entry: EntryData) -> dict[str, str]:
@@ -109,6 +123,10 @@ def _is_dated_by_staff(entry: EntryData) -> bool:
         return entry.payload["how"] not in Evaluation.SELF_GIVEN
     if entry.verb == "linked":  # there may be hundreds, mostly made by residents
         return DONE_AT in entry.payload
+    if entry.verb in {"corrected", "withdrawn", "back_to_waiting"}:  # unless the speaker did it online
+        return entry.actor.startswith("login:")
+    if entry.verb == "resumed":  # a pause that runs out ends by itself
+        return entry.actor != SYSTEM.ref
     return "out_of" not in entry.payload  # a matter that was split off
 
 
@@ -162,6 +180,58 @@ def _correct_verdict_days(writer: RegisterWriter, matter: Matter) -> None:
             write_date_correction_entry(writer, matter.thread, corrected, right_day)
 
 
+def _get_deadline_day(dates: Mapping[str, Any], state: MatterState) -> date:
+    """Return the deadline that the dates in a pause's or resumption's payload give a matter."""
+    if dates.get("days"):
+        return date.fromisoformat(min(dates["days"].values()))
+    due = datetime.fromisoformat(dates["due"]) if dates.get("due") else state.own_due
+    return to_deadline_day(due or state.clock_start)
+
+
+def _recompute_pause_dates(state: MatterState, entry: EntryData) -> dict[str, Any]:
+    moment = act_times.get_act_time(entry)
+    if entry.verb == "paused":
+        return compute_dates_after_pause(state, date.fromisoformat(entry.payload["until"]), moment)
+
+    no_dates: dict[str, Any] = {"due": "", "days": {}} if "days" in entry.payload else {"due": ""}
+    return no_dates | compute_dates_after_resuming(state, moment)
+
+
+def _correct_pause_dates(writer: RegisterWriter, matter: Matter, state: MatterState, step: Step) -> EntryData:
+    """Return a pause's or resumption's entry with the dates that its day now gives, and record any change."""
+    entry = step.entry
+    dates = _recompute_pause_dates(state, entry)
+    if dates.items() <= entry.payload.items():
+        return entry
+
+    deadline = CorrectableDate(
+        name="",
+        label=_("办理时限"),
+        value=_get_deadline_day(entry.payload, state),
+        entry=(entry.verb, step.nth, "due"),
+        derive=lambda _day: dates,
+    )
+    write_date_correction_entry(writer, matter.thread, deadline, _get_deadline_day(dates, state))
+    return replace(entry, payload=entry.payload | dates)
+
+
+def _correct_deadlines_after_pauses(writer: RegisterWriter, matter: Matter) -> None:
+    """Move the deadline and the promised days by the time for which the matter now turns out to have been paused."""
+    entries = writer.list_thread_entries(matter.thread)
+    state: MatterState | None = None
+    commitments: dict[str, CommitmentState] = {}
+    for entry, step in zip(entries, list_steps(entries), strict=True):
+        if state and entry.verb in {"paused", "resumed"}:
+            state = apply_matter_entry(state, _correct_pause_dates(writer, matter, state, step))
+        else:
+            state = apply_matter_entry(state, entry)
+        if state:
+            commitments |= {commitment.id: commitment for commitment in state.commitments}
+
+    for uuid, commitment in commitments.items():
+        Commitment.objects.filter(uuid=uuid).update(due_on=commitment.due, first_on=commitment.original_due)
+
+
 def _derive_unpromised_work(due_on: date, *, work: dict[str, str]) -> dict[str, Any]:
     return {"unpromised": work | {"due": due_on.isoformat()}}
 
@@ -200,7 +270,29 @@ def _move_evaluation(matter: Matter, voice_number: str, was: date, moment: datet
     evaluation.save(update_fields=["at"])
 
 
-def _save_step_time(matter: Matter, step: Step, was: date) -> None:
+def _move_merge(writer: RegisterWriter, matter: Matter, into: str, was: date, moment: datetime) -> None:
+    """Put the other half of a merge, by which the reports joined the surviving matter, on the corrected day."""
+    target = lock_matter(writer, into).matter
+    left_links = matter.links.filter(undone_at__date=was)
+    numbers = set(left_links.values_list("voice__thread__number", flat=True))
+    for linked_at in (target.opened_at, *left_links.values_list("at", flat=True)):
+        act_times.require_after_linking(to_local_date(moment), linked_at)
+
+    for entry, day in _iter_step_dates(target.thread, {"linked": _("合并日期")}):
+        if entry.payload["voice"] in numbers and day.value == was:
+            write_date_correction_entry(writer, target.thread, day, to_local_date(moment))
+    target.links.filter(voice__thread__number__in=numbers, at__date=was).update(at=moment)
+    left_links.update(undone_at=moment)
+    _save_recomputed_matter(writer, target)
+
+
+def _save_recomputed_matter(writer: RegisterWriter, matter: Matter) -> None:
+    locked = lock_matter(writer, matter.thread.number)
+    save_matter_state(writer, locked.matter, locked.state)
+    save_matter_escalations(writer, locked.matter)
+
+
+def _save_step_time(writer: RegisterWriter, matter: Matter, step: Step, was: date) -> None:
     """Copy a step's corrected time to the rows that counts read and that the matter's state does not hold."""
     verb = step.entry.verb
     payload = step.entry.payload
@@ -219,17 +311,20 @@ def _save_step_time(matter: Matter, step: Step, was: date) -> None:
         commitments.filter(uuid__in=[payload["id"], *payload.get("also", ())]).update(delivered_at=moment)
     elif verb in {"explained", "declined"}:
         commitments.filter(dropped_at__date=was).update(dropped_at=moment)
+    elif verb == "merged":
+        _move_merge(writer, matter, payload["into"], was, moment)
     elif verb == "judged":
         _move_evaluation(matter, payload["voice"], was, moment)
 
 
 def follow_corrected_matter_days(matter: Matter, old_days: Mapping[str, Any], writer: RegisterWriter) -> None:
     """Recompute a matter after the days of its steps were corrected; its rules refuse an impossible order."""
+    if any(name.startswith(("opened_", "paused_", "resumed_")) for name in old_days):
+        _correct_deadlines_after_pauses(writer, matter)
     _correct_verdict_days(writer, matter)
     _correct_deadlines_of_unpromised_work(writer, matter)
 
-    locked = lock_matter(writer, matter.thread.number)
-    save_matter_state(writer, locked.matter, locked.state)
+    _save_recomputed_matter(writer, matter)
     for step in list_steps(writer.list_thread_entries(matter.thread)):
         if step.name in old_days:
-            _save_step_time(matter, step, old_days[step.name])
+            _save_step_time(writer, matter, step, old_days[step.name])

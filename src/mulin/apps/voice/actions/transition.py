@@ -15,6 +15,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.actions import notifying, speaker_marks
 from mulin.apps.voice.actions.confidential import forbid_naming_confidential_callers
 from mulin.apps.voice.actions.dispatch_projection import save_matter_dispatches
+from mulin.apps.voice.actions.escalations import save_matter_escalations
 from mulin.apps.voice.actions.projection import save_matter_state
 from mulin.apps.voice.actions.withheld_texts import withhold_personal_details
 from mulin.apps.voice.models import Matter, Voice
@@ -149,6 +150,10 @@ class MatterTransaction(FoldedTransaction[rules.MatterState]):
         """Queue the entry, so that `save_and_notify` later updates the rows and notifies the speakers."""
         self.new_entries.append(entry)
 
+    def _may_have_changed_escalations(self) -> bool:
+        is_or_was_overdue = any(due and due <= self.writer.now for due in (self.saved_state.due, self.state.due))
+        return is_or_was_overdue or any(act_times.is_entered_late(entry) for entry in self.new_entries)
+
     def save_and_notify(self) -> Matter:
         """Save the matter's columns and notify its speakers; call this once, after the last entry."""
         # This may add one more entry, which changes the marks in `self.state`, so it comes before anything is saved.
@@ -159,6 +164,8 @@ class MatterTransaction(FoldedTransaction[rules.MatterState]):
         marks = compute_evaluator_flags(self.state)
         speaker_marks.save_evaluator_flags_to_links(self.matter, before=self.saved_marks, after=marks)
         save_matter_dispatches(self.writer, self.matter, self.saved_state, self.state, self.new_entries)
+        if self._may_have_changed_escalations():
+            save_matter_escalations(self.writer, self.matter)
 
         self.saved_state = self.state
         self.saved_rounds = self.state.rounds

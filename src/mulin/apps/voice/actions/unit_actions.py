@@ -322,11 +322,11 @@ def reply_to_evaluation(
 
 
 def request_call_to_reporting_resident(
-    *, number: str, text: str, by: Viewer, now: datetime, key: str = ""
+    *, number: str, text: str, by: Viewer, now: datetime, key: str = "", on: date | None = None
 ) -> CallRequest:
     """Ask the service counter to contact a matter's speaker for the unit."""
     clean_text = _require_non_blank_text(text, _("请填写要了解的问题和方便联系的时间。"))[:300]
-    with _lock_matter_for_unit(number, by, now, key) as locked:
+    with _lock_matter_for_unit(number, by, now, key, on=on) as locked:
         if locked.is_replay:
             earlier_request = CallRequest.objects.filter(matter=locked.matter, text=clean_text).order_by("-pk").first()
             if earlier_request is not None:
@@ -336,7 +336,7 @@ def request_call_to_reporting_resident(
         locked.apply_entry("call_wanted", {})
         locked.save_and_notify()
         return CallRequest.objects.create(
-            matter=locked.matter, unit=locked.matter.holder, text=clean_text, asked_at=now
+            matter=locked.matter, unit=locked.matter.holder, text=clean_text, asked_at=locked.acted_at
         )
 
 

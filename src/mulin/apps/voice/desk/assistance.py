@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from datetime import datetime
-from functools import partial
 from typing import Any
 
 from django import forms
@@ -42,7 +41,10 @@ def build_assistance_actions(matter: Matter, viewer: Viewer, now: datetime) -> d
     def build_adding_form(*form_args: Any) -> AssistingUnitForm:
         busy_units = {matter.holder, *(assignment.unit for assignment in assignments if not assignment.done)}
         free_units = [unit for unit in list_units_for_place(matter.place_path) if unit not in busy_units]
-        return AssistingUnitForm(*form_args, units=free_units, label=_("协办内容（公开）"))
+        return add_act_day_field(AssistingUnitForm(*form_args, units=free_units, label=_("协办内容（公开）")))
+
+    def build_removal_form(*form_args: Any) -> AssistingUnitForm:
+        return add_act_day_field(AssistingUnitForm(*form_args, units=units, label=_("原因（公开）")))
 
     def build_report_form(*form_args: Any) -> AssistanceReportForm:
         form = AssistanceReportForm(*form_args, units=units, label=_("协办情况（公开）"))
@@ -78,7 +80,7 @@ def build_assistance_actions(matter: Matter, viewer: Viewer, now: datetime) -> d
         actions["unassist"] = Action(
             _("取消协办"),
             lambda form: assistance.remove_assisting_unit(**arguments, **form.cleaned_data),
-            partial(AssistingUnitForm, units=units, label=_("原因（公开）")),
+            build_removal_form,
             offered=is_running and bool(assignments),
             note=_("已收到协办通知的单位将收到取消通知。"),
             icon="minus",

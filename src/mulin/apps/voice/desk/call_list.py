@@ -23,6 +23,7 @@ from mulin.apps.voice.queries.call_list import (
 )
 from mulin.apps.voice.queries.disclosures import build_speaker_disclosure
 from mulin.apps.voice.queries.task_bars import match_voices_barred_to_caller
+from mulin.apps.voice.rules.act_times import format_act_moment
 from mulin.apps.voice.table import iter_call_list_rows
 from mulin.core.i18n.language import format_deadline
 from mulin.core.places.queries import get_community_title, list_permitted_places
@@ -59,7 +60,7 @@ def _build_call_attempts_cell(voice: Any) -> Cell:
     if voice.ring_at:
         call_again = _("%(when)s 再次拨打") % {"when": format_deadline(voice.ring_at)}
         return Cell(text, tags=((call_again, "gold"),))
-    note = _("%(when)s 未接通") % {"when": format_deadline(voice.rung_at)} if voice.rung_at else ""
+    note = _("%(when)s 未接通") % {"when": format_act_moment(voice.rung_at)} if voice.rung_at else ""
     return Cell(text, note=note)
 
 

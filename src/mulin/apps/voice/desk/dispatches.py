@@ -11,6 +11,7 @@ from typing import Any
 from django import forms
 from django.contrib import messages
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.actions import dispatches
 from mulin.apps.voice.actions.dispatch_proofs import record_dispatch_opened
@@ -27,12 +28,13 @@ from mulin.apps.voice.queries.dispatches import (
     is_viewer_of_unit,
     load_unit_reaches,
 )
+from mulin.apps.voice.rules.act_times import format_act_moment
 from mulin.apps.voice.rules.state import LIVE, Phase
 from mulin.core import gate
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.dates import to_local_date, to_local_time
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import TokenForm
-from mulin.core.i18n.language import format_short_date
 from mulin.core.notifications.failures import Failure
 from mulin.core.notifications.models import Channel
 from mulin.core.records import undo_window
@@ -53,9 +55,8 @@ class Status(StrEnum):
 
 
 def _format_moment(moment: datetime, now: datetime) -> str:
-    time = f"{to_local_time(moment):%H:%M}"
-    day = to_local_date(moment)
-    return time if day == to_local_date(now) else f"{format_short_date(day)} {time}"
+    is_today = to_local_date(moment) == to_local_date(now)
+    return f"{to_local_time(moment):%H:%M}" if is_today else format_act_moment(moment)
 
 
 @dataclass(frozen=True)
@@ -178,6 +179,12 @@ class DispatchForm(TokenForm):
     """A step on one dispatch. It names the one that the page showed, as the matter may have been reassigned since."""
 
     dispatch = forms.UUIDField(widget=forms.HiddenInput)
+
+
+class _ToldForm(DispatchForm):
+    """我已告知, with its day; the button in a dispatch's bar sends none, which means today."""
+
+    on = ActDayField(label=gettext_lazy("告知日期"))
 
 
 class ResendForm(DispatchForm):
@@ -311,9 +318,10 @@ class MatterDispatches:
         initial = {"dispatch": bar.dispatch.uuid, "mobile": bar.dispatch.mobile or bar.reach.mobile} if bar else {}
         saves_number = bar is not None and may_set_unit_contact(viewer, bar.dispatch.unit)
         build_form = partial(DispatchForm, initial=initial)
+        build_told_form = partial(_ToldForm, initial=initial)
 
-        def record_told(form: DispatchForm) -> None:
-            dispatches.record_unit_told(**arguments, dispatch=form.cleaned_data["dispatch"])
+        def record_told(form: _ToldForm) -> None:
+            dispatches.record_unit_told(**arguments, dispatch=form.cleaned_data["dispatch"], on=form.cleaned_data["on"])
 
         def undo_told(form: DispatchForm) -> None:
             dispatches.undo_unit_told(**arguments, dispatch=form.cleaned_data["dispatch"])
@@ -324,12 +332,20 @@ class MatterDispatches:
 
         told_message = _("已记为送达。如有误，可以撤回。")
         return {
-            "told": Action(_("我已告知"), record_told, build_form, offered=False, success=told_message),
+            "told": Action(
+                _("我已告知"),
+                record_told,
+                build_told_form,
+                offered=bar is not None and bar.status is not Status.DELIVERED,
+                success=told_message,
+                icon="check",
+                group=_("跟进"),
+            ),
             "untold": Action(_("撤回告知"), undo_told, build_form, offered=False, success=_("已撤回。")),
             COPY: Action(
                 _("复制到微信"),
                 record_told,
-                build_form,
+                build_told_form,
                 offered=bar is not None,
                 success=told_message,
                 note=_("复制不算送达。发给对方后，请点“我已告知”。"),

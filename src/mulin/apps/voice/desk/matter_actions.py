@@ -48,6 +48,7 @@ DATED_ACTIONS = frozenset(
     {
         *("urge", "watch", "look", "unwatch", "reply", "ask", "refer", "agree", "pause", "resume", "accept"),
         *("promise", "deliver", "report", "propose", "plan", "handover", "decline", "explain", "take"),
+        *("call", "category", "merge", "unmerge", "split", "unlink"),
     }
 )
 FREQUENT = ("urge", "deliver", "reply", "ask", "report", "propose", "handover", "decline")  # shown outside the menu too

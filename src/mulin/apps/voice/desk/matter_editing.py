@@ -33,12 +33,15 @@ def build_editing_actions(matter: Matter, kwargs: dict[str, Any]) -> dict[str, A
             **kwargs,
             into=parse_register_number(form.cleaned_data["number"]),
             reason=form.cleaned_data["reason"],
+            on=form.cleaned_data["on"],
         )
 
     def unlink_voice(form: Any) -> None:
         voice = parse_register_number(form.cleaned_data["number"])
         reason = form.cleaned_data["reason"]
-        linking.unlink_voice_from_matter(voice=voice, matter=matter.thread.number, reason=reason, by=by, now=now)
+        linking.unlink_voice_from_matter(
+            voice=voice, matter=matter.thread.number, reason=reason, by=by, now=now, on=form.cleaned_data["on"]
+        )
 
     return {
         "edit": edit_action(

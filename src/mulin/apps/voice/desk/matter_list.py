@@ -104,12 +104,14 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
 
     def merge_one_matter(number: str, data: dict[str, Any], now: datetime) -> None:
         if number != data["into"]:
-            matter_merging.merge_matters(number=number, into=data["into"], reason=data["reason"], by=by, now=now)
+            matter_merging.merge_matters(
+                number=number, into=data["into"], reason=data["reason"], by=by, now=now, on=data["on"]
+            )
 
     def build_merge_action(ticked: Sequence[Matter]) -> Action:
         note = _("其余事项均合并到保留的事项，之后可取消合并。")
         return build_bulk_action(
-            request, ticked, _("合并"), partial(BulkMergeForm, rows=ticked), merge_one_matter, note=note
+            request, ticked, _("合并"), partial(BulkMergeForm, rows=ticked), merge_one_matter, note=note, asks_day=True
         )
 
     def build_reply_action(ticked: Sequence[Matter]) -> Action:
@@ -119,8 +121,9 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
             _("批量答复"),
             build_public_textarea_form(_("答复内容（公开）")),
             lambda number, data, now: unit_actions.reply_to_evaluation(
-                number=number, text=data["text"], by=by, now=now
+                number=number, text=data["text"], by=by, now=now, on=data["on"]
             ),
+            asks_day=True,
             note=_("答复将以承办单位名义发布到每个所选事项，内容公开，不能撤回。"),
         )
         return with_saved_replies(request, action)

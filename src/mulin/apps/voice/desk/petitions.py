@@ -16,6 +16,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
 from mulin.apps.voice.actions import petitions as actions
+from mulin.apps.voice.desk.act_days import with_act_day
 from mulin.apps.voice.desk.voice_record import build_voice_detail_page, get_staff_voice_or_404
 from mulin.apps.voice.forms.petitions import STEPS, PetitionLimitsForm, RecusalForm
 from mulin.apps.voice.models import Petition, PetitionRule, Voice
@@ -134,7 +135,9 @@ def register_voice_as_petition(request: Request, number: str) -> HttpResponse:
         success=_("已登记为信访事项，由街道办书面告知和答复。"),
     )
     return serve_action(
-        request, build_voice_detail_page(viewer, voice, now, provisions=rules.list_petition_provisions()), action
+        request,
+        build_voice_detail_page(viewer, voice, now, provisions=rules.list_petition_provisions()),
+        with_act_day(action),
     )
 
 

@@ -121,3 +121,4 @@ class CallAttemptForm(TokenForm):
     """A form for a call that produced no evaluation; the submit button gives the reason."""
 
     again_at = MomentField(label=_("约定回电时间"), required=False)
+    on = ActDayField(label=_("拨打日期"))

@@ -28,10 +28,12 @@ from django.db.models import (
 from django.db.models.expressions import Combinable
 from django.db.models.fields.json import KeyTextTransform
 from django.db.models.functions import Cast, Coalesce, Greatest
+from django.db.models.lookups import In
 
 from mulin.apps.voice.models import Evaluation, Matter, Round
 from mulin.apps.voice.queries.act_days import match_done_before
 from mulin.apps.voice.queries.cached_counts import get_cached_count
+from mulin.apps.voice.queries.past_places import select_place_at
 from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
 from mulin.apps.voice.rules.act_times import get_act_time
 from mulin.apps.voice.rules.corrections import list_steps
@@ -44,6 +46,10 @@ from mulin.core.records.writing import EntryData, group_entries_by_thread
 from mulin.core.refusals import Refusal
 
 OverdueByThread = dict[int, tuple[datetime, str]]
+
+# The entries that make a voice wait again, and those that end its waiting.
+_WAITING_VERBS = ("back_to_waiting", "unlinked_from")
+_TRIAGE_VERBS = ("opened", "linked_to", "answered", "referred", "withdrawn", "petition_received")
 
 
 def _select_first_payload_value(entries: QuerySet[Entry], name: str) -> Subquery:
@@ -124,17 +130,29 @@ def match_matters_merged_before(until: datetime) -> Exists:
 def select_past_matter_category(until: datetime, matter: str = "") -> Combinable:
     """Return an expression for a matter's category at a past moment; `matter` is the lookup path to the matter."""
     prefix = f"{matter}__" if matter else ""
-    later_changes = Entry.objects.filter(thread=OuterRef(f"{prefix}thread"), verb="recategorised", at__gte=until)
+    later_changes = Entry.objects.filter(
+        ~match_done_before(until), thread=OuterRef(f"{prefix}thread"), verb="recategorised"
+    )
     former_category = _select_first_payload_value(later_changes.order_by("seq"), "was")
     return Coalesce(former_category, F(f"{prefix}category"), output_field=CharField())
 
 
 def select_past_voice_place(until: datetime) -> Combinable:
-    """Return an expression for a voice's place at a past moment, before any later transfer."""
+    """Return an expression for a voice's place at a past moment, before any later transfer or move of its place."""
     later_transfers = Entry.objects.filter(
         ~match_done_before(until), thread=OuterRef("thread"), verb="passed_on"
     ).order_by("seq")
-    return Coalesce(_select_first_payload_value(later_transfers, "from"), F("place_path"), output_field=CharField())
+    transferred_from = _select_first_payload_value(later_transfers, "from")
+    return Coalesce(transferred_from, select_place_at("heard_at"), output_field=CharField())
+
+
+def match_voices_waiting_at(until: datetime) -> Q:
+    """Return the condition that nobody had dealt with a voice at a past moment."""
+    # A ticket that was imported as finished ended on a day that Mulin does not know, and never waited here.
+    had_happened = match_done_before(until) | Q(payload__contains='"elsewhere":true')  # the payload is JSON text
+    steps = Entry.objects.filter(had_happened, thread=OuterRef("thread"), verb__in=[*_WAITING_VERBS, *_TRIAGE_VERBS])
+    last_verb = Subquery(steps.order_by("-seq").values("verb")[:1])
+    return Q(In(last_verb, _WAITING_VERBS)) | ~Q(Exists(steps))
 
 
 def find_matters_overdue_at_time(until: datetime) -> OverdueByThread:

@@ -14,6 +14,7 @@ from django.db.models.lookups import GreaterThan
 from mulin.apps.voice.models import RateRule, Round
 from mulin.apps.voice.queries import as_of
 from mulin.apps.voice.queries.cached_counts import select_community_path
+from mulin.apps.voice.queries.past_places import select_round_place
 from mulin.apps.voice.rules.rates import MIN_SAMPLE_SIZE, Rate, RateKind
 from mulin.apps.voice.rules.state import RoundResult
 
@@ -68,6 +69,7 @@ def _filter_matter_rounds_for_rates(scope: RateScope, month_field: str) -> Query
     number of speakers who had given a rating, and `pleased_then` the number of those who were satisfied.
     """
     rounds = Round.objects.filter(**{f"{month_field}__in": scope.months})
+    rounds = rounds.alias(counted_in=select_round_place(month_field))
     if scope.until:
         # A merged round is left out only if the merge had happened by then.
         rounds = rounds.exclude(result=RoundResult.MERGED, ended_at__lt=scope.until)
@@ -80,7 +82,7 @@ def _filter_matter_rounds_for_rates(scope: RateScope, month_field: str) -> Query
         rounds = rounds.exclude(result=RoundResult.MERGED)
 
     if scope.place:
-        rounds = rounds.filter(place_path__below=scope.place)
+        rounds = rounds.filter(counted_in__below=scope.place)
     if scope.unit:
         rounds = rounds.filter(unit__uuid=scope.unit)
     if scope.category:
@@ -242,7 +244,7 @@ def compute_rates_by_group(by: str, narrow: RateScope, *, now: datetime, least: 
     totals: dict[Any, dict[str, Any]] = {}
     for month_field, aggregates in _build_aggregates_by_month_field(now, narrow.until).items():
         keys = {
-            "community": select_community_path(),
+            "community": select_community_path("counted_in"),
             "unit": F("unit_id"),
             "category": F("matter__category"),
             "month": F(month_field),

@@ -10,7 +10,7 @@ from datetime import date, datetime
 from django.utils.translation import gettext as _
 
 from mulin.core.dates import start_of_day, to_local_date, to_local_time
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.language import format_deadline, format_short_date
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal, require
 
@@ -31,6 +31,12 @@ def get_act_day(entry: EntryData) -> date:
 def is_entered_late(entry: EntryData) -> bool:
     """Return whether a step was typed on a later day than it happened (补记)."""
     return get_act_day(entry) < to_local_date(entry.at)
+
+
+def format_act_moment(moment: datetime) -> str:
+    """Format when an act happened; one that was dated back stands at its midnight, and its hour is unknown."""
+    day = to_local_date(moment)
+    return format_short_date(day) if moment == start_of_day(day) else format_deadline(moment)
 
 
 def build_act_payload(done_at: datetime | None) -> dict[str, str]:
@@ -73,6 +79,11 @@ def require_after_hearing(day: date, heard_at: datetime) -> None:
 def require_within_round(day: date, clock_start: datetime) -> None:
     """Refuse a step on a matter before the day on which its clock started."""
     require_not_before(day, clock_start, _("日期不能早于受理或重办日期（%(day)s）。如该日期有误，请先更正。"))
+
+
+def require_after_linking(day: date, linked_at: datetime) -> None:
+    """Refuse a step that moves a report between matters before the day on which it, or a matter, was accepted."""
+    require_not_before(day, linked_at, _("日期不能早于受理或合并日期（%(day)s）。如该日期有误，请先更正。"))
 
 
 def require_after_result(day: date, reported_at: datetime) -> None:

@@ -9,6 +9,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries.voices import find_person_refusing_calls
+from mulin.apps.voice.rules.act_times import format_act_moment
 
 register = template.Library()
 _OWN_ACTIONS = {
@@ -128,3 +129,6 @@ def confirmation_status(*, confirmed_day: str, by_another_hand: bool) -> str:
 def refuses_calls(voice: Voice) -> bool:
     """Return whether a voice's number is withheld because consent to calls was withdrawn."""
     return find_person_refusing_calls(voice, now=timezone.now()) is not None
+
+
+register.filter("act_moment", format_act_moment)

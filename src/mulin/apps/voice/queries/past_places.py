@@ -1,0 +1,60 @@
+"""Where a report or matter lay when something happened to it, for counts by place.
+
+An open one follows a place that is moved or merged, but what happened before stays with the place of that time. In
+each function, `thread` and `path` are the lookups from the counted row to its thread and to its present place's path.
+"""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from django.db.models import CharField, F, OuterRef, Q, QuerySet, Subquery
+from django.db.models.expressions import Combinable
+from django.db.models.functions import Cast, Coalesce
+from django.db.models.lookups import LessThan
+
+from mulin.apps.voice.models import FormerPlace
+from mulin.apps.voice.queries.act_days import select_given_day
+from mulin.core.records.models import Entry
+
+
+def _select_place(had_not_left: Q, thread: str, path: str) -> Combinable:
+    former_places = FormerPlace.objects.filter(had_not_left, thread=OuterRef(thread), change__undone_at=None)
+    former_path = Subquery(former_places.order_by("until", "pk").values("place_path")[:1])
+    return Coalesce(former_path, F(path), output_field=CharField())
+
+
+def select_place_at(column: str, thread: str = "thread", path: str = "place_path") -> Combinable:
+    """Return an expression for a row's place at the moment in one of its columns."""
+    return _select_place(Q(until__gt=OuterRef(column)), thread, path)
+
+
+def select_place_before(end: str | datetime, thread: str = "thread", path: str = "place_path") -> Combinable:
+    """Return an expression for a row's place just before a month or deadline ended; a text names a column."""
+    return _select_place(Q(until__gte=OuterRef(end) if isinstance(end, str) else end), thread, path)
+
+
+def select_place_on(column: str, thread: str = "thread", path: str = "place_path") -> Combinable:
+    """Return an expression for a row's place on the day in one of its columns."""
+    return _select_place(Q(change__on__gt=OuterRef(column)), thread, path)
+
+
+def select_commitment_place(column: str) -> Combinable:
+    """Return an expression for a commitment's place at the moment in one of its columns."""
+    return select_place_at(column, "matter__thread", "matter__place_path")
+
+
+def select_round_place(month_field: str) -> Combinable:
+    """Return an expression for a round's place in the month by which it is counted: "due_month" or "end_month"."""
+    if month_field == "due_month":
+        return select_place_before("answer_due", "matter__thread")
+    return select_place_at("ended_at", "matter__thread")
+
+
+def annotate_step_place(entries: QuerySet[Entry]) -> QuerySet[Entry]:
+    """Give entries `counted_in`, the place of their report or matter on the day of their step."""
+    # Nothing is typed before it happens, so the day that staff gave matters only for an entry typed after the move.
+    was_dated_before = LessThan(OuterRef("given_day"), Cast("change__on", CharField()))
+    had_not_left = Q(until__gt=OuterRef("at")) | Q(was_dated_before)
+    place = _select_place(had_not_left, "thread", "thread__place_path")
+    return entries.alias(given_day=select_given_day()).annotate(counted_in=place)
