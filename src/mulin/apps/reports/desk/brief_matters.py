@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from django.db.models import QuerySet
+from django.db.models import F, QuerySet
 from django.http import Http404, HttpResponse
 from django.urls import reverse
 from django.utils import timezone
@@ -76,7 +76,7 @@ def select_brief_matters(request: Request, number: str) -> HttpResponse:
         title=_("选择事项"),
         subtitle=_("已加入 %(n)s 件") % {"n": len(chosen_ids)},
         parent=back_link,
-        rows=list_visible_matters(viewer, MatterFilters(), now=now),
+        rows=list_visible_matters(viewer, MatterFilters(), now=now).annotate(counted_in=F("place_path")),
         filters=[
             SearchFilter(_("标题或编号"), apply=filter_by_words, storable=True),
             ChoiceFilter(
