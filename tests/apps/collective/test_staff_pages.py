@@ -8,12 +8,14 @@ Its rent is tracked only from `counts_from` on, which is today unless given.
 
 from __future__ import annotations
 
+import json
 from uuid import uuid4
 
 from django.test import Client
 from django.urls import reverse
 
-from mulin.apps.collective.actions import rent_payments, resolutions, statements
+from mulin.apps.collective import board_text
+from mulin.apps.collective.actions import assets, rent_payments, resolutions, statements
 from mulin.apps.collective.desk.components import get_staff_url
 from mulin.core.access.models import Look
 from mulin.core.records.checks import run_integrity_checks
@@ -151,4 +153,37 @@ def test_an_assets_state_is_typed_late_but_does_not_replace_a_newer_one(village,
     form.open(form.url).submit(state="gone", note="已拆除", on=day(ago=20).isoformat())
 
     assert village.books.assets.get(code="Z04").state == "gone"
+    assert list(run_integrity_checks()) == []
+
+
+def test_a_statement_shows_each_assets_use_at_the_periods_end(village, keeper):
+    def read_uses(statement):
+        headings, rows = board_text.build_asset_table(json.loads(statement.content))
+        return headings[5], {row[0]: row[5] for row in rows}
+
+    def draw_up(ago):
+        return statements.create_account_statement(books=village.books, first=day(ago=60), last=day(ago=ago), **now)
+
+    now = as_system()
+    for name in ("水泵", "磨坊"):
+        said = {"code": "", "name": name, "where": "", "kind": "other", "state": "used"}
+        assets.add_or_update_asset(books=village.books, said=said, **now)
+    pump = village.books.assets.get(name="水泵")
+    form = Page(keeper, f"{build_books_url(village, 'assets')}?do=state&id={pump.uuid}")
+    form.submit(state="idle", on=day(ago=20).isoformat())
+    first_statement = draw_up(ago=5)
+
+    form.open(form.url).submit(state="gone", note="已报废", on=day(ago=10).isoformat())
+    assets.add_or_update_asset(books=village.books, said=said | {"state": "idle"}, **now)
+
+    heading, uses = read_uses(draw_up(ago=11))
+    assert heading == f"使用情况（{board_text.format_full_date(day(ago=11))}）"
+    assert (uses["水泵"], uses["磨坊"]) == ("闲置", f"自用（{board_text.format_full_date(day(ago=0))}）")
+    assert read_uses(draw_up(ago=10))[1]["水泵"] == "已处置 已报废"
+
+    Page(keeper, get_staff_url(village.books)).follow("更正日期").submit(assets_answered_1=day(ago=8).isoformat())
+    assert read_uses(draw_up(ago=10))[1]["水泵"] == "闲置"
+
+    first_statement.refresh_from_db()
+    assert read_uses(first_statement)[1]["水泵"] == "闲置"
     assert list(run_integrity_checks()) == []

@@ -10,6 +10,7 @@ from typing import Any, NamedTuple
 from django.db.models import Case, Exists, OuterRef, Q, Sum, Value, When
 
 from mulin.apps.collective import queries
+from mulin.apps.collective.asset_states import rewind_asset_states
 from mulin.apps.collective.models import KINDS, OPENING, TERMS, Asset, Books, Contract, Payout, build_rent_terms
 from mulin.apps.collective.rules import law, rent
 from mulin.core.dates import to_local_date
@@ -192,10 +193,24 @@ def list_public_board_leases(books: Books, today: date) -> list[BoardData]:
     ]
 
 
-def _serialize_asset(asset: Mapping[str, Any]) -> BoardData:
-    data = {name: asset[name] for name in (*ASSET_FIELDS, "let")}
-    data["missing"] = asset["missing_on"] is not None
+def _serialize_asset(asset: Mapping[str, Any], day: date) -> BoardData:
+    data = {name: asset[name] for name in (*ASSET_FIELDS, "let", "state_on") if name in asset}
+    data["missing"] = asset["missing_on"] is not None and asset["missing_on"] <= day
     return data
+
+
+def _list_assets(books: Books, day: date, today: date) -> list[BoardData]:
+    """Return the assets with their use on a day, the disposed ones last."""
+    running_leases = Contract.objects.filter(
+        assets=OuterRef("pk"), state="signed", starts_on__lte=day, ends_on__gte=day
+    )
+    rows = books.assets.annotate(let=Exists(running_leases)).order_by("pk")
+    assets: list[Any] = list(rows.values(*ASSET_FIELDS, "uuid", "let", "missing_on"))
+    if day < today:
+        assets = rewind_asset_states(books, assets, day)
+
+    assets.sort(key=lambda asset: asset["state"] == Asset.State.GONE)
+    return [_serialize_asset(asset, day) for asset in assets]
 
 
 def _serialize_payout(payout: Payout) -> BoardData:
@@ -211,20 +226,19 @@ def _serialize_payout(payout: Payout) -> BoardData:
     return data
 
 
-def build_public_accounts_content(books: Books, first: date, last: date, today: date) -> BoardData:
-    """Return a period's accounts together with today's assets, contracts and latest payouts."""
-    running_leases = Contract.objects.filter(
-        assets=OuterRef("pk"), state="signed", starts_on__lte=today, ends_on__gte=today
-    )
-    assets = books.assets.annotate(let=Exists(running_leases)).order_by("pk").values(*ASSET_FIELDS, "let", "missing_on")
-    assets_with_disposed_last = sorted(assets, key=lambda asset: asset["state"] == Asset.State.GONE)
+def build_public_accounts_content(
+    books: Books, first: date, last: date, today: date, assets_on: date | None = None
+) -> BoardData:
+    """Return a period's accounts with today's contracts and latest payouts, and the assets' use today or on a day."""
+    assets_on = assets_on or today
     payouts = books.payouts.exclude(state=Payout.State.DROPPED).select_related("thread").order_by("-pk")
     return {
         "day": today.isoformat(),
         "first": first.isoformat(),
         "last": last.isoformat(),
         **compute_account_summary(books, first, last),
-        "assets": [_serialize_asset(asset) for asset in assets_with_disposed_last],
+        **({"assets_on": assets_on.isoformat()} if assets_on < today else {}),
+        "assets": _list_assets(books, assets_on, today),
         "leases": list_public_board_leases(books, today),
         "payouts": [_serialize_payout(payout) for payout in payouts[:_PAYOUTS_SHOWN]],
     }

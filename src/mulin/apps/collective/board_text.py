@@ -226,21 +226,32 @@ def build_lease_description(lease: BoardData) -> LeaseDescription:
     )
 
 
+def _add_day(text: str, day: str | None) -> str:
+    if not (text and day):
+        return text
+    return _("%(name)s（%(title)s）") % {"name": text, "title": format_full_date(day)}
+
+
 def _describe_asset_use(asset: BoardData) -> str:
     if asset["missing"]:
         return _("最新资产表中未列出，正在核实")
     if asset["let"]:
         return _("已签合同")
-    if asset["state"] == Asset.State.LET:
+    # A state of a later day says nothing about the contracts that ran at the period's end.
+    if asset["state"] == Asset.State.LET and "state_on" not in asset:
         return _("账面为出租，但没有履行中的合同")
 
     state = str(Asset.State(asset["state"]).label) if asset["state"] else ""
-    return " ".join(filter(None, (state, asset["note"])))
+    return _add_day(" ".join(filter(None, (state, asset["note"]))), asset.get("state_on"))
 
 
 def build_asset_table(board: BoardData) -> tuple[list[str], list[list[str]]]:
     """Return the headings and rows of the table of a group's assets."""
-    headings = [_("资产"), _("类别"), _("面积"), _("账面价值"), _("坐落"), _("使用情况"), _("保管人")]
+    # Only the use is known for a past day, so a table that mixes two days names both.
+    assets_on = board.get("assets_on")
+    value_heading = _add_day(_("账面价值"), board["day"] if assets_on else None)
+    use_heading = _add_day(_("使用情况"), assets_on)
+    headings = [_("资产"), _("类别"), _("面积"), value_heading, _("坐落"), use_heading, _("保管人")]
     kind_labels = {kind.value: str(kind.label) for kind in Asset.Kind}
     rows = [
         [

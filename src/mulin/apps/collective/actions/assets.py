@@ -10,6 +10,7 @@ from typing import Any
 from django.utils.translation import gettext as _
 
 from mulin.apps.collective.actions.transaction import books_transaction
+from mulin.apps.collective.asset_states import build_former_states_fact
 from mulin.apps.collective.models import Asset, Books, Contract
 from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
@@ -99,12 +100,13 @@ def save_assets(
 
         new_assets = [asset for asset in rows if asset.pk is None]
         changed_assets = [asset for asset in (*rows, *missing_assets) if asset.pk]
+        facts = build_former_states_fact(changed_assets)
         Asset.objects.bulk_create(new_assets, batch_size=500)
         for asset in changed_assets:
             asset.save(update_fields=UPDATED_FIELDS)
 
         if new_assets or changed_assets:
-            locked.record_row_hashes(books.thread, "assets_listed", [*new_assets, *changed_assets])
+            locked.record_row_hashes(books.thread, "assets_listed", [*new_assets, *changed_assets], (), **facts)
 
 
 def add_or_update_asset(*, books: Books, said: Mapping[str, Any], by: Viewer, now: datetime, key: str = "") -> None:
@@ -158,13 +160,14 @@ def set_asset_state(
                 message_values = {"what": contract.what, "number": contract.thread.number}
                 raise Refusal(_("“%(what)s”的合同 %(number)s 尚未到期，请先终止合同。") % message_values)
 
+        facts = build_former_states_fact(assets) | build_day_fact(on, now)
         for asset in assets:
             asset.state = state or asset.state
             asset.note = note.strip()
             asset.missing_on = None
             asset.save()
 
-        locked.record_row_hashes(books.thread, "assets_answered", assets, (), **build_day_fact(on, now))
+        locked.record_row_hashes(books.thread, "assets_answered", assets, (), **facts)
         require_state_changes_in_order(books, locked.writer)
 
 

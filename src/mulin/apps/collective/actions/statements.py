@@ -34,10 +34,10 @@ def _get_or_create_statement(locked: BooksTransaction, statement: Statement, tit
 
 
 def create_account_statement(*, books: Books, first: date, last: date, by: Viewer, now: datetime) -> Statement:
-    """Freeze a statement of a period's accounts, with today's assets and contracts."""
+    """Freeze a statement of a period's accounts, with the assets' states at its end and today's contracts."""
     with books_transaction(books, by=by, now=now) as locked:
         require(first <= last <= locked.today, _("请选择公布期间。"))
-        content = board.build_public_accounts_content(books, first, last, locked.today)
+        content = board.build_public_accounts_content(books, first, last, locked.today, assets_on=last)
         last_line_id = queries.list_money_lines(books).aggregate(last_id=Max("pk"))["last_id"]
         statement = Statement(
             kind=Statement.Kind.ACCOUNT,
