@@ -116,6 +116,7 @@ def fill_roll(street: NewStreet) -> None:
     record_departure(person=add("甄老太", family), on=date(2025, 2, 3), died=True, **SYSTEM_NOW)
     record_departure(person=add("租三", lodgers), on=date(2024, 8, 9), **SYSTEM_NOW)
     record_departure(person=street.people["贺敏"], on=date(2026, 5, 6), **SYSTEM_NOW)
+    record_departure(person=street.people["贺敏"], on=date(2026, 7, 8), died=True, **SYSTEM_NOW)
     record_departure(person=street.people["段建军"], day_unknown=True, **SYSTEM_NOW)
     add_person(name="无门牌", place=street.community, arrival="moved_in", arrived_on=date(2026, 3, 1), **SYSTEM_NOW)
 
@@ -367,6 +368,26 @@ def test_a_list_neither_revives_a_consent_nor_hides_a_withdrawal(street: NewStre
     result = confirm_import(preview_records(street, "贺敏", {"同意": [consent | {"事项": "contact"}]}))
     assert (result.new, result.changed) == (1, 1)
     assert [row.withdrawn_at for row in person.consents.filter(purpose="contact")] == [NOW, NOW]
+
+
+def test_a_registered_resident_gets_her_move_and_her_later_death(street: NewStreet) -> None:
+    def preview_death(day: str) -> Page:
+        rows = [
+            ("姓名", "门牌", "居住状态", "迁出或去世日期", "档案记录"),
+            ("贺敏", "3-102", "已去世", day, '{"生前迁出日期": "2026-05-06"}'),
+        ]
+        preview = street.open("/desk/import/people/").submit(file=SimpleUploadedFile("名单.csv", build_csv(rows)))
+        endings = preview.main.xpath(".//input[@type='radio'][@value='ended']/@name")
+        return preview.press("按以上选择重新检查", **dict.fromkeys(endings, "ended"))
+
+    person = Person.objects.filter(pk=street.people["贺敏"].pk)
+    assert "迁出日期须早于去世日期" in preview_death("2026-05-01").text
+
+    result = confirm_import(preview_death("2026-07-08"))
+    assert (person.get().left_on, person.get().later_death_on) == (date(2026, 5, 6), date(2026, 7, 8))
+
+    undo_whole_import(result, by=SYSTEM, now=timezone.now())
+    assert (person.get().left_on, person.get().later_death_on) == (None, None)
 
 
 def test_a_file_is_no_approval_of_a_purpose(street: NewStreet) -> None:

@@ -17,6 +17,7 @@ from mulin.core.refusals import Refusal
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 
 LATEST_DAY = "latest_departure"  # of an undated departure, as a full export gives it
+MOVED_ON = "move_before_death"  # also from a full export
 _EARLIEST_DEPARTURE = date(1900, 1, 1)
 _MAX_QUOTED_LENGTH = 20  # characters of a wrong date that a message repeats
 # A heading about the resident's own death: 死亡日期, 是否死亡 or 是否在世, but not 户主是否死亡.
@@ -28,18 +29,22 @@ _BARE_DATE = re.compile(r"[\d\s/.:年月日号-]{4,}")
 
 @dataclass(frozen=True, slots=True)
 class Departure:
-    """A resident's departure or death; without a stated date, `day` is the latest possible one."""
+    """A resident's departure or death; without a stated date, `day` is the latest possible one.
+
+    `later_death_on` is set for somebody who moved away on `day` and died afterwards.
+    """
 
     day: date
     day_unknown: bool
     died: bool
+    later_death_on: date | None = None
 
     def describe(self) -> str:
         """Return the state that the resident will have, with the day if the list states one."""
-        state = _("已去世") if self.died else _("已迁出或去世")
+        state = _("已去世") if self.died or self.later_death_on else _("已迁出或去世")
         if self.day_unknown:
             return state
-        return _("%(name)s（%(title)s）") % {"name": state, "title": self.day.isoformat()}
+        return _("%(name)s（%(title)s）") % {"name": state, "title": (self.later_death_on or self.day).isoformat()}
 
 
 def read_departure(row: ImportRow, *, today: date) -> Departure | None:
@@ -60,7 +65,13 @@ def read_departure(row: ImportRow, *, today: date) -> Departure | None:
         quoted_text = row.text(ENDED_ON)[:_MAX_QUOTED_LENGTH]
         raise Refusal(_("迁出或去世日期“%(text)s”有误，请核对。") % {"text": quoted_text})
 
-    return Departure(day, day_unknown=False, died=died)
+    if not (died and row.text(MOVED_ON)):
+        return Departure(day, day_unknown=False, died=died)
+
+    moved_on = date.fromisoformat(row.text(MOVED_ON))
+    if not _EARLIEST_DEPARTURE <= moved_on < day:
+        raise Refusal(_("迁出日期须早于去世日期（%(day)s）。") % {"day": day.isoformat()})
+    return Departure(moved_on, day_unknown=False, died=False, later_death_on=day)
 
 
 def _is_death_by_heading(heading: str, cell: str) -> bool:

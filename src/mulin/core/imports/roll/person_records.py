@@ -28,6 +28,7 @@ TYPE_HEADING = "档案类别"  # empty for a resident
 _SELF = "本人"
 _DOORS = "名下房屋"
 _LATEST_DEPARTURE = "最迟离开日期"
+_MOVE_BEFORE_DEATH = "生前迁出日期"
 
 
 def _is_valid_consent(consent: Consent) -> bool:
@@ -115,11 +116,15 @@ class Link(NamedTuple):
 
 
 class PersonRecords(NamedTuple):
-    """A cell's records, the addresses of the flats that the person owns, and the bound of an undated departure."""
+    """A cell's records, the addresses of the flats that the person owns, and the bound of an undated departure.
+
+    `moved_on` is the day on which somebody moved away who died later; the row's own day is that of the death.
+    """
 
     links: list[Link]
     doors: list[str]
     latest_departure: date | None
+    moved_on: date | None
 
 
 def format_door(person: Person) -> str:
@@ -159,6 +164,8 @@ def format_person_records(person: Person, rows: Iterable[tuple[RecordType, Any]]
         fields[_DOORS] = doors
     if person.left_on and person.left_day_unknown:
         fields[_LATEST_DEPARTURE] = person.left_on.isoformat()
+    elif person.left_on and person.later_death_on:
+        fields[_MOVE_BEFORE_DEATH] = person.left_on.isoformat()
     return json.dumps(fields, ensure_ascii=False) if fields else ""
 
 
@@ -203,6 +210,10 @@ def _parse_link(record_type: RecordType, fields: dict[str, Any]) -> Link:
     return Link(record_type, people, values)
 
 
+def _parse_day(text: str) -> date | None:
+    return date.fromisoformat(text) if text else None
+
+
 def parse_person_records(text: str) -> PersonRecords:
     """Parse a cell of the column, or raise `Refusal`."""
     try:
@@ -211,14 +222,14 @@ def parse_person_records(text: str) -> PersonRecords:
             _parse_link(record_type, link) for record_type in RECORD_TYPES for link in fields.pop(record_type.word, ())
         ]
         doors = [_require_text(door) for door in fields.pop(_DOORS, ())]
-        day_text = fields.pop(_LATEST_DEPARTURE, "")
-        latest_departure = date.fromisoformat(day_text) if day_text else None
+        latest_departure = _parse_day(fields.pop(_LATEST_DEPARTURE, ""))
+        moved_on = _parse_day(fields.pop(_MOVE_BEFORE_DEATH, ""))
     except (ValueError, TypeError, KeyError, AttributeError, RecursionError, ValidationError) as error:
         raise Refusal(text) from error
 
     if fields:  # such as those of a later version, which must not be dropped unseen
         raise Refusal(text)
-    return PersonRecords(links, doors, latest_departure)
+    return PersonRecords(links, doors, latest_departure, moved_on)
 
 
 def describe_link(link: Link) -> str:
@@ -237,4 +248,6 @@ def describe_person_records(records: PersonRecords) -> str:
         texts.append(_("%(name)s（%(title)s）") % {"name": _("房东"), "title": _("、").join(records.doors)})
     if records.latest_departure:
         texts.append(_("不晚于 %(day)s 迁出或去世") % {"day": records.latest_departure})
+    if records.moved_on:
+        texts.append(_("生前已于 %(day)s 迁出") % {"day": records.moved_on})
     return _("、").join(texts)

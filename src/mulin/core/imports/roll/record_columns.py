@@ -13,7 +13,7 @@ from mulin.core.imports.place_index import PlaceIndex
 from mulin.core.imports.plan import Wrong
 from mulin.core.imports.questions import ImportDraft
 from mulin.core.imports.roll import mark_records
-from mulin.core.imports.roll.departures import LATEST_DAY
+from mulin.core.imports.roll.departures import LATEST_DAY, MOVED_ON
 from mulin.core.imports.roll.dwelling_columns import OWNER
 from mulin.core.imports.roll.fact_columns import list_distinct_values
 from mulin.core.imports.roll.guest_rows import GUEST_WORD, read_guest_rows
@@ -71,6 +71,7 @@ def _read_person_records(draft: ImportDraft, column: int) -> None:
         if text in records_by_text:
             draft.set_text(line.number, RECORDS, text)
             draft.set_text(line.number, LATEST_DAY, str(records_by_text[text].latest_departure or ""))
+            draft.set_text(line.number, MOVED_ON, str(records_by_text[text].moved_on or ""))
 
     def describe_cell(text: str) -> str:
         return describe_person_records(records_by_text[text]) if text in records_by_text else ""

@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import replace
-from datetime import datetime
+from datetime import date, datetime
 
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
@@ -96,7 +95,7 @@ class ResidentChanges:
             departure = self.departures[pk]
             arrived_on = find_last_arrival_day(person)
             if arrived_on and departure.day < arrived_on:  # the list's day is that of an earlier absence, or wrong
-                departure = replace(departure, day=to_local_date(self._now), day_unknown=True)
+                departure = _drop_day_before_arrival(departure, arrived_on, to_local_date(self._now))
 
             record_departure(
                 person=person,
@@ -106,6 +105,8 @@ class ResidentChanges:
                 by=self._by,
                 now=self._now,
             )
+            if departure.later_death_on:
+                record_departure(person=person, on=departure.later_death_on, died=True, by=self._by, now=self._now)
 
     def _write_batch(self, residents: Sequence[PendingResident], journal: ImportJournal) -> dict[int, int]:
         """Save some residents with their branches, numbers and marks; return the new ones' keys by line."""
@@ -139,6 +140,14 @@ class ResidentChanges:
         return doors
 
 
+def _drop_day_before_arrival(departure: Departure, arrived_on: date, today: date) -> Departure:
+    """Return what still holds of a departure that is dated before the resident's last arrival."""
+    died_on = departure.later_death_on
+    if died_on and died_on >= arrived_on:
+        return Departure(died_on, day_unknown=False, died=True)
+    return Departure(today, day_unknown=True, died=departure.died or died_on is not None)
+
+
 def _build_person_to_register(resident: PendingResident, new_doors: dict[str, Place]) -> PersonToRegister:
     listed = resident.listed
     home = resident.home
@@ -157,4 +166,5 @@ def _build_person_to_register(resident: PendingResident, new_doors: dict[str, Pl
         left_day_unknown=bool(resident.departure and resident.departure.day_unknown),
         particulars=resident.detail_changes.particulars,
         died=bool(resident.departure and resident.departure.died),
+        later_death_on=resident.departure.later_death_on if resident.departure else None,
     )

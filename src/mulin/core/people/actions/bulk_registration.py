@@ -51,6 +51,7 @@ class ImportedPerson:
     left_day_unknown: bool = False
     particulars: tuple[tuple[str, str | date], ...] = ()
     died: bool = False
+    later_death_on: date | None = None  # of a new person who had moved away on `left_on`
 
 
 def bulk_register_people(*, listed: Sequence[ImportedPerson], by: Viewer, now: datetime) -> list[Person]:
@@ -98,6 +99,11 @@ def _create_listed_people(
         Departure(person=person, died=listed_person.died, noted_at=now)
         for person, listed_person in zip(people, listed, strict=True)
         if listed_person.left_on
+    )
+    Departure.objects.bulk_create(
+        Departure(person=person, died=True, died_on=listed_person.later_death_on, noted_at=now)
+        for person, listed_person in zip(people, listed, strict=True)
+        if listed_person.later_death_on
     )
     search.index_people(people)
     return people
