@@ -342,7 +342,7 @@ def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_w
     # spot and never became a matter, and the fixture's is still waiting. Each of these two is 6 in 100.
     wall_pdf = Client().get("/distances.pdf").content
     wall = "".join(extract_pdf_text(wall_pdf).split())
-    for words in (f"{all_matters}件中有{matters_in_time}件", "有6条当场答复", "有6条登记已超过一天", "共1页"):
+    for words in (f"{all_matters}件中有{matters_in_time}件", "有6条当场答复", "有6条已超过一天", "共1页"):
         assert words in wall
 
     assert_answered_share_is_quoted_with_its_caveat(round(100 * matters_in_time / all_matters))
