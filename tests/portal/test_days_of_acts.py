@@ -2,19 +2,22 @@
 
 from __future__ import annotations
 
-from datetime import date
+from datetime import date, timedelta
 from importlib import import_module
 from types import SimpleNamespace
 
 from django.apps import apps
 from django.db import connection
+from django.urls import reverse
 from django.utils import timezone
 
-from mulin.apps.care.models import Assessment
+from mulin.apps.care.models import Assessment, Helper
 from mulin.apps.culture.models import Association
 from mulin.apps.governance.models import Demand
 from mulin.apps.mediation.models import Case
-from mulin.core.people.models import DataRequest
+from mulin.core.gate import SYSTEM
+from mulin.core.groups.actions import appoint_to_office, end_office_term
+from mulin.core.people.models import DataRequest, Delegation
 from mulin.core.people.queries import has_consented
 from tests.new_street import NewStreet, list_verify_findings, street
 from tests.roll_pages import get_person, open_record
@@ -160,3 +163,36 @@ def test_an_association_is_founded_and_dissolved_on_its_days_which_can_be_correc
 
     assert read_days() == [(date(2026, 4, 1), date(2026, 11, 10))] * 3 + [(date(2026, 11, 10), date(2026, 11, 10))]
     assert list_verify_findings() == []
+
+
+def test_memberships_offices_delegations_and_care_show_that_they_were_typed_late(street: NewStreet) -> None:
+    person = street.people["贺敏"]
+    branch = street.add_members("贺敏")
+    edit_url = f"?do=member&person={person.uuid}"
+    assert "日补记" not in branch.open(edit_url).submit(status="away").text
+    page = branch.open(edit_url).submit(starts_on="2026-10-01", status_on="2026-11-01")
+    assert "2026年10月1日加入 · 12月28日补记 2026年11月1日起 · 12月28日补记" in page.text
+    branch.open(edit_url).submit(ends_on="2026-11-30")
+    assert "2026年11月30日退出 · 12月28日补记" in branch.open("?members=former").text
+
+    now = timezone.now()
+    office = appoint_to_office(
+        group=street.branch, title="委员", holder_name="林晓舟", starts_on=date(2026, 9, 1), by=SYSTEM, now=now
+    )
+    assert "2026年9月1日 · 12月28日补记 — 至今" in street.open_branch().text
+    end_office_term(office=office, on=date(2026, 12, 1), by=SYSTEM, now=now)
+    assert street.open(reverse("offices", args=[street.branch.uuid])).text.count("12月28日补记") == 2
+
+    delegation = Delegation.objects.create(
+        principal=person, delegate=street.people["高立群"], purposes="photo", starts_on=date(2026, 9, 1)
+    )
+    page = street.open(f"/desk/delegation/{delegation.uuid}/end/").submit(on="2026-12-02")
+    assert "2026年9月1日 — 2026年12月2日 · 12月28日补记" in page.text
+
+    care = street.open(f"/desk/care/people/{person.uuid}/", "worker")
+    care.open("?do=assess").submit(needs="company", risk="4", agreed="on", on="2026-11-01")
+    care.open("?do=manages").submit(on="2026-12-03")
+    care.open("?do=enlist").submit(kind="party", capacity=3, skills="company", trained_until="2027-06-01")
+    Helper.objects.update(added_at=now - timedelta(days=60))
+    page = care.open("?do=leave").submit(on="2026-12-04")
+    assert "退出帮扶 · 12月28日补记 12月4日 结束帮扶 · 12月28日补记 12月3日" in page.text

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import date
+from datetime import date, datetime
 from functools import partial
 from uuid import UUID
 
@@ -23,6 +23,7 @@ from mulin.core.groups import actions
 from mulin.core.groups.models import Group, Office
 from mulin.core.notifications.arrangements_desk import add_dependency_check
 from mulin.core.people.forms.person_field import PersonField, resolve_person_field
+from mulin.core.records.day_corrections import mark_late_entry
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
@@ -68,6 +69,10 @@ def _build_term_of_office_status_cell(office: Office, today: date) -> Cell:
     if office.starts_on > today:
         return Cell(_("待上任"), style="tag tag--gold")
     return Cell(_("在任"), style="tag tag--lake")
+
+
+def _build_day_cell(day: date | None, typed_at: datetime | None) -> Cell:
+    return Cell(day, note=mark_late_entry("", day, typed_at), value=day) if day else Cell()
 
 
 def _build_end_term_button_cell(office: Office, today: date) -> Cell:
@@ -119,8 +124,16 @@ def list_organisation_office_holders(request: Request, group: UUID) -> HttpRespo
             Column(gettext_lazy("姓名"), "holder_name", sort="holder_name"),
             Column(gettext_lazy("职务"), lambda office: _(office.title), sort="title"),
             Column(gettext_lazy("状态"), lambda office: _build_term_of_office_status_cell(office, today)),
-            Column(gettext_lazy("任期开始日期"), "starts_on", sort="starts_on"),
-            Column(gettext_lazy("任期结束日期"), "ends_on", sort="ends_on"),
+            Column(
+                gettext_lazy("任期开始日期"),
+                lambda office: _build_day_cell(office.starts_on, office.recorded_at),
+                sort="starts_on",
+            ),
+            Column(
+                gettext_lazy("任期结束日期"),
+                lambda office: _build_day_cell(office.ends_on, office.end_recorded_at),
+                sort="ends_on",
+            ),
             Column(gettext_lazy("操作"), lambda office: _build_end_term_button_cell(office, today), exported=False),
             Column(gettext_lazy("更正"), _build_correct_dates_link_cell, exported=False),
         ],

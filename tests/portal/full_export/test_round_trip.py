@@ -72,7 +72,7 @@ UNCOMPARED_FIELDS = {
     MarkKind: {"code", "proposed_at", "proposed_by", "approved_at", "approved_by"},
     Mark: {"checked_by"},
     Consent: {"recorded_at", "recorded_by"},
-    Delegation: {"recorded_by"},
+    Delegation: {"recorded_by", "end_recorded_at"},
     Different: {"said_at", "said_by"},
 }
 # The other models of `people` record the staff's work, and are exported only to be read.

@@ -76,7 +76,7 @@ def _merge_helpers(work: MergeContext, kept_helper: Helper, other_helper: Helper
     kept_helper_row = Helper.objects.filter(pk=kept_helper.pk)
     if kept_helper.left_at is not None and other_helper.left_at is None:  # only the other record still helps
         other_values = {name: getattr(other_helper, name) for name in HELPER_FIELDS}
-        work.update_rows(kept_helper_row, left_at=None, **other_values)
+        work.update_rows(kept_helper_row, left_at=None, end_recorded_at=None, **other_values)
     capacity = Helper.objects.get(pk=kept_helper.pk).capacity  # read again: it may just have been replaced
     if household_count > capacity:
         work.update_rows(kept_helper_row, capacity=household_count)

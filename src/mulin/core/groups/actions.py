@@ -203,7 +203,8 @@ def end_group_membership(
 
         membership.starts_on = min(membership.starts_on, day)  # an unknown start is stored as the day of typing
         membership.ends_on = day
-        membership.save(update_fields=["starts_on", "ends_on"])
+        membership.end_recorded_at = now
+        membership.save(update_fields=["starts_on", "ends_on", "end_recorded_at"])
 
     return membership
 
@@ -249,7 +250,13 @@ def appoint_to_office(
         fill_vacancy(build_office_vacancy_key(group, cleaned_title))
 
     return Office.objects.create(
-        group=group, title=cleaned_title, person=person, holder_name=name, starts_on=starts_on, ends_on=ends_on
+        group=group,
+        title=cleaned_title,
+        person=person,
+        holder_name=name,
+        starts_on=starts_on,
+        ends_on=ends_on,
+        recorded_at=now,
     )
 
 
@@ -266,7 +273,8 @@ def end_office_term(*, office: Office, by: Viewer, now: datetime, on: date | Non
             raise Refusal(_("该任期已结束。"))
 
         locked_office.ends_on = day
-        locked_office.save(update_fields=["ends_on"])
+        locked_office.end_recorded_at = now
+        locked_office.save(update_fields=["ends_on", "end_recorded_at"])
 
     return locked_office
 

@@ -161,8 +161,9 @@ def _require_valid_dates(membership: Membership, details: MembershipDetails, tod
         _require_may_rejoin(membership, today)
 
 
-def _record_status_change(membership: Membership, details: MembershipDetails, today: date) -> None:
+def _record_status_change(membership: Membership, details: MembershipDetails, now: datetime) -> None:
     """Let a new status replace what was known from its day on, and keep what held before that day."""
+    today = to_local_date(now)
     _require_past_day(details.status_on, today)
     day = details.status_on or today
     has_run_out = membership.status_until is not None and membership.status_until < day
@@ -183,6 +184,7 @@ def _record_status_change(membership: Membership, details: MembershipDetails, to
         if since is None or since <= eve
     ]
     membership.status_since = day if details.status else None
+    membership.status_recorded_at = now
 
 
 def update_membership(
@@ -199,7 +201,9 @@ def update_membership(
 
         _require_valid_dates(locked_membership, details, today)
 
-        _record_status_change(locked_membership, details, today)
+        _record_status_change(locked_membership, details, now)
+        if details.ends_on != locked_membership.ends_on:
+            locked_membership.end_recorded_at = now if details.ends_on else None
 
         if details.starts_on:
             locked_membership.starts_on = details.starts_on

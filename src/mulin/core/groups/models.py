@@ -91,9 +91,11 @@ class Membership(models.Model):
     ends_on = models.DateField(null=True, blank=True)
     start_unknown = models.BooleanField(default=False, db_default=False)
     added_at = models.DateTimeField(null=True, blank=True)
+    end_recorded_at = models.DateTimeField(null=True, blank=True)  # when `ends_on` was typed, if known
     subgroup = models.CharField(max_length=20, blank=True, default="", db_default="")
     status = models.CharField(max_length=12, choices=CurrentChoices(Status), blank=True, default="", db_default="")
     status_since = models.DateField(null=True, blank=True)
+    status_recorded_at = models.DateTimeField(null=True, blank=True)  # when the status last changed, if known
     status_until = models.DateField(null=True, blank=True)
     former_statuses = models.JSONField(default=list, blank=True)  # [status, first day or None, last day], days in ISO
     lesson_bringer = models.ForeignKey("self", on_delete=models.SET_NULL, null=True, blank=True, related_name="+")
@@ -141,6 +143,8 @@ class Office(models.Model):
     holder_name = models.CharField(max_length=120)
     starts_on = models.DateField()
     ends_on = models.DateField(null=True, blank=True)
+    recorded_at = models.DateTimeField(null=True, blank=True)  # the time of typing; earlier versions did not store it
+    end_recorded_at = models.DateTimeField(null=True, blank=True)  # when an early end was typed, if known
 
     class Meta:
         constraints = [

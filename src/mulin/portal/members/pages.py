@@ -20,6 +20,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop, ngettext
 
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure, render_printout
 from mulin.core.exports.list_download import build_spreadsheet_response
 from mulin.core.gate import Viewer
@@ -27,6 +28,7 @@ from mulin.core.groups import member_actions
 from mulin.core.groups.models import Group, Membership
 from mulin.core.groups.queries import list_office_holders
 from mulin.core.places.labels import format_label_within
+from mulin.core.records.day_corrections import format_date_with_year, mark_late_entry
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action, ActionSubject
 from mulin.core.workbench.action_pages import Link, get_requested_action, render_action
@@ -67,6 +69,20 @@ class MemberRow:
         if can_come_today or bringer is None or bringer.ends_on:
             return ""
         return bringer.person.name
+
+    @property
+    def late_entries(self) -> list[str]:
+        """Return the joining and the start of the present status, each only if it was typed on a later day."""
+        membership = self.membership
+        acts = [(_("%(day)s加入"), membership.known_starts_on, membership.added_at)]
+        if self.status and not membership.ends_on:
+            acts.append((_("%(day)s起"), membership.status_since, membership.status_recorded_at))
+
+        return [
+            mark_late_entry(wording % {"day": format_date_with_year(day)}, day, typed_at)
+            for wording, day, typed_at in acts
+            if day and typed_at and day < to_local_date(typed_at)
+        ]
 
 
 def _list_member_rows(group: Group, viewer: Viewer, today: date) -> list[MemberRow]:

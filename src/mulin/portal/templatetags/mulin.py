@@ -34,6 +34,7 @@ from mulin.core.places.queries import NAMES as PLACE_NAMES
 from mulin.core.practices.state import get_feature_switches
 from mulin.core.publications import news
 from mulin.core.records.calendar import list_years_without_holidays
+from mulin.core.records.day_corrections import mark_late_entry
 from mulin.core.records.numbering import PATTERN as NUMBER
 from mulin.core.workbench import Cell
 from mulin.engines.text.excerpts import ExcerptPart
@@ -114,6 +115,13 @@ def whole(text: str) -> SafeString:
 def to_call(phone: str) -> SafeString:
     """Render a telephone number within a sentence, labelling the public hotline so that it does not seem local."""
     return format_html("{} {}", _("政务服务热线"), whole(phone)) if phone == HOTLINE else whole(phone)
+
+
+@register.filter
+def late_mark(happened: date | None, typed_at: datetime | None) -> str:
+    """Return what follows the day of an act that was typed on a later day: " · 1月5日补记". Otherwise return ""."""
+    late_entry = mark_late_entry("", happened, typed_at) if happened else ""
+    return f" · {late_entry}" if late_entry else ""
 
 
 @register.filter

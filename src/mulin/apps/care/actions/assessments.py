@@ -210,6 +210,7 @@ def enlist_helpers(*, listed: Sequence[tuple[Person, HelperOffer]], by: Viewer, 
             helper.dialects = join_codes(offer.dialects, DIALECTS)
             helper.trained_until = offer.trained_until
             helper.left_at = None
+            helper.end_recorded_at = None
 
             helpers.append(helper)
             if helper.pk is None:

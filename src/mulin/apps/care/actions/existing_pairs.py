@@ -95,7 +95,8 @@ def _get_or_enlist_helper(pair: ExistingPair, by: Viewer, now: datetime) -> Help
     needed_capacity = max(helper.capacity, pair_count + 1)
     helper.capacity = min(needed_capacity, MAX_CAPACITY)
     helper.left_at = None
-    helper.save(update_fields=["capacity", "left_at"])
+    helper.end_recorded_at = None
+    helper.save(update_fields=["capacity", "left_at", "end_recorded_at"])
     return helper
 
 

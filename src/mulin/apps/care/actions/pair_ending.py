@@ -106,7 +106,8 @@ def retire_helper(*, helper: Helper, by: Viewer, now: datetime, on: date | None 
 
         delete_portrait(row=locked_helper, by=by, now=now)
         locked_helper.left_at = left_at
-        locked_helper.save(update_fields=["left_at"])
+        locked_helper.end_recorded_at = now
+        locked_helper.save(update_fields=["left_at", "end_recorded_at"])
 
     return run
 
@@ -149,7 +150,7 @@ def ban_pairing_between_people(
 
 def end_care_for_person(*, person: Person, end: str, now: datetime, on: date | None = None) -> None:
     """End a resident's needs assessment and all of the resident's open pairs."""
-    Assessment.objects.filter(person=person, ended_at=None).update(ended_at=to_act_moment(on, now))
+    Assessment.objects.filter(person=person, ended_at=None).update(ended_at=to_act_moment(on, now), end_recorded_at=now)
     for pair in Pair.objects.filter(person=person, state__in=OPEN):
         close_pair(pair, end, now, on=on)
 

@@ -165,7 +165,17 @@ def describe_pair_end(pair: Pair) -> str:
 
 
 def _list_care_history(person: Person, pairs: list[Pair]) -> Iterator[TimelineItem]:
+    # A renewal, a merge and a single visit also end a row. Only an end that somebody recorded has a time of typing.
+    helper: Helper | None = getattr(person, "helper", None)
+    if helper and helper.left_at and helper.end_recorded_at:
+        title = mark_late_entry(_("退出帮扶"), helper.left_at, helper.end_recorded_at)
+        yield TimelineItem(to_local_date(helper.left_at), title, icon="x")
+
     for assessment in person.assessments.order_by("-pk"):
+        if assessment.ended_at and assessment.end_recorded_at:
+            title = mark_late_entry(_("结束帮扶"), assessment.ended_at, assessment.end_recorded_at)
+            yield TimelineItem(to_local_date(assessment.ended_at), title, icon="x")
+
         title = mark_late_entry(_("评估"), assessment.assessed_on, assessment.recorded_at)
         yield TimelineItem(assessment.assessed_on, title, assessment.risk_label, icon="clipboard-list")
 

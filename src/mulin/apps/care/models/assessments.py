@@ -35,6 +35,7 @@ class Assessment(models.Model):
     recorded_at = models.DateTimeField(null=True, blank=True)  # the time of typing; earlier versions did not store it
     paused_until = models.DateField(null=True, blank=True)
     ended_at = models.DateTimeField(null=True, blank=True)
+    end_recorded_at = models.DateTimeField(null=True, blank=True)  # when the end of care was typed; not on renewal
 
     class Meta:
         constraints = [
@@ -76,6 +77,7 @@ class Helper(models.Model):
     added_at = models.DateTimeField()
     added_by = models.CharField(max_length=60)
     left_at = models.DateTimeField(null=True, blank=True)
+    end_recorded_at = models.DateTimeField(null=True, blank=True)  # when the retirement was typed, if known
     away_from = models.DateField(null=True, blank=True)
     away_until = models.DateField(null=True, blank=True)  # the last day of the absence
     photo = models.ForeignKey("records.Attachment", on_delete=models.SET_NULL, null=True, blank=True, related_name="+")

@@ -170,7 +170,7 @@ def _reinstate_previous_members(group: Group, begun_on: date, today: date) -> No
     for membership in ended_memberships.exclude(person__in=current_member_ids).select_related("person"):
         with suppress(Refusal):
             require_supervisor_independence(group, membership.person, membership.person.name, today)
-            group.memberships.filter(pk=membership.pk).update(ends_on=None)
+            group.memberships.filter(pk=membership.pk).update(ends_on=None, end_recorded_at=None)
 
 
 def _reinstate_previous_office_holders(locked: ElectionTransaction, begun_on: date, decided_on: date) -> None:

@@ -81,5 +81,6 @@ def end_delegation(*, delegation: Delegation, by: Viewer, now: datetime, on: dat
         validate_date_range(current.starts_on, last_day)
 
         current.ends_on = last_day
-        current.save(update_fields=["ends_on"])
+        current.end_recorded_at = now
+        current.save(update_fields=["ends_on", "end_recorded_at"])
     return current

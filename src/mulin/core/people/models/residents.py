@@ -276,6 +276,7 @@ class Delegation(models.Model):
     starts_on = models.DateField()
     ends_on = models.DateField(null=True, blank=True)
     recorded_by = models.CharField(max_length=60)
+    end_recorded_at = models.DateTimeField(null=True, blank=True)  # when an early end was typed, if known
 
     class Meta:
         constraints = [
