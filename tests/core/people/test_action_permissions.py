@@ -52,6 +52,8 @@ UNCHECKED = {
     departures.run_departure_handlers: Step(actions.record_departure),
     departures.correct_departure: Step(actions.record_departure),
     departures.undo_departures: Step(actions.undo_departure),
+    departures.record_later_death: Step(actions.record_departure),
+    departures.restore_later_death: Step(journal.undo_change),
     departures.record_return_of_departed_people: Step(actions.move_person),
     erasure.erase_person: Step(actions.grant_erasure_request, through=removal),
     removal.erase_person_and_traces: Step(actions.grant_erasure_request),
