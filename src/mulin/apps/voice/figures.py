@@ -36,7 +36,8 @@ def _build_row_counter(rows: QuerySet[Any], time_column: str, path: Combinable) 
 
     def count_rows(place: str, since: date, until: date) -> int:
         in_period = _build_date_range_filter(time_column, since, until)
-        return rows.alias(counted_in=path).filter(in_period, counted_in__below=place).count()
+        counted_rows: QuerySet[Any] = rows.alias(counted_in=path).filter(in_period, counted_in__below=place)
+        return counted_rows.count()
 
     return count_rows
 

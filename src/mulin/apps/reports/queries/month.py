@@ -58,7 +58,7 @@ def build_voices_in_month_filter(month: Month) -> Q:
     return _build_within_month_filter("heard_at", month) & ~Q(state=Voice.State.MISTAKE)
 
 
-def _list_steps_done_in_month(verb: str, month: Month) -> QuerySet[Entry]:
+def _list_steps_done_in_month(verb: str, month: Month) -> QuerySet[Any]:
     return annotate_step_place(Entry.objects.filter(match_done_between(month.start, month.end), verb=verb))
 
 

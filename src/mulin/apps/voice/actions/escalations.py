@@ -40,5 +40,5 @@ def save_matter_escalations(writer: RegisterWriter, matter: Matter) -> None:
         return {step: hours[step - 1] for step in deadlines.STEPS if steps_passed < step <= last_step}
 
     escalations = iter_due_escalations(writer.list_thread_entries(matter.thread), get_hours_by_step, writer.now)
-    matter.escalations.all().delete()
+    Escalation.objects.filter(matter=matter).delete()
     Escalation.objects.bulk_create(Escalation(matter=matter, step=step, at=at) for step, at in escalations)

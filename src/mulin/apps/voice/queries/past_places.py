@@ -7,6 +7,7 @@ each function, `thread` and `path` are the lookups from the counted row to its t
 from __future__ import annotations
 
 from datetime import datetime
+from typing import Any
 
 from django.db.models import CharField, F, OuterRef, Q, QuerySet, Subquery
 from django.db.models.expressions import Combinable
@@ -51,10 +52,10 @@ def select_round_place(month_field: str) -> Combinable:
     return select_place_at("ended_at", "matter__thread")
 
 
-def annotate_step_place(entries: QuerySet[Entry]) -> QuerySet[Entry]:
+def annotate_step_place(entries: QuerySet[Entry]) -> QuerySet[Any]:
     """Give entries `counted_in`, the place of their report or matter on the day of their step."""
     # Nothing is typed before it happens, so the day that staff gave matters only for an entry typed after the move.
-    was_dated_before = LessThan(OuterRef("given_day"), Cast("change__on", CharField()))
-    had_not_left = Q(until__gt=OuterRef("at")) | Q(was_dated_before)
+    was_dated_before = Q(LessThan(OuterRef("given_day"), Cast("change__on", CharField())))
+    had_not_left = Q(until__gt=OuterRef("at")) | was_dated_before
     place = _select_place(had_not_left, "thread", "thread__place_path")
     return entries.alias(given_day=select_given_day()).annotate(counted_in=place)
