@@ -33,6 +33,7 @@ UNWATCHED = {
         "groups.Membership.status_until",
         "press.Article.expire_at",
         "records.Appraisal.until",
+        "voice.FormerPlace.until",
     },
     "the last day of a lease, as it was or is to be": {
         "collective.Amendment.ends_on",
