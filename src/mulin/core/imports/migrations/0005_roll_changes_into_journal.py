@@ -5,16 +5,16 @@ who replaced which value by which, but not on which day that happened, so its ch
 """
 
 import json
+import re
 from collections import defaultdict
 from datetime import date
 from uuid import uuid5
 
 from django.db import migrations
 
-from mulin.core.people.rules.phone import find_phone_number, mask_phone
-
 MODELS = ("people.Person", "people.Mark", "people.Household")
 CHUNK = 500
+PHONE = re.compile(r"(?<![\d-])(?!\d{4}-\d\d?-\d\d?(?!\d))\d(?:[ -]?\d){6,}")  # seven or more digits that are no date
 # The columns of `Person` by fact; each other column is a fact of its own.
 FACTS = {
     "name": ("name", "name_key"),
@@ -33,10 +33,17 @@ def dump(values):
     return json.dumps(values, ensure_ascii=False, default=str)
 
 
+def mask_phone(text):
+    digits = re.sub(r"\D", "", text)
+    if mobile := re.fullmatch(r"(?:0086|86)?(1\d\d)\d{4}(\d{4})", digits):
+        return f"{mobile[1]}****{mobile[2]}"
+    if len(digits) >= 7:
+        return f"****{digits[-2:]}"
+    return "****" if digits else ""
+
+
 def mask_phones(text):
-    while (number := find_phone_number(text)) and number in text:
-        text = text.replace(number, mask_phone(number))
-    return text
+    return PHONE.sub(lambda number: mask_phone(number[0]), text)
 
 
 def describe_departure(old, new, died):
