@@ -294,7 +294,8 @@ class Recount:
         active_ids = attendee_ids | {person_id for person_id, at in deeds if self.is_within(at, months=12)}
 
         for person_id, person in self.people.items():
-            if not (self.by_the_end(person.added_at) and self.is_resident(person_id)):
+            first_day = person.arrived_on or to_local_date(person.added_at)
+            if first_day > self.last or not self.is_resident(person_id):
                 continue
 
             self.add("came", person.place_path, person_id in attendee_ids)
