@@ -220,9 +220,9 @@ def _create_data_requests() -> dict[str, DataRequest]:
 def get_answered_copy_arguments() -> dict[str, Any]:
     """A copy that the worker who looks has handed out."""
     data_request = _create_data_requests()["copy"]
-    DataRequest.objects.filter(pk=data_request.pk).update(
-        state="done", answered_by=f"login:{_worker().uuid}", answered_at=timezone.now()
-    )
+    if data_request.state == DataRequest.State.OPEN:
+        worker = Viewer(ref=f"login:{_worker().uuid}", grants=(Grant("people.edit", "BG/GH/"),))
+        people.grant_copy_request(request=data_request, by=worker, now=timezone.now())
     return {"uuid": data_request.uuid}
 
 
