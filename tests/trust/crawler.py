@@ -347,7 +347,7 @@ def build_form_values(form: Form, **overrides: object) -> dict[str, object]:
             first_real_option = next((value for value in form_field.options if value), "")
             values[form_field.name] = form_field.value or first_real_option
         elif form_field.kind == "date":
-            values[form_field.name] = str(today + timedelta(days=3))
+            values[form_field.name] = form_field.value or str(today + timedelta(days=3))
         else:
             values[form_field.name] = form_field.value or plausible_texts.get(form_field.name, "说一句话")
 
