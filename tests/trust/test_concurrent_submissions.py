@@ -62,6 +62,7 @@ IGNORED_TABLES = {
     "access_look",
     "records_once",
     "records_sealkey",
+    "people_edit",  # one form may register two people; an edit made twice shows in its changes
     "records_found_idx",  # an internal table of SQLite's full-text index
 }
 # Columns that are compared although they have an ignored ending, because rightly distinct rows differ in nothing else.
@@ -69,6 +70,7 @@ TOLD_APART_BY = {
     "notifications_notification": ["number"],  # one sentence goes to several people
     "election_voter": ["person_id"],  # namesakes stand on one voters' list
     "care_stop": ["person_id"],  # the stops of a round differ only in the person
+    "people_change": ["person_id"],
 }
 
 
@@ -178,25 +180,27 @@ def test_every_form_with_a_token_is_done_once(ground: Ground, presses: tuple[int
     assert len(forms) > 80
 
     accepted_count = 0
+    faults = []
     last_writes = read_last_writes()
     known_rows = read_rows(table for table, _transaction in last_writes)
     with open_thread_pool(PRESSES) as pool:
         for form, times in zip(forms, cycle(presses)):
             statuses = submit_at_once(pool, form, times)
-
-            assert all(isinstance(code, int) and code < 500 for code in statuses), f"{form} {statuses}"
+            if not all(isinstance(code, int) and code < 500 for code in statuses):
+                faults.append(f"{form} {statuses}")
 
             # Only the tables whose last transaction has changed are read again.
             writes_after_form = read_last_writes()
             written_tables = [table for table, _transaction in writes_after_form - last_writes]
             rows_after_form = read_rows(written_tables)
-            assert not find_duplicate_rows(before=known_rows, after=rows_after_form), form
+            faults += [f"{form} {row}" for row in find_duplicate_rows(before=known_rows, after=rows_after_form)]
 
             last_writes = writes_after_form
             known_rows |= rows_after_form
             if any(code in {200, 302} for code in statuses):
                 accepted_count += 1
 
+    assert not faults, "\n".join(faults)
     assert accepted_count > 80
     assert list(checks.run_integrity_checks()) == []
 
