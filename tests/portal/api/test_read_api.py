@@ -17,6 +17,7 @@ from django.core.cache import cache
 from django.db import connection
 from django.test import Client
 from django.test.utils import CaptureQueriesContext
+from django.utils import timezone
 
 from mulin.apps.culture.actions.dates import cancel_activity_occasion
 from mulin.apps.culture.models import Activity
@@ -134,7 +135,7 @@ def test_one_matter_with_its_timeline(world: World) -> None:
 
 def test_a_merged_matter_says_where_it_went(world: World) -> None:
     first, second, _tree = create_sample_matters(world)
-    matter_merging.merge_matters(number=second, into=first, by=world.worker, now=NOON, reason="同一件")
+    matter_merging.merge_matters(number=second, into=first, by=world.worker, now=timezone.now(), reason="同一件")
 
     assert fetch_json(f"matters/{second}")["merged_into"] == first
     assert second not in list_matter_numbers("matters")
