@@ -16,6 +16,7 @@ from mulin.core.people.actions.journal import correct_change_day, undo_change
 from mulin.core.people.actions.marks import add_resident_mark
 from mulin.core.people.changes.erasure import erase_person
 from mulin.core.people.declarations.journal import ChangeData
+from mulin.core.people.declarations.sensitive import MarkData
 from mulin.core.people.facts import Condition
 from mulin.core.people.models import Change, Edit, ErasedCount, Person
 from mulin.core.people.population import Population
@@ -139,7 +140,9 @@ def test_erasure_and_retention_leave_past_figures_as_they_were(world: World, rol
 
     assert read_figures() == figures
     assert "另有 2 条记录已删除" in worker.get(f"{JUNE}&term=moved_out").text
-    assert "可能偏少" in worker.get(JUNE + DIBAO).text
+    dibao = worker.get(JUNE + DIBAO).text
+    assert read_sums(dibao)[1] == "上月末2 +新纳入1 +出生0 +迁入0 −退出0 −死亡0 −迁出0 =本月末3"
+    assert "按网格、标签等统计的人数可能偏少" in dibao
     assert read_sums(worker.get(f"{PAGE}?days=2026-07-01..2026-07-31").text) == [
         "上月末10 +出生0 +迁入0 −死亡0 −迁出1 −核减1 =本月末8"
     ]
@@ -147,6 +150,14 @@ def test_erasure_and_retention_leave_past_figures_as_they_were(world: World, rol
 
     ChangeData.retention[0].remove(list(Change.objects.all()), TYPED)
     assert read_figures() == figures
+
+
+def test_the_figures_of_a_tag_say_that_expired_tags_are_missing(roll: Roll, worker: Client) -> None:
+    MarkData().remove_expired(list(roll["lu"].marks.all()), TYPED)
+
+    assert "可能偏少" in worker.get(JUNE + DIBAO).text
+    assert "可能偏少" not in worker.get(f"{JUNE}&group=age%3D80..").text
+    assert "部分标签已过保存期限" in worker.get("/desk/people/?on=2026-06-30").text
 
 
 def test_a_death_after_a_move_away_leaves_the_move_in_its_month(world: World, roll: Roll, worker: Client) -> None:

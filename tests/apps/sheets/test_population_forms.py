@@ -7,8 +7,10 @@ from datetime import date
 import lxml.html
 import pytest
 
+from mulin.core.gate import SYSTEM
 from mulin.core.people.actions import add_person
 from mulin.core.people.actions.marks import add_resident_mark
+from mulin.core.people.changes.erasure import erase_person
 from tests.apps.sheets.form_filling import build_sheet, read_rows
 from tests.sample_month import TYPED, type_june
 
@@ -79,6 +81,28 @@ def test_a_late_entry_is_announced_beside_the_figures_until_the_form_is_updated(
     worker.follow(worker.client.post(address))
     assert read_rows(worker.download()) == ["桂花新村社区 4 2 4"]
     assert "更新这张表" not in worker.client.get(dibao).text
+
+
+def test_each_figure_that_an_erasure_lowers_says_so(roll, worker):
+    june = "/desk/people/population/?from=2026-06-01&to=2026-06-30"
+    report = build_sheet("2026年6月人口变动月报表", "社区 上月末人数 本月末人数 本月末男性人数 本月末户数")
+    assert "可能偏少" not in worker.upload(report)
+    assert read_rows(worker.download()) == ["桂花新村社区 10 10 3 5"]
+
+    erase_person(person=roll["jiang"], by=SYSTEM, now=TYPED)
+
+    figures = worker.client.get(june).text
+    assert "原数字无误" in figures
+    assert "户数不含已删除的档案" in figures
+
+    page = worker.upload(report)
+    assert "按网格、标签等统计的人数可能偏少" in page
+    assert "户数不含已删除的档案" in page
+    assert read_rows(worker.download()) == ["桂花新村社区 10 10 2 4"]
+
+    roster = worker.upload(build_sheet("60岁以上老年人花名册", "姓名 房号", free=8, note="统计到2026年6月11日。"))
+    assert "有 1 人的档案已删除" in roster
+    assert "有 1 人的档案已删除" in worker.client.get("/desk/people/?on=2026-06-11").text
 
 
 def test_a_start_before_the_roll_stays_empty(worker):

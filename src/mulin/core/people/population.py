@@ -44,7 +44,7 @@ class Balance:
     """The residents in each figure of one period; the start plus the increases minus the decreases is the end.
 
     `erased` is what deleted records add to the figures. It is known only for everybody in whole communities; for
-    less, `lacks_erased` says that the figures may be too low.
+    less, `lacks_erased` says that the figures may be too low, because records or tags were deleted.
     """
 
     first: date
@@ -117,6 +117,10 @@ class Population:
     @cached_property
     def _erased_changes(self) -> erased_lives.ErasedChanges:
         return erased_lives.load_erased_changes()
+
+    @cached_property
+    def _days_of_expired_tags(self) -> dict[str, date]:
+        return erased_lives.load_days_of_expired_tags()
 
     def _check(self, condition: Condition) -> CheckedCondition:
         if condition not in self._checked_conditions:
@@ -193,8 +197,16 @@ class Population:
             return replace(balance, erased=count_erased(tally.is_in_area))
 
         communities = [condition for condition in balance.area if condition.key == "community"]
-        in_communities = count_erased(self._build_area_test(communities, facts=()))
-        return replace(balance, lacks_erased=any(in_communities.values()))
+        is_in_communities = self._build_area_test(communities, facts=())
+        lacks_records = any(count_erased(is_in_communities).values())
+        return replace(balance, lacks_erased=lacks_records or self._lacks_expired_tags(balance, is_in_communities))
+
+    def _lacks_expired_tags(self, balance: Balance, is_in_communities: Callable[[str], bool]) -> bool:
+        if not any(condition.key.startswith("mark") for condition in balance.group):
+            return False
+
+        opening_day = balance.first - timedelta(days=1)
+        return any(is_in_communities(path) and opening_day <= day for path, day in self._days_of_expired_tags.items())
 
     def count_households(self, balance: Balance, term: Term) -> tuple[int, int]:
         """Count the households at the start or the end, and the residents who are in none."""
@@ -212,12 +224,13 @@ class Population:
         in_communities = reduce(or_, (Q(place_path__below=path) for path in paths), Q())
         return find_first_day_of_roll(self.viewer.build_scope_filter(READ) & in_communities)
 
-    def list_limits(self, balance: Balance) -> list[str]:
-        """Return sentences that say what a balance cannot know."""
-        sentences = list_journal_limits(balance.first - timedelta(days=1), self.today)
-        first_day = self.find_first_day(balance)
-        if first_day and first_day >= balance.first:
+    def list_limits(self, *balances: Balance) -> list[str]:
+        """Return sentences that say what some balances cannot know."""
+        earliest = min(balances, key=lambda balance: balance.first)
+        sentences = list_journal_limits(earliest.first - timedelta(days=1), self.today)
+        first_day = self.find_first_day(earliest)
+        if first_day and first_day >= earliest.first:
             sentences.append(_("居民档案自 %(day)s 起登记，此前的人数无法得知。") % {"day": first_day})
-        if balance.lacks_erased:
-            sentences.append(_("已删除的档案只计入全社区的人数，按网格、标签等统计的人数可能偏少。"))
+        if any(balance.lacks_erased for balance in balances):
+            sentences.append(_("部分档案或标签已删除，按网格、标签等统计的人数可能偏少，全社区的人数不受影响。"))
         return sentences

@@ -41,7 +41,10 @@ def _describe_figure(figure: OutdatedFigure, population: Population, shown: Bala
 
     whom = population.describe(narrowing)
     placeholders["figure"] = " ".join([whom, _("、").join(str(term.label) for term in figure.terms)]).strip()
-    return _("%(day)s下载的《%(title)s》中，“%(figure)s”填的是 %(filled)s 人，现为 %(now)s 人。") % placeholders
+    text = _("%(day)s下载的《%(title)s》中，“%(figure)s”填的是 %(filled)s 人，现为 %(now)s 人。") % placeholders
+    if figure.balance.lacks_erased and figure.number < figure.filled_number:
+        return f"{text} {_('如差额来自此后删除的档案或标签，原数字无误，无需更新。')}"
+    return text
 
 
 def _build_refill_url(fill: Fill) -> str:

@@ -150,6 +150,7 @@ class _PopulationPage:
             "figures": [self._build_figure(balance, term) for term in _SUM if term not in left_out],
             "end": self._get_label(Term.CLOSING),
             "households": households,
+            "lacks_erased_households": balance.erased[Term.CLOSING] > 0,
             "moved_within": self._build_figure(balance, Term.MOVED_WITHIN),
             "form_notices": self._list_form_notices(balance),
             "has_undated": bool(balance.count(Term.ENTERED, Term.REMOVED)),

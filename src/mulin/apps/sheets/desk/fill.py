@@ -44,9 +44,11 @@ from mulin.apps.sheets.rules.setup import FormSetup, RowMode
 from mulin.apps.sheets.rules.titles import follow_title
 from mulin.core import gate
 from mulin.core.access.actor_names import get_public_actor_names
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY, Disclosure, mark_as_download
 from mulin.core.exports.form_gaps import FormGap, GappedForm, GapRound, get_gap_filler
 from mulin.core.people.models import Person
+from mulin.core.people.past.limits import list_limits_of_past_roll
 from mulin.core.places.models import Kind
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, render_record, serve_record
@@ -320,6 +322,15 @@ class FillPage:
         lacks_selection_for_update = self.setup.update_rows and self.setup.query is None
         return "who" if lacks_selection_for_update else "columns"
 
+    def _list_limits_of_day(self) -> list[str]:
+        """Return what the roll of an earlier day cannot know; figures of population change have their questions."""
+        opened = self.opened
+        today = to_local_date(opened.now)
+        reads_roll = self.setup.mode != RowMode.RECORDS and not self.setup.is_submission
+        if opened.day >= today or not reads_roll or self.plan.refusal or self.plan.counted_changes:
+            return []
+        return list_limits_of_past_roll(opened.day, today, lambda path: path.startswith(opened.place.path))
+
     def build_context(self) -> dict[str, Any]:
         """Return the template context of the form-filling page and of its action pages' side panel."""
         opened = self.opened
@@ -331,6 +342,7 @@ class FillPage:
             "plan": self.plan,
             "preview": preview,
             "questions": self.questions,
+            "limits": self._list_limits_of_day(),
             "others": [(number, sheet, FillPreview(sheet.opened, sheet.plan)) for number, sheet in numbered_sheets],
             "purpose": self.purpose,
             "download_label": self.download_label,

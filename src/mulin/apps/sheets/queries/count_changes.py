@@ -70,6 +70,7 @@ class ChangeCounter:
         self._balances: dict[int, Balance] = {}  # those that were used, by identity
         self.counted: dict[str, CountedChange] = {}  # by the URL of the figure
         self._asked_terms: set[Term] = set()
+        self._lacks_erased_households = False
         self._first_days: dict[tuple[Condition, ...], date | None] = {}
 
     @cached_property
@@ -105,6 +106,7 @@ class ChangeCounter:
         if measure.households:
             if terms[0] not in _ENDS:
                 raise Refusal(_("人口增减只能按人统计"))
+            self._lacks_erased_households |= balance.erased[terms[0]] > 0
             return SelectionCount(*self.population.count_households(balance, terms[0]), url, url)
 
         self.counted[url] = build_counted_change(balance, terms)
@@ -127,8 +129,10 @@ class ChangeCounter:
         if not balances:
             return []
 
-        earliest = min(balances, key=lambda balance: balance.first)
-        questions = self.population.list_limits(earliest)
+        questions = self.population.list_limits(*balances)
+        if self._lacks_erased_households:
+            questions.append(_("户数不含已删除的档案，可能偏少。"))
+
         last_day = min(self.opened.day, self.population.today)
         if last_day < get_report_period(self.opened.day, self._usual_unit or MONTH).last:
             question = _("人口变动只统计到 %(day)s，本期尚未结束。如需填报其他时段，请在“范围和日期”中修改。")

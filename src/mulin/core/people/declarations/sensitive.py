@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from datetime import datetime
 
-from django.db.models import Q, QuerySet
+from django.db.models import Model, Q, QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
@@ -18,6 +18,7 @@ from mulin.core.people.data_sections import DataSection
 from mulin.core.people.journal.differences import read_mark_id
 from mulin.core.people.merging import MergeContext, MergeRules
 from mulin.core.people.models import Change, HandoverSubject, IdentityNumber, Mark, Person
+from mulin.core.people.past.erased_lives import record_expired_tags
 from mulin.core.people.personal_data import PersonalDataRow
 from mulin.core.people.personal_models import Link, PersonalModel, Retention
 from mulin.core.people.queries.mark_kinds import get_resident_mark_kinds_by_code
@@ -96,6 +97,14 @@ class MarkData(PersonalModel[Mark]):
             changes = Change.objects.filter(is_of_person, field=get_mark_field(mark.kind))
             changes.filter(pk__in=[change.pk for change in changes if read_mark_id(change) == mark.pk]).delete()
         rows.delete()
+
+    def remove_expired(self, rows: Sequence[Model], now: datetime) -> int:
+        """Delete expired tags, and note that past figures lack them."""
+        flag_codes = [code for code, kind in get_resident_mark_kinds_by_code().items() if kind.is_flag]
+        mark_ids = [row.pk for row in rows if isinstance(row, Mark)]
+        tags = Mark.objects.filter(pk__in=mark_ids, kind__in=flag_codes).select_related("person")
+        record_expired_tags(tags, to_local_date(now))
+        return super().remove_expired(rows, now)
 
     def describe(self, rows: QuerySet[Mark], person: Person) -> Iterator[PersonalDataRow]:
         kinds = get_resident_mark_kinds_by_code() if rows else {}

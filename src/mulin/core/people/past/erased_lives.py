@@ -7,9 +7,9 @@ from collections.abc import Callable, Collection, Iterable, Iterator
 from datetime import date
 from functools import partial
 
-from django.db.models import Sum
+from django.db.models import Max, Sum
 
-from mulin.core.people.models import ErasedCount, Person
+from mulin.core.people.models import ErasedCount, Mark, Person
 from mulin.core.people.past.erased_counts import Counted, Recount
 from mulin.core.people.past.lives import Life, load_lives
 from mulin.core.people.rules.population import DECREASES, INCREASES, Step, Tally, Term
@@ -18,6 +18,7 @@ from mulin.core.places.queries import get_community_path
 SOURCE = "population"
 _KINDS = {term: f"{SOURCE}.{term.value}" for term in (*INCREASES, *DECREASES, Term.MOVED_WITHIN)}
 _TERMS = {kind: term for term, kind in _KINDS.items()}
+_EXPIRED_TAG = f"{SOURCE}.expired_tag"
 _SIGNS = dict.fromkeys(INCREASES, 1) | dict.fromkeys(DECREASES, -1)
 
 ErasedChanges = list[tuple[Counted, int]]
@@ -57,6 +58,20 @@ def record_removal_from_roll(person_ids: Iterable[int], day: date) -> None:
     ErasedCount.objects.bulk_create(
         ErasedCount(kind=_KINDS[Term.REMOVED], place_path=get_community_path(path), day=day, count=1) for path in paths
     )
+
+
+def record_expired_tags(tags: Iterable[Mark], today: date) -> None:
+    """Note in which communities, and until which day, tags counted that are deleted for their age; not which tags."""
+    counts = Counter((get_community_path(tag.person.place_path), min(tag.ends_on or today, today)) for tag in tags)
+    ErasedCount.objects.bulk_create(
+        ErasedCount(kind=_EXPIRED_TAG, place_path=path, day=day, count=count) for (path, day), count in counts.items()
+    )
+
+
+def load_days_of_expired_tags() -> dict[str, date]:
+    """Return by community the last day on which a tag counted that has been deleted for its age."""
+    rows = ErasedCount.objects.filter(kind=_EXPIRED_TAG).values_list("place_path")
+    return dict(rows.annotate(last_day=Max("day")))
 
 
 def load_erased_changes() -> ErasedChanges:

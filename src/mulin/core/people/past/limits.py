@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from datetime import date, timedelta
 
 from django.db.models import Min, Q
@@ -9,6 +10,8 @@ from django.utils.translation import gettext as _
 
 from mulin.core.dates import to_local_date, to_optional_local_date
 from mulin.core.people.models import Edit, Person
+from mulin.core.people.past import erased_lives
+from mulin.core.people.rules.population import Term
 from mulin.core.records import retention
 
 _RETENTION_CATEGORIES = ("people.former_values", "people.left")
@@ -32,4 +35,18 @@ def list_journal_limits(day: date, today: date) -> list[str]:
     if (today - day).days > kept_days:
         sentence = _("%(day)s 以前的变动记录和已迁出居民的档案已过保存期限，人数可能不全。")
         sentences.append(sentence % {"day": today - timedelta(days=kept_days)})
+    return sentences
+
+
+def list_limits_of_past_roll(day: date, today: date, is_in_area: Callable[[str], bool]) -> list[str]:
+    """Return sentences that say what the roll of an earlier day cannot know, in the communities that pass a test."""
+    sentences = [_("电话、户号、房屋使用和房东为现在的情况。"), *list_journal_limits(day, today)]
+
+    erased = erased_lives.count_erased_terms(erased_lives.load_erased_changes(), day, day, is_in_area)
+    if erased[Term.CLOSING] > 0:
+        sentences.append(_("当时在住的居民中有 %(n)s 人的档案已删除，未计入。") % {"n": erased[Term.CLOSING]})
+
+    last_days = erased_lives.load_days_of_expired_tags()
+    if any(is_in_area(path) and day <= last_day for path, last_day in last_days.items()):
+        sentences.append(_("当时的部分标签已过保存期限，已被删除。"))
     return sentences

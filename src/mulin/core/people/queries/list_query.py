@@ -32,7 +32,7 @@ from mulin.core.people.facts.selection import (
     validate_resident_filter_condition,
 )
 from mulin.core.people.models import Person
-from mulin.core.people.past.limits import list_journal_limits
+from mulin.core.people.past.limits import list_limits_of_past_roll
 from mulin.core.people.past.roll import HOME_PATH
 from mulin.core.places.grid_filters import PARAMETER as GRID
 from mulin.core.places.grid_filters import GridListing
@@ -145,17 +145,21 @@ class ResidentQuery:
             rows = rows.annotate(**{HOME_PATH: F(HOME_PATH)})  # an alias must be promoted to be read
         return self.grids.count_rows(rows)
 
+    def _lists_community(self, path: str) -> bool:
+        chosen = [condition.values for condition in self.selection.conditions if condition.key == "community"]
+        return self.viewer.can(READ, path) and all(path.startswith(paths) for paths in chosen)
+
     def list_limits_of_day(self) -> list[str]:
         """Return sentences that say what the list of a past day cannot know."""
         if self.reading.past is None:
             return []
 
         day = self.reading.day
-        sentences = list_journal_limits(day, to_local_date(self.now))
+        sentences = []
         entered_later = self.select_people().filter(arrived_on=None, added_at__gte=end_of_day(day)).count()
         if entered_later:
             sentences.append(_("其中 %(n)s 人是此后补录的，迁入日期不详，按当时在住计入。") % {"n": entered_later})
-        return sentences
+        return sentences + list_limits_of_past_roll(day, to_local_date(self.now), self._lists_community)
 
     def select_people(self) -> QuerySet[Person]:
         """Return the people in the residents' list with all filters applied."""
