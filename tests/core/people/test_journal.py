@@ -16,6 +16,7 @@ from mulin.core.people.actions.marks import set_resident_column
 from mulin.core.people.actions.personal_details import set_identity_number, update_personal_details
 from mulin.core.people.changes.erasure import erase_person
 from mulin.core.people.models import Change, Household, Merge
+from mulin.core.people.past.lives import iter_mark_steps
 from mulin.core.places.models import Place
 from mulin.core.records import retention
 from mulin.core.refusals import Refusal
@@ -183,6 +184,15 @@ def test_an_import_is_undated_and_its_undo_leaves_no_standing_change(street):
     undo_import(finished)
 
     assert list(get_person("贺敏").changes.standing().values_list("field", flat=True)) == [Change.REGISTRATION]
+
+
+def test_a_list_dates_the_end_of_a_tag_only_if_it_names_the_day(street):
+    import_list(street, "姓名,门牌,出生年份,独居,低保\n贺敏,3-102,1950,是,是\n")
+    import_list(street, "姓名,门牌,出生年份,独居,低保\n贺敏,3-102,1950,否,是（已取消；至2026-12-27）\n")
+
+    assert read_changes("贺敏", "mark.alone", ("on", "day_unknown"))[-1] == (TODAY, True)
+    assert [step.term for _pk, step in iter_mark_steps("alone")] == ["entered", "removed"]
+    assert [step.term for _pk, step in iter_mark_steps("dibao")] == ["entered", "lost"]
 
 
 def test_a_stated_day_comes_after_an_undated_change(street):

@@ -23,7 +23,7 @@ from mulin.core.imports.roll.resident_details import attach_identity_numbers_and
 from mulin.core.people.actions import ImportedPerson as PersonToRegister
 from mulin.core.people.actions import bulk_register_people, record_departure
 from mulin.core.people.actions.imported_facts import save_imported_id_numbers_and_marks
-from mulin.core.people.journal import record_edit
+from mulin.core.people.journal import get_open_edit, record_edit
 from mulin.core.people.journal.order import find_last_arrival_day
 from mulin.core.people.models import Edit, MarkKind, Person
 from mulin.core.places.bulk import bulk_create_doors, bulk_create_places
@@ -128,6 +128,7 @@ class ResidentChanges:
         numbers, marks = attach_identity_numbers_and_marks(detail_changes)
         if numbers or marks:
             new_rows = save_imported_id_numbers_and_marks(numbers=numbers, marks=marks, by=self._by, now=self._now)
+            get_open_edit().note_undated_ends(pk for _id, changes in detail_changes for pk in changes.undated_end_ids)
             new_ids = {person.pk for person in new_people}  # those of the others are changes in the roll's journal
             journal.track_created(row for row in new_rows if row.person_id in new_ids)
 

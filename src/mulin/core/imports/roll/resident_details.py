@@ -46,11 +46,15 @@ PURPOSE = gettext_noop("核对导入的名单")
 
 @dataclass(frozen=True, slots=True)
 class DetailChanges:
-    """A resident's details in an import row that are not stored yet; new status tags have no primary key."""
+    """A resident's details in an import row that are not stored yet; new status tags have no primary key.
+
+    `undated_end_ids` are the stored tags that the row ends without saying when.
+    """
 
     particulars: tuple[tuple[str, str | date], ...] = ()
     number: str = ""
     marks: tuple[Mark, ...] = ()
+    undated_end_ids: tuple[int, ...] = ()
 
     def __bool__(self) -> bool:
         return bool(self.particulars or self.number or self.marks)
@@ -148,13 +152,17 @@ class StoredDetails:
         if not may_see_sensitive:
             return DetailChanges(particulars)
 
-        marks = tuple(self._compare_resident_marks(row, person, subject, path, corrections))
+        compared_marks = list(self._compare_resident_marks(row, person, subject, path, corrections))
+        marks = tuple(mark for mark, _imported_mark in compared_marks)
+        undated_end_ids = tuple(
+            mark.pk for mark, imported_mark in compared_marks if self._lacks_last_day(imported_mark)
+        )
         # This comes last, because the details above must be compared with the number that was stored before this row.
         new_number = self._assign_first_number(row, key)
         if new_number and person:
             row.note_change(subject, _("身份证号"), "", _("加密保存"))
 
-        return DetailChanges(particulars, new_number, marks)
+        return DetailChanges(particulars, new_number, marks, undated_end_ids)
 
     def _assign_first_number(self, row: ImportRow, key: int) -> str:
         """Return the row's number if the person has none yet, or else ""; later rows then see it as stored."""
@@ -257,8 +265,8 @@ class StoredDetails:
 
     def _compare_resident_marks(
         self, row: ImportRow, person: Person | None, person_name: str, path: str, corrections: NewerCorrections
-    ) -> Iterator[Mark]:
-        """Yield the status tags that the row adds or changes; kinds that are not kept here go to `foreign_kinds`."""
+    ) -> Iterator[tuple[Mark, ImportedMark]]:
+        """Yield each status tag that the row adds or changes, with its cell; unknown kinds go to `foreign_kinds`."""
         for imported_mark in load_imported_resident_marks(row.text(MARKS)):
             kind = self._find_mark_kind(imported_mark.name, path)
             if kind is None:
@@ -284,7 +292,12 @@ class StoredDetails:
                 if current_mark:  # the preview shows the stored tag, which must be logged
                     self._shown["marks"].append(person)
 
-            yield mark
+            yield mark, imported_mark
+
+    def _lacks_last_day(self, imported_mark: ImportedMark) -> bool:
+        """Return whether a list says that a tag no longer applies, and names no past day as its last."""
+        names_past_day = "" < imported_mark.ends_on < self._today.isoformat()
+        return not imported_mark.applies and not names_past_day
 
     def _build_resident_mark(
         self, imported_mark: ImportedMark, kind: MarkKind, current_mark: Mark | None
@@ -292,7 +305,7 @@ class StoredDetails:
         """Return a resident's status tag updated from the list, or a new one; unlisted values are kept.
 
         `imported_mark.applies` is False if the list says that the resident does not have the tag, as 否 does in a 低保
-        column. A current tag is then ended as of yesterday.
+        column. A current tag is then ended as of yesterday, unless the list names an earlier day.
         """
         if current_mark is None and not imported_mark.applies:
             return None
@@ -303,7 +316,7 @@ class StoredDetails:
             mark.starts_on = date.fromisoformat(imported_mark.starts_on)
         if imported_mark.ends_on:
             mark.ends_on = date.fromisoformat(imported_mark.ends_on)
-        if not imported_mark.applies:
+        if self._lacks_last_day(imported_mark):
             mark.ends_on = self._today - timedelta(days=1)
         if mark.starts_on and mark.ends_on and mark.ends_on < mark.starts_on:
             mark.starts_on = None

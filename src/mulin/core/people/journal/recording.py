@@ -50,6 +50,7 @@ class EditRecorder:
         self._registrations: dict[int, int] = {}  # the key of each new resident's place
         self._earlier_moves: list[Change] = []
         self._undone: list[Change] = []
+        self._undated_end_ids: set[int] = set()
 
     @cached_property
     def _edit(self) -> Edit:
@@ -77,6 +78,10 @@ class EditRecorder:
     def note_undone(self, changes: Iterable[Change]) -> None:
         """Note that the act takes these changes back, so that writing their old values is no change of its own."""
         self._undone += changes
+
+    def note_undated_ends(self, mark_ids: Iterable[int]) -> None:
+        """Note that the last day which the act gives some tags is only the latest possible one."""
+        self._undated_end_ids.update(mark_ids)
 
     def insert_overtaken_move(self, person: Person, place: Place, household: Household | None) -> bool:
         """Put a move into the history of a resident who has moved again since its day; return whether that is so."""
@@ -154,6 +159,9 @@ class EditRecorder:
         if self.source == Edit.Source.UNDO and (undone := _find_reversed_change(change)):
             self._undone.append(undone)
             return False
+
+        if self._undated_end_ids and read_mark_id(change) in self._undated_end_ids:
+            change.day_unknown = True
 
         if self.source in {Edit.Source.UNDO, Edit.Source.MERGE}:  # nothing has happened in the resident's life
             change.old_key = None

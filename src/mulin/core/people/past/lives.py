@@ -105,15 +105,19 @@ def _build_loss(day: date, field: str, *, is_undated: bool = False) -> Step:
 
 
 def iter_mark_steps(code: str) -> GroupSteps:
-    """Yield the starts and ends of a kind of tag. One without a first day counts from when it was entered."""
+    """Yield the starts and ends of a kind of tag. Where the day is unknown, that of the entry counts."""
     field = Change.MARK_PREFIX + code
+    undated_changes = list_dated_changes(field).filter(day_unknown=True).exclude(old="")
+    undated_ends = set(undated_changes.values_list("person", "on"))
+
     marks = annotate_entry_days(Mark.objects.filter(kind=code))
     for pk, starts_on, ends_on, entered_on in marks.values_list("person", "starts_on", "ends_on", "entered_on"):
         last_day = ends_on or date.max
         first_day = starts_on or min(entered_on or date.min, last_day)
         yield pk, _build_gain(first_day, field, is_undated=starts_on is None)
         if last_day < date.max:
-            yield pk, _build_loss(last_day + _DAY, field)
+            lost_on = last_day + _DAY
+            yield pk, _build_loss(lost_on, field, is_undated=(pk, lost_on) in undated_ends)
 
 
 def iter_detail_steps(column: str, value: str) -> GroupSteps:
