@@ -246,6 +246,10 @@ class ImportDraft:
         read_columns = {*self.mapped.values(), *self._also_read}
         return [name for index, name in enumerate(self.sheet.head) if name and index not in read_columns]
 
+    def is_column_empty(self, column: int) -> bool:
+        """Return whether no row has anything in a column."""
+        return not any(line.cells[column].text for line in self.sheet.lines)
+
     @property
     def known_answers(self) -> set[str]:
         """Return every given, embedded or remembered answer, regardless of its question."""

@@ -258,4 +258,8 @@ def build_parsed_preview(kind: str, draft: ImportDraft, plan: ImportPlan) -> Par
     columns += [
         (draft.sheet.head[column], label) for column, (label, _describe) in sorted(draft.extra_preview_columns.items())
     ]
-    return ParsedPreview(columns, rows, list(_summarize_columns(plan, fields, formatter)))
+
+    # An empty column of identity numbers would show the years of birth that another column gave.
+    lacks_numbers = "id_card" in mapped and draft.is_column_empty(mapped["id_card"])
+    summarized_fields = [field for field in fields if not (lacks_numbers and field.code == "id_card")]
+    return ParsedPreview(columns, rows, list(_summarize_columns(plan, summarized_fields, formatter)))

@@ -215,9 +215,11 @@ def _render_preview(
 
 def _build_plan_context(request: Request, kind: ImportType, draft: ImportDraft, plan: ImportPlan) -> dict[str, Any]:
     """Return the part of the preview that can be shown only once the columns are chosen."""
+    filled_headings = {name for column, name in enumerate(draft.sheet.head) if not draft.is_column_empty(column)}
     return {
         "questions": QuestionsForm(draft),
-        "unused": draft.unread_columns,
+        "unused": [name for name in draft.unread_columns if name in filled_headings],
+        "empty_columns": [name for name in draft.unread_columns if name not in filled_headings],
         "checked": plan.rows,  # of a long list, only the first rows may have been checked
         "column_offers": _list_column_offers(request, kind, draft),
         "readings": build_parsed_preview(kind.code, draft, plan),  # how the cells were understood
