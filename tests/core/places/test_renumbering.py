@@ -60,24 +60,35 @@ def renumbered(street: NewStreet) -> NewStreet:
     return street
 
 
-def test_a_renumbering_shows_what_it_touches_asks_about_a_used_name_and_is_taken_back(street: NewStreet) -> None:
+def test_a_renumbering_shows_what_it_touches_warns_of_a_used_name_and_is_taken_back(street: NewStreet) -> None:
     add("BG/GH/", "building", "2", "2幢")
     create_grid(community=street.community, name="第一网格", places=[Place.objects.get(path="BG/GH/3/")], **as_system())
 
     form = street.open("/desk/buildings/").follow("3幢").follow("编辑楼栋")
     assert "在住居民 11 门牌 11 网格 1 “3幢”：记为曾用名，填写或导入时仍指这里。" in form.text
-    assert "“2号楼”已有另一处在用（2幢）" in form.send(name="2号楼").text
     form.submit(name="4幢")
 
-    question = street.open("/desk/buildings/").follow("2幢").follow("编辑楼栋").send(name="3幢")
-    assert "“3幢”是4幢的曾用名" in question.text
-    building_page = question.submit(**question.choose("已核对"))
+    form = street.open("/desk/buildings/").follow("2幢").follow("编辑楼栋")
+    assert "其他地点的曾用名：3幢（现4幢）。" in form.text
+    building_page = form.submit(name="3幢")
+    assert "“3幢”是4幢的曾用名" in building_page.tree.text_content()
 
     form = building_page.follow("变更登记").follow("更名或重新编号")
     assert "“3幢”：4幢也用过这一名称，填写或导入时会询问是哪一处。 “2幢”：记为曾用名" in form.text
 
     building_page.follow("变更登记").follow("撤销变更").submit()
     assert Place.objects.filter(path="BG/GH/2/", name="2幢", former_names="").exists()
+
+
+def test_two_buildings_swap_their_numbers_and_nobody_is_filed_in_between(street: NewStreet) -> None:
+    other = add("BG/GH/", "building", "2", "2幢")
+
+    saved = street.open("/desk/buildings/").follow("3幢").follow("编辑楼栋").submit(name="2幢")
+    assert "“2幢”已有另一处在用" in saved.tree.text_content()
+    assert "有多个地点相符" in street.open("/desk/people/new/", "worker").send(name="贺丽", door="2幢102").text
+
+    street.open(f"/desk/buildings/{other.uuid}/").follow("编辑楼栋").submit(name="3幢")
+    assert read_everywhere("2幢102") == {"BG/GH/3/102/"}
 
 
 def test_a_bare_number_is_read_by_todays_numbers(renumbered: NewStreet) -> None:

@@ -103,6 +103,10 @@ def test_an_ended_building_leaves_rounds_lists_and_counts_and_comes_back(street:
     old_page = street.open("/desk/buildings/?ended=1").follow("3幢")
     assert "自 2026-12-20 起已拆除或停用" in old_page.text
     assert "高立群" in old_page.text
+    for address in ("", "sheet/", "sheet.pdf"):
+        poster_page = street.open(f"/nearby/{get_place('BG/GH/3/').uuid}/{address}", "")
+        assert "已拆除或停用。请选择您现在住的楼栋" in poster_page.text
+    assert poster_page.follow("选择其他楼栋").url == "/nearby/?community=GH"
 
     undo_last_change(street, "BG/GH/3/")
 

@@ -21,7 +21,6 @@ from django.utils.translation import gettext_lazy, pgettext
 from mulin.core import gate
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.exports.list_download import build_spreadsheet_response
-from mulin.core.forms.concurrent_edits import SNAPSHOT
 from mulin.core.gate import Viewer
 from mulin.core.places import actions, geometry, queries, renaming
 from mulin.core.places.building_list import list_place_tabs
@@ -127,6 +126,7 @@ def _build_place_detail_page(request: Request, place: Place) -> Record:
             "successor": build_successor_link(place, request.viewer),
             "point": point,
             "describe_former_names": partial(renaming.describe_former_names, place),
+            "describe_names_of_others": partial(renaming.describe_names_of_others, place),
             "page": page,
             "below": [(child, get_place_url(child)) for child in page],
         }
@@ -171,7 +171,7 @@ def show_place(request: Request, uuid: UUID) -> HttpResponse:
 
     edit_action = Action(
         _("编辑名称和位置"),
-        lambda form: _save_place_form(form, place, viewer),
+        lambda form: _save_place_form(request, form, place),
         partial(PlaceForm, initial=_build_place_form_initial(place)),
         note="" if place.kind == Kind.DOOR else _("名称、电话和位置将公开显示。"),
         button=_("保存"),
@@ -202,10 +202,11 @@ def _build_place_form_initial(place: Place) -> dict[str, Any]:
     return initial
 
 
-def _save_place_form(form: PlaceForm, place: Place, viewer: Viewer) -> None:
+def _save_place_form(request: Request, form: PlaceForm, place: Place) -> None:
+    viewer = request.viewer
     cleaned_data = form.cleaned_data
-    if SNAPSHOT in form.data:  # a program that posts the fields alone could not answer a question
-        renaming.require_name_unclaimed(place, cleaned_data["name"], viewer)
+    # Numbers that shift or are swapped pass through each other, so a name of another place is no mistake.
+    warning = renaming.describe_taken_name(place, cleaned_data["name"])
 
     now = timezone.now()
     with transaction.atomic():
@@ -228,6 +229,8 @@ def _save_place_form(form: PlaceForm, place: Place, viewer: Viewer) -> None:
             by=viewer,
             now=now,
         )
+    if warning:
+        messages.warning(request, warning)
 
 
 @declare_page_access(verb="places.edit", post=True)

@@ -6,14 +6,12 @@ from collections.abc import Sequence
 
 from django.utils.translation import gettext as _
 
-from mulin.core.gate import Viewer
 from mulin.core.places import address
 from mulin.core.places.door_names import parse_door_number
 from mulin.core.places.models import LEVEL, Kind, Place
 from mulin.core.places.normalization import build_name_key, clean_typed_name
 from mulin.core.places.paths import get_community_path
 from mulin.core.places.queries import COMMUNITIES
-from mulin.core.refusals import CONFIRMATION_PREFIX, Unconfirmed
 
 _MOST_NAMED = 5
 
@@ -50,6 +48,12 @@ class _Peers:
         key = self.build_key(name)
         return [peer for peer in self._peers if key in self._list_former_keys(peer) and self._is_alike(name, peer)]
 
+    def list_free_names(self) -> list[tuple[str, Place]]:
+        """List the other places' former names that no place has today, each with its place."""
+        todays_keys = {self.build_key(place.name) for place in (self._place, *self._peers)}
+        names = [(name, peer) for peer in self._peers for name in peer.list_former_names()]
+        return [(name, peer) for name, peer in names if self.build_key(name) not in todays_keys]
+
     def _list_former_keys(self, peer: Place) -> set[str]:
         keys = {self.build_key(name) for name in peer.list_former_names()}
         return keys | peer.list_former_numbers() if peer.is_house else keys
@@ -78,14 +82,26 @@ def describe_former_names(place: Place) -> list[str]:
     return sentences
 
 
-def require_name_unclaimed(place: Place, typed_name: str, by: Viewer) -> None:
-    """Ask before a place takes a name that means another one so far."""
+def describe_names_of_others(place: Place) -> str:
+    """Say which former names still mean other places, and would mean this one if it took them; or return ""."""
+    peers = _Peers(place)
+    labels = [
+        _("%(name)s（现%(place)s）") % {"name": name, "place": peer.title} for name, peer in peers.list_free_names()
+    ]
+    if not labels:
+        return ""
+
+    ellipsis = "…" if len(labels) > _MOST_NAMED else ""
+    text = _("其他地点的曾用名：%(names)s。如改用其中一个，此后填写或导入该名称都指这里。")
+    return text % {"names": _("、").join(labels[:_MOST_NAMED]) + ellipsis}
+
+
+def describe_taken_name(place: Place, typed_name: str) -> str:
+    """Return the warning for a place that takes a name which has meant another one so far, or ""."""
     name = clean_typed_name(typed_name)
     peers = _Peers(place)
-    key = peers.build_key(name)
-    confirmation = f"{CONFIRMATION_PREFIX}name:{key}"
-    if key == peers.build_key(place.name) or confirmation in by.confirmations:
-        return
+    if peers.build_key(name) == peers.build_key(place.name):
+        return ""
 
     if holders := peers.list_holders(name):
         # Buildings of different estates may share a number, as their labels then name the estate.
@@ -94,5 +110,4 @@ def require_name_unclaimed(place: Place, typed_name: str, by: Viewer) -> None:
     else:
         others = peers.list_former_holders(name)
         text = _("“%(name)s”是%(places)s的曾用名。更名后，填写或导入“%(name)s”都指这里，按旧编号写的名单须先改正。")
-    if others:
-        raise Unconfirmed(text % {"name": name, "places": _join_titles(others)}, (confirmation,))
+    return text % {"name": name, "places": _join_titles(others)} if others else ""

@@ -31,7 +31,6 @@ from mulin.core.places.models import LEVEL, Kind, Place, PlaceChange
 from mulin.core.places.naming import join_place_names
 from mulin.core.places.paths import get_community_path, get_parent_path, list_path_prefixes
 from mulin.core.places.permission import require_permission_at
-from mulin.core.places.renaming import require_name_unclaimed
 from mulin.core.records.search.indexing import iter_batches
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import require
@@ -279,7 +278,6 @@ def _restore_name(change: PlaceChange, by: Viewer, now: datetime) -> None:
     with write_to_register(by=by, now=now):
         place = _lock_standing_place(change.place)
         require(place.name == change.after, _("该地点此后已再次更名。"))
-        require_name_unclaimed(place, change.before, by)
         rename_place(place=place, name=change.before, by=by, now=now)
 
 

@@ -7,6 +7,7 @@ from functools import partial
 from typing import Any
 from uuid import UUID
 
+from django.contrib import messages
 from django.db.models import Q, QuerySet
 from django.db.models.functions import Length
 from django.http import HttpResponse
@@ -21,6 +22,7 @@ from mulin.core.places.desk import build_successor_link, get_editable_place_or_4
 from mulin.core.places.models import LEVEL, Kind, Place, PlaceChange
 from mulin.core.places.paths import get_community_path, get_parent_path, list_path_prefixes
 from mulin.core.places.queries import COMMUNITIES, format_full_address
+from mulin.core.places.renaming import describe_taken_name
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, serve_record
 from mulin.portal.places import actions
@@ -145,9 +147,13 @@ def _list_changes(place: Place, viewer: Viewer) -> list[PlaceChange]:
     return list(changes.select_related("place", "target").defer("steps").order_by("-pk")[:MOST_CHANGES])
 
 
-def _build_undo_action(change: PlaceChange, viewer: Viewer) -> Action:
+def _build_undo_action(request: Request, change: PlaceChange) -> Action:
     def undo(_form: object) -> str:
-        actions.undo_place_change(change=change, by=viewer, now=timezone.now())
+        is_renaming = change.kind == PlaceChange.Kind.RENAMED
+        warning = describe_taken_name(change.place, change.before) if is_renaming else ""
+        actions.undo_place_change(change=change, by=request.viewer, now=timezone.now())
+        if warning:
+            messages.warning(request, warning)
         return reverse("place-changes", args=[change.place.uuid])
 
     return Action(
@@ -175,7 +181,7 @@ def show_place_changes(request: Request, uuid: UUID) -> HttpResponse:
     change_actions = _build_change_actions(place, viewer)
     changes = _list_changes(place, viewer)
     undo_actions = {
-        f"undo-{change.uuid}": _build_undo_action(change, viewer) for change in changes if _may_undo(change, viewer)
+        f"undo-{change.uuid}": _build_undo_action(request, change) for change in changes if _may_undo(change, viewer)
     }
 
     def build_context() -> dict[str, Any]:

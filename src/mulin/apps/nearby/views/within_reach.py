@@ -34,7 +34,9 @@ from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import (
     find_latest_successor,
     format_full_address,
+    get_community_path,
     get_current_community_code,
+    get_duty_phone,
     list_communities,
     list_path_prefixes,
     resolve_address,
@@ -164,6 +166,18 @@ def _build_no_walking_times_context(place: Place, now: datetime) -> dict[str, An
     }
 
 
+def _render_ended_building(request: Request, building: Place) -> HttpResponse:
+    """Tell whoever scans an old poster that its building is gone, and what its community of today offers."""
+    community = find_latest_successor(Place.objects.get(path=get_community_path(building.path)))
+    context = {
+        "place": building,
+        "address": format_full_address(building),
+        "phone": get_duty_phone(community),
+        **_build_facility_list_context(community),
+    }
+    return render(request, "nearby/building_ended.html", context)
+
+
 def _get_walking_times(walking_map: WalkingMap, options: WalkOptions, now: datetime) -> WalkingTimes:
     return walking_times.compute_walking_times(
         walking_map, options.pace, open_at=now if options.only_open_now else None
@@ -199,6 +213,8 @@ def show_nearby_facilities(request: Request, uuid: UUID) -> HttpResponse:
     now = timezone.now()
     options = parse_walk_options(request)
     place, walking_map = _get_building_and_map(uuid, now)
+    if place.ended_on:
+        return _render_ended_building(request, place)
     if walking_map is None:
         return render(request, "nearby/building_unmeasured.html", _build_no_walking_times_context(place, now))
 
@@ -273,6 +289,8 @@ def show_stairwell_poster(request: Request, uuid: UUID) -> HttpResponse:
     """Show a building's stairwell poster with its map, for printing from the browser."""
     now = timezone.now()
     place, walking_map = _get_building_and_map(uuid, now)
+    if place.ended_on:
+        return redirect("nearby:building", uuid)
     if walking_map is None:
         unmeasured_context = _build_no_walking_times_context(place, now)
         return render_printout(request, "nearby/sheet_unmeasured.html", unmeasured_context, discloses=NOBODY)
@@ -299,6 +317,9 @@ def download_stairwell_poster_pdf(request: Request, uuid: UUID) -> HttpResponse:
     """Serve a building's stairwell poster as a PDF, in the largest print that fits."""
     now = timezone.now()
     place, walking_map = _get_building_and_map(uuid, now)
+    if place.ended_on:
+        return redirect("nearby:building", uuid)
+
     services = list(home_services.list_home_services(place.path, to_local_date(now)))
     if walking_map is None:
         offers = list_community_facilities(place.path, now)
