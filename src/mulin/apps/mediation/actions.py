@@ -17,6 +17,7 @@ from mulin.apps.mediation.models import Case, Note, Party
 from mulin.apps.mediation.notices import build_party_addressees
 from mulin.apps.mediation.policies import WORKER_PERMISSION
 from mulin.core import gate
+from mulin.core.access.past_places import locate_place_on
 from mulin.core.dates import to_act_moment, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.meetings import actions as meetings
@@ -263,6 +264,9 @@ def open_mediation_case(
 ) -> Case:
     """Register a dispute for mediation. `meeting` is an existing public meeting that awaits consent."""
     require_permission_at(by, WORKER_PERMISSION, place.path)
+    if on and meeting is None:
+        place = locate_place_on(place, on, WORKER_PERMISSION, by)
+
     with write_to_register(by=by, now=now) as writer:
         if (earlier_number := idempotency.claim_form_token(key, now=now)) is not None:
             return gate.get_visible_or_404(Case.objects.all(), by, "work", thread__number=earlier_number)

@@ -24,6 +24,7 @@ from mulin.core.places.gazetteer import AddressMatch, list_doors_at_address, loa
 from mulin.core.places.models import LEVEL, Kind, Place, PlaceChange
 from mulin.core.places.normalization import build_name_key, clean_typed_name, collapse_whitespace
 from mulin.core.places.optimistic_locking import compute_row_fingerprint
+from mulin.core.places.past_addresses import match_past_address, require_same_home
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Changed, Refusal
@@ -202,10 +203,17 @@ def _create_place(
         raise duplicate_refusal from error
 
 
-def _require_address_match(community: Place, text: str, on: date | None) -> AddressMatch:
+def _require_address_match(community: Place, text: str, on: date | None, by: Viewer) -> AddressMatch:
     """Return the match of a typed address on a day; the refusal of one that had ended by then says so."""
     gazetteer = load_gazetteer(community.path, on=on)
-    if not gazetteer.match_label(text):
+    matches = gazetteer.match_label(text)
+    if on and (past_match := match_past_address(community.path, [text], on)):
+        if not matches:  # its number of today is that of a place that has ended
+            return past_match
+        if len(matches) == 1:
+            require_same_home(past_match, matches[0], text, on, by)
+
+    if not matches:
         for match in load_gazetteer(community.path, on=date.min).match_label(text):
             if match.building.ended_on:
                 raise Refusal(queries.describe_ended_address(match.building))
@@ -215,11 +223,11 @@ def _require_address_match(community: Place, text: str, on: date | None) -> Addr
 def get_or_create_door(*, community: Place, text: str, by: Viewer, now: datetime, on: date | None = None) -> Place:
     """Return the door of a typed address, creating it if its building is known; a bare building is returned as is.
 
-    With the day of an act as `on`, the address may have ended since.
+    With the day of an act as `on`, the address may have ended since, and is asked about if it was renumbered.
     Anybody who registers residents may do this. Writes no register entry (reference data, no thread).
     """
     require_permission_at(by, "people.edit", community.path)
-    building, parsed_address, _doors = _require_address_match(community, text, on)
+    building, parsed_address, _doors = _require_address_match(community, text, on, by)
     if not parsed_address.door:
         return building
 

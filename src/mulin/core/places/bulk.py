@@ -52,7 +52,13 @@ def bulk_create_doors(*, wanted: Sequence[tuple[Place, Address]], by: Viewer, no
         name = format_door_name(building.name, door_address.unit, door_address.door)[:LONGEST_NAME]
         name_key = build_name_key(name, LONGEST_NAME)
         doors_by_path[path] = Place(
-            parent=building, kind=Kind.DOOR, code=door_address.code, path=path, name=name, name_key=name_key
+            parent=building,
+            kind=Kind.DOOR,
+            code=door_address.code,
+            path=path,
+            name=name,
+            name_key=name_key,
+            ended_on=building.ended_on,
         )
 
     with transaction.atomic():

@@ -17,6 +17,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core.access.participants import ParticipantQuestions
+from mulin.core.access.past_places import locate_place_on
 from mulin.core.dates import ZONE
 from mulin.core.forms.fields import (
     ClockField,
@@ -34,7 +35,12 @@ from mulin.core.people.matching.name_lists import ListedName, NameQuestions, mat
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import collapse_whitespace
-from mulin.core.places.queries import get_community_path, list_permitted_places
+from mulin.core.places.queries import (
+    find_latest_successor,
+    get_community_path,
+    list_permitted_places,
+    map_merged_communities,
+)
 from mulin.core.refusals import catch_refusal, require
 from mulin.core.workbench.pasting import PasteField
 from mulin.core.worklog import queries
@@ -247,7 +253,9 @@ class WriteupForm(UploadsForm):
             self.name_questions = NameQuestions(self, listed_names)
 
     def _load_places_by_path(self) -> dict[str, Place]:
-        places = [self.event.place] if self.event else list_permitted_places(self.viewer, queries.PERMISSION)
+        places = [self.event.place] if self.event else list(list_permitted_places(self.viewer, queries.PERMISSION))
+        if len(places) > 1 and map_merged_communities():  # nothing else tells for which of two an earlier event was
+            places = list(list_permitted_places(self.viewer, queries.PERMISSION, ended=True))
         return {place.path: place for place in places}
 
     def _load_groups_by_uuid(self) -> dict[str, Group]:
@@ -356,7 +364,7 @@ class WriteupForm(UploadsForm):
         with catch_refusal() as outcome:
             text = self.fields["names"].to_python(self["names"].value()) or ""
             preferred_people = [choice.attendee.person for choice in self.attendee_choices if choice.attendee.person]
-            place_path = place.path if place else ""
+            place_path = find_latest_successor(place).path if place else ""  # the roll has followed any merger
             listed_names = match_name_list(
                 text, self.viewer, within=place_path, preferred=preferred_people, on=day, with_guests=True
             )
@@ -417,7 +425,9 @@ class WriteupForm(UploadsForm):
     def _choose_party_branch(self, place: Place) -> None:
         """Make the place's branch the `chosen_group`; ask if it has several, or if another group was chosen."""
         branches = [
-            group for group in self.groups.values() if group.kind == GroupKind.BRANCH and group.place_path == place.path
+            group
+            for group in self.groups.values()
+            if group.kind == GroupKind.BRANCH and group.place_path == find_latest_successor(place).path
         ]
         if not branches:
             return
@@ -462,7 +472,9 @@ class WriteupForm(UploadsForm):
     def pasted_people(self) -> list[tuple[ListedName, Person | None]]:
         """The pasted people of the valid form. New volunteers get a record, so read it in the saving transaction."""
         if isinstance(self.name_questions, ParticipantQuestions):
-            return self.name_questions.create_missing_records(cast("Place", self._find_place()).path)
+            return self.name_questions.create_missing_records(
+                find_latest_successor(cast("Place", self._find_place())).path
+            )
         return self.name_questions.list_people()
 
     def _list_attendees(self, pasted_people: list[tuple[ListedName, Person | None]]) -> list[Attendee]:
@@ -478,6 +490,7 @@ class WriteupForm(UploadsForm):
     def build_facts(self) -> EventFacts:
         """Return the facts of the valid form that the event's app stores."""
         cleaned_data = self.cleaned_data
+        place = cast("Place", self._find_place())
         attendees = self._list_attendees(self.pasted_people)
         results = {
             agenda_item.order: cleaned_data[f"result-{agenda_item.order}"] for agenda_item in self.details.open_items
@@ -487,7 +500,7 @@ class WriteupForm(UploadsForm):
             title=collapse_whitespace(cleaned_data["title"]),
             starts_at=datetime.combine(cleaned_data["day"], cleaned_data["clock"] or time(), ZONE),
             room=collapse_whitespace(cleaned_data["room"]),
-            place=cast("Place", self._find_place()),
+            place=place if self.event else locate_place_on(place, cleaned_data["day"], queries.PERMISSION, self.viewer),
             group=self.chosen_group,
             attendees=attendees,
             headcount=cleaned_data["headcount"] or len(attendees),

@@ -12,6 +12,7 @@ from mulin.core.gate import Viewer
 from mulin.core.parsing.sign_up_remarks import may_be_personal_name
 from mulin.core.people.matching.mention import Mention
 from mulin.core.people.matching.resolver import Scope, resolve_mention
+from mulin.core.places.queries import find_latest_successor
 from mulin.core.records.models import Sealed
 from mulin.core.records.sealed_texts import register_erasure_listener
 from mulin.core.worklog.models import Note
@@ -33,7 +34,8 @@ def _find_speaker(text: str, facts: EventFacts) -> Attendee:
     if namesakes:
         return namesakes[0] if len(namesakes) == 1 else Attendee(name)
 
-    resident = resolve_mention(Mention(name), Scope(None, facts.place.path), on=to_local_date(facts.starts_at)).person
+    scope = Scope(None, find_latest_successor(facts.place).path)
+    resident = resolve_mention(Mention(name), scope, on=to_local_date(facts.starts_at)).person
     if resident or may_be_personal_name(name):
         return Attendee(name, resident)
     return Attendee(name="")

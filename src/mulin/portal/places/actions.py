@@ -13,7 +13,7 @@ from django.db.models import F, Max, Q
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions.former_places import record_former_places
-from mulin.apps.voice.models import Matter, Voice
+from mulin.apps.voice.models import FormerPlace, Matter, Round, Voice
 from mulin.core.access.actions import grant_role, revoke_role
 from mulin.core.access.actions.stand_ins import appoint_stand_in
 from mulin.core.access.models import RoleGrant
@@ -31,6 +31,7 @@ from mulin.core.places.models import LEVEL, Kind, Place, PlaceChange
 from mulin.core.places.naming import join_place_names
 from mulin.core.places.paths import get_community_path, get_parent_path, list_path_prefixes
 from mulin.core.places.permission import require_permission_at
+from mulin.core.records.models import Thread
 from mulin.core.records.search.indexing import iter_batches
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import require
@@ -265,6 +266,8 @@ def undo_place_change(*, change: PlaceChange, by: Viewer, now: datetime) -> None
         _restore_late_doors(change, work)
         _dissolve_created_places(change, originals, work)
         _reunite_households(change, work)
+        if change.kind == PlaceChange.Kind.MERGED:
+            _restore_late_reports(change, work)
         for grant in RoleGrant.objects.filter(pk__in=notes.get("grants", []), ended_at=None):
             revoke_role(grant, by=work.grantor, now=now)
 
@@ -306,6 +309,19 @@ def _restore_late_doors(change: PlaceChange, work: _Work) -> None:
     endings = PlaceChange.objects.filter(kind=PlaceChange.Kind.ENDED, undone_at=None)
     late_doors = doors.filter(parent__ended_on=None).exclude(pk__in=endings.values("place"))
     work.writer.update_rows({door: {"ended_on": None} for door in late_doors})
+
+
+def _restore_late_reports(change: PlaceChange, work: _Work) -> None:
+    """Give a community back the reports of its own days that were typed after its merger and name no building."""
+    threads = FormerPlace.objects.filter(change=change).values("thread")
+    is_at_target = Q(place_path=change.target.path if change.target else "")
+    path = {"place_path": change.place.path}
+    place_and_path = {"place_id": change.place_id, **path}
+
+    work.writer.update_rows(dict.fromkeys(Voice.objects.filter(is_at_target, thread__in=threads), place_and_path))
+    work.writer.update_rows(dict.fromkeys(Matter.objects.filter(is_at_target, thread__in=threads), place_and_path))
+    work.writer.update_rows(dict.fromkeys(Round.objects.filter(is_at_target, matter__thread__in=threads), path))
+    work.writer.update_rows(dict.fromkeys(Thread.objects.filter(is_at_target, pk__in=threads), path))
 
 
 def _find_originals(change: PlaceChange, created_places: list[Place]) -> dict[Place, Place]:

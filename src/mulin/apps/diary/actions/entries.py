@@ -41,6 +41,7 @@ from mulin.apps.voice.models import Channel, Voice, VoiceKind
 from mulin.apps.voice.rules.attachment_roles import REPORT_RECORDING
 from mulin.apps.voice.rules.text_cleaning import RECORDING_PLACEHOLDER
 from mulin.core import gate
+from mulin.core.access.past_places import locate_place_on
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Household, Person
@@ -118,7 +119,7 @@ def save_diary_entry(*, note: DiaryInput, by: Viewer, now: datetime) -> DiaryEnt
     if not by.can("voice.record", note.community.path):
         raise Http404
 
-    door, place = _resolve_diary_entry_address(note.community, note.door, text, note.heard_at)
+    door, place = _resolve_diary_entry_address(note.community, note.door, text, note.heard_at, by)
     with transaction.atomic():
         try:
             with transaction.atomic():
@@ -161,20 +162,22 @@ def _clean_photos(photos: Sequence[bytes]) -> list[bytes]:
     return [picture for picture, _content_type, _width, _height in sanitized_uploads]
 
 
-def _resolve_diary_entry_address(community: Place, door: str, text: str, heard_at: datetime) -> tuple[str, Place]:
-    """Return the address as typed, and its place if known; a private note never creates a place.
+def _resolve_diary_entry_address(
+    community: Place, door: str, text: str, heard_at: datetime, by: Viewer
+) -> tuple[str, Place]:
+    """Return the address as typed, and its place of that day if known; a private note never creates a place.
 
     Without an address, a known one at the start of the text counts (`3-201 王奶奶 水管漏`).
     """
     day = to_local_date(heard_at)
     typed_door = door.strip()[:_MAX_DOOR_LENGTH]
     if typed_door:
-        return typed_door, find_place_by_address(community.path, typed_door, on=day) or community
-
-    leading_door = find_leading_door(text, community.path, on=day)
-    if leading_door:
-        return leading_door.text[:_MAX_DOOR_LENGTH], leading_door.places[0]
-    return "", community
+        place = find_place_by_address(community.path, typed_door, on=day) or community
+    elif leading_door := find_leading_door(text, community.path, on=day):
+        typed_door, place = leading_door.text[:_MAX_DOOR_LENGTH], leading_door.places[0]
+    else:
+        place = community
+    return typed_door, locate_place_on(place, day, "voice.record", by)
 
 
 def _create_diary_issue_resolution(entry: DiaryEntry, resolution: Resolution, now: datetime) -> DiaryThing:
@@ -220,7 +223,7 @@ def _merge_resubmitted_diary_entry(note: DiaryInput, text: str, *, by: Viewer, n
     has_writer_seen_stored_text = stored_versions[-1] in submitted_versions
     if has_writer_seen_stored_text and rules.can_edit_entry_text(entry.received_at, now):
         entry.text = text
-        entry.door, entry.place = _resolve_diary_entry_address(note.community, note.door, text, note.heard_at)
+        entry.door, entry.place = _resolve_diary_entry_address(note.community, note.door, text, note.heard_at, by)
         entry.heard_at = note.heard_at
         entry.written_at = min(note.written_at, now)
         entry.versions = " ".join(dict.fromkeys([*stored_versions, *submitted_versions]))
@@ -277,7 +280,7 @@ def update_diary_entry(
         entry.heard_at = heard_at
         entry.written_at = now
         entry.versions = " ".join([*earlier_versions, rules.format_diary_version_id(now)])
-        entry.door, entry.place = _resolve_diary_entry_address(community, door, cleaned_text, heard_at)
+        entry.door, entry.place = _resolve_diary_entry_address(community, door, cleaned_text, heard_at, by)
         entry.save(update_fields=["text", "door", "place", "heard_at", "written_at", "versions"])
 
         if entry.visit_result:

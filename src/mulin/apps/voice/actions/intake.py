@@ -14,6 +14,7 @@ from mulin.apps.voice import search
 from mulin.apps.voice.actions import attention, notifying, receipts, recordings, speakers
 from mulin.apps.voice.actions.consent import require_guardian_consent, set_voice_publication_consent
 from mulin.apps.voice.actions.dispatch_texts import list_sealed_dispatch_texts
+from mulin.apps.voice.actions.former_places import follow_merged_place, record_places_since_heard
 from mulin.apps.voice.actions.location import MAX_LOCATION_LENGTH, NOWHERE, ProblemLocation, erase_voice_location
 from mulin.apps.voice.actions.locking import (
     get_represented_speaker,
@@ -256,10 +257,13 @@ def record_voice(
     checked_recording = recordings.validate_optional_audio_recording(recording)
     will_file_follow = name_file is not None
     text, heard_time = _clean_first_words(words, heard_at, now, has_file=bool(checked_recording) or will_file_follow)
-    report = _Report(speaker=speaker, text=text, place=place, words_public=words_public and bool(text))
+    report = _Report(
+        speaker=speaker, text=text, place=follow_merged_place(place), words_public=words_public and bool(text)
+    )
 
     location = ProblemLocation(where) if isinstance(where, str) else where
     location_fields = location.to_voice_fields()
+    location_fields["spot"] = location.place and follow_merged_place(location.place)
     due = _compute_first_response_deadline(ticket_due_at, now)
 
     if confidential:
@@ -318,6 +322,8 @@ def record_voice(
             category=category,
             source_key=source_key,
         )
+        is_only_community = place.path == get_community_path(place.path)
+        record_places_since_heard(voice, (location.place or place) if is_only_community else place, by)
 
         writer.add_entry(
             thread,

@@ -17,7 +17,7 @@ from mulin.apps.voice.actions import attention, notifying
 from mulin.apps.voice.actions.locking import get_represented_speaker, lock_voice, require_active_voice
 from mulin.apps.voice.actions.transition import forbid_publishing_speaker_addresses
 from mulin.apps.voice.models import Voice
-from mulin.apps.voice.queries.location import find_place_by_description
+from mulin.apps.voice.queries.location import find_place_by_description, find_spot_on_day
 from mulin.apps.voice.rules import act_times
 from mulin.apps.voice.rules.text_cleaning import clean_limited_text
 from mulin.core import gate
@@ -61,10 +61,19 @@ class ProblemLocation:
 NOWHERE = ProblemLocation()
 
 
-def parse_problem_location(text: str, *, home: Place, at_home: bool = False, door: str = "") -> ProblemLocation:
+def parse_problem_location(
+    text: str,
+    *,
+    home: Place,
+    at_home: bool = False,
+    door: str = "",
+    on: date | None = None,
+    by: Viewer = gate.ANONYMOUS,
+) -> ProblemLocation:
     """Build a problem's location from a resident's description, using their home or typed door as context.
 
     `at_home` means the problem is in the speaker's home, and the speaker agrees that the unit sees the door.
+    A late entry gives its day as `on`, and as `by` whom to ask about a place that has been renumbered since.
     """
     if at_home:
         place = home if home.kind == Kind.DOOR else None
@@ -72,7 +81,14 @@ def parse_problem_location(text: str, *, home: Place, at_home: bool = False, doo
         words = " ".join(part for part in (typed_door, text) if part)
         return ProblemLocation(words, place, for_unit=True)
 
-    place = find_place_by_description(get_community_path(home.path), text) if text else None
+    community_path = get_community_path(home.path)
+    if not text:
+        place = None
+    elif on:
+        place = find_spot_on_day(community_path, text, on, by)
+    else:
+        place = find_place_by_description(community_path, text)
+
     # The speaker's own door is left out, so that nobody learns who lives there.
     is_own_door = place is not None and place.kind == Kind.DOOR and place == home
     if is_own_door:

@@ -12,6 +12,7 @@ from mulin.apps.voice import search
 from mulin.apps.voice.actions import commitments
 from mulin.apps.voice.actions.categories import record_category_decision
 from mulin.apps.voice.actions.dispatch_texts import ReleasedContent, store_dispatch_text
+from mulin.apps.voice.actions.former_places import find_former_path, record_former_matter_places
 from mulin.apps.voice.actions.intake import lock_voice
 from mulin.apps.voice.actions.linking import attach_voices_to_matter, lock_voices_to_link_together
 from mulin.apps.voice.actions.location import MAX_LOCATION_LENGTH
@@ -86,7 +87,9 @@ def open_matter(
         if voice.has_released_words and reviews_words:
             store_words_review(writer, voice, propose_public_words(voice) if public_words is None else public_words)
         done_at = act_times.date_step_on_voice(on, heard_at=voice.heard_at, now=now)
-        locked = create_matter(writer, [voice], text, holder=get_community_committee(voice.place_path), done_at=done_at)
+        committee = get_community_committee(find_former_path(voice, done_at) or voice.place_path)
+        locked = create_matter(writer, [voice], text, holder=committee, done_at=done_at)
+        record_former_matter_places(locked.matter, voice)
         record_category_decision(locked.matter, category, suggested=suggested, by=by, now=now)
         if ask is not None:
             _apply_unit_assignment(locked, ask, message, why)

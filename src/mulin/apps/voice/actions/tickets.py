@@ -16,7 +16,7 @@ from mulin.apps.voice.actions.location import ProblemLocation
 from mulin.apps.voice.actions.locking import lock_voice, require_active_voice
 from mulin.apps.voice.actions.transition import MatterTransaction
 from mulin.apps.voice.models import Channel, Voice
-from mulin.apps.voice.queries.location import find_place_by_description
+from mulin.apps.voice.queries.location import find_spot_on_day
 from mulin.apps.voice.rules import act_times
 from mulin.apps.voice.rules.tickets import TICKET_DUE_SET, TICKET_REPLY_SAVED, normalise_ticket_number
 from mulin.core import gate
@@ -90,7 +90,7 @@ def record_hotline_ticket(
         called_on = to_local_date(heard_at or ticket.handed_at or now)
         require_named_people_present(name, phone=phone, place_path=community.path, on=called_on, by=by)
 
-        spot = find_place_by_description(community.path, where) if where else None
+        spot = find_spot_on_day(community.path, where, called_on, by) if where else None
         voice = intake.record_voice(
             by=by,
             now=now,

@@ -171,7 +171,9 @@ def save_intake_form(
             channel=data.get("channel", Channel.PAPER),
             place=place,
             speaker=replace(speaker, home=unknown_door) if unknown_door else speaker,
-            where=parse_problem_location(data["where"], home=place, at_home=data["at_home"], door=unknown_door),
+            where=parse_problem_location(
+                data["where"], home=place, at_home=data["at_home"], door=unknown_door, on=data["heard_on"], by=viewer
+            ),
             heard_at=_compute_voice_received_time(form, now),
             words_public=data.get("words_public") == "yes",
             words_for_unit=words_for_unit,

@@ -12,6 +12,7 @@ from mulin.apps.voice.imports.voices import (
     ask_about_confidential_callers,
     ask_about_short_ticket_numbers,
     list_ticket_warnings,
+    read_locations_of_their_day,
     read_ticket_replies,
 )
 from mulin.core.imports import registry
@@ -31,7 +32,7 @@ VOICES = ImportType(
     longest=MOST_BYTES,  # of a cell
     remarks=list_ticket_warnings,
     steps=(ask_about_confidential_callers, ask_about_short_ticket_numbers),
-    last_steps=(read_ticket_replies, mark_handover_column_read),
+    last_steps=(read_ticket_replies, mark_handover_column_read, read_locations_of_their_day),
     note=gettext_lazy("每行生成一条诉求，自动编号并计时。"),
     undo_note=gettext_lazy("诉求保留编号，记为“录入有误”。"),
 )

@@ -3,17 +3,19 @@
 from __future__ import annotations
 
 import re
+from datetime import date, timedelta
 
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions.location import MAX_LOCATION_LENGTH
-from mulin.apps.voice.queries.location import find_place_by_description
+from mulin.apps.voice.queries.location import find_place_by_description, list_house_spellings
 from mulin.apps.voice.rules.text_cleaning import clean_limited_text
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.imports.place_index import PlaceIndex
+from mulin.core.imports.place_index import PlaceIndex, ResolvedHome
 from mulin.core.imports.plan import Wrong
+from mulin.core.imports.steps.past_addresses import DatedAddress
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import COMMUNITIES
+from mulin.core.places.queries import COMMUNITIES, find_latest_successor
 from mulin.core.refusals import Refusal
 
 MIN_SHORT_NAME_LENGTH = 3  # characters of a community's name without 社区 or 村
@@ -32,10 +34,13 @@ class LocationResolver:
         self._street_name = self._street.name if self._street else ""
         self._communities = [place for place in places if place.kind in COMMUNITIES]
 
-    def resolve_location(self, named: str, spot: str, home: str) -> tuple[Place, str]:
+    def resolve_location(
+        self, named: str, spot: str, home: str, past_home: ResolvedHome | None = None
+    ) -> tuple[Place, str]:
         """Return the place that a row is about, and the location as the list words it.
 
         `spot` is where it happened, `home` where the caller lives: that counts only where no spot is written.
+        `past_home` is what the address meant on the row's day, if that is not what it means today.
 
         Raises
         ------
@@ -43,11 +48,14 @@ class LocationResolver:
             No community is named, none is called so, or it is another's to record for.
         """
         address = spot or home
-        community = self._get_community_by_name(named) if named else self._infer_community_from_address(address)
+        community = self._get_community(named, address)
         if self._by.ref != SYSTEM.ref and not self._by.can("voice.record", community.path):
             raise Wrong("community", _("您没有%(name)s的登记权限。") % {"name": community.title})
 
-        door = self._find_door(community, address) if address else None
+        if past_home:
+            door = None if past_home.door else past_home.place  # a list of reports registers no new door
+        else:
+            door = self._find_door(community, address) if address else None
 
         for column, text in (("where", spot), ("door", home)):
             _validate_location_text(column, text)
@@ -55,6 +63,18 @@ class LocationResolver:
         is_known_home = not spot and door is not None  # the place itself says it all
         location_text = "" if is_known_home else address
         return door or community, clean_limited_text(location_text, MAX_LOCATION_LENGTH)
+
+    def build_dated_address(self, named: str, address: str, day: date) -> DatedAddress | None:
+        """Return a row's address for reading it as of its day, or None if it lies in no community."""
+        community = self._get_community(named, address)
+        if community.kind not in COMMUNITIES:
+            return None
+
+        texts = (address, self._strip_area_names(community, address))
+        return DatedAddress(community, [spelling for text in texts for spelling in list_house_spellings(text)], day)
+
+    def _get_community(self, named: str, address: str) -> Place:
+        return self._get_community_by_name(named) if named else self._infer_community_from_address(address)
 
     def _find_door(self, community: Place, address: str) -> Place | None:
         """Return the building or door of an address, looking each address up only once."""
@@ -76,11 +96,17 @@ class LocationResolver:
         if self._street_name:
             _before, _street_name, after_street = name.rpartition(self._street_name)
             short_name = after_street or name
-        return (
+        community = (
             self._atlas.find_place_by_name(name, tuple(COMMUNITIES))
             or self._atlas.find_place_by_name(short_name, tuple(COMMUNITIES))
             or self._atlas.get_community(name, field="community")  # repeats the first lookup, only to raise `Wrong`
         )
+        if _get_short_name(community) in short_name:
+            return community
+
+        # The name of a merged community tells its 3幢 from the other's, and for whom an earlier report counts.
+        merged = (place for place in self._communities if place.successor_id and _get_short_name(place) in short_name)
+        return next((place for place in merged if find_latest_successor(place) == community), community)
 
     def _infer_community_from_address(self, text: str) -> Place:
         """Return the community named in full in an address, else the list's chosen one, else one named in short."""
@@ -107,12 +133,19 @@ class LocationResolver:
         if community.kind not in COMMUNITIES:
             return None
 
-        rest = text  # what follows the names of the sub-district and the community
+        rest = self._strip_area_names(community, text)
+        last_day = community.ended_on - timedelta(days=1) if community.ended_on else None
+        places = (find_place_by_description(community.path, spelling, on=last_day) for spelling in (text, rest))
+        return next(filter(None, places), None)
+
+    def _strip_area_names(self, community: Place, text: str) -> str:
+        """Return what follows the names of the sub-district and the community."""
+        rest = text
         for name in (self._street_name, community.name, _get_short_name(community)):
             if name:
                 _before, _name, after_name = rest.partition(name)
                 rest = after_name or rest
-        return find_place_by_description(community.path, text) or find_place_by_description(community.path, rest)
+        return rest
 
 
 def _validate_location_text(column: str, text: str) -> None:

@@ -14,6 +14,7 @@ from collections import defaultdict
 from collections.abc import Collection, Mapping
 from dataclasses import replace
 from datetime import datetime
+from functools import cache
 from itertools import takewhile
 from typing import NamedTuple
 
@@ -49,6 +50,7 @@ from mulin.core.imports.journal import ImportJournal
 from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
 from mulin.core.imports.questions import ImportDraft, ImportQuestion, format_line_numbers, skip_declined_rows
 from mulin.core.imports.steps.dropped_values import ask_about_dropped_values
+from mulin.core.imports.steps.past_addresses import DatedAddress, find_past_home, read_addresses_of_their_day
 from mulin.core.imports.steps.states import ENDED, ENDED_WORDS, KEEP, NO, SKIP
 from mulin.core.parsing.phones import refuse_identity_number
 from mulin.core.people.named_people import NamedText
@@ -193,6 +195,24 @@ def read_ticket_replies(draft: ImportDraft) -> None:
         if draft.get_row_text(line, ENDED) == Voice.State.ANSWERED:
             draft.mark_columns_read(column)
             draft.set_text(line.number, REPLY, line.cells[column].text[:LONGEST_CELL])
+
+
+def read_locations_of_their_day(draft: ImportDraft) -> None:
+    """Read each row's address as of the day of its call."""
+    get_resolver = cache(lambda: LocationResolver(by=draft.by, community=draft.community))
+
+    def read_row(line: SheetRow) -> DatedAddress | None:
+        address = draft.get_row_text(line, "where") or draft.get_row_text(line, "door")
+        heard_at = parse_message_time(
+            draft.get_row_text(line, "day"), draft.get_row_text(line, "time"), twenty_four=True
+        )
+        if not address or heard_at is None:
+            return None
+        return get_resolver().build_dated_address(
+            draft.get_row_text(line, "community"), address, to_local_date(heard_at)
+        )
+
+    read_addresses_of_their_day(draft, read_row)
 
 
 def _get_ordinal_among_identical_rows(written_time: str, earlier_times: list[str]) -> int:
@@ -376,7 +396,9 @@ class VoicesImport:
         date_field = _choose_date_field(day, time)
         heard = row.parse_field(date_field, otherwise=None, clean=lambda: self._parse_report_time(day, time))
         location = row.parse_field(
-            "community", otherwise=None, clean=lambda: self._location_resolver.resolve_location(*address_cells)
+            "community",
+            otherwise=None,
+            clean=lambda: self._location_resolver.resolve_location(*address_cells, find_past_home(row)),
         )
         row.parse_field("phone", otherwise=None, clean=lambda: refuse_identity_number(row.text("phone")))
         nth = self._count_row(row)  # rows with errors count too

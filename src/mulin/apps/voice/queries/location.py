@@ -4,15 +4,17 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
+from datetime import date
 from enum import StrEnum
 
 from mulin.apps.voice.queries.report_place import CommunityPlaces, find_place_mention
 from mulin.core import gate
-from mulin.core.gate import ANONYMOUS
-from mulin.core.places.gazetteer import load_gazetteer
+from mulin.core.gate import ANONYMOUS, Viewer
+from mulin.core.places.gazetteer import AddressMatch, load_gazetteer
 from mulin.core.places.geometry import Point, is_point_in_polygons, parse_geojson_outline
 from mulin.core.places.models import Facility, Kind, Place
 from mulin.core.places.normalization import build_name_key
+from mulin.core.places.past_addresses import match_past_address, require_same_home
 from mulin.core.places.queries import (
     find_latest_successor,
     find_place_by_address,
@@ -26,10 +28,31 @@ _PART_OF_HOUSE_SUFFIX = re.compile(r"(?:的?(?:门口|门前|楼下|楼道里?|�
 _FLOOR_NUMBER = re.compile(r"\s*[\d一二三四五六七八九十]+\s*楼\s*")
 
 
-def find_place_by_description(community: str, text: str) -> Place | None:
+def _list_spellings(text: str) -> list[str]:
+    return list(dict.fromkeys((text, _PART_OF_HOUSE_SUFFIX.sub("", text))))  # in this order, without a repeat
+
+
+def list_house_spellings(text: str) -> list[str]:
+    """List the addresses that a description of a place may be; none if it may name only a floor."""
+    spellings = _list_spellings(text)
+    return [] if any(map(_FLOOR_NUMBER.fullmatch, spellings)) else spellings
+
+
+def find_spot_on_day(community: str, text: str, day: date, by: Viewer) -> Place | None:
+    """Return the place that a text names in an entry of a day; ask if it has been renumbered since."""
+    spellings = list_house_spellings(text)
+    if past_match := match_past_address(community, spellings, day):
+        gazetteer = load_gazetteer(community, on=day)
+        matches: list[AddressMatch] = next(filter(None, map(gazetteer.match_label, spellings)), [])
+        if len(matches) == 1:
+            require_same_home(past_match, matches[0], text, day, by)
+    return find_place_by_description(community, text, on=day)
+
+
+def find_place_by_description(community: str, text: str, *, on: date | None = None) -> Place | None:
     """Return the compound, building or door that a text names within a community (3幢门口 is 3幢), or None."""
-    spellings = dict.fromkeys((text, _PART_OF_HOUSE_SUFFIX.sub("", text)))  # in this order, without a repeat
-    candidates = (find_place_by_address(community, spelling) for spelling in spellings if spelling.strip())
+    spellings = _list_spellings(text)
+    candidates = (find_place_by_address(community, spelling, on=on) for spelling in spellings if spelling.strip())
     place = next((candidate for candidate in candidates if candidate), None)
 
     # 楼 means both "floor" and "building", so the look-up can read 三楼 (third floor) as building 3. Such a text does

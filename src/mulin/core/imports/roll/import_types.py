@@ -22,6 +22,7 @@ from mulin.core.imports.roll.grids import read_management_grid_column
 from mulin.core.imports.roll.home_tree import plan_places_for_new_addresses
 from mulin.core.imports.roll.name_cells import read_names_out_of_cells, read_owners_like_names
 from mulin.core.imports.roll.party_members import offer_branch_membership, register_membership_undo
+from mulin.core.imports.roll.past_homes import read_homes_of_departed
 from mulin.core.imports.roll.people import PeopleImport
 from mulin.core.imports.roll.personal_details import read_personal_details
 from mulin.core.imports.roll.record_changes import register_record_undo
@@ -76,6 +77,7 @@ PEOPLE = ImportType(
         read_rows_of_empty_flats,
         read_management_grid_column,
         offer_branch_membership,
+        read_homes_of_departed,
         plan_places_for_new_addresses,
         ask_about_newer_corrections,
     ),

@@ -24,6 +24,7 @@ from mulin.core.imports.place_index import PlaceIndex, ResolvedHome
 from mulin.core.imports.plan import ImportRow, Wrong
 from mulin.core.imports.roll.columns import ADDRESS_FIELDS, PEOPLE
 from mulin.core.imports.roll.personal_details import NUMBER
+from mulin.core.imports.steps.past_addresses import PAST_HOME, find_past_home
 from mulin.core.parsing.identity_numbers import extract_birth_date, normalise_identity_number
 from mulin.core.people.actions.registration import LONGEST_NAME, clean_birth_year
 from mulin.core.people.matching.rows import ImportedListIndex, PersonInRow
@@ -203,7 +204,7 @@ class PersonRowParser:
             raise Wrong("community", _("该居民登记在其他社区，如有变动请联系该社区修改。"))
 
     def _get_cached_home(self, row: ImportRow) -> ResolvedHome:
-        address_texts = tuple(map(row.text, (*ADDRESS_FIELDS, PLANNED)))
+        address_texts = tuple(map(row.text, (*ADDRESS_FIELDS, PLANNED, PAST_HOME)))
         if address_texts not in self._homes:
             self._homes[address_texts] = self._resolve_row_home(row)
         return self._homes[address_texts]
@@ -228,7 +229,9 @@ class PersonRowParser:
             raise Wrong("door", message % {"door": bare_door.group()})
 
         community = self.get_row_community(row)
-        if row.text(PLANNED):  # the building may not exist yet, so the address cannot be looked up
+        if past_home := find_past_home(row):
+            home = past_home
+        elif row.text(PLANNED):  # the building may not exist yet, so the address cannot be looked up
             estate, building_number, building_name, unit, door_code = json.loads(row.text(PLANNED))
             planned_address = address.Address(building_number, door=door_code, unit=unit)
             home = self.place_index.plan_home(community, estate, building_name, planned_address)
@@ -257,7 +260,8 @@ def _build_row_for_scan(sheet: Sheet, mapped: Mapped, line: SheetRow) -> ImportR
         if field.code in mapped
     }
     step_texts = sheet.texts.get(line.number, {})
-    identifying_texts = {code: text for code, text in step_texts.items() if code in {"name", *ADDRESS_FIELDS, PLANNED}}
+    identifying_codes = {"name", *ADDRESS_FIELDS, PLANNED, PAST_HOME}
+    identifying_texts = {code: text for code, text in step_texts.items() if code in identifying_codes}
     return ImportRow(cell_texts | identifying_texts)
 
 

@@ -14,6 +14,7 @@ from mulin.core.imports.plan import ImportRow, Wrong
 from mulin.core.imports.questions import ImportDraft
 from mulin.core.imports.roll.columns import ADDRESS_FIELDS
 from mulin.core.imports.roll.person_columns import join_address_cells
+from mulin.core.imports.steps.past_addresses import PAST_HOME
 from mulin.core.places import address
 from mulin.core.places.actions import LONGEST_CODE
 from mulin.core.places.models import Kind, Place
@@ -49,6 +50,9 @@ def collect_unregistered_homes(draft: ImportDraft, place_index: PlaceIndex) -> d
 
     homes_by_community: dict[Place, HomesByLine] = defaultdict(dict)
     for line in draft.sheet.lines:
+        if draft.get_row_text(line, PAST_HOME):
+            continue
+
         cells = tuple(draft.get_row_text(line, code) for code in ADDRESS_FIELDS)
         if unregistered := parse_address_cells(cells):
             homes_by_community[unregistered.community][line.number] = unregistered.home

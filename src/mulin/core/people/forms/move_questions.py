@@ -20,7 +20,7 @@ from mulin.core.people.rules.choices import Relation
 from mulin.core.places.actions import get_or_create_door
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import coarsen_place_to_building, describe_ended_address
-from mulin.core.refusals import FieldRefusal, Question, Refusal, catch_refusal, require
+from mulin.core.refusals import FieldRefusal, Question, Refusal, Unconfirmed, catch_refusal, require
 from mulin.core.web.pages import Request
 from mulin.core.workbench.action_pages import Text
 
@@ -136,6 +136,8 @@ def resolve_typed_address(form: forms.Form, viewer: Viewer, *, on: date | None =
         if home.ended_on and building.successor:  # whoever lives there is on another community's roll now
             raise Refusal(describe_ended_address(building))
         return home
+    if isinstance(attempt.refusal, Unconfirmed):
+        raise attempt.refusal
     raise FieldRefusal("door", attempt.why)
 
 

@@ -21,7 +21,7 @@ _SHORTEST_JOINED_CELL = 4  # characters
 
 def resolve_cells(rows: Sequence[Mention], scope: Scope, *, on: date) -> list[Resolution]:
     """Return whom each row means on a day. A row holds its cells as written; the name's is read like a typed line."""
-    located_rows = _locate_addresses(rows, scope.within)
+    located_rows = _locate_addresses(rows, scope.within, on)
     unplaced_rows = [row for row in located_rows if row.name and row.address and not row.place_paths]
 
     # An address such as 201 is understood only beside the name, and a name such as 贺敏党员 only beside the address.
@@ -67,12 +67,12 @@ def _take_places_from_line(row: Mention, line: TypedLine) -> Mention:
     return replace(row, place_paths=line.mentions[0].place_paths)
 
 
-def _locate_addresses(rows: Sequence[Mention], within: str) -> Sequence[Mention]:
+def _locate_addresses(rows: Sequence[Mention], within: str, day: date) -> Sequence[Mention]:
     addresses = {row.address for row in rows if row.address and not row.place_paths}
     if not addresses:
         return rows
 
-    gazetteer = load_gazetteer(within)
+    gazetteer = load_gazetteer(within, on=None if day == date.min else day)  # that stands for a list without a day
     gazetteer.prefetch_doors(addresses)
     paths = {address: tuple(place.path for place in gazetteer.find_places(address)) for address in addresses}
     return [replace(row, place_paths=row.place_paths or paths.get(row.address, ())) for row in rows]
