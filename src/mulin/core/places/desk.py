@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 from functools import partial
 from typing import Any
 from uuid import UUID
@@ -166,8 +165,6 @@ def show_place(request: Request, uuid: UUID) -> HttpResponse:
     requested_action = get_requested_action(request, record.default_post)  # "" when just viewing the page
     if place.kind in RESIDENT_PAGE_NAMES and not requested_action:
         return redirect(record.url)
-    if requested_action:
-        record = replace(record, facts="places/edit_facts.html")
 
     edit_action = Action(
         _("编辑名称和位置"),
@@ -176,6 +173,7 @@ def show_place(request: Request, uuid: UUID) -> HttpResponse:
         note="" if place.kind == Kind.DOOR else _("名称、电话和位置将公开显示。"),
         button=_("保存"),
         icon="pencil-line",
+        intro="places/renaming_preview.html" if place.parent else "",
         edits=True,  # the form opens with the stored values, and only the fields that the user changes are applied
     )
     add_link = Link(_("新增下级"), reverse("places:add", args=[uuid]), "plus")

@@ -127,7 +127,7 @@ FOLLOWING = (
     Following("places.Facility", Q(ends_on=None), title=pgettext_lazy("place change", "设施")),
     Following("places.WayEdit", ALL),
     MATTERS,
-    Following("voice.Voice", _is_open_voice),
+    Following("voice.Voice", _is_open_voice, title=pgettext_lazy("place change", "诉求")),
     Following("voice.Round", _is_open_round),
     Following("voice.FormerPlace"),
     Following("voice.Sheet", Q(voice=None)),

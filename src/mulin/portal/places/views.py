@@ -169,7 +169,8 @@ def _build_undo_action(request: Request, change: PlaceChange) -> Action:
 
 def _may_undo(change: PlaceChange, viewer: Viewer) -> bool:
     may_edit = all(viewer.can(actions.PERMISSION, path) for path in actions.list_paths_to_hold(change))
-    is_superseded = change.kind == PlaceChange.Kind.RENAMED and change.after != change.place.name
+    has_changed_again = change.after != change.place.name or change.place.ended_on is not None
+    is_superseded = change.kind == PlaceChange.Kind.RENAMED and has_changed_again
     return may_edit and not is_superseded
 
 
