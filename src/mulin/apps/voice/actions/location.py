@@ -68,12 +68,12 @@ def parse_problem_location(
     at_home: bool = False,
     door: str = "",
     on: date | None = None,
-    by: Viewer = gate.ANONYMOUS,
+    typist: Viewer = gate.ANONYMOUS,
 ) -> ProblemLocation:
     """Build a problem's location from a resident's description, using their home or typed door as context.
 
     `at_home` means the problem is in the speaker's home, and the speaker agrees that the unit sees the door.
-    A late entry gives its day as `on`, and as `by` whom to ask about a place that has been renumbered since.
+    A late entry gives its day as `on`, and the `typist` is asked about a place that has been renumbered since.
     """
     if at_home:
         place = home if home.kind == Kind.DOOR else None
@@ -85,7 +85,7 @@ def parse_problem_location(
     if not text:
         place = None
     elif on:
-        place = find_spot_on_day(community_path, text, on, by)
+        place = find_spot_on_day(community_path, text, on, typist)
     else:
         place = find_place_by_description(community_path, text)
 

@@ -172,7 +172,12 @@ def save_intake_form(
             place=place,
             speaker=replace(speaker, home=unknown_door) if unknown_door else speaker,
             where=parse_problem_location(
-                data["where"], home=place, at_home=data["at_home"], door=unknown_door, on=data["heard_on"], by=viewer
+                data["where"],
+                home=place,
+                at_home=data["at_home"],
+                door=unknown_door,
+                on=data["heard_on"],
+                typist=viewer,
             ),
             heard_at=_compute_voice_received_time(form, now),
             words_public=data.get("words_public") == "yes",
