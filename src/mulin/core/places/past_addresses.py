@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from copy import copy
 from datetime import date
+from functools import cached_property
 
 from django.db.models import Q
 from django.utils import timezone
@@ -63,10 +64,14 @@ class PastAddresses:
     """A reader of addresses by the places and names of earlier days, for one form or list."""
 
     def __init__(self) -> None:
-        changes = PlaceChange.objects.filter(undone_at=None).select_related("place").defer("steps", "place__shape")
-        self.changes = list(changes.order_by("-pk"))
         self._today = timezone.localdate()
         self._communities: dict[tuple[str, int], _PastCommunity] = {}
+
+    @cached_property
+    def changes(self) -> list[PlaceChange]:
+        """The changes to places that stand, the latest first."""
+        changes = PlaceChange.objects.filter(undone_at=None).select_related("place").defer("steps", "place__shape")
+        return list(changes.order_by("-pk"))
 
     def match_address(self, community_path: str, spellings: Sequence[str], day: date) -> AddressMatch | None:
         """Return what the first readable spelling meant on a day; None also if no place has changed since."""

@@ -37,9 +37,6 @@ class DatedAddress(NamedTuple):
 def read_addresses_of_their_day(draft: ImportDraft, read_row: Callable[[SheetRow], DatedAddress | None]) -> None:
     """Give each row the home that its address meant on its day; ask first where it means another one today."""
     past_addresses = PastAddresses()
-    if not past_addresses.changes:
-        return
-
     get_gazetteer = cache(load_gazetteer)
     doubtful_matches: dict[int, AddressMatch] = {}
     example = ""
@@ -47,8 +44,13 @@ def read_addresses_of_their_day(draft: ImportDraft, read_row: Callable[[SheetRow
         row = None
         with suppress(Refusal, Wrong, OverflowError):  # reported when the row is checked
             row = read_row(line)
-        past = past_addresses.match_address(row.community.path, row.spellings, row.day) if row else None
-        if row is None or past is None or len(past.doors) > 1:
+        if row is None:
+            continue
+        if not past_addresses.changes:  # asked only now, so that a list without days sends no query
+            return
+
+        past = past_addresses.match_address(row.community.path, row.spellings, row.day)
+        if past is None or len(past.doors) > 1:
             continue
 
         present: list[AddressMatch] = next(
