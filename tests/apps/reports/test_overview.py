@@ -115,7 +115,7 @@ def test_every_figure_of_the_office_leads_to_exactly_its_rows(office: Client) ->
     assert figures["/desk/matters/?state=late"] == "1"
     assert figures["/desk/matters/?state=week"] == "1"
     assert figures["/desk/matters/?state=running&place=BG%2FGH%2F"] == "3"
-    assert figures["/desk/matters/?from=2025-04-01&to=2026-03-31"] == "4"  # opened in the last twelve months
+    assert figures["/office/rows/opened/?from=2025-04-01&to=2026-03-31"] == "4"  # opened in the last twelve months
     assert figures["/office/month/2026-03/rows/heard/?place=&key=counter"] == "4"  # each matter's own voice
     assert figures["/office/month/2026-03/rows/heard/?place=&key=box"] == "1"
     assert figures["/desk/voices/"] == "1"  # the voice that still waits for a matter
@@ -193,7 +193,7 @@ def test_a_month_begins_at_local_midnight(world: World, office: Client) -> None:
     figures = dict(read_figures(get_uncached_page(office)))
 
     for days in ("from=2026-01-01&to=2026-01-31", "from=2026-02-01&to=2026-02-28"):
-        address = f"/desk/matters/?{days}"
+        address = f"/office/rows/opened/?{days}"
         assert figures[address] == "1"
         assert count_rows(office, address) == 1
 

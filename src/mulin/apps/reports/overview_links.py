@@ -36,10 +36,7 @@ class OverviewLinks:
     def build_figure_url(self, name: str, period: Period, group: str = TOTAL) -> str:
         """Return the URL of the list of records that an overview statistic counts in a period."""
         days = {"from": str(period.first_day), "to": str(period.last_day)}
-        # "opened" counts matters, which the desk's own list of matters shows for a range of days. The other figures,
-        # such as commitments or handling rounds, are listed on a page of the reports app.
-        path = self.matters if name == "opened" else f"{self.rows}{name}/"
-        return f"{path}?{self._build_query(group, **days)}"
+        return f"{self.rows}{name}/?{self._build_query(group, **days)}"
 
     def build_building_url(self, path: str, *, late: bool = False) -> str:
         """Return the URL of the matters behind a building's map pin."""

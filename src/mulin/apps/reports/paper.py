@@ -150,7 +150,7 @@ def _build_brief_sections(brief: Brief, evidence: BriefEvidence) -> Iterator[typ
         [
             matter.thread.number,
             matter.title,
-            get_community_name(matter.place_path),
+            get_community_name(matter.counted_in),
             _format_voice_count(matter.voice_count),
         ]
         for matter in evidence.matters

@@ -13,6 +13,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.voice.models import Commitment, Matter, Round, Voice
 from mulin.apps.voice.queries.act_days import match_done_between
 from mulin.apps.voice.queries.past_places import (
+    annotate_opening_place,
     annotate_step_place,
     select_commitment_place,
     select_place_at,
@@ -44,7 +45,7 @@ def _build_row_counter(rows: QuerySet[Any], time_column: str, path: Combinable) 
 
 def _list_threads_of_opened_matters(place: str, since: date, until: date) -> QuerySet[Thread]:
     matters = Matter.objects.exclude(phase=Phase.MERGED).filter(_build_date_range_filter("opened_at", since, until))
-    matters = matters.alias(counted_in=select_place_at("opened_at")).filter(counted_in__below=place)
+    matters = annotate_opening_place(matters).filter(counted_in__below=place)
     return Thread.objects.filter(matter__in=matters)
 
 

@@ -35,6 +35,14 @@ def _is_own_voice(viewer: Viewer, voice: Voice) -> bool:
     return bool(viewer.groups and voice.speaker_group and str(voice.speaker_group.uuid) in viewer.groups)
 
 
+def exclude_recused_voices(voices: QuerySet[Voice], viewer: Viewer) -> QuerySet[Voice]:
+    """Leave out the petitions (信访) from which a member of staff is recused."""
+    if not (viewer.ref and viewer.grants):
+        return voices
+    recused_petitions = Petition.objects.filter(aside__contains=viewer.ref)  # `aside` lists the recused staff
+    return voices.exclude(pk__in=recused_petitions.values("voice"))
+
+
 class VoicePolicy:
     """Access to a voice: local staff, its speaker or speaking unit, the receipt's holder and follow-up callers.
 
@@ -47,9 +55,7 @@ class VoicePolicy:
             own |= Q(speaker_group__uuid__in=viewer.groups)
         if _is_follow_up_caller_only(viewer):
             own |= match_call_list_voices(viewer, now=timezone.now())
-        if viewer.ref and viewer.grants:
-            recused_petitions = Petition.objects.filter(aside__contains=viewer.ref)  # `aside` lists the recused staff
-            rows = rows.exclude(pk__in=recused_petitions.values("voice"))
+        rows = exclude_recused_voices(rows, viewer)
 
         holds_receipt = Q(thread__number__in=viewer.slips)
         return rows.filter(own | viewer.build_scope_filter("voice.read") | holds_receipt)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from django.db.models import F, QuerySet
+from django.db.models import QuerySet
 from django.http import Http404, HttpResponse
 from django.urls import reverse
 from django.utils import timezone
@@ -17,6 +17,7 @@ from mulin.apps.reports.overview_panels import STATE_NAMES
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries.matters import MatterFilters, build_state_condition, list_visible_matters
+from mulin.apps.voice.queries.past_places import annotate_opening_place
 from mulin.core.places.list_filters import build_place_filter
 from mulin.core.places.queries import list_cached_communities
 from mulin.core.web.pages import Request, declare_page_access
@@ -71,12 +72,11 @@ def select_brief_matters(request: Request, number: str) -> HttpResponse:
     def filter_by_words(rows: QuerySet[Matter], words: str) -> QuerySet[Matter]:
         return rows.filter(pk__in=list_visible_matters(viewer, MatterFilters(words=words), now=now).values("pk"))
 
-    _staff_matter_column, *other_columns = ROW_KINDS[Matter].columns
     listing = Listing(
         title=_("选择事项"),
         subtitle=_("已加入 %(n)s 件") % {"n": len(chosen_ids)},
         parent=back_link,
-        rows=list_visible_matters(viewer, MatterFilters(), now=now).annotate(counted_in=F("place_path")),
+        rows=annotate_opening_place(list_visible_matters(viewer, MatterFilters(), now=now)),
         filters=[
             SearchFilter(_("标题或编号"), apply=filter_by_words, storable=True),
             ChoiceFilter(
@@ -90,10 +90,10 @@ def select_brief_matters(request: Request, number: str) -> HttpResponse:
                 _("类别"),
                 [(code, category.title) for code, category in categories.get_all_categories().items()],
             ),
-            build_place_filter(list_cached_communities()),
+            build_place_filter(list_cached_communities(ended=True), "counted_in"),
             DateFilter(_("受理日期"), "opened_at__date"),
         ],
-        columns=[Column(pgettext_lazy("kind", "事项"), build_matter_cell), *other_columns],
+        columns=[Column(pgettext_lazy("kind", "事项"), build_matter_cell), *ROW_KINDS[Matter].columns],
         key="thread__number",
         tick_name="matter",
         bulk={"add": BulkAction(_("加入建议"), build_add_action, icon="plus")},

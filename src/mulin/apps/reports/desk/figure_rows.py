@@ -38,6 +38,7 @@ from mulin.core.workbench.filters import Filter
 
 # The lists that stand as tabs beside each other, with the name of the day by which they are counted.
 TABS: tuple[tuple[Text, dict[str, Text]], ...] = (
+    (_("受理日期"), {"opened": _("受理事项")}),
     (_("受理日期"), {"pinned": _("楼栋在办事项")}),
     (_("办结日期"), {"delivered": _("单位办结")}),
     (_("办理时限"), {"due": _("应办结"), "on-time": _("按时办结"), "missed": _("未按时办结")}),
@@ -66,7 +67,7 @@ def _build_drill_down_filters(request: Request, figure: FigureQuery) -> list[Fil
     # The same on every tab, so that a chosen unit stays a valid choice.
     units = Group.objects.filter(Q(Exists(unit_rounds)) | Q(Exists(unit_commitments))).order_by("name")
     return [
-        build_place_filter(list_permitted_communities(request.viewer, COMMUNITY), "counted_in"),
+        build_place_filter(list_permitted_communities(request.viewer, COMMUNITY, ended=True), "counted_in"),
         ChoiceFilter(
             "category",
             _("类别"),
@@ -100,7 +101,7 @@ def _get_tab_group_or_404(what: str) -> tuple[Text, dict[str, Text]]:
 
 @declare_page_access(verb=COMMUNITY)
 def list_records_behind_statistic(request: Request, what: str) -> HttpResponse:
-    """List the commitments, handling rounds or map-pinned matters that an overview statistic counts."""
+    """List the matters, commitments or handling rounds that an overview statistic counts."""
     viewer = request.viewer
     day_label, tab_labels = _get_tab_group_or_404(what)
 
@@ -126,7 +127,7 @@ def list_records_behind_statistic(request: Request, what: str) -> HttpResponse:
         title=tab_labels[what],
         parent=build_overview_link(viewer),
         rows=rows.select_related(*row_spec.related).order_by(f"-{day_field}", "-pk"),
-        columns=row_spec.columns,
+        columns=row_spec.list_columns(viewer),
         views=tabs if len(tabs) > 1 else (),
         filters=filters,
         export=Export(NOBODY),

@@ -39,12 +39,12 @@ from mulin.apps.reports.queries.month_report import (
 from mulin.apps.reports.queries.overview import COMMUNITY
 from mulin.apps.reports.queries.submissions import list_month_corrections
 from mulin.apps.voice.models import Channel, Voice
+from mulin.apps.voice.policies import exclude_recused_voices
 from mulin.apps.voice.queries.categories import get_category_name
 from mulin.apps.voice.queries.public_data import format_local_timestamp
 from mulin.apps.voice.rules.month import Month, parse_month
 from mulin.apps.voice.rules.rates import RateKind
 from mulin.apps.voice.views.rates import format_month_name
-from mulin.core import gate
 from mulin.core.dates import choose_default_month
 from mulin.core.exports.disclosure import NOBODY, mark_as_download
 from mulin.core.exports.spreadsheets import build_csv
@@ -264,8 +264,9 @@ def list_records_behind_monthly_figure(request: Request, text: str, what: str) -
     key = request.GET.get("key", "")[:_MAX_KEY_LENGTH].replace("\x00", "")  # PostgreSQL refuses NUL in a query
     now = timezone.now()
     records = figures.list_records_counted_in_month(what, month, key, now=now)
-    if records.model is Voice:  # a petition (信访) is hidden from staff who are recused from it
-        records = gate.filter_visible(records, request.viewer, "list")
+    if records.model is Voice:
+        # A report that has left the community since is still its figure, and the columns show nothing private.
+        records = exclude_recused_voices(records, request.viewer)
 
     row_spec = ROW_KINDS[records.model]
     breakdown = figures.FIGURE_TYPES[what].breakdown_by
@@ -281,7 +282,7 @@ def list_records_behind_monthly_figure(request: Request, text: str, what: str) -
         subtitle=subtitle,
         parent=build_month_report_link(month, place),
         rows=records.select_related(*row_spec.related),
-        columns=row_spec.columns,
+        columns=row_spec.list_columns(request.viewer),
         export=Export(NOBODY),
     )
     return serve_list(request, listing)

@@ -59,9 +59,13 @@ def _list_visible_hot_topics(viewer: Viewer, place: str = "") -> list[Topic]:
     return list(topics[:TOPICS])
 
 
-def _list_communities_or_categories(
-    overview: Overview, places: Sequence[Place], home: Place | None
-) -> list[tuple[str, Text]]:
+def _list_counted_communities(viewer: Viewer, overview: Overview) -> list[Place]:
+    """Return the office's communities, with those that were merged into another while they still have figures."""
+    communities = list_permitted_communities(viewer, OFFICE, ended=True)
+    return [place for place in communities if place.ended_on is None or overview.has_figures(place.path)]
+
+
+def _list_communities_or_categories(viewer: Viewer, overview: Overview, home: Place | None) -> list[tuple[str, Text]]:
     """Return the key and title of each row of the overview's table, most overdue matters first.
 
     The sub-district's overview (`home` is None) has a row for each community, keyed by its place path. A community's
@@ -70,7 +74,8 @@ def _list_communities_or_categories(
     matters, and "due" the commitments that fell due in the period.
     """
     if home is None:
-        groups: list[tuple[str, Text]] = [(place.path, place.title) for place in places]
+        communities = _list_counted_communities(viewer, overview)
+        groups: list[tuple[str, Text]] = [(place.path, place.title) for place in communities]
     else:
         codes_of_the_year = {code for _figure, code, _month in overview.monthly}
         codes_running_or_due = {
@@ -136,7 +141,7 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
         total_label = pgettext_lazy("overview", "全街道")
 
     def list_export_rows() -> Iterator[list[object]]:
-        groups = _list_communities_or_categories(overview, places, home)
+        groups = _list_communities_or_categories(viewer, overview, home)
         return list_overview_export_rows(overview, group_heading, [*groups, (TOTAL, total_label)], to_local_date(now))
 
     if file := build_spreadsheet_response(request, title, list_export_rows, discloses=NOBODY):
@@ -149,7 +154,7 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
 
     community_url = reverse("reports:community")
     group_rows = []
-    for group, label in _list_communities_or_categories(overview, places, home):
+    for group, label in _list_communities_or_categories(viewer, overview, home):
         if home:
             group_rows.append(panels.build_group_row(group, label))
         else:
@@ -195,7 +200,8 @@ def show_office_overview(request: Request) -> HttpResponse:
 @declare_page_access(verb=COMMUNITY)
 def show_community_overview(request: Request) -> HttpResponse:
     """Show the overview of the community named by `?place=`, or of the viewer's first community."""
-    places = list(list_permitted_communities(request.viewer, COMMUNITY))
+    communities = list_permitted_communities(request.viewer, COMMUNITY, ended=True)
+    places = sorted(communities, key=lambda place: place.ended_on is not None)  # merged ones last
     requested_path = request.GET.get("place", "")
     for place in places:
         if not requested_path or place.path == requested_path:
@@ -205,7 +211,7 @@ def show_community_overview(request: Request) -> HttpResponse:
 
 def _list_matter_and_voice_figures(viewer: Viewer, overview: Overview) -> Iterator[tuple[str, str, str, str, int]]:
     """Yield the export's counts of matters and voices, as rows under `FILE_HEADS`."""
-    paths = [place.path for place in list_permitted_communities(viewer, OFFICE)]
+    paths = [place.path for place in _list_counted_communities(viewer, overview)]
     for path in (TOTAL, *paths):
         for state in STATES:
             yield "matters", state, path, "", overview.counts[state, path]

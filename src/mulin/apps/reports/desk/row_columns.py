@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from datetime import date
+from functools import partial
 from typing import Any, NamedTuple
 
 from django.db.models import Model
@@ -16,6 +18,7 @@ from mulin.apps.voice.queries import categories
 from mulin.apps.voice.rules import deadlines
 from mulin.apps.voice.rules.state import RoundResult
 from mulin.core.dates import to_local_date
+from mulin.core.gate import Viewer
 from mulin.core.i18n.stored_titles import translate_stored_text
 from mulin.core.meetings.models import AgendaItem, Meeting
 from mulin.core.places.queries import NAMES, get_community_title
@@ -43,15 +46,31 @@ _ESCALATION_LEVELS = {
 
 
 class RowListSpec(NamedTuple):
-    """The `select_related` paths and table columns for listing one model's rows."""
+    """The `select_related` paths and table columns for listing one model's rows.
+
+    `build_matter_cell` gives a first column, whose link depends on the viewer.
+    """
 
     related: tuple[str, ...]
     columns: list[Column]
+    build_matter_cell: Callable[[Viewer, Any], Cell] | None = None
+
+    def list_columns(self, viewer: Viewer) -> list[Column]:
+        """Return all the columns for a viewer."""
+        if self.build_matter_cell is None:
+            return self.columns
+        return [Column(MATTER, partial(self.build_matter_cell, viewer)), *self.columns]
 
 
-def _build_matter_cell(matter: Matter, note: str = "") -> Cell:
+def _build_matter_cell(viewer: Viewer, matter: Matter, note: str = "") -> Cell:
+    """Link to a matter's staff page, or to its public page if it has followed its place out of the viewer's reach."""
     number = matter.thread.number
-    return Cell(matter.title, href=reverse("voice:matter_desk", args=[number]), note=note or number)
+    page = "voice:matter_desk" if viewer.can("voice.read", matter.place_path) else "voice:thread"
+    return Cell(matter.title, href=reverse(page, args=[number]), note=note or number)
+
+
+def _build_parent_matter_cell(viewer: Viewer, row: Round | Escalation) -> Cell:
+    return _build_matter_cell(viewer, row.matter)
 
 
 def _build_meeting_cell(title: str, meeting: Meeting, note: str = "") -> Cell:
@@ -108,7 +127,6 @@ ROW_KINDS: dict[type[Model], RowListSpec] = {
     Matter: RowListSpec(
         ("thread", "holder"),
         [
-            Column(MATTER, _build_matter_cell),
             _build_number_column("thread__number"),
             _COMMUNITY,
             Column(_("类别"), lambda row: categories.get_category_name(row.category), sort="category"),
@@ -116,11 +134,11 @@ ROW_KINDS: dict[type[Model], RowListSpec] = {
             Column(_("状态"), build_status_cell, sort="phase"),
             _build_day_column(_("受理日期"), "opened_at"),
         ],
+        _build_matter_cell,
     ),
     Commitment: RowListSpec(
         ("matter__thread", "owner"),
         [
-            Column(MATTER, lambda row: _build_matter_cell(row.matter, row.what)),
             _build_number_column("matter__thread__number"),
             Column(_("承诺内容"), "what", shown=False),
             Column(UNIT, "owner__title", sort="owner__name"),
@@ -128,11 +146,11 @@ ROW_KINDS: dict[type[Model], RowListSpec] = {
             Column(_("办理时限"), "due_on", sort="due_on"),
             Column(_("办结日期"), _build_completion_date_cell, sort="delivered_at"),
         ],
+        lambda viewer, row: _build_matter_cell(viewer, row.matter, row.what),
     ),
     Round: RowListSpec(
         ("matter__thread", "unit"),
         [
-            Column(MATTER, lambda row: _build_matter_cell(row.matter)),
             _build_number_column("matter__thread__number"),
             _COMMUNITY,
             Column(UNIT, "unit__title", sort="unit__name"),
@@ -141,16 +159,17 @@ ROW_KINDS: dict[type[Model], RowListSpec] = {
             _build_day_column(_("开始日期"), "started_at"),
             _build_day_column(_("结束日期"), "ended_at"),
         ],
+        _build_parent_matter_cell,
     ),
     Escalation: RowListSpec(
         ("matter__thread",),
         [
-            Column(MATTER, lambda row: _build_matter_cell(row.matter)),
             _build_number_column("matter__thread__number"),
             _COMMUNITY,
             Column(_("上报层级"), lambda row: str(_ESCALATION_LEVELS[row.step]), sort="step"),
             _build_day_column(_("应上报日期"), "at"),
         ],
+        _build_parent_matter_cell,
     ),
     Entry: RowListSpec(
         ("thread",),

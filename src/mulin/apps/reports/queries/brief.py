@@ -14,6 +14,7 @@ from mulin.apps.reports.models import Brief
 from mulin.apps.reports.rules.brief import COUNTS, ComparedFigure, compare_figures_with_published
 from mulin.apps.voice.models import Commitment, Matter, Round, Voice, VoiceLink
 from mulin.apps.voice.queries import categories, rates
+from mulin.apps.voice.queries.past_places import annotate_opening_place
 from mulin.apps.voice.queries.rates import RateSet
 from mulin.apps.voice.rules.month import Month
 from mulin.apps.voice.rules.rates import RateKind
@@ -48,9 +49,10 @@ def list_visible_briefs(viewer: Viewer, purpose: str) -> QuerySet[Brief]:
     return gate.filter_visible(briefs, viewer, purpose)
 
 
-def list_brief_matters(brief: Brief) -> QuerySet[Matter]:
-    """Return a brief's matters, oldest first."""
-    return Matter.objects.filter(briefs=brief).select_related("thread", "holder").order_by("opened_at", "pk")
+def list_brief_matters(brief: Brief) -> QuerySet[Any]:
+    """Return a brief's matters, oldest first, each with `counted_in`, the place in which it was accepted."""
+    matters = annotate_opening_place(Matter.objects.filter(briefs=brief))
+    return matters.select_related("thread", "holder").order_by("opened_at", "pk")
 
 
 def list_brief_voices(brief: Brief) -> QuerySet[Voice]:
@@ -112,7 +114,7 @@ class MatterAttempts:
 class BriefEvidence:
     """The current figures and evidence of a brief's matters; `months` covers at most 24 months."""
 
-    matters: list[Matter]
+    matters: list[Any]  # from `list_brief_matters`
     figures: dict[str, int]
     compared_figures: list[ComparedFigure]  # the figures beside their values at publication
     places: list[tuple[str, str, int]]  # each community's path, title and number of matters
@@ -179,7 +181,7 @@ def compute_brief_evidence(brief: Brief, *, now: datetime) -> BriefEvidence:
         **_count_rounds_by_result(rounds),
     }
 
-    community_counts = Counter(get_community_path(matter.place_path) for matter in matters)
+    community_counts = Counter(get_community_path(matter.counted_in) for matter in matters)
     category_counts = Counter(matter.category for matter in matters)
     quotes = (
         list_brief_voices(brief).filter(Voice.match_shown_words()).select_related("words", "shortened_words", "thread")
@@ -303,7 +305,7 @@ def list_records_behind_brief_figure(
     if figure_name == "matters":
         matters = list_brief_matters(brief)
         if place:
-            matters = matters.filter(place_path__below=place)
+            matters = matters.filter(counted_in__below=place)
         if category:
             matters = matters.filter(category=category)
         return matters

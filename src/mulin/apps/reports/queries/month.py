@@ -18,6 +18,7 @@ from mulin.apps.voice.queries import as_of
 from mulin.apps.voice.queries.act_days import match_done_between, select_given_day
 from mulin.apps.voice.queries.cached_counts import get_cached_count, select_community_path
 from mulin.apps.voice.queries.past_places import (
+    annotate_opening_place,
     annotate_step_place,
     select_commitment_place,
     select_place_at,
@@ -71,7 +72,7 @@ def _list_opened_matters(month: Month, _now: datetime) -> QuerySet[Matter]:
     matters = Matter.objects.filter(
         ~as_of.match_matters_merged_before(month.end), _build_within_month_filter("opened_at", month)
     )
-    return matters.annotate(counted_in=select_place_at("opened_at"))
+    return annotate_opening_place(matters)
 
 
 def _build_commitments_figure(commitments: Manager[Commitment], column: str) -> FigureType:

@@ -96,6 +96,10 @@ class Overview:
             else:
                 self.counts[name, key] += n
 
+    def has_figures(self, group: str) -> bool:
+        """Return whether anything was counted for a community or category."""
+        return any(count and key[1] == group for key, count in (*self.monthly.items(), *self.counts.items()))
+
     def list_monthly_counts(self, name: str, group: str = TOTAL) -> list[int]:
         """Return a figure's value for each of the last twelve months."""
         return [self.monthly[name, group, month.number] for month in self.year.months]

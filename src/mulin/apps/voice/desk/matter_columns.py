@@ -16,11 +16,12 @@ from mulin.apps.voice.models import Channel, Matter
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries.dispatches import match_urgent_matters
 from mulin.apps.voice.queries.matter_filters import HOTLINE, match_matter_intake_channel
+from mulin.apps.voice.queries.past_places import annotate_opening_place
 from mulin.apps.voice.queries.status_labels import get_staff_status
 from mulin.apps.voice.rules.matter import JUDGING, LIVE, Phase
 from mulin.core.dates import end_of_day, to_local_date
 from mulin.core.i18n.language import format_deadline
-from mulin.core.places.queries import get_community_title
+from mulin.core.places.queries import get_community_path, get_community_title
 from mulin.core.workbench import Cell, Column
 
 
@@ -29,7 +30,7 @@ def annotate_matter_list(rows: QuerySet[Matter]) -> QuerySet[Matter]:
     # `due` and `step` (the phase's position among the phases) exist only for sorting.
     progress = Case(*(When(phase=phase, then=position) for position, phase in enumerate(Phase)))
     rows = rows.select_related("thread", "holder").alias(due=F("due_at"), step=progress)
-    return rows.annotate(
+    return annotate_opening_place(rows).annotate(
         channel=F("thread__voice__channel"),
         has_ticket=match_matter_intake_channel(HOTLINE),
         is_urgent=match_urgent_matters(),
@@ -55,6 +56,14 @@ def list_matter_tags(matter: Matter, *, is_urgent: bool) -> Iterator[tuple[str, 
 def build_status_cell(matter: Matter) -> Cell:
     status = get_staff_status(matter.phase, matter.outcome)
     return Cell(status.label, style=status.style)
+
+
+def _build_community_cell(matter: Any) -> Cell:
+    """Build the cell with a matter's community, and the one that accepted it if the matter has left that since."""
+    title = get_community_title(matter.place_path)
+    if get_community_path(matter.counted_in) == get_community_path(matter.place_path):
+        return Cell(title)
+    return Cell(title, note=_("受理时属%(community)s") % {"community": get_community_title(matter.counted_in)})
 
 
 def _build_intake_channel_cell(matter: Any) -> Cell:
@@ -99,7 +108,7 @@ def build_matter_list_columns(
         Column(pgettext("kind", "事项"), build_title_cell, sort="title"),
         Column(_("状态"), build_status_cell, sort="step"),
         Column(_("承办单位"), "holder__title", sort="holder__name"),
-        Column(_("社区"), lambda matter: get_community_title(matter.place_path), sort="place_path", shown=communities),
+        Column(_("社区"), _build_community_cell, sort="place_path", shown=communities),
         Column(_("来源"), _build_intake_channel_cell),
         Column(_("受理日期"), lambda matter: to_local_date(matter.opened_at), sort="opened_at"),
         Column(_("办理时限"), lambda matter: _build_matter_deadline_cell(matter, now), sort="due"),

@@ -26,6 +26,8 @@ from mulin.apps.voice.forms.intake import build_public_textarea_form
 from mulin.apps.voice.forms.reminders import UrgeForm
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries import matter_filters as conditions
+from mulin.apps.voice.queries.matters import MatterFilters, list_visible_matters
+from mulin.apps.voice.queries.past_places import annotate_opening_place
 from mulin.apps.voice.queries.status_labels import get_staff_status
 from mulin.apps.voice.rules.matter import JUDGING, LIVE
 from mulin.core.dates import to_local_date
@@ -161,8 +163,10 @@ def _print_matters(ticked: Sequence[Matter]) -> HttpResponse:
     return render_ticked_rows_pdf(_("事项"), width_shares, ticked, lines, discloses=NOBODY)
 
 
-def _build_weekly_matter_count_chart(rows: QuerySet[Matter], now: datetime) -> dict[str, object]:
-    counts = conditions.count_matters_by_week(rows, WEEKS, now)
+def _build_weekly_matter_count_chart(viewer: Viewer, now: datetime) -> dict[str, object]:
+    matters = annotate_opening_place(list_visible_matters(viewer, MatterFilters(), now=now))
+    accepted_here = matters.filter(viewer.build_scope_filter("voice.read", "counted_in"))
+    counts = conditions.count_matters_by_week(accepted_here, WEEKS, now)
     if not any(counts):
         return {}
 
@@ -233,7 +237,7 @@ def show_staff_matter_list(request: Request) -> HttpResponse:
 
     shows_only_overdue = request.GET.getlist("state") == ["late"] and set(request.GET) <= {"state", "sort"}
     context = {
-        "trend": _build_weekly_matter_count_chart(visible, now),
+        "trend": _build_weekly_matter_count_chart(viewer, now),
         "overdue": _build_overdue_matters_table(visible, now) if shows_only_overdue else [],
     }
     return serve_list(request, listing, "voice/matter_list_desk.html", context)

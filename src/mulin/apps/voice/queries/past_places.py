@@ -14,7 +14,7 @@ from django.db.models.expressions import Combinable
 from django.db.models.functions import Cast, Coalesce
 from django.db.models.lookups import LessThan
 
-from mulin.apps.voice.models import FormerPlace
+from mulin.apps.voice.models import FormerPlace, Matter
 from mulin.apps.voice.queries.act_days import select_given_day
 from mulin.core.records.models import Entry
 
@@ -50,6 +50,11 @@ def select_round_place(month_field: str) -> Combinable:
     if month_field == "due_month":
         return select_place_before("answer_due", "matter__thread")
     return select_place_at("ended_at", "matter__thread")
+
+
+def annotate_opening_place(matters: QuerySet[Matter]) -> QuerySet[Any]:
+    """Give matters `counted_in`, their place on the day on which they were accepted."""
+    return matters.annotate(counted_in=select_place_at("opened_at"))
 
 
 def annotate_step_place(entries: QuerySet[Entry]) -> QuerySet[Any]:
