@@ -361,11 +361,13 @@ def test_a_call_back_made_in_time_can_be_entered_after_the_matter_closed(desk: D
     told_times = Notification.objects.filter(outcome="told").values_list("done_at", flat=True)
     assert {timezone.localdate(told_at) for told_at in told_times} == {march(28)}
     told_list = desk.open("/desk/told/").follow("已通知的消息")
+    assert "3月30日补记" in told_list.text
     day_form = told_list.open(f"?list=told&do=day&id={Notification.objects.filter(outcome='told').latest('pk').uuid}")
     assert "不能早于消息产生的日期" in day_form.send(on=march(9)).text
     assert "原为 2026年3月28日，更正为 2026年3月29日" in day_form.submit(on=march(29)).text
     call_form = desk.open(f"/desk/judge/{number}/", "gh-colleague")
-    assert "3月29日 未接通" in call_form.press("未接通或稍后再打", **{"rung-on": march(29)}).text
+    assert "3月29日 未接通 · 3月30日补记" in call_form.press("未接通或稍后再打", **{"rung-on": march(29)}).text
+    assert "3月30日补记" in desk.open(f"/desk/judge/{number}/", "gh-colleague").text
     desk.go_to(date(2026, 5, 6))
     assert desk.read_month("2026-04")["unjudged"] == 1
 
@@ -412,7 +414,7 @@ def test_a_pause_and_a_merge_that_were_left_at_today_can_be_put_on_their_days(de
     for name in ("长凳", "凳子"):
         desk.hear(name, march(3))
         desk.accept(name, march(3))
-    assert "已由" in desk.step("长凳", "told", march(3)).text
+    assert re.search("告知（3月3日[^）]* · 4月8日补记）", desk.step("长凳", "told", march(3)).text)
     assert (
         "不能早于受理或重办日期（3月3日）"
         in desk.step("凳子", "category", march(2), category="noise", reason="错").text

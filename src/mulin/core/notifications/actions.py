@@ -347,7 +347,8 @@ def _record_earlier_delivery(notifications: QuerySet[Notification], day: date, b
         told.update(tries=F("tries") + 1)
         # The apps' hooks start a time to answer. They get the present, or a late entry would cost somebody her seat.
         delivery_records.mark_pending_as_delivered(told, outcome=Notification.Outcome.TOLD, by_ref=by.ref, now=now)
-        told.filter(outcome=Notification.Outcome.TOLD).update(done_at=Greatest("at", Value(start_of_day(day))))
+        told_at = Greatest("at", Value(start_of_day(day)))
+        told.filter(outcome=Notification.Outcome.TOLD).update(done_at=told_at, done_recorded_at=now)
     return len(pending_ids)
 
 

@@ -85,6 +85,7 @@ class Notification(models.Model):
     ready_at = models.DateTimeField()  # the earliest time for the next attempt
     tries = models.PositiveSmallIntegerField(default=0)
     done_at = models.DateTimeField(null=True)  # when it was delivered or lapsed; None while pending
+    done_recorded_at = models.DateTimeField(null=True)  # when that was typed, if a worker gave an earlier day
     done_by = models.CharField(max_length=60, blank=True)
     outcome = models.CharField(max_length=10, choices=CurrentChoices(Outcome), blank=True)
     # Names a sent message in its provider's receipt, which may still say that it did not arrive.

@@ -18,7 +18,7 @@ from mulin.core.notifications.forms import ResidentsToldForm
 from mulin.core.notifications.models import Notification
 from mulin.core.notifications.policies import build_worker_scope_filter
 from mulin.core.notifications.queries import resolve_contacts_by_number
-from mulin.core.records.day_corrections import correct_record_dates, describe_date_correction
+from mulin.core.records.day_corrections import correct_record_dates, describe_date_correction, mark_late_entry
 from mulin.core.records.models import DayCorrection
 from mulin.core.refusals import require
 from mulin.core.web.pages import Request
@@ -42,6 +42,11 @@ def _add_names_and_corrections(messages: list[Any]) -> list[Any]:
 def _build_message_cell(message: Any) -> Cell:
     number = message.about if message.app == direct_recipients.APP else message.number
     return Cell(message.recipient, note=f"{message.text} {number}")
+
+
+def _build_day_cell(message: Any) -> Cell:
+    note = mark_late_entry(message.correction, message.done_at, message.done_recorded_at)
+    return Cell(to_local_date(message.done_at), note=note)
 
 
 def _build_correction_action(request: Request, messages: Sequence[Notification]) -> Action:
@@ -74,7 +79,7 @@ def serve_told_list(request: Request, tabs: Sequence[ListTab]) -> HttpResponse:
         filters=[SearchFilter(_("内容或编号"), ["text", "number", "about"])],
         columns=[
             Column(_("居民和通知内容"), _build_message_cell),
-            Column(_("通知日期"), lambda row: Cell(to_local_date(row.done_at), note=row.correction), sort="done_at"),
+            Column(_("通知日期"), _build_day_cell, sort="done_at"),
         ],
         key="uuid",
         bulk={"day": BulkAction(_("更正日期"), partial(_build_correction_action, request), icon="calendar-days")},

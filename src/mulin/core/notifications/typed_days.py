@@ -33,8 +33,9 @@ def _save_told_day(notification: Any, _was: Mapping[str, Any], _writer: Register
     message = _("通知日期不能早于消息产生的日期（%(day)s）。") % {"day": format_short_date(queued_on)}
     require(notification.told_on >= queued_on, message)
 
+    notification.done_recorded_at = notification.done_recorded_at or notification.done_at
     notification.done_at = max(start_of_day(notification.told_on), notification.at)
-    notification.save(update_fields=["done_at"])
+    notification.save(update_fields=["done_at", "done_recorded_at"])
 
 
 register(Notification, CorrectableDateSource(may_correct=_may_correct, list_days=_list_told_day, follow=_save_told_day))

@@ -34,7 +34,7 @@ def record_unit_told(*, number: str, dispatch: UUID, by: Viewer, now: datetime, 
         running = _lock_running_dispatch(locked, dispatch)
         this_dispatch = Dispatch.objects.filter(pk=running.pk)
         if record_delivery(this_dispatch, Dispatch.Proof.TOLD, locked.acted_at):
-            this_dispatch.update(told_by=by.ref)
+            this_dispatch.update(told_by=by.ref, told_recorded_at=now)
 
 
 def undo_unit_told(*, number: str, dispatch: UUID, by: Viewer, now: datetime) -> None:

@@ -604,7 +604,8 @@ def record_call_attempt(
         # A call that is entered after a later one is counted, but what was said in the later one stands.
         if not (earlier_tries and link.rung_at and to_local_date(link.rung_at) > to_local_date(called_at)):
             link.rung_at = called_at
+            link.rung_recorded_at = now
             link.ring_at = None if declined else again_at
             link.declined_at = called_at if declined else None
-        link.save(update_fields=["rung_round", "tries", "rung_at", "ring_at", "declined_at"])
+        link.save(update_fields=["rung_round", "tries", "rung_at", "rung_recorded_at", "ring_at", "declined_at"])
         idempotency.store_form_token_result(key, voice.thread.number)

@@ -338,6 +338,7 @@ def _reset_follow_up_calls(locked: MatterTransaction) -> None:
         rung_round=None,
         tries=None,
         rung_at=None,  # the last call
+        rung_recorded_at=None,
         ring_at=None,  # when to call again
         declined_at=None,
     )

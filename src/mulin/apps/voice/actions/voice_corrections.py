@@ -228,6 +228,7 @@ def _reset_follow_up_calls(voice: Voice) -> None:
         rung_round=None,  # the matter's round of work in which the calls were made
         tries=None,
         rung_at=None,  # the last call
+        rung_recorded_at=None,
         ring_at=None,  # when to call again
         declined_at=None,
     )

@@ -27,6 +27,7 @@ from mulin.apps.voice.rules.act_times import format_act_moment
 from mulin.apps.voice.table import iter_call_list_rows
 from mulin.core.i18n.language import format_deadline
 from mulin.core.places.queries import get_community_title, list_permitted_places
+from mulin.core.records.day_corrections import mark_late_entry
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Cell,
@@ -55,13 +56,17 @@ def _build_speaker_name_cell(voice: Any) -> Cell:
 def _build_call_attempts_cell(voice: Any) -> Cell:
     """Return how often the speaker was called; `ring_at` is when to call again and `rung_at` the last try."""
     text = ngettext("已拨 %(n)s 次", "已拨 %(n)s 次", voice.tries) % {"n": voice.tries} if voice.tries else _("未拨打")
+    if voice.rung_at is None:
+        return Cell(text)
+
+    late_mark = mark_late_entry("", voice.rung_at, voice.rung_recorded_at)
     if voice.declined_at:
-        return Cell(text, tags=((_("本人不愿评价"), ""),))
+        return Cell(text, note=late_mark, tags=((_("本人不愿评价"), ""),))
     if voice.ring_at:
         call_again = _("%(when)s 再次拨打") % {"when": format_deadline(voice.ring_at)}
-        return Cell(text, tags=((call_again, "gold"),))
-    note = _("%(when)s 未接通") % {"when": format_act_moment(voice.rung_at)} if voice.rung_at else ""
-    return Cell(text, note=note)
+        return Cell(text, note=late_mark, tags=((call_again, "gold"),))
+    note = _("%(when)s 未接通") % {"when": format_act_moment(voice.rung_at)}
+    return Cell(text, note=mark_late_entry(note, voice.rung_at, voice.rung_recorded_at))
 
 
 def _build_call_list_columns(now: datetime, *, shows_community: bool) -> list[Column]:

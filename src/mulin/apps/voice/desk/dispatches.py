@@ -38,6 +38,7 @@ from mulin.core.forms.fields import TokenForm
 from mulin.core.notifications.failures import Failure
 from mulin.core.notifications.models import Channel
 from mulin.core.records import undo_window
+from mulin.core.records.day_corrections import mark_late_entry
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action, Link
 
@@ -138,7 +139,12 @@ class DispatchBar:
 
     def _describe_proof(self) -> str:
         dispatch = self.dispatch
-        facts = {"proof": self._name_proof(), "time": self._format(dispatch.delivered_at or self.now)}
+        delivered_at = dispatch.delivered_at or self.now
+        typed_at = dispatch.told_recorded_at if dispatch.proof == Dispatch.Proof.TOLD else None
+        facts = {
+            "proof": self._name_proof(),
+            "time": mark_late_entry(self._format(delivered_at), delivered_at, typed_at),
+        }
         text = _("%(proof)s（%(time)s）。") % facts
         if not self.is_holders:
             text = _("%(unit)s：%(text)s") % {"unit": dispatch.unit.title, "text": text}
@@ -252,7 +258,8 @@ class MatterDispatches:
         delivered_at = bar.dispatch.delivered_at
         if delivered_at is None or (bar.is_holders and self.matter.phase == Phase.ASKED):
             return True
-        return bar.can_be_taken_back and undo_window.find_undo_deadline(delivered_at, self.now) is not None
+        typed_at = bar.dispatch.told_recorded_at or delivered_at
+        return bar.can_be_taken_back and undo_window.find_undo_deadline(typed_at, self.now) is not None
 
     @property
     def holders_bar(self) -> DispatchBar | None:

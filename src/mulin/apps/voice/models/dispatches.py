@@ -48,6 +48,7 @@ class Dispatch(models.Model):
     proof = models.CharField(max_length=10, choices=CurrentChoices(Proof), blank=True)
     delivered_at = models.DateTimeField(null=True)
     told_by = models.CharField(max_length=60, blank=True, default="", db_default="")  # who last pressed 我已告知
+    told_recorded_at = models.DateTimeField(null=True)  # when it was pressed
     opened_at = models.DateTimeField(null=True)  # when the unit first opened the matter
 
     link_mac = models.CharField(max_length=64, blank=True, default="", db_index=True)

@@ -112,6 +112,7 @@ class VoiceLink(models.Model):
     rung_round = models.PositiveSmallIntegerField(null=True)
     tries = models.PositiveSmallIntegerField(null=True)
     rung_at = models.DateTimeField(null=True)  # the last try
+    rung_recorded_at = models.DateTimeField(null=True)  # when that was typed
     ring_at = models.DateTimeField(null=True)  # when to call again
     declined_at = models.DateTimeField(null=True)
 

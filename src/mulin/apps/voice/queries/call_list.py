@@ -20,12 +20,13 @@ RETRY_DELAY = timedelta(hours=1)  # before somebody who did not answer is rung a
 def list_speakers_to_call(viewer: Viewer, *, now: datetime) -> QuerySet[Voice]:
     """Return the call list: due call-backs first, then by deadline; later call-backs and refusals last.
 
-    Each voice gets `tries`, `rung_at` (the last try), `ring_at` (when to call again) and `declined_at` from its link.
+    Each voice gets its link's columns about calls, such as `rung_at` (the last try) and `ring_at` (when to call again).
     """
     # The link's record of calls counts only if it was made in the matter's current round.
     this_round = Q(links__rung_round=F("links__matter__round"))
     call_columns = {
-        name: Case(When(this_round, then=f"links__{name}")) for name in ("tries", "rung_at", "ring_at", "declined_at")
+        name: Case(When(this_round, then=f"links__{name}"))
+        for name in ("tries", "rung_at", "rung_recorded_at", "ring_at", "declined_at")
     }
     voices = list_voices_awaiting_evaluation(viewer).annotate(
         last_day=build_last_second_expression("links__matter__window_ends"), **call_columns
