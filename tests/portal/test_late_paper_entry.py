@@ -12,7 +12,7 @@ from mulin.apps.culture.actions import sign_ups
 from mulin.apps.surveys.actions import answers, lifecycle
 from mulin.apps.surveys.actions.answers import FilledForm
 from mulin.apps.timebank.actions import claims
-from mulin.apps.voice.actions import evaluations
+from mulin.apps.voice.actions import evaluations, verdicts
 from mulin.apps.voice.models import Matter
 from mulin.core.dates import to_local_date
 from mulin.core.gate import ANONYMOUS, SYSTEM
@@ -71,7 +71,7 @@ def test_a_judgement_written_in_time_counts_after_the_window(
     # within the window counts, and only if it is typed in within 14 days.
     # `filled_on` defaults to the last day of the window.
     window_end = Matter.objects.get().window_ends
-    evaluations.close_evaluation_windows(now=window_end)
+    verdicts.close_evaluation_windows(now=window_end)
 
     evaluation = {"voice": number, "heard": True, "solved": solved, "satisfied": 3, "by": world.callback}
     morning = window_end + timedelta(hours=9)

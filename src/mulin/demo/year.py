@@ -13,7 +13,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from mulin.apps.voice.actions import deadlines, evaluations, intake
+from mulin.apps.voice.actions import deadlines, intake, verdicts
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.deadlines import STEPS
@@ -129,7 +129,7 @@ def run_essential_demo_nightly_jobs(now: datetime) -> None:
         "window_ends", "paused_until", "due_at", "told", named=True
     )
     if any(matter.window_ends and matter.window_ends <= now for matter in open_matters):
-        evaluations.close_evaluation_windows(now=now)
+        verdicts.close_evaluation_windows(now=now)
     if any(matter.paused_until and matter.paused_until < today for matter in open_matters):
         deadlines.resume_expired_pauses(now=now)
     # `told` counts the escalation steps already taken.

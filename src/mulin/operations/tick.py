@@ -15,7 +15,7 @@ from mulin.apps.sharing.actions import request_expiry
 from mulin.apps.surveys.actions import lifecycle as surveys
 from mulin.apps.timebank.actions import anchoring, claims
 from mulin.apps.timebank.actions import departures as help_departures
-from mulin.apps.voice.actions import alarms, danger_question, deadlines, evaluations
+from mulin.apps.voice.actions import alarms, danger_question, deadlines, verdicts
 from mulin.core.access import rate_limits
 from mulin.core.access.actions import seal_pending_access_log
 from mulin.core.dates import to_local_date
@@ -62,7 +62,7 @@ def _apply_time_triggered_changes(now: datetime) -> None:
     danger_question.request_calls_after_silence(now=now)
     departures.end_rows_of_departed_people(now=now)
     participants.create_guests_for_name_only_sign_ups(now=now)
-    evaluations.close_evaluation_windows(now=now)
+    verdicts.close_evaluation_windows(now=now)
     deadlines.resume_expired_pauses(now=now)
     deadlines.escalate_overdue_matters(now=now)
     pair_ending.end_pairs_of_departed_people(now=now)

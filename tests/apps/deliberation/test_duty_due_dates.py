@@ -19,7 +19,7 @@ from mulin.apps.deliberation import actions
 from mulin.apps.deliberation.actions import notifying
 from mulin.apps.deliberation.models import Duty, Resolution, ResolvedMatter
 from mulin.apps.deliberation.queries.resolutions import list_visible_resolutions
-from mulin.apps.voice.actions import evaluations, unit_actions
+from mulin.apps.voice.actions import unit_actions, verdicts
 from mulin.apps.voice.models import Commitment
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
@@ -92,7 +92,7 @@ def test_duty_of_an_unsolvable_matter_is_not_marked_done(story: Story) -> None:
     now = timezone.now()
     unit = Viewer(ref="login:unit", groups=frozenset({str(story.unit.uuid)}))
     unit_actions.explain_why_matter_unsolvable(number=story.matter, text="地下有管线", ground="图纸", by=unit, now=now)
-    evaluations.close_evaluation_windows(now=now + timedelta(days=9))
+    verdicts.close_evaluation_windows(now=now + timedelta(days=9))
 
     assert Duty.objects.get(number=story.matter).done_at is None
     assert "无法办理，已说明原因" in Client().get(f"/resolutions/{story.resolution}/").text

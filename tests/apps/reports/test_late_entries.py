@@ -22,7 +22,7 @@ from mulin.apps.reports.queries.overview import Period
 from mulin.apps.reports.work_summary import compose_work_summary
 from mulin.apps.voice import distances
 from mulin.apps.voice.actions.deadlines import escalate_overdue_matters, resume_expired_pauses
-from mulin.apps.voice.actions.evaluations import close_evaluation_windows
+from mulin.apps.voice.actions.verdicts import close_evaluation_windows
 from mulin.apps.voice.models import Commitment, Escalation, Matter, Voice
 from mulin.apps.voice.queries.tickets import build_ticket_replies
 from mulin.core.dates import ZONE

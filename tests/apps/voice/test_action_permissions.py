@@ -29,6 +29,7 @@ from mulin.apps.voice.actions import (
     assistance,
     attention,
     bulk,
+    call_attempts,
     categories,
     commitments,
     correcting,
@@ -425,7 +426,7 @@ def test_who_may_answer_a_matter(s: Scene) -> None:
 
 @who_may(
     {
-        evaluations.record_call_attempt: "voice.judge",
+        call_attempts.record_call_attempt: "voice.judge",
         evaluations.record_evaluation: "voice.judge but not unit or unit's officer or recorder",
         speaker_corrections.remove_misattributed_evaluation: (
             "voice.judge and matter.steer or caller and voice.judge but not unit"
@@ -469,7 +470,7 @@ def test_who_may_evaluate_a_matter(s: Scene) -> None:
         by=s.secretary,
     )
     do(speakers.promote_follower_to_evaluator, number=other_number, allowed="voice.record or voice.judge but not unit")
-    do(evaluations.record_call_attempt, voice=Voice.objects.get(thread__number=number), declined=False, again_at=None)
+    do(call_attempts.record_call_attempt, voice=Voice.objects.get(thread__number=number), declined=False, again_at=None)
     judge(voice=number, how="phone")
     do(speaker_corrections.remove_misattributed_evaluation, number=number)
 

@@ -12,7 +12,7 @@ import pytest
 from django.test import Client
 from django.urls import reverse
 
-from mulin.apps.voice.actions import evaluations, linking, unit_actions
+from mulin.apps.voice.actions import call_attempts, evaluations, linking, unit_actions, verdicts
 from mulin.apps.voice.actions.intake import Receipt, Speaker
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries.rates import RateScope, compute_performance_rates, compute_rates_by_group
@@ -61,7 +61,7 @@ def report_done(world: World, speaker: Speaker | None = None, *, also: Speaker |
 
 
 def close_evaluation_window() -> None:
-    closed_count = evaluations.close_evaluation_windows(now=WINDOW_ENDS)
+    closed_count = verdicts.close_evaluation_windows(now=WINDOW_ENDS)
     assert closed_count == 1
 
 
@@ -165,7 +165,7 @@ def test_anonymous_speaker_may_assess_for_ninety_days(world):
 
 def test_speaker_who_declined_in_a_follow_up_call_is_not_asked_again(world):
     (slip,) = report_done(world)
-    evaluations.record_call_attempt(
+    call_attempts.record_call_attempt(
         voice=slip.voice, declined=True, again_at=None, by=world.callback, now=later(days=5)
     )
     close_evaluation_window()

@@ -27,6 +27,7 @@ from mulin.apps.voice.actions import (
     matter_merging,
     matters,
     unit_actions,
+    verdicts,
     voice_corrections,
 )
 from mulin.apps.voice.actions.intake import Speaker
@@ -224,7 +225,7 @@ def test_whoever_heard_only_of_the_closing_is_told_that_the_result_was_wrong(wor
     report_result(world, number)
     # The message about the result lapses, and the speaker is reached only after the matter has closed.
     Notification.objects.update(done_at=later(days=1), outcome=Notification.Outcome.LAPSED)
-    evaluations.close_evaluation_windows(now=later(days=20))
+    verdicts.close_evaluation_windows(now=later(days=20))
     ring_speaker(world, number, hours=20 * 24 + 1)
 
     matter_corrections.take_back_unit_result(

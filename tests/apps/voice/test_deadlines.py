@@ -16,7 +16,7 @@ from django.http import Http404
 from hypothesis import given
 from hypothesis import strategies as st
 
-from mulin.apps.voice.actions import deadlines, evaluations, intake, linking, matters, unit_actions
+from mulin.apps.voice.actions import deadlines, evaluations, intake, linking, matters, unit_actions, verdicts
 from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.actions.rules import ResponseClassValues, add_response_class_version
 from mulin.apps.voice.models import Matter, ResponseClass
@@ -391,8 +391,8 @@ def test_result_can_be_evaluated_for_seven_days_and_reopened_for_ninety_more(wor
     last_moment = end_of_day(date(2026, 6, 7))
     second = timedelta(seconds=1)
 
-    closed_before_end = evaluations.close_evaluation_windows(now=end - second)
-    closed_at_end = evaluations.close_evaluation_windows(now=end)
+    closed_before_end = verdicts.close_evaluation_windows(now=end - second)
+    closed_at_end = verdicts.close_evaluation_windows(now=end)
 
     assert closed_before_end == 0
     assert closed_at_end == 1

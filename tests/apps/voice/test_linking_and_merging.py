@@ -10,7 +10,7 @@ import pytest
 from django.http import Http404
 from django.test import Client
 
-from mulin.apps.voice.actions import evaluations, intake, linking, matter_merging, unit_actions
+from mulin.apps.voice.actions import evaluations, intake, linking, matter_merging, unit_actions, verdicts
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.actions.receipts import Receipt
 from mulin.apps.voice.actions.unit_actions import Photo
@@ -300,7 +300,7 @@ def test_unmerging_removes_the_leavers_evaluation_and_the_others_decide(world: W
 # One verdict for each of the four speakers; None is silence, and the first speaker leaves with the unmerged matter.
 # Expected are the phase, the outcome and the number of evaluations of the matter that the other three stay in.
 @pytest.mark.parametrize(
-    ("verdicts", "expected"),
+    ("answers", "expected"),
     [
         ((True, None, None, None), ("closed", "unjudged", 0)),
         ((True, True, True, False), ("closed", "solved", 3)),
@@ -309,14 +309,14 @@ def test_unmerging_removes_the_leavers_evaluation_and_the_others_decide(world: W
     ],
 )
 def test_closed_matter_is_recounted_after_unmerging(
-    world: World, verdicts: tuple[bool | None, ...], expected: tuple[str, str, int]
+    world: World, answers: tuple[bool | None, ...], expected: tuple[str, str, int]
 ) -> None:
     slips, source_number, target_number = merge_two_lamps_by_mistake(world)
-    for slip, solved in zip(slips, verdicts, strict=True):
+    for slip, solved in zip(slips, answers, strict=True):
         if solved is not None:
             record_evaluation(slip, later(days=1), solved=solved)
 
-    evaluations.close_evaluation_windows(now=later(days=20))
+    verdicts.close_evaluation_windows(now=later(days=20))
 
     assert Matter.objects.get(thread__number=target_number).outcome == "solved"
 

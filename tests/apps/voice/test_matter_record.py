@@ -9,7 +9,7 @@ import pytest
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.voice.actions import evaluations, intake, matters, unit_actions
+from mulin.apps.voice.actions import evaluations, intake, matters, unit_actions, verdicts
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Voice
 from tests.apps.voice.test_matter_list import deliver_promise, open_matter
@@ -87,7 +87,7 @@ def test_silence_does_not_tick_the_last_step(world: World) -> None:
     number = open_matter(world, "灯", NOON, world.property)
     unit_actions.make_commitment(number=number, what="换灯", due=NOON.date(), by=world.unit, now=NOON)
     deliver_promise(world, number, "换灯", NOON)
-    evaluations.close_evaluation_windows(now=NOON + timedelta(days=30))
+    verdicts.close_evaluation_windows(now=NOON + timedelta(days=30))
     page = signed_in("gh-worker", "worker", world.gh).get(f"/desk/matter/{number}/")
 
     last_step = page.context["steps"][-1]

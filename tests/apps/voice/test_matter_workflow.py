@@ -11,7 +11,16 @@ from zoneinfo import ZoneInfo
 import pytest
 from django.http import Http404
 
-from mulin.apps.voice.actions import evaluations, intake, linking, matter_merging, matters, receipts, unit_actions
+from mulin.apps.voice.actions import (
+    evaluations,
+    intake,
+    linking,
+    matter_merging,
+    matters,
+    receipts,
+    unit_actions,
+    verdicts,
+)
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.actions.unit_actions import Photo
 from mulin.apps.voice.models import Commitment, Matter, Voice
@@ -181,10 +190,10 @@ def test_matter_that_nobody_evaluates_is_closed_as_unjudged_and_can_be_reopened(
     open_sample_matter(world, number)
     promise_and_deliver(world, number)
 
-    closed_count = evaluations.close_evaluation_windows(now=later(days=7))
+    closed_count = verdicts.close_evaluation_windows(now=later(days=7))
     assert closed_count == 0
 
-    closed_count = evaluations.close_evaluation_windows(now=later(days=8))
+    closed_count = verdicts.close_evaluation_windows(now=later(days=8))
     assert closed_count == 1
     assert Matter.objects.get().outcome == "unjudged"
 

@@ -12,7 +12,7 @@ from typing import NamedTuple
 import pytest
 from django.utils import timezone
 
-from mulin.apps.voice.actions import evaluations, finishing, linking, matters, second_thoughts
+from mulin.apps.voice.actions import evaluations, finishing, linking, matters, second_thoughts, verdicts
 from mulin.apps.voice.models import Correction, Evaluation, Matter, Round
 from mulin.apps.voice.queries import rates
 from mulin.apps.voice.queries.speaker_input import load_locations_and_supplements
@@ -189,7 +189,7 @@ def test_undoing_keeps_the_answer_of_the_neighbour_who_decided(world: World) -> 
 def test_a_late_evaluation_is_undone_to_not_judged(world: World, time_machine) -> None:
     (phone,), _numbers = start_judging(world)
     time_machine.move_to(timezone.now() + timedelta(days=20))
-    evaluations.close_evaluation_windows(now=timezone.now())
+    verdicts.close_evaluation_windows(now=timezone.now())
     rows_before = snapshot_rows()
 
     for answer in ("解决了", "没解决"):
@@ -207,7 +207,7 @@ def test_undoing_after_the_period_leaves_time_to_choose(world: World, time_machi
     time_machine.shift(timedelta(minutes=5))
     second_thoughts.undo_own_evaluation(**as_holder(number))
 
-    closed_count = evaluations.close_evaluation_windows(now=timezone.now())
+    closed_count = verdicts.close_evaluation_windows(now=timezone.now())
     assert closed_count == 0
 
 

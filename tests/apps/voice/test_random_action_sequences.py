@@ -28,6 +28,7 @@ from mulin.apps.voice.actions import (
     speaker_corrections,
     speakers,
     unit_actions,
+    verdicts,
 )
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.actions.receipts import Receipt
@@ -347,7 +348,7 @@ class Street:
             )
 
     def do_close(self) -> None:
-        evaluations.close_evaluation_windows(now=self.now)
+        verdicts.close_evaluation_windows(now=self.now)
 
 
 def audit_register() -> None:

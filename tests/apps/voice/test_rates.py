@@ -17,7 +17,16 @@ from django.test import Client
 from hypothesis import given
 from hypothesis import strategies as st
 
-from mulin.apps.voice.actions import deadlines, evaluations, intake, linking, matter_merging, matters, unit_actions
+from mulin.apps.voice.actions import (
+    deadlines,
+    evaluations,
+    intake,
+    linking,
+    matter_merging,
+    matters,
+    unit_actions,
+    verdicts,
+)
 from mulin.apps.voice.actions.unit_actions import Photo
 from mulin.apps.voice.models import Commitment, Matter, RateRule, Round
 from mulin.apps.voice.queries import rates
@@ -188,7 +197,7 @@ def test_silence_is_non_response_and_never_solved(street: Street) -> None:
     number, _voices = street.open_matter()
     street.make_commitment(number, later(hours=1))
     street.deliver_commitment(number, later(hours=2))
-    evaluations.close_evaluation_windows(now=later(days=9))
+    verdicts.close_evaluation_windows(now=later(days=9))
 
     counts = compute_rate_counts(later(days=9))
     assert counts.answered == Counts(good=1, total=1, silent=0)
@@ -274,7 +283,7 @@ def test_every_figure_is_exactly_its_rows(street: Street, world: World) -> None:
                         voice, solved=dice.random() < 0.7, satisfied=dice.randint(1, 5), now=start + timedelta(days=11)
                     )
 
-    evaluations.close_evaluation_windows(now=end)
+    verdicts.close_evaluation_windows(now=end)
 
     assert NOTHING not in compute_rate_counts(end)
 

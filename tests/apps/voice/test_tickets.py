@@ -28,6 +28,7 @@ from mulin.apps.voice.actions import (
     speaker_corrections,
     tickets,
     unit_actions,
+    verdicts,
 )
 from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.actions.tickets import HotlineTicket
@@ -242,7 +243,7 @@ def test_return_row_follows_the_record_and_marks_silence_as_not_evaluated(world:
     running_number = accept_ticket(world, record_ticket(world, "DH02"))
     promise_repair(world, running_number)
     deliver_repair(world, number)
-    evaluations.close_evaluation_windows(now=later(days=30))
+    verdicts.close_evaluation_windows(now=later(days=30))
     finished_row, running_row = read_rows(world)
 
     assert finished_row["ticket"] == "DH01"
@@ -268,7 +269,7 @@ def test_solved_and_satisfied_are_the_callers_own(world: World, satisfied: int, 
     linking.link_voice_to_matter(voice=silent_number, matter=number, by=world.worker, now=NOON)
     deliver_repair(world, number)
     evaluate_by_slip(number, solved=solved, satisfied=satisfied)
-    evaluations.close_evaluation_windows(now=later(days=30))
+    verdicts.close_evaluation_windows(now=later(days=30))
 
     assert [(row["solved"], row["satisfaction"]) for row in read_rows(world)] == [(solved, word), (None, "未评价")]
 

@@ -18,7 +18,16 @@ from django.test import Client
 from django.utils import timezone
 from time_machine import TimeMachineFixture
 
-from mulin.apps.voice.actions import evaluations, intake, linking, matter_merging, receipts, speakers, unit_actions
+from mulin.apps.voice.actions import (
+    evaluations,
+    intake,
+    linking,
+    matter_merging,
+    receipts,
+    speakers,
+    unit_actions,
+    verdicts,
+)
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.actions.receipts import Receipt
 from mulin.apps.voice.actions.unit_actions import Photo
@@ -354,7 +363,7 @@ def test_staff_of_the_unit_cannot_evaluate_even_as_residents(world: World) -> No
     assert str(world.li.uuid) not in payloads, "the register does not say that one of them complained"
 
     evaluate_voice(numbers[1], solved=True)
-    evaluations.close_evaluation_windows(now=later(days=20))
+    verdicts.close_evaluation_windows(now=later(days=20))
     matter = load_only_matter()
     assert (matter.outcome, matter.judged_count) == ("solved", 1)
     assert is_register_intact()

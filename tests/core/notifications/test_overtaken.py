@@ -13,7 +13,7 @@ import pytest
 from mulin.apps.election.actions import scheduling
 from mulin.apps.timebank.actions import helping, skills
 from mulin.apps.timebank.models import Skill
-from mulin.apps.voice.actions import evaluations
+from mulin.apps.voice.actions import verdicts
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.core.gate import SYSTEM
 from mulin.core.notifications import backends
@@ -35,7 +35,7 @@ def test_pending_report_drops_its_request_for_evaluation_once_the_matter_closes(
     *_earlier_texts, report = list_pending_texts(world.wang, later(days=5))
     assert report == "您反映的“楼道灯”，桂花新村物业说已办好：换了。请问解决了吗？期待您的评价。"
 
-    closed_count = evaluations.close_evaluation_windows(now=later(days=25))
+    closed_count = verdicts.close_evaluation_windows(now=later(days=25))
 
     assert closed_count == 1
     report = list_pending_texts(world.wang, later(days=25))[-3]  # two more texts have followed it

@@ -15,7 +15,7 @@ from typing import Any
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions import evaluations, notifying, speaker_marks
+from mulin.apps.voice.actions import notifying, speaker_marks, verdicts
 from mulin.apps.voice.actions.deadlines import (
     compute_deadline_with_older_voice,
     compute_response_deadline,
@@ -279,7 +279,7 @@ def unlink_voice_from_matter(
         undo_voice_links(locked.matter, [locked_voice], now=locked.acted_at)
         payload = {"matter": matter, "reason": reason.strip(), **act_times.build_act_payload(locked.done_at)}
         if locked.state.phase in JUDGING:
-            evaluations.recompute_outcome_after_leaving(locked)
+            verdicts.recompute_outcome_after_leaving(locked)
 
         locked_voice.due_at = locked_voice.cap_at_hotline_deadline(
             deadlines.add_time_allowance(locked_voice.recorded_at, _FIRST_RESPONSE_TIME)

@@ -19,7 +19,7 @@ from typing import Any
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions import assistance, evaluations, speaker_marks
+from mulin.apps.voice.actions import assistance, speaker_marks, verdicts
 from mulin.apps.voice.actions.categories import record_category_decision
 from mulin.apps.voice.actions.deadlines import compute_response_deadline, get_matter_response_class
 from mulin.apps.voice.actions.dispatch_texts import ReleasedContent, store_dispatch_text
@@ -249,7 +249,7 @@ def unmerge_matter(*, number: str, by: Viewer, now: datetime, reason: str, on: d
 
         has_lost_evaluations = evaluation_count_before != len(target.state.evaluations_by_speaker)
         if has_lost_evaluations or target.state.phase in JUDGING:
-            evaluations.recompute_outcome_after_leaving(target)
+            verdicts.recompute_outcome_after_leaving(target)
         target.save_and_notify()
         return source.save_and_notify()
 
@@ -336,7 +336,7 @@ def split_matter(
         record_category_decision(split_off.matter, category, by=by, now=now)
 
         if source.state.phase in JUDGING:
-            evaluations.recompute_outcome_after_leaving(source)
+            verdicts.recompute_outcome_after_leaving(source)
         source.save_and_notify()
         publish_event(MatterOpened(new_number, text.title, split_off.matter.place_path, now))
         return split_off.save_and_notify()

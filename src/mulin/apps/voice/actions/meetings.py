@@ -8,7 +8,7 @@ from django.db.models import QuerySet
 from django.utils.text import Truncator
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions import evaluations, notifying
+from mulin.apps.voice.actions import evaluation_checks, evaluations, notifying
 from mulin.apps.voice.actions.commitments import create_commitment
 from mulin.apps.voice.actions.deadlines import compute_response_deadline, get_matter_response_class
 from mulin.apps.voice.actions.intake import Speaker, lock_voice, record_voice
@@ -225,7 +225,7 @@ def _forbid_appraisal_of_own_work(event: CommitmentAppraised, locked: MatterTran
 
     The refusal also undoes the appraisal at the meeting.
     """
-    evaluations.forbid_evaluation_by_answer_recorder(event.by, locked)
+    evaluation_checks.forbid_evaluation_by_answer_recorder(event.by, locked)
     # `event.logins` are the appraiser's own logins.
     appraiser_wrote_answer = any(ref in locked.state.answer_authors for ref in event.logins)
     if appraiser_wrote_answer or is_person_in_responsible_unit(event.person, locked.matter, locked.state):

@@ -9,7 +9,7 @@ from django.db import models
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.voice.actions import evaluations, intake
+from mulin.apps.voice.actions import evaluation_checks, evaluations, intake
 from mulin.apps.voice.models import Voice
 from mulin.core import gate
 from mulin.core.dates import to_local_date
@@ -51,7 +51,7 @@ def run_action_on_own_voice(
     if by.can_somewhere("voice.record"):
         voice = Voice.objects.filter(thread__number=number).first()
         if voice and gate.has_permission(by, "voice.record", voice):
-            evaluations.require_speaker_present(voice, on or to_local_date(now), by)
+            evaluation_checks.require_speaker_present(voice, on or to_local_date(now), by)
 
     actions: dict[str, Callable[[], object]] = {
         SpeakerAction.MORE: lambda: intake.add_voice_supplement(

@@ -13,7 +13,7 @@ from django.db.models import Q
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions import evaluations, speaker_marks
+from mulin.apps.voice.actions import speaker_marks, verdicts
 from mulin.apps.voice.actions.locking import lock_voice, require_active_voice
 from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter
 from mulin.apps.voice.models import Matter, Voice
@@ -57,7 +57,7 @@ def refresh_matter_evaluators(
         has_changed = speaker_marks.update_matter_evaluator_flags(locked, judge=judge, unjudged=unjudged)
         if has_changed:
             if locked.state.phase in JUDGING:
-                evaluations.recompute_outcome_after_leaving(locked)
+                verdicts.recompute_outcome_after_leaving(locked)
             locked.save_and_notify()
 
 

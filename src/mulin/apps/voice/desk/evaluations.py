@@ -12,7 +12,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import evaluations as evaluations_actions
 from mulin.apps.voice.actions import matters as matter_actions
-from mulin.apps.voice.actions.evaluations import record_call_attempt
+from mulin.apps.voice.actions.call_attempts import record_call_attempt
 from mulin.apps.voice.actions.photos import read_uploaded_photos
 from mulin.apps.voice.actions.speaker_corrections import STAFF_RECORDED_METHODS, is_evaluation_removable
 from mulin.apps.voice.desk import saved_phrases
