@@ -13,7 +13,7 @@ from typing import Any
 
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.voice.actions import step_days
+from mulin.apps.voice.actions import link_days, step_days
 from mulin.apps.voice.actions.intake import clean_voice_received_time
 from mulin.apps.voice.models import Matter, Petition, Voice
 from mulin.apps.voice.queries.petitions import HANDLE_PERMISSION
@@ -120,7 +120,7 @@ register(
     CorrectableDateSource(
         may_correct=lambda matter, by: gate.has_permission(by, "matter.open", matter),
         list_days=step_days.list_matter_step_dates,
-        follow=step_days.follow_corrected_matter_days,
+        follow=link_days.follow_corrected_days,
         note=_("办理时限和统计随之重新计算，早于录入日的步骤公开标为补记。"),
         thread=attrgetter("thread"),
     ),

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import date, datetime
 from functools import partial
@@ -62,6 +62,9 @@ _MATTER_STEP_LABELS: dict[str, Text] = {
     "resumed": _("恢复计时的日期"),
     "recategorised": _("修改类别的日期"),
     "merged": _("合并日期"),
+    "unmerged": _("取消合并的日期"),
+    "split": _("拆分日期"),
+    "unlinked": _("移出诉求的日期"),
     ASSISTANCE_ASKED: _("增加协办单位的日期"),
     ASSISTANCE_REPORTED: _("反馈协办情况的日期"),
     ASSISTANCE_ENDED: _("取消协办的日期"),
@@ -77,7 +80,7 @@ def _derive_step_facts(day: date, *, entry: EntryData, seq: int) -> dict[str, st
     return {**act_times.build_act_payload(_choose_moment(day, entry)), CORRECTED_SEQ: str(seq)}
 
 
-def _iter_step_dates(thread: Thread, labels: Mapping[str, Text]) -> Iterator[tuple[EntryData, CorrectableDate]]:
+def iter_step_dates(thread: Thread, labels: Mapping[str, Text]) -> Iterator[tuple[EntryData, CorrectableDate]]:
     """Yield each standing step of the labelled types with its day."""
     rows = list(Entry.objects.filter(thread=thread).order_by("seq"))
     seqs = [row.seq for row in rows if row.verb != DAY_CORRECTED]
@@ -86,25 +89,28 @@ def _iter_step_dates(thread: Thread, labels: Mapping[str, Text]) -> Iterator[tup
         if entry.verb not in labels or step.undone:
             continue
 
+        derive_facts: Callable[..., dict[str, str]] = _derive_step_facts
+        if entry.verb == "opened":
+            derive_facts = partial(_derive_opening_facts, thread=thread)
         day = CorrectableDate(
             name=step.name,
             label=labels[entry.verb],
             value=act_times.get_act_day(entry),
             entry=(entry.verb, step.nth, DONE_AT),
             typed_at=entry.at,
-            derive=partial(_derive_step_facts, entry=entry, seq=seqs[step.versions[0]]),
+            derive=partial(derive_facts, entry=entry, seq=seqs[step.versions[0]]),
         )
         yield entry, day
 
 
 def list_step_dates(thread: Thread, labels: Mapping[str, Text]) -> list[CorrectableDate]:
     """Return the days of a thread's standing steps; `labels` names the wanted types of entry."""
-    return [day for entry, day in _iter_step_dates(thread, labels) if _is_dated_by_staff(entry)]
+    return [day for entry, day in iter_step_dates(thread, labels) if _is_dated_by_staff(entry)]
 
 
-def _derive_opening_facts(day: date, *, matter: Matter, entry: EntryData) -> dict[str, str]:
+def _derive_opening_facts(day: date, *, thread: Thread, entry: EntryData, seq: int) -> dict[str, str]:
     """Return the facts of an acceptance on another day, which may start the matter's clock at another time."""
-    voice = Voice.objects.get(thread=matter.thread_id)
+    voice = Voice.objects.get(thread=thread)
     opened_at = max(_choose_moment(day, entry), voice.heard_at)
     act_times.require_after_hearing(day, voice.heard_at)
     clock_start = act_times.compute_clock_start(
@@ -114,7 +120,8 @@ def _derive_opening_facts(day: date, *, matter: Matter, entry: EntryData) -> dic
     version = entry.payload.get("class_from", FIRST_RULES)
     response_class = ResponseClass.objects.get(code=entry.payload["class"], starts_on=version)
     due = compute_response_deadline(response_class, clock_start)
-    return {**act_times.build_act_payload(opened_at), "clock_start": clock_start.isoformat(), "due": due.isoformat()}
+    clock_facts = {"clock_start": clock_start.isoformat(), "due": due.isoformat()}
+    return {**act_times.build_act_payload(opened_at), CORRECTED_SEQ: str(seq), **clock_facts}
 
 
 def _is_dated_by_staff(entry: EntryData) -> bool:
@@ -127,35 +134,43 @@ def _is_dated_by_staff(entry: EntryData) -> bool:
         return entry.actor.startswith("login:")
     if entry.verb == "resumed":  # a pause that runs out ends by itself
         return entry.actor != SYSTEM.ref
-    return "out_of" not in entry.payload  # a matter that was split off
+    return "out_of" not in entry.payload  # a matter that was split off opens on the day of the split
 
 
 def list_matter_step_dates(matter: Matter) -> Iterator[CorrectableDate]:
     """Yield the days of a matter's steps that staff can correct."""
-    for entry, day in _iter_step_dates(matter.thread, _MATTER_STEP_LABELS):
-        if not _is_dated_by_staff(entry):
-            continue
-        if entry.verb == "opened":
-            yield replace(day, derive=partial(_derive_opening_facts, matter=matter, entry=entry))
-        else:
+    dated_entries = list(iter_step_dates(matter.thread, _MATTER_STEP_LABELS))
+    parted_at = {entry.at for entry, _day in dated_entries if entry.verb in {"split", "unmerged"}}
+    for entry, day in dated_entries:
+        # A report that leaves in a split or an undone merge has the day of that step.
+        is_part_of_step = entry.verb == "unlinked" and (entry.at in parted_at or "back_to" in entry.payload)
+        if _is_dated_by_staff(entry) and not is_part_of_step:
             yield day
 
 
+def _is_typed_with_leaving(verdict: EntryData, previous: EntryData) -> bool:
+    return previous.verb in {"unlinked", "split"} and previous.at == verdict.at
+
+
 def _map_verdicts_to_days(entries: Sequence[EntryData]) -> dict[str, date]:
-    """Return, by its name as a step, the day of each verdict that the last of its round's evaluations brought about."""
+    """Return, by its name as a step, the day of each verdict that an evaluation or a report's leaving decided."""
     days = {}
     evaluation_days: list[date] = []
+    reported_on = date.min
     steps = list_steps(entries)
     for previous, step in pairwise(steps):
         entry = step.entry
         if entry.verb in {"delivered", "explained"}:
             evaluation_days = []
+            reported_on = act_times.get_act_day(entry)
         elif entry.verb == "judged":
             evaluation_days.append(act_times.get_act_day(entry))
         elif entry.verb in VERDICT_EVENT_TYPES and previous.entry.verb == "judged":
             _solved_count, judged_count, speaker_count = entry.payload["share"]
             if judged_count == speaker_count:
                 days[step.name] = max(evaluation_days)
+        elif entry.verb in VERDICT_EVENT_TYPES and _is_typed_with_leaving(entry, previous.entry):
+            days[step.name] = max(reported_on, act_times.get_act_day(previous.entry), *evaluation_days)
     return days
 
 
@@ -171,9 +186,9 @@ def _add_deadline_of_reopening(verdict: CorrectableDate, matter: Matter, entry: 
 
 
 def _correct_verdict_days(writer: RegisterWriter, matter: Matter) -> None:
-    """Move each closure or reopening to the day of the evaluation that decided it."""
+    """Move each closure or reopening to the day of the step that decided it."""
     right_days = _map_verdicts_to_days(writer.list_thread_entries(matter.thread))
-    for entry, verdict in _iter_step_dates(matter.thread, _VERDICT_LABELS):
+    for entry, verdict in iter_step_dates(matter.thread, _VERDICT_LABELS):
         right_day = right_days.get(verdict.name, verdict.value)
         if right_day != verdict.value:
             corrected = _add_deadline_of_reopening(verdict, matter, entry) if entry.verb == "reopened" else verdict
@@ -270,29 +285,13 @@ def _move_evaluation(matter: Matter, voice_number: str, was: date, moment: datet
     evaluation.save(update_fields=["at"])
 
 
-def _move_merge(writer: RegisterWriter, matter: Matter, into: str, was: date, moment: datetime) -> None:
-    """Put the other half of a merge, by which the reports joined the surviving matter, on the corrected day."""
-    target = lock_matter(writer, into).matter
-    left_links = matter.links.filter(undone_at__date=was)
-    numbers = set(left_links.values_list("voice__thread__number", flat=True))
-    for linked_at in (target.opened_at, *left_links.values_list("at", flat=True)):
-        act_times.require_after_linking(to_local_date(moment), linked_at)
-
-    for entry, day in _iter_step_dates(target.thread, {"linked": _("合并日期")}):
-        if entry.payload["voice"] in numbers and day.value == was:
-            write_date_correction_entry(writer, target.thread, day, to_local_date(moment))
-    target.links.filter(voice__thread__number__in=numbers, at__date=was).update(at=moment)
-    left_links.update(undone_at=moment)
-    _save_recomputed_matter(writer, target)
-
-
 def _save_recomputed_matter(writer: RegisterWriter, matter: Matter) -> None:
     locked = lock_matter(writer, matter.thread.number)
     save_matter_state(writer, locked.matter, locked.state)
     save_matter_escalations(writer, locked.matter)
 
 
-def _save_step_time(writer: RegisterWriter, matter: Matter, step: Step, was: date) -> None:
+def _save_step_time(matter: Matter, step: Step, was: date) -> None:
     """Copy a step's corrected time to the rows that counts read and that the matter's state does not hold."""
     verb = step.entry.verb
     payload = step.entry.payload
@@ -311,8 +310,6 @@ def _save_step_time(writer: RegisterWriter, matter: Matter, step: Step, was: dat
         commitments.filter(uuid__in=[payload["id"], *payload.get("also", ())]).update(delivered_at=moment)
     elif verb in {"explained", "declined"}:
         commitments.filter(dropped_at__date=was).update(dropped_at=moment)
-    elif verb == "merged":
-        _move_merge(writer, matter, payload["into"], was, moment)
     elif verb == "judged":
         _move_evaluation(matter, payload["voice"], was, moment)
 
@@ -327,4 +324,4 @@ def follow_corrected_matter_days(matter: Matter, old_days: Mapping[str, Any], wr
     _save_recomputed_matter(writer, matter)
     for step in list_steps(writer.list_thread_entries(matter.thread)):
         if step.name in old_days:
-            _save_step_time(writer, matter, step, old_days[step.name])
+            _save_step_time(matter, step, old_days[step.name])
