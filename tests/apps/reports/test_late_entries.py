@@ -17,21 +17,27 @@ from django.utils import timezone
 from time_machine import TimeMachineFixture
 
 from mulin.apps.reports.actions.brief import BriefText, create_brief
-from mulin.apps.reports.queries.brief import compute_brief_evidence
+from mulin.apps.reports.queries.brief import compute_brief_evidence, list_records_behind_brief_figure
 from mulin.apps.reports.queries.overview import Period
+from mulin.apps.reports.rules.map_drawing import shorten_community_name
 from mulin.apps.reports.work_summary import compose_work_summary
 from mulin.apps.voice import distances
 from mulin.apps.voice.actions.deadlines import escalate_overdue_matters, resume_expired_pauses
+from mulin.apps.voice.actions.evaluations import reopen_closed_matter
+from mulin.apps.voice.actions.intake import record_voice
 from mulin.apps.voice.actions.verdicts import close_evaluation_windows
-from mulin.apps.voice.models import Commitment, Escalation, Matter, Voice
+from mulin.apps.voice.models import Commitment, Escalation, Matter, Voice, VoiceLink
+from mulin.apps.voice.queries.as_of import match_voices_waiting_at
 from mulin.apps.voice.queries.tickets import build_ticket_replies
-from mulin.core.dates import ZONE
+from mulin.core.dates import ZONE, start_of_day
 from mulin.core.notifications.models import Notification
+from mulin.core.places.models import Place
 from mulin.core.records.indicator_definitions import MonthRange
 from mulin.core.records.models import Entry
 from mulin.core.worklog.periods import MONTH, get_period_of_day
 from mulin.district.street.counting import compute_monthly_matter_statistics
-from mulin.portal.places.actions import merge_communities, undo_place_change
+from mulin.portal.places.actions import merge_communities, move_place, undo_place_change
+from tests.apps.reports.briefs import sign_in_secretary
 from tests.browsers import signed_in
 from tests.browsing import Page
 from tests.new_street import list_verify_findings, read_word_text
@@ -471,3 +477,94 @@ def test_the_past_of_a_matter_stays_with_the_community_that_it_left(desk: Desk) 
     undo_place_change(change=change, by=admin, now=timezone.now())
 
     assert (read_community(world.gh.path, "2026-03"), read_community(world.gh.path, "2026-04")) == (in_march, in_april)
+
+
+def test_a_split_an_unlinking_and_an_undone_merge_can_be_put_on_their_days(desk: Desk) -> None:
+    def list_link_days(name: str) -> list[date]:
+        links = VoiceLink.objects.filter(voice__thread__number=desk.numbers[name]).order_by("pk")
+        return [timezone.localdate(moment) for link in links for moment in (link.at, link.undone_at) if moment]
+
+    today = date(2026, 4, 8)
+    desk.go_to(today)
+    for name in ("水管", "凳子", "积水", "异味"):
+        desk.hear(name, march(3))
+    for name in ("水管", "凳子"):
+        desk.accept(name, march(3))
+    for name in ("积水", "异味"):
+        desk.open_voice(name, "link").submit(number=desk.numbers["水管"], on=march(4))
+    desk.step("凳子", "merge", today, number=desk.numbers["水管"], reason="同一处")
+    desk.step("凳子", "unmerge", today, reason="不是同一处")
+    desk.step("水管", "split", today, voices=desk.numbers["积水"], title="积水", reason="另一处")
+    desk.finish("水管", march(5))
+    desk.call_back("水管", march(6))
+    desk.step("水管", "unlink", today, number=desk.numbers["异味"], reason="不是一件事")  # this closes the matter
+    assert (desk.read_month()["opened"], desk.read_month().get("solved")) == (2, None)
+
+    assert "先后颠倒（4月8日、3月5日）" in desk.correct_days("凳子", unmerged_0=march(5)).text
+    desk.correct_days("凳子", merged_0=march(4), unmerged_0=march(5))
+    assert "先后颠倒（3月4日、3月3日）" in desk.correct_days("水管", split_0=march(3)).text
+    desk.correct_days("水管", split_0=march(5), unlinked_2=march(9))
+
+    assert list_link_days("凳子") == [march(3), march(4), march(4), march(5), march(5)]
+    assert list_link_days("积水") == [march(4), march(5), march(5)]
+    assert list_link_days("异味") == [march(4), march(9)]
+    assert Matter.objects.get(closed_at__date=march(9)).title == "水管"
+    assert (desk.read_month()["opened"], desk.read_month()["solved"], desk.read_month()["late"]) == (3, 1, 2)
+    assert Voice.objects.filter(match_voices_waiting_at(start_of_day(march(10)))).get().words.text == "异味"
+    assert "3月5日 · 4月8日补记" in Page(Client(), f"/t/{desk.numbers['积水']}/").text
+    assert list_verify_findings() == []
+
+
+def assert_figures_lead_to_their_rows(client: Client, address: str) -> None:
+    """Check an overview's figures that are not zero, and that each listed row can be opened."""
+    cache.clear()
+    counts = Page(client, address).main.xpath(".//td/a | .//a[b]")
+    figures = {link.get("href"): link.findtext("b") or link.text for link in counts}
+    for url, figure in figures.items():
+        count = (figure or "").strip().rpartition("/")[-1]
+        if count.isdecimal() and count != "0" and "/rows/" in url:
+            row_links = Page(client, url).main.xpath(".//table/tbody/tr/*[1]//a/@href")
+            assert len(row_links) == int(count), url
+            assert client.get(row_links[0], follow=True).status_code == 200, url
+
+
+def test_figures_list_their_own_rows_after_a_building_moved_and_communities_merged(desk: Desk) -> None:
+    world = desk.world
+    desk.go_to(march(10))
+    for name in ("长凳", "路灯"):
+        slip = record_voice(by=world.worker, now=timezone.now(), words=name, channel="counter", place=world.door)
+        desk.numbers[name] = slip.voice.thread.number
+        desk.accept(name, march(10))
+    desk.finish("长凳", march(10))  # before the move, though it is due after it
+    desk.finish("路灯", march(10))
+    desk.call_back("路灯", march(10))
+    desk.go_to(march(12))
+    admin = world.clerk.with_grant("places.edit", world.street.path).with_grant("access.manage", "")
+    building = Place.objects.get(path="BG/GH/3/")
+
+    move_place(place=building, to=world.yx, on=march(11), by=admin, now=timezone.now())
+
+    old_secretary = sign_in_secretary(world.gh)
+    accepted = Page(old_secretary, f"/office/rows/opened/?place={world.gh.path}")
+    assert f"/t/{desk.numbers['长凳']}/" in accepted.main.xpath(".//a/@href")  # the work has left with the building
+    assert "按时办结率 2/2" in accepted.open("/office/community/").text
+    assert old_secretary.get(f"/desk/voice/{desk.numbers['长凳']}/").status_code == 404
+    assert_figures_lead_to_their_rows(old_secretary, "/office/community/?span=1")
+    assert_figures_lead_to_their_rows(sign_in_secretary(world.yx), "/office/community/?span=1")
+    assert f"{world.yx.name} 受理时属{world.gh.name}" in desk.open("/desk/matters/", "office-1").text
+
+    brief = create_brief(
+        asking=BriefText("维修", "区住建局", "请支持"), place=world.street, by=admin, now=timezone.now()
+    )
+    brief.matters.set(Matter.objects.all())
+    assert compute_brief_evidence(brief, now=timezone.now()).places == [(world.gh.path, world.gh.name, 2)]
+    assert list_records_behind_brief_figure(brief, "matters", place=world.gh.path).count() == 2
+
+    merge_communities(place=world.gh, into=world.yx, on=march(12), by=admin, now=timezone.now())
+
+    overview = desk.open("/office/?span=1", "office-1")
+    assert_figures_lead_to_their_rows(overview.client, "/office/?span=1")
+    assert "受理事项 2" in overview.follow(shorten_community_name(world.gh.name)).text
+    reopened = reopen_closed_matter(voice=desk.numbers["路灯"], text="又灭了", by=world.worker, now=timezone.now())
+    assert reopened.holder.place_path == world.yx.path
+    assert list_verify_findings() == []

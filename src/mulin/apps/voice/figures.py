@@ -12,11 +12,11 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.models import Commitment, Matter, Round, Voice
 from mulin.apps.voice.queries.act_days import match_done_between
+from mulin.apps.voice.queries.as_of import select_past_voice_place
 from mulin.apps.voice.queries.past_places import (
     annotate_opening_place,
     annotate_step_place,
     select_commitment_place,
-    select_place_at,
     select_round_place,
 )
 from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
@@ -41,6 +41,12 @@ def _build_row_counter(rows: QuerySet[Any], time_column: str, path: Combinable) 
         return counted_rows.count()
 
     return count_rows
+
+
+def _count_heard_voices(place: str, since: date, until: date) -> int:
+    heard = Voice.objects.exclude(state__in=Voice.GONE)
+    count_rows = _build_row_counter(heard, "heard_at", select_past_voice_place(end_of_day(until)))
+    return count_rows(place, since, until)
 
 
 def _list_threads_of_opened_matters(place: str, since: date, until: date) -> QuerySet[Thread]:
@@ -70,12 +76,11 @@ def _count_reopenings(place: str, since: date, until: date) -> int:
 
 
 def register_figures() -> None:
-    heard = Voice.objects.exclude(state__in=Voice.GONE)
     delivered = Commitment.with_unpromised.all()  # the default manager leaves out those that were never promised
     reopened = QuotableFigure("reopened", _("未解决重办次数"), _count_reopenings)
     # `against` names the figure to show beside one that would look too good alone.
     for figure in (
-        QuotableFigure("heard", _("收到的反映"), _build_row_counter(heard, "heard_at", select_place_at("heard_at"))),
+        QuotableFigure("heard", _("收到的反映"), _count_heard_voices),
         QuotableFigure(
             "opened",
             _("新受理的事项"),

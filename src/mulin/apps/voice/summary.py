@@ -10,9 +10,10 @@ from datetime import date, timedelta
 from django.db.models import Q, QuerySet
 
 from mulin.apps.voice.models import Matter, Voice, VoiceLink
+from mulin.apps.voice.queries.as_of import select_past_voice_place
 from mulin.apps.voice.queries.categories import get_category_name
-from mulin.apps.voice.queries.past_places import select_place_at
 from mulin.apps.voice.rules.state import JUDGING, LIVE, Phase
+from mulin.core.dates import end_of_day
 from mulin.core.publications import work_summary
 from mulin.core.publications.work_summary import SummaryPart, SummaryScope, SummaryTopic, join_counted_clauses
 
@@ -20,9 +21,10 @@ TOP_CATEGORIES = 3
 
 
 def _list_reports(scope: SummaryScope) -> QuerySet[Voice]:
-    """Return a scope's reports, dated as in the monthly report: by the day on which they were heard."""
+    """Return a scope's reports, dated and placed as in the monthly report."""
     chosen = scope.build_filter(at="heard_at", path="heard_in", actor=Q(recorded_by=scope.viewer.ref))
-    return Voice.objects.alias(heard_in=select_place_at("heard_at")).filter(chosen).exclude(state=Voice.State.MISTAKE)
+    heard_in = select_past_voice_place(end_of_day(scope.last_day))
+    return Voice.objects.alias(heard_in=heard_in).filter(chosen).exclude(state=Voice.State.MISTAKE)
 
 
 def _list_matters_of_reports(reports: QuerySet[Voice]) -> list[Matter]:

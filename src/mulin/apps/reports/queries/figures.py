@@ -11,8 +11,8 @@ from django.db.models.expressions import Combinable
 from mulin.apps.voice.models import Commitment, Matter, Round
 from mulin.apps.voice.queries.past_places import (
     select_commitment_place,
+    select_due_commitment_place,
     select_place_at,
-    select_place_on,
     select_round_place,
 )
 from mulin.apps.voice.queries.rates import JUDGED
@@ -53,10 +53,7 @@ def _build_matter_count_query(matters: QuerySet[Matter], place: Combinable) -> F
 def _build_commitment_count_query(condition: Q, day: str) -> FigureQuery:
     # The default manager leaves out work that a unit finished without promising it first. These figures count it too.
     commitments = Commitment.with_unpromised.filter(condition)
-    if day == "due_on":
-        place = select_place_on(day, "matter__thread", "matter__place_path")
-    else:
-        place = select_commitment_place("delivered_at")
+    place = select_due_commitment_place() if day == "due_on" else select_commitment_place("delivered_at")
     return FigureQuery(commitments, day=day, place=place, category="matter__category", unit="owner")
 
 

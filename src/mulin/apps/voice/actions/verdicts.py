@@ -22,6 +22,7 @@ from mulin.core.events import MatterClosed, MatterReopened, MeetingWanted, publi
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.models import EscalationLevel
 from mulin.core.groups.queries import get_community_committee, get_unit_of_last_resort
+from mulin.core.places.queries import get_community_path, map_merged_communities
 from mulin.core.records.writing import write_to_register
 
 
@@ -114,7 +115,9 @@ def reopen_and_escalate_matter(locked: MatterTransaction) -> None:
     current_level = max(locked.state.level, matter.holder.level)
     level = min(current_level + 1, MEETING_LEVEL)
     if level == EscalationLevel.COMMUNITY:
-        holder = get_community_committee(matter.place_path)
+        # A matter that had closed stays where it was when its community is merged, but that committee has handed over.
+        community_path = get_community_path(matter.place_path)
+        holder = get_community_committee(map_merged_communities().get(community_path, community_path))
     else:
         holder = get_unit_of_last_resort(matter.place_path)
     due = compute_response_deadline(get_matter_response_class(locked), locked.acted_at)

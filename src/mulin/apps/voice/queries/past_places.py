@@ -30,14 +30,15 @@ def select_place_at(column: str, thread: str = "thread", path: str = "place_path
     return _select_place(Q(until__gt=OuterRef(column)), thread, path)
 
 
-def select_place_before(end: str | datetime, thread: str = "thread", path: str = "place_path") -> Combinable:
-    """Return an expression for a row's place just before a month or deadline ended; a text names a column."""
-    return _select_place(Q(until__gte=OuterRef(end) if isinstance(end, str) else end), thread, path)
+def select_place_before(end: datetime) -> Combinable:
+    """Return an expression for a matter's place just before a month ended."""
+    return _select_place(Q(until__gte=end), "thread", "place_path")
 
 
-def select_place_on(column: str, thread: str = "thread", path: str = "place_path") -> Combinable:
-    """Return an expression for a row's place on the day in one of its columns."""
-    return _select_place(Q(change__on__gt=OuterRef(column)), thread, path)
+def select_due_commitment_place() -> Combinable:
+    """Return an expression for a commitment's place when it was delivered or fell due, whichever came first."""
+    had_not_left = Q(until__gt=OuterRef("delivered_at")) | Q(change__on__gt=OuterRef("due_on"))
+    return _select_place(had_not_left, "matter__thread", "matter__place_path")
 
 
 def select_commitment_place(column: str) -> Combinable:
@@ -48,7 +49,9 @@ def select_commitment_place(column: str) -> Combinable:
 def select_round_place(month_field: str) -> Combinable:
     """Return an expression for a round's place in the month by which it is counted: "due_month" or "end_month"."""
     if month_field == "due_month":
-        return select_place_before("answer_due", "matter__thread")
+        # An answer stays with the community in which it was given, even if its deadline came after the move.
+        had_not_left = Q(until__gt=OuterRef("answered_at")) | Q(until__gte=OuterRef("answer_due"))
+        return _select_place(had_not_left, "matter__thread", "place_path")
     return select_place_at("ended_at", "matter__thread")
 
 
