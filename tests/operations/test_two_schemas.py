@@ -16,6 +16,7 @@ import pytest
 from mulin.operations.moving.target import replace_url_schema
 from tests.cluster import empty_database
 from tests.project.homes import Home
+from tests.quick_migrations import QUICK
 from tests.schema_dump import create_home_tables
 
 pytestmark = pytest.mark.postgresql
@@ -110,7 +111,7 @@ def database(postgres_url: str) -> Iterator[str]:
 @pytest.fixture(scope="module")
 def homes(database: str, tmp_path_factory: pytest.TempPathFactory) -> tuple[Home, Home]:
     first_home = Home(tmp_path_factory.mktemp("a"), replace_url_schema(database, "street_a"))
-    second_home = Home(tmp_path_factory.mktemp("b"), replace_url_schema(database, "street_b"))
+    second_home = Home(tmp_path_factory.mktemp("b"), replace_url_schema(database, "street_b"), extra=QUICK)
 
     # The first street's tables come from a schema that `mulin migrate` made once for the whole run.
     create_home_tables(first_home.folder, database, "street_a")

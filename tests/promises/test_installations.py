@@ -25,6 +25,8 @@ from mulin.project.backup import keys_file, opening, restoring
 from tests.cluster import binaries, empty_database
 from tests.project.homes import Home, new_home
 from tests.promises.surface import read_released_lines
+from tests.quick_migrations import QUICK
+from tests.schema_dump import create_home_tables
 from tests.trust.servers import server
 
 ARCHIVES = Path(__file__).with_name("installations")
@@ -44,6 +46,20 @@ KEPT_ROW_QUERIES = (
 LATER_APP_TABLES = ("election_election", "collective_contract", "culture_activity", "sharing_loan")
 SURVEY_ANSWERS = "SELECT id FROM voice_surveyanswer"
 COLUMNS = "SELECT m.name, c.* FROM sqlite_master m, pragma_table_info(m.name) c WHERE m.type = 'table'"
+SQLITE_SCHEMA_QUERIES = (
+    "SELECT type, name, tbl_name FROM sqlite_master",
+    """SELECT m.name, c.name, c.type, c."notnull", c.dflt_value, c.pk
+    FROM sqlite_master m, pragma_table_info(m.name) c WHERE m.type = 'table'""",
+    """SELECT m.name, k."from", k."table", k."to"
+    FROM sqlite_master m, pragma_foreign_key_list(m.name) k WHERE m.type = 'table'""",
+)
+POSTGRES_SCHEMA_QUERIES = (
+    """SELECT table_name, column_name, data_type, character_maximum_length, is_nullable, column_default
+    FROM information_schema.columns WHERE table_schema = 'public'""",
+    "SELECT indexdef FROM pg_indexes WHERE schemaname = 'public'",
+    """SELECT conrelid::regclass::text, conname, confrelid::regclass::text
+    FROM pg_constraint WHERE connamespace = 'public'::regnamespace""",
+)
 MIGRATE_TO = """
 from django.db import connection
 from django.db.migrations.executor import MigrationExecutor
@@ -71,6 +87,20 @@ def count_rows_by_table(home: Home) -> dict[str, int]:
 
     count_queries = [f"SELECT '{name}', COUNT(*) FROM {name}" for _query, name in tables]  # noqa: S608
     return {name: row_count for _query, name, row_count in select_rows(home, *count_queries)}
+
+
+def check_same_tables_as_a_new_installation(home: Home) -> None:
+    """Compare columns, keys and indexes with those that Django's unchanged migrations make from nothing."""
+    new_folder = home.folder.with_name("new")
+    if not home.url:
+        create_home_tables(new_folder)
+        assert select_rows(home, *SQLITE_SCHEMA_QUERIES) == select_rows(Home(new_folder), *SQLITE_SCHEMA_QUERIES)
+        return
+
+    with empty_database(home.url, f"new_{os.getpid()}") as url:
+        create_home_tables(new_folder, url)
+        new_schema = select_rows(Home(new_folder, url), *POSTGRES_SCHEMA_QUERIES)
+    assert select_rows(home, *POSTGRES_SCHEMA_QUERIES) == new_schema
 
 
 def get_backups_folder(home: Home, unpacked_folder: Path) -> Path:
@@ -151,10 +181,13 @@ def test_the_oldest_database_upgrades_and_its_backup_restores_with_keys_of_today
     """The set is that of PostgreSQL, so that the later migrations meet these rows once on each database."""
     with empty_database(postgres_url, f"restored_{os.getpid()}") as url:
         upgraded = Home(shutil.copytree(oldest_home.folder, tmp_path / "copy"))
-        check_restore_with_current_keys(upgraded, FIRST, Home(tmp_path / "restored", url))
+        restored = Home(tmp_path / "restored", url, extra=QUICK)
+        check_restore_with_current_keys(upgraded, FIRST, restored)
+        check_same_tables_as_a_new_installation(restored)
 
 
-# Each run of the migrations takes a minute. So PostgreSQL gets one upgrade (format 2) and one restore (format 1).
+# The migrations take long. So PostgreSQL gets one upgrade (format 2) and one restore (format 1).
+@pytest.mark.django_db  # for the cached tables
 @pytest.mark.parametrize(
     "commit",
     [
@@ -165,23 +198,28 @@ def test_the_oldest_database_upgrades_and_its_backup_restores_with_keys_of_today
 )
 def test_a_released_database_upgrades_and_verifies(commit: str, tmp_path: Path) -> None:
     with load_recorded_installation(commit, tmp_path) as home:
+        home.extra |= QUICK
         upgrade_and_verify(home)
 
+        check_same_tables_as_a_new_installation(home)
         row_counts = count_rows_by_table(home)
         assert [table for table in LATER_APP_TABLES if not row_counts[table]] == []
 
 
 @pytest.mark.once
+@pytest.mark.django_db  # for the cached tables
 @pytest.mark.parametrize("commit", [FORMAT_2, FORMAT_3, FORMAT_4])
 def test_a_released_backup_restores_and_verifies(commit: str, tmp_path: Path) -> None:
     """Its later keys file was written after one survey answer was erased."""
     recorded_home = unpack_archive(commit, tmp_path)
 
     with new_home(tmp_path / "restored") as home:
+        home.extra |= QUICK
         backups = get_backups_folder(home, tmp_path)
         assert "!" not in home.succeeds("restore", str(backups))
         home.succeeds("verify")
 
+        check_same_tables_as_a_new_installation(home)
         assert select_rows(recorded_home, *KEPT_ROW_QUERIES) <= select_rows(home, *KEPT_ROW_QUERIES)
         assert len(select_rows(recorded_home, SURVEY_ANSWERS) - select_rows(home, SURVEY_ANSWERS)) == 1
 
