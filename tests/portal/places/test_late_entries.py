@@ -158,3 +158,17 @@ def test_a_form_asks_about_an_address_that_meant_another_door_on_its_day(rebuilt
     page = rebuilt.open("/desk/say/", "worker")
     [form] = page.main.xpath(".//form[@data-draft]")
     assert "“3幢门口”在 2026-12-10 指现在的4幢" in Page(page.client, page.url, dict(form.form_values()) | report).text
+
+
+def test_a_late_diary_entry_is_filed_at_no_renumbered_door_until_its_writer_says_which(rebuilt: NewStreet) -> None:
+    worker = build_login_viewer(rebuilt.logins["worker"], today=timezone.localdate())
+    note = DiaryInput("水管漏", rebuilt.community, NOW - timedelta(days=9), NOW, door="3幢102", is_visit=True)
+
+    entry = save_diary_entry(note=note, by=worker, now=timezone.now())
+    assert list(DiaryEntry.objects.values_list("door", "place__path", "people__name")) == [("3幢102", "BG/GH/", None)]
+
+    question = rebuilt.open(f"/desk/diary/{entry.uuid}/?do=change", "worker").send()
+    assert "“3幢102”在 2026-12-19 指现在的4幢102" in question.text
+
+    question.submit(door="4幢102")
+    assert DiaryEntry.objects.get().place.path == "BG/GH/3/102/"

@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
 from mulin.core.places.door_names import derive_door_name, parse_door_number
-from mulin.core.places.gazetteer import AddressMatch, Gazetteer
+from mulin.core.places.gazetteer import AddressMatch, Gazetteer, load_gazetteer
 from mulin.core.places.models import Kind, Place, PlaceChange
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.paths import list_path_prefixes
@@ -132,3 +132,15 @@ def require_same_home(past: AddressMatch, present: AddressMatch, text: str, day:
     )
     values = {"text": text, "day": day.isoformat(), "past": describe_match(past), "present": describe_match(present)}
     raise Unconfirmed(question % values, (confirmation,))
+
+
+def require_unchanged_address(community_path: str, spellings: Sequence[str], day: date, by: Viewer) -> None:
+    """Ask as `require_same_home` does, about an address that is not matched yet; the first spelling is as typed."""
+    past_match = match_past_address(community_path, spellings, day)
+    if not past_match:
+        return
+
+    gazetteer = load_gazetteer(community_path, on=day)
+    matches: list[AddressMatch] = next(filter(None, map(gazetteer.match_label, spellings)), [])
+    if len(matches) == 1:
+        require_same_home(past_match, matches[0], spellings[0], day, by)

@@ -49,12 +49,13 @@ from mulin.core.people.past.roll import PastRoll
 from mulin.core.people.queries import list_current_residents
 from mulin.core.places.mentions import find_leading_door
 from mulin.core.places.models import Place
+from mulin.core.places.past_addresses import require_unchanged_address
 from mulin.core.places.queries import find_place_by_address
 from mulin.core.records import attachments, idempotency, search
 from mulin.core.records.audio import ValidatedRecording
 from mulin.core.records.day_corrections import record_date_correction
 from mulin.core.records.locking import lock_row_or_404
-from mulin.core.refusals import Refusal, require
+from mulin.core.refusals import Refusal, Unconfirmed, require
 
 _MAX_DOOR_LENGTH = 60
 _MAX_ISSUE_LENGTH = 300
@@ -119,7 +120,7 @@ def save_diary_entry(*, note: DiaryInput, by: Viewer, now: datetime) -> DiaryEnt
     if not by.can("voice.record", note.community.path):
         raise Http404
 
-    door, place = _resolve_diary_entry_address(note.community, note.door, text, note.heard_at, by)
+    door, place = _resolve_sent_address(note, text, by)
     with transaction.atomic():
         try:
             with transaction.atomic():
@@ -177,7 +178,22 @@ def _resolve_diary_entry_address(
         typed_door, place = leading_door.text[:_MAX_DOOR_LENGTH], leading_door.places[0]
     else:
         place = community
+
+    if typed_door:
+        require_unchanged_address(community.path, [typed_door], day, by)
     return typed_door, locate_place_on(place, day, "voice.record", by)
+
+
+def _resolve_sent_address(note: DiaryInput, text: str, by: Viewer) -> tuple[str, Place]:
+    """Resolve the address of a note that may have waited on a phone, where nobody could answer a question.
+
+    An address that has been renumbered since the note's day stays text, until the writer edits the entry and is asked.
+    """
+    try:
+        return _resolve_diary_entry_address(note.community, note.door, text, note.heard_at, by)
+    except Unconfirmed:
+        place = locate_place_on(note.community, to_local_date(note.heard_at), "voice.record", by)
+        return note.door.strip()[:_MAX_DOOR_LENGTH], place
 
 
 def _create_diary_issue_resolution(entry: DiaryEntry, resolution: Resolution, now: datetime) -> DiaryThing:
@@ -223,7 +239,7 @@ def _merge_resubmitted_diary_entry(note: DiaryInput, text: str, *, by: Viewer, n
     has_writer_seen_stored_text = stored_versions[-1] in submitted_versions
     if has_writer_seen_stored_text and rules.can_edit_entry_text(entry.received_at, now):
         entry.text = text
-        entry.door, entry.place = _resolve_diary_entry_address(note.community, note.door, text, note.heard_at, by)
+        entry.door, entry.place = _resolve_sent_address(note, text, by)
         entry.heard_at = note.heard_at
         entry.written_at = min(note.written_at, now)
         entry.versions = " ".join(dict.fromkeys([*stored_versions, *submitted_versions]))

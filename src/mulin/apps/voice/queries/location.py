@@ -10,11 +10,11 @@ from enum import StrEnum
 from mulin.apps.voice.queries.report_place import CommunityPlaces, find_place_mention
 from mulin.core import gate
 from mulin.core.gate import ANONYMOUS, Viewer
-from mulin.core.places.gazetteer import AddressMatch, load_gazetteer
+from mulin.core.places.gazetteer import load_gazetteer
 from mulin.core.places.geometry import Point, is_point_in_polygons, parse_geojson_outline
 from mulin.core.places.models import Facility, Kind, Place
 from mulin.core.places.normalization import build_name_key
-from mulin.core.places.past_addresses import match_past_address, require_same_home
+from mulin.core.places.past_addresses import require_unchanged_address
 from mulin.core.places.queries import (
     find_latest_successor,
     find_place_by_address,
@@ -40,12 +40,7 @@ def list_house_spellings(text: str) -> list[str]:
 
 def find_spot_on_day(community: str, text: str, day: date, by: Viewer) -> Place | None:
     """Return the place that a text names in an entry of a day; ask if it has been renumbered since."""
-    spellings = list_house_spellings(text)
-    if past_match := match_past_address(community, spellings, day):
-        gazetteer = load_gazetteer(community, on=day)
-        matches: list[AddressMatch] = next(filter(None, map(gazetteer.match_label, spellings)), [])
-        if len(matches) == 1:
-            require_same_home(past_match, matches[0], text, day, by)
+    require_unchanged_address(community, list_house_spellings(text), day, by)
     return find_place_by_description(community, text, on=day)
 
 
