@@ -40,6 +40,7 @@ from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.refusals import Changed, Refusal
 from tests.apps.reports.briefs import create_matter, create_two_matters, sign_in_secretary
 from tests.browsers import signed_in
+from tests.prebuilt import prebuilt
 from tests.queries import no_query_per_row
 from tests.world import World, later
 
@@ -49,9 +50,9 @@ W = "{http://schemas.openxmlformats.org/wordprocessingml/2006/main}"
 LINK = re.compile(r'href="(/office/month/2026-03/rows/[^"]+)">(\d+)<')  # the address of a figure's rows, and the figure
 
 
-@pytest.fixture
-def office(world: World) -> Client:
-    """Sign in as the office, after a March with two matters and four voices.
+@prebuilt
+def record_march(world: World) -> None:
+    """Record a March with two matters and four voices.
 
     Two voices are the matters' own. One, from the box in `world.yx`, belongs to no matter. One comes by telephone in
     `world.gh` and is linked to the second matter.
@@ -63,6 +64,12 @@ def office(world: World) -> Client:
     )
     number = repeat_slip.voice.thread.number
     linking.link_voice_to_matter(voice=number, matter=second_matter, by=world.worker, now=later(days=1))
+
+
+@pytest.fixture
+def office(world: World) -> Client:
+    """Sign in as the office, after the March of `record_march`."""
+    record_march(world)
     return signed_in("office-1", "office", world.street)
 
 
