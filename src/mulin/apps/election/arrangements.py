@@ -45,6 +45,9 @@ def list_election_arrangements(now: datetime) -> Iterator[Arrangement]:
     is gone it sends them `all_clear`, unless `all_clear_after` has a message for that obstacle's cause.
     """
     coming_elections = Election.objects.filter(phase=Election.Phase.PREPARING, starts_at__gt=now, meeting=None)
+    if not coming_elections.exists():
+        return
+
     elections = list(coming_elections.select_related("thread", "place").order_by("starts_at", "pk"))
     facilities = list(Facility.objects.filter(name__in={election.room for election in elections}))
     history = HoursHistory(facility.pk for facility in facilities)

@@ -400,6 +400,9 @@ def _list_reservation_arrangements(
 
 def list_loan_arrangements(now: datetime) -> Iterator[Arrangement]:
     """Yield each station with open loans, each waiting reader and each approved request, with any obstacle."""
+    if not Loan.objects.filter(state__in=OPEN_STATES).exists():
+        return
+
     today = to_local_date(now)
     open_days = OpenDays()
     stocks = _load_requested_items()

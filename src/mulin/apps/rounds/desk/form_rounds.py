@@ -156,6 +156,9 @@ def _select_form_rounds(form_key: str, place_path: str, viewer: Viewer) -> Query
 
 def _list_rounds(form_key: str, place_path: str, viewer: Viewer) -> list[GapRound]:
     rounds = list(_select_form_rounds(form_key, place_path, viewer))
+    if not rounds:
+        return []
+
     stops = select_stops(viewer).filter(round__in=rounds).values_list("round")
     count_rows = stops.annotate(total=Count("pk"), waiting=Count("pk", filter=Q(is_open=True)))
     counts = {round_id: (total, open_count) for round_id, total, open_count in count_rows}
@@ -187,6 +190,9 @@ def _convert_for_form(question: RoundQuestion, value: str) -> str | bool | None:
 
 def _load_answers(form_key: str, place_path: str, viewer: Viewer) -> dict[int, dict[str, str | bool]]:
     rounds = list(_select_form_rounds(form_key, place_path, viewer))
+    if not rounds:
+        return {}
+
     stops = select_stops(viewer).filter(round__in=rounds).exclude(outcome="").prefetch_related("round")
 
     answers: dict[int, dict[str, str | bool]] = {}

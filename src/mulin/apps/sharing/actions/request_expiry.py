@@ -46,6 +46,9 @@ def _build_expiry_filter(today: date) -> Q:
 
 def expire_loan_requests(*, now: datetime) -> None:
     """End requests that were not answered, collected or confirmed, or whose room closed; send reminders."""
+    if not Loan.objects.exists():  # every tick and every departure comes here, also where nothing is ever lent
+        return
+
     today = to_local_date(now)
     open_days = OpenDays()
     response_deadlines.extend_unnotified_borrower_deadlines(now, open_days)

@@ -240,6 +240,9 @@ def find_active_rows_of_departed_people(link: PersonLink, now: datetime) -> Quer
 
 def end_rows_of_departed_people(*, now: datetime) -> None:
     """End rows still active for departed people: left by an older version, or begun after the departure."""
+    if not Person.with_guests.filter(left_on__isnull=False).exists():
+        return
+
     person_ids: set[int] = set()
     for handler in life_events.list_life_event_handlers().values():
         if handler.end is None:
