@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from datetime import date
-from functools import cached_property
+from functools import cached_property, partial
 from typing import Any, NamedTuple
 from uuid import UUID
 
@@ -118,15 +118,18 @@ class Walk:
     def _open_stops(self) -> QuerySet[Stop]:
         return select_open_stops(self.viewer)
 
-    def _select_running_stops(self, viewer: Viewer) -> QuerySet[Stop]:
-        """Return the stops, open or done, of the rounds that are under way, as the viewer or a colleague sees them."""
-        running_rounds = Round.objects.filter(pk__in=self._open_stops.values("round"))
-        return self._select_door_stops(select_stops(viewer).filter(round__in=running_rounds))
+    def _list_running_round_ids(self) -> list[int]:
+        return list(self._open_stops.order_by().values_list("round", flat=True).distinct())
+
+    def _select_stops_of_rounds(self, round_ids: list[int], viewer: Viewer) -> QuerySet[Stop]:
+        """Return the rounds' stops, open or done, as the viewer or a colleague sees them."""
+        return self._select_door_stops(select_stops(viewer).filter(round__in=round_ids))
 
     @cached_property
     def _own_filter(self) -> Q:
         """The stops whose handler on 待办 is the viewer."""
-        return Q(pk__in=list_own_stop_ids(self._select_running_stops, self.viewer, timezone.now()))
+        select = partial(self._select_stops_of_rounds, self._list_running_round_ids())
+        return Q(pk__in=list_own_stop_ids(select, self.viewer, timezone.now()))
 
     @cached_property
     def scope(self) -> str:
@@ -147,7 +150,7 @@ class Walk:
 
     def list_doors(self) -> list[Door]:
         """Return the doors of the rounds that are under way."""
-        stops = self.filter_stops(self._select_running_stops(self.viewer))
+        stops = self.filter_stops(self._select_stops_of_rounds(self._list_running_round_ids(), self.viewer))
         home_kind = Coalesce("person__place__kind", "place__kind")
         columns: list[Any] = ["pk", "uuid", "round_id", "outcome", "is_open", "path", "person", home_kind]
         rows = stops.order_by("pk").values_list(*columns)
