@@ -81,7 +81,7 @@ def build_brief_context(brief: Brief, *, now: datetime) -> dict[str, Any]:
     # `counted` was frozen when the brief was published; it cites one register entry for each matter.
     cited_sequences = {number: seq for number, seq, _hash in brief.counted.get("cited", [])}
     for matter in evidence.matters:
-        matter.cited = cited_sequences.get(matter.thread.number)  # type: ignore[attr-defined]
+        matter.cited = cited_sequences.get(matter.thread.number)
 
     days_waited = 0
     if brief.published_at:

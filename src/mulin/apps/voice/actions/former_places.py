@@ -32,7 +32,7 @@ def record_places_since_heard(voice: Voice, named_place: Place, by: Viewer) -> N
     predecessors = list_predecessors(named_place, heard_on, ANONYMOUS if is_imported else by)
 
     place = named_place
-    while place.successor and get_community_path(place.path) in map_merged_communities():
+    while place.successor and place.ended_on and get_community_path(place.path) in map_merged_communities():
         changes = PlaceChange.objects.filter(place__path__in=list_path_prefixes(place.path), undone_at=None)
         change = changes.filter(on=place.ended_on, on__gt=heard_on, target__isnull=False).defer("steps").last()
         if change:

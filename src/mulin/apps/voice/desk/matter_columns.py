@@ -30,7 +30,8 @@ def annotate_matter_list(rows: QuerySet[Matter]) -> QuerySet[Matter]:
     # `due` and `step` (the phase's position among the phases) exist only for sorting.
     progress = Case(*(When(phase=phase, then=position) for position, phase in enumerate(Phase)))
     rows = rows.select_related("thread", "holder").alias(due=F("due_at"), step=progress)
-    return annotate_opening_place(rows).annotate(
+    rows = annotate_opening_place(rows)
+    return rows.annotate(
         channel=F("thread__voice__channel"),
         has_ticket=match_matter_intake_channel(HOTLINE),
         is_urgent=match_urgent_matters(),
