@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections import Counter, deque
 from functools import cache
-from urllib.parse import urlsplit
 
 from django.test import Client
-from django.urls import resolve, reverse
+from django.urls import reverse
 
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.web.pages import may_open_url
+from mulin.core.web.routes import resolve_route
 from mulin.demo.start_page import DemoRole
 from tests.queries import MOST_REPEATS, find_repeats, record_statements
 from tests.trust.crawler import Page
@@ -27,7 +27,7 @@ SKIPPED_VIEWS = {"demo-step", "set-language", "set-size"}  # these change the vi
 @cache
 def _resolve_view(path: str) -> tuple[str, bool]:
     """Return the view's name and whether it is public. Cached, as most links are on every page."""
-    view_name = resolve(urlsplit(path).path).view_name
+    view_name = resolve_route(path).view_name
     return view_name, may_open_url(path, ANONYMOUS)
 
 

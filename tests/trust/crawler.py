@@ -29,11 +29,12 @@ from django.core.cache import cache as kept
 from django.db import connection, transaction
 from django.http import HttpRequest, HttpResponse
 from django.test import Client
-from django.urls import Resolver404, resolve
+from django.urls import Resolver404
 from django.utils import timezone
 
 from mulin.core.access.models import Login
 from mulin.core.dates import to_local_date
+from mulin.core.web.routes import resolve_route
 from tests.pages import samples
 from tests.queries import record_statements
 from tests.sounds import build_wav
@@ -145,12 +146,12 @@ def _read_fields(form: lxml.html.HtmlElement) -> dict[str, Field]:
 def identify_page(path: str) -> tuple[str, ...] | None:
     """Return a key for the kind of page at an address, whatever record it shows; None for an unknown address."""
     try:
-        match = resolve(urlsplit(path).path)
+        route = resolve_route(path)
     except Resolver404:
         return None
     action = parse_qs(urlsplit(path).query).get("do", [])  # each action of a record or list has a page of its own
-    shape = [str(match.kwargs.get(name, "")) for name in SHAPES]
-    return (match.view_name, *shape, *action)
+    shape = [str(route.arguments.get(name, "")) for name in SHAPES]
+    return (route.view_name, *shape, *action)
 
 
 def build_client(cookies: Cookies, **options: Any) -> Client:

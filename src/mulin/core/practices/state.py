@@ -12,17 +12,17 @@ from dataclasses import dataclass, field, replace
 from datetime import date
 from pathlib import Path
 from typing import Any
-from urllib.parse import urlsplit
 from weakref import WeakSet
 
 from django.db import connection, transaction
 from django.http import HttpRequest
-from django.urls import Resolver404, resolve
+from django.urls import Resolver404
 
 from mulin.core.dates import to_local_date
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.practices.registry import find_owning_feature
 from mulin.core.records.models import Entry
+from mulin.core.web.routes import resolve_route
 
 ON = "practices.on"
 OFF = "practices.off"
@@ -79,18 +79,18 @@ class FeatureSwitches:
             return True
 
         try:
-            match = resolve(urlsplit(href).path)
+            route = resolve_route(href)
         except Resolver404:
             return True
 
         # A register number begins with its community's code, such as GH in GH-2026-000123-4.
-        code_or_number = str(match.kwargs.get("code") or match.kwargs.get("number", ""))
+        code_or_number = str(route.arguments.get("code") or route.arguments.get("number", ""))
         code, _dash, _rest = code_or_number.partition("-")
         is_community_code = code.isalpha() and code.isupper() and f"{code}/" != self.street
         if is_community_code:
             path = f"{self.street}{code}/"
 
-        return self.is_enabled_for(match.view_name, viewer, path)
+        return self.is_enabled_for(route.view_name, viewer, path)
 
     def should_show_link(self, href: str, request: HttpRequest | None, path: str = "") -> bool:
         """Return whether to show a link on the requested page.

@@ -10,17 +10,16 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import wraps
 from typing import Any
-from urllib.parse import urlsplit
 
 from django.conf import settings
 from django.contrib.auth.views import redirect_to_login
 from django.core.exceptions import BadRequest
 from django.db import DataError
 from django.http import Http404, HttpRequest, HttpResponse, HttpResponseNotAllowed
-from django.urls import resolve
 
 from mulin.core.forms.confirmations import list_posted_confirmations
 from mulin.core.gate import ANONYMOUS, Viewer
+from mulin.core.web.routes import resolve_route
 
 View = Callable[..., HttpResponse]
 
@@ -157,6 +156,6 @@ def allow_large_file(megabytes: int, refuse: Callable[[Request], HttpResponse]) 
 
 def may_open_url(path: str, viewer: Viewer) -> bool:
     """Return whether the viewer may open the page at a local URL, so that links to forbidden pages can be hidden."""
-    view = resolve(urlsplit(path).path).func
+    view = resolve_route(path).view
     admission: PageAccess = vars(view)["admission"]  # set by `declare_page_access`
     return admission.admits(viewer)

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from django.urls import resolve, reverse
+from django.urls import reverse
 from django.utils.functional import Promise
 
 from mulin.core.access.capabilities import ROLES
 from mulin.core.gate import Viewer
 from mulin.core.web.pages import may_open_url
+from mulin.core.web.routes import resolve_route
 
 
 @dataclass(frozen=True)
@@ -39,7 +40,7 @@ class FirstStep:
 
     def list_roles(self) -> list[str]:
         """List the names of the roles that may take the suggested action."""
-        view = resolve(reverse(self.to)).func
+        view = resolve_route(self.url).view
         admission = vars(view)["admission"]  # set by `declare_page_access`
 
         names = []
