@@ -284,7 +284,7 @@ WHITENOISE_USE_FINDERS = not PRODUCTION
 if PRODUCTION:
     _static_backend = "whitenoise.storage.CompressedManifestStaticFilesStorage"
 else:
-    _static_backend = "django.contrib.staticfiles.storage.StaticFilesStorage"
+    _static_backend = "mulin.portal.styles.storage.UrlCachingStorage"
 STORAGES = {
     "default": storage_settings.build_storage_settings(os.environ),
     "staticfiles": {"BACKEND": _static_backend},

@@ -122,8 +122,9 @@ def declare_page_access(
             if not admission.admits(viewer):
                 return _turn_visitor_away(request)
 
-            if not program and (confirmations := list_posted_confirmations(request.POST)):
-                request.viewer = viewer.with_confirmations(*confirmations)
+            if not program:
+                # The copy also replaces the middleware's lazy proxies, which slow a page's hundreds of questions.
+                request.viewer = viewer.with_confirmations(*list_posted_confirmations(request.POST))
 
             # `slips` are the receipts that the visitor has opened. Read first: the view may sign in or out.
             is_identified = bool(viewer.ref or viewer.slips)
