@@ -150,7 +150,7 @@ def add_table(
     table = document.add_table(rows=1 + len(rows), cols=len(heads), style="Table Grid")
     table.autofit = False
     needs_small_text = small or len(heads) > _MOST_COLUMNS_IN_NORMAL_SIZE
-    style = SMALL if needs_small_text else IN_TABLES
+    style_id = document.styles[SMALL if needs_small_text else IN_TABLES].style_id
     column_widths = [Mm(TEXT_WIDTH * width / sum(widths)) for width in widths]
     for column, width in zip(table.columns, column_widths, strict=True):
         column.width = width
@@ -161,7 +161,7 @@ def add_table(
         for position, (table_cell, cell) in enumerate(zip(table_row.cells, row, strict=True)):
             table_cell.width = column_widths[position]
             paragraph = table_cell.paragraphs[0]
-            paragraph.style = style
+            paragraph._p.style = style_id  # noqa: SLF001 - `paragraph.style` searches all styles for each cell
             add_linked_text(paragraph, cell)
             if position > 0 and _is_figure(cell.text):
                 paragraph.alignment = WD_ALIGN_PARAGRAPH.RIGHT

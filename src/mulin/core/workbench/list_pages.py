@@ -54,7 +54,8 @@ def render_list(request: HttpRequest, listing: Listing, template: str, context: 
     """Render a staff list without handling actions, for a page with its own entry form above the table."""
     list_request = ListRequest(request, listing)
     page = Paginator(list_request.select_rows(listing.rows), listing.per_page).get_page(request.GET.get("page"))
-    rows = list_request.build_rows(page)
+    # Django would compile the query of an empty page before it saw that there is nothing to fetch.
+    rows = list_request.build_rows(page if page.paginator.count else [])
 
     # The buttons in the rows share one hidden form, and each overrides its URL with `formaction`. The template renders
     # that form only if there is such a button, so the URL of any one of them is enough.
