@@ -137,7 +137,7 @@ def _dead_rows_are_removed(request: pytest.FixtureRequest, django_db_blocker: Dj
 
 @pytest.fixture(autouse=True)
 def _prebuilt_data_is_replayed(request: pytest.FixtureRequest) -> Iterator[None]:
-    """Let functions marked `@prebuilt` replay the SQL that they ran in an earlier test.
+    """Let functions marked `@prebuilt` replay the SQL that they ran in an earlier test of the same file.
 
     A replay is only safe while the test has written nothing else, so `track_writes` watches the test's statements.
     """

@@ -3,13 +3,13 @@
 `@prebuilt` is for a function or fixture that only writes rows and media files, and whose result can be pickled. Its
 arguments must be plain values or the results of other prebuilt functions. A recording is replayed only into the same
 rows, in a transaction, under the same settings and in the same minute of the clock; otherwise the function simply runs.
-A function without arguments is replayed in other test files too, on SQLite; any other only in the file that called it.
 The time bank's ledger writes past Django's cursor, so its rows cannot be recorded.
 """
 
 from __future__ import annotations
 
 import pickle
+from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
@@ -55,7 +55,8 @@ class Recording:
     following: dict[Hashable, Recording] = field(default_factory=dict)
 
 
-_empty_database = Recording()
+# By test file, so that what one file patches is never replayed into another.
+_empty_databases: dict[str, Recording] = defaultdict(Recording)
 
 
 @dataclass
@@ -67,7 +68,6 @@ class Tracker:
     """
 
     connection: BaseDatabaseWrapper
-    test_file: str
     position: Recording | None
     recording: Recording | None = None
 
@@ -100,15 +100,6 @@ class Tracker:
                 cursor.execute("SELECT setval(%s, nextval(%s), false)", [name, name])
                 recording.first_ids[name] = cursor.fetchone()[0]
 
-    def describe_database(self) -> Hashable:
-        """Return what tells this test's database from one that a fixture of a whole file or folder has filled."""
-        if self.connection.vendor != "sqlite":
-            return self.test_file  # PostgreSQL's sequences count on from test to test, so they do not tell
-
-        with self.connection.cursor() as cursor:
-            cursor.execute("SELECT name, seq FROM sqlite_sequence")
-            return frozenset(cursor.fetchall())
-
     def replay(self, recording: Recording) -> None:
         """Write a recording's rows with the ids they had; PostgreSQL's sequences then count on from where they were."""
         next_ids = self._set_sequences(recording.first_ids)
@@ -134,7 +125,7 @@ _trackers: list[Tracker] = []
 def track_writes(test_file: str) -> Iterator[None]:
     """Allow replays during one test of a file."""
     connection = connections["default"]
-    tracker = Tracker(connection, test_file, _empty_database)
+    tracker = Tracker(connection, _empty_databases[test_file])
     _trackers.append(tracker)
     try:
         with connection.execute_wrapper(tracker):
@@ -187,9 +178,7 @@ def prebuilt(build: Callable[Arguments, Result]) -> Callable[Arguments, Result]:
         # so the key need not repeat them.
         plain_arguments = [value for value in (*args, *kwargs.values()) if isinstance(value, str | int)]
         minute = timezone.now().replace(second=0, microsecond=0)
-        # A function may change its arguments, or meet what its file has patched, and a replay repeats neither.
-        scope = tracker.test_file if args or kwargs else tracker.describe_database()
-        key = (build, scope, minute, _describe_settings(), *plain_arguments)
+        key = (build, minute, _describe_settings(), *plain_arguments)
 
         if key in recordings:
             recording = recordings[key]
