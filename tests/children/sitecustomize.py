@@ -5,6 +5,11 @@ import os
 import sys
 import time
 
+if __name__ == "sitecustomize" and "PYTEST_CURRENT_TEST" in os.environ:  # started by a test
+    from compile_cache import use_compile_cache
+
+    use_compile_cache()
+
 if "PYTEST_CURRENT_TEST" in os.environ and "pytest" not in sys.modules:
     sys.modules["pytest"] = None  # else time_machine imports it for a fixture: a tenth of the start of a command
 import time_machine
