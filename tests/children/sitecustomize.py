@@ -1,4 +1,4 @@
-"""Sets the clock of the tests: Python imports this file by its name at the start of every process they start."""
+"""Sets the clock of the tests and shortens the start: Python imports this file in every process that they start."""
 
 import gc
 import os
@@ -9,6 +9,7 @@ if __name__ == "sitecustomize" and "PYTEST_CURRENT_TEST" in os.environ:  # start
     from compile_cache import use_compile_cache
 
     use_compile_cache()
+    os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")  # its other threads spin while they wait for work
 
 if "PYTEST_CURRENT_TEST" in os.environ and "pytest" not in sys.modules:
     sys.modules["pytest"] = None  # else time_machine imports it for a fixture: a tenth of the start of a command
