@@ -4,9 +4,9 @@ After each step Django builds the changed model anew, and with it every model th
 a hundred, as most point to a place or a person. A step's SQL needs only the changed one. Python steps are not affected,
 because Django builds all models again before one runs.
 
-A process migrates in this way if its environment has `QUICK`. Every migration also runs without it: on SQLite over the
-rows of the oldest database, and on PostgreSQL from nothing. A quick upgrade must end with the same tables as a new
-installation (`tests/promises/test_installations.py`).
+A process migrates in this way if its environment has `QUICK`. Every migration also runs without it, on SQLite, and in
+`make soak` on PostgreSQL too. A quick upgrade must end with the same tables as a new installation
+(`tests/promises/test_installations.py`).
 """
 
 from __future__ import annotations

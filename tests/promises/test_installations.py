@@ -90,7 +90,7 @@ def count_rows_by_table(home: Home) -> dict[str, int]:
 
 
 def check_same_tables_as_a_new_installation(home: Home) -> None:
-    """Compare columns, keys and indexes with those that Django's unchanged migrations make from nothing."""
+    """Compare columns, keys and indexes with those that the migrations make from nothing."""
     new_folder = home.folder.with_name("new")
     if not home.url:
         create_home_tables(new_folder)
