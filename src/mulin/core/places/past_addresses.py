@@ -110,6 +110,11 @@ def match_past_address(community_path: str, spellings: Sequence[str], day: date)
     return PastAddresses().match_address(community_path, spellings, day) if day < timezone.localdate() else None
 
 
+def match_first_spelling(gazetteer: Gazetteer, spellings: Sequence[str]) -> list[AddressMatch]:
+    """Return the matches of the first spelling that has any."""
+    return next(filter(None, map(gazetteer.match_label, spellings)), [])
+
+
 def means_another_home(past: AddressMatch, present: AddressMatch) -> bool:
     """Return whether an address meant another building or door on an earlier day than it does now."""
     return past.building != present.building or bool(past.doors and past.doors != present.doors)
@@ -140,7 +145,6 @@ def require_unchanged_address(community_path: str, spellings: Sequence[str], day
     if not past_match:
         return
 
-    gazetteer = load_gazetteer(community_path, on=day)
-    matches: list[AddressMatch] = next(filter(None, map(gazetteer.match_label, spellings)), [])
+    matches = match_first_spelling(load_gazetteer(community_path, on=day), spellings)
     if len(matches) == 1:
         require_same_home(past_match, matches[0], spellings[0], day, by)

@@ -17,7 +17,7 @@ from mulin.core.imports.questions import ImportDraft, ImportQuestion, format_lin
 from mulin.core.places.address import Address
 from mulin.core.places.gazetteer import AddressMatch, load_gazetteer
 from mulin.core.places.models import Place
-from mulin.core.places.past_addresses import PastAddresses, describe_match, means_another_home
+from mulin.core.places.past_addresses import PastAddresses, describe_match, match_first_spelling, means_another_home
 from mulin.core.refusals import Refusal
 from mulin.core.spreadsheet import SheetRow
 
@@ -53,9 +53,7 @@ def read_addresses_of_their_day(draft: ImportDraft, read_row: Callable[[SheetRow
         if past is None or len(past.doors) > 1:
             continue
 
-        present: list[AddressMatch] = next(
-            filter(None, map(get_gazetteer(row.community.path).match_label, row.spellings)), []
-        )
+        present = match_first_spelling(get_gazetteer(row.community.path), row.spellings)
         if len(present) != 1 or _has_only_door_gone(past, present[0]):
             _set_past_home(draft, line.number, past)
         elif means_another_home(past, present[0]):
