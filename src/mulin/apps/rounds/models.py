@@ -26,6 +26,9 @@ class Round(models.Model):
     were picked by hand. It is deleted with its answers after `keep_until`, which rounds of earlier versions lack.
     A round for a superior's form has that form's `form_key` and the address of its file. `link_code` is in the link
     through which residents answer.
+
+    Staff know it as a table (登记表). Without `due_on` it runs until it is closed. The tables that the office gave to
+    several communities at once share a `series`.
     """
 
     class Kind(models.TextChoices):
@@ -39,6 +42,14 @@ class Round(models.Model):
         VISIT = "visit", _("上门走访")
         CALL = "call", _("电话联系")
         PAIRING = "pairing", _("结对候选")
+        TABLE = "table", _("登记表")
+
+    class Way(models.TextChoices):
+        """How the targets are to be contacted."""
+
+        VISIT = "visit", _("上门")
+        CALL = "call", _("电话")
+        NONE = "none", _("暂不安排")
 
     class Target(models.TextChoices):
         """What one stop of a round stands for; the label is the word by which they are counted."""
@@ -48,12 +59,13 @@ class Round(models.Model):
         DOORS = "doors", _("处房屋")
         SHOPS = "shops", _("家商铺")
         BUILDINGS = "buildings", _("幢楼")
+        FREE = "free", pgettext_lazy("unit of counting", "条")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     kind = models.CharField(max_length=10, choices=CurrentChoices(Kind))
     title = models.CharField(max_length=40)
     place_path = models.CharField(max_length=120, db_index=True)
-    due_on = models.DateField()
+    due_on = models.DateField(null=True, blank=True)
     handler = models.CharField(max_length=60, blank=True)
     made_at = models.DateTimeField()
     made_by = models.CharField(max_length=60)
@@ -70,6 +82,11 @@ class Round(models.Model):
     form_key = models.CharField(max_length=64, blank=True, default="", db_default="")
     form_url = models.CharField(max_length=120, blank=True, default="", db_default="")
     link_code = models.CharField(max_length=32, blank=True, default="", db_default="")
+    way = models.CharField(
+        _("安排联系"), max_length=5, choices=CurrentChoices(Way), default=Way.VISIT, db_default=Way.VISIT
+    )
+    matches_any = models.BooleanField(_("符合任一条件"), default=False, db_default=False)
+    series = models.UUIDField(_("下发批次"), null=True, blank=True, db_index=True)
 
     class Meta:
         db_table = "care_round"
@@ -93,7 +110,7 @@ class Round(models.Model):
     @property
     def visits_residents(self) -> bool:
         """Whether the targets are residents or their homes, so that somebody can be met in person."""
-        return self.target not in {self.Target.SHOPS, self.Target.BUILDINGS}
+        return self.target not in {self.Target.SHOPS, self.Target.BUILDINGS, self.Target.FREE}
 
     @property
     def met_label(self) -> str:
@@ -112,6 +129,9 @@ class Stop(models.Model):
 
     `prefilled` are the keys of the questions that a superior's form has answered for this target. The columns from
     `outcome` on are computed from its attempts by `actions.projection`. `noted_place` is where its person was tried.
+
+    A free row, and a line that matched nothing in the roll, has the round's community as its `place`. Such a line keeps
+    its `typed_name` and `typed_door`.
     """
 
     class Outcome(models.TextChoices):
@@ -131,6 +151,8 @@ class Stop(models.Model):
         "people.Household", on_delete=models.SET_NULL, null=True, blank=True, related_name="+"
     )
     prefilled = models.TextField(blank=True, default="", db_default="")
+    typed_name = models.CharField(_("原表姓名"), max_length=120, blank=True, default="", db_default="")
+    typed_door = models.CharField(_("原表住址"), max_length=120, blank=True, default="", db_default="")
     outcome = models.CharField(max_length=10, choices=CurrentChoices(Outcome), blank=True)
     noted_at = models.DateTimeField(null=True, blank=True)
     noted_by = models.CharField(max_length=60, blank=True)
@@ -141,6 +163,11 @@ class Stop(models.Model):
     class Meta:
         db_table = "care_stop"
         constraints = [models.UniqueConstraint(fields=["round", "person"], name="once_in_a_round")]
+
+    @property
+    def is_unmatched(self) -> bool:
+        """Whether the stop is a typed line for which the roll has nobody and no place."""
+        return bool(self.typed_name or self.typed_door)
 
     @property
     def has_moved_away(self) -> bool:
@@ -208,6 +235,9 @@ class Answer(models.Model):
     Some questions ask for a detail kept in the residents' records (the roll). If such an answer is APPLIED to the roll
     or in CONFLICT with it, `sealed` holds the unmasked value, encrypted. `edit` is the act in the roll's journal that
     is undone when an applied answer is taken back; `actions.unjournalled` has the answers without one.
+
+    The answer that a cell shows has its stop in `shown_in`, which `actions.projection` sets. `number` is what a number,
+    an amount or a date is sorted and summed by (`rules.column_types`). `person` is the resident whom it names.
     """
 
     class State(models.TextChoices):
@@ -230,6 +260,16 @@ class Answer(models.Model):
     problem = models.CharField(max_length=200, blank=True)  # why the answer was refused
     report_number = models.CharField(max_length=40, blank=True)  # of the report that a fault led to
     replaced = models.BooleanField(default=False)
+    shown_in = models.ForeignKey(
+        Stop, models.SET_NULL, null=True, blank=True, related_name="cells", db_index=False, verbose_name=_("所在行")
+    )
+    number = models.BigIntegerField(_("排序值"), null=True, blank=True)
+    person = models.ForeignKey(
+        "people.Person", models.SET_NULL, null=True, blank=True, related_name="+", verbose_name=_("居民")
+    )
+
+    class Meta:
+        indexes = [models.Index(fields=["shown_in", "question"], name="answer_in_cell")]
 
 
 class Reply(models.Model):

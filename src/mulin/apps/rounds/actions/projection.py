@@ -13,7 +13,7 @@ from uuid import UUID
 
 from django.db.models import F
 
-from mulin.apps.rounds.models import Attempt, Channel, Round, Stop
+from mulin.apps.rounds.models import Answer, Attempt, Channel, Round, Stop
 from mulin.apps.rounds.queries.stops import (
     RELATED,
     load_people_at_stops,
@@ -21,6 +21,7 @@ from mulin.apps.rounds.queries.stops import (
     load_round_communities,
     locate_visits,
 )
+from mulin.apps.rounds.rules.progress import StopProgress
 from mulin.core.dates import to_local_date
 from mulin.core.people.changes.contacts import Finding, replace_contacts
 from mulin.core.people.models import ContactRecord
@@ -48,9 +49,26 @@ def refresh_stops(stop_ids: Iterable[int], now: datetime, visits: Collection[UUI
         stop.receipt_count = len(progress.receipts)
     _set_noted_places(stops)
     bulk_save_locked_rows(stops, _COMPUTED_FIELDS)
+    _mark_shown_answers(progress_by_stop.values())
 
     if visits:
         _update_contacts(visits, now)
+
+
+def _mark_shown_answers(progresses: Collection[StopProgress]) -> None:
+    """Point the answer that each cell shows to its stop, so that the database can filter, sort and count cells."""
+    stop_ids = [progress.stop.pk for progress in progresses]
+    Answer.objects.filter(shown_in__in=stop_ids, replaced=True).update(shown_in=None)
+
+    changed_answers = []
+    for progress in progresses:
+        for answer in progress.answers:
+            is_shown = progress.latest_answers.get(answer.question) is answer
+            stop_id = progress.stop.pk if is_shown else None
+            if answer.shown_in_id != stop_id:
+                answer.shown_in_id = stop_id
+                changed_answers.append(answer)
+    bulk_save_locked_rows(changed_answers, ["shown_in"])
 
 
 def _set_noted_places(stops: Sequence[Stop]) -> None:

@@ -23,7 +23,8 @@ UNCHANGED = gettext_noop("无变化")
 DECLINED_OR_UNSURE = (DECLINED, UNSURE)
 
 _ALLOWED_KINDS = (ONE, MANY, NUMBER, TEXT)
-_STORED_FIELDS = ("key", "kind", "label", "options", "fact", "optional", "column")
+_OPTION_FIELDS = ("options", "urgent", "reported", "unfinished", "receipts")
+_STORED_FIELDS = ("key", "kind", "label", "fact", "optional", "column", "hidden", *_OPTION_FIELDS)
 _SECRET_NUMBER_WORDS = re.compile("身份证|证件号|银行|卡号|账号|帐号|密码")
 
 
@@ -39,6 +40,11 @@ class RoundQuestion(Question):
     fact: str = ""  # the key of the field of a resident's record that the answer updates, if any
     optional: bool = False  # the answer may stay blank
     column: str = ""  # the column that the answers fill, in a form that a higher office has asked for
+    hidden: bool = False  # the table's page leaves the column out
+    urgent: tuple[str, ...] = ()  # the options that call for help
+    reported: tuple[str, ...] = ()  # the options that become a request
+    unfinished: tuple[str, ...] = ()  # the options that leave the row open
+    receipts: tuple[str, ...] = ()  # the options that say that something was handed out
 
     @property
     def title(self) -> str:
@@ -84,7 +90,7 @@ def load_questions(text: str) -> list[RoundQuestion]:
     """Return the questions in a round's stored JSON."""
     questions = []
     for fields in json.loads(text):
-        fields["options"] = tuple(fields["options"])
+        fields |= {name: tuple(fields.get(name, ())) for name in _OPTION_FIELDS}
         questions.append(RoundQuestion(**fields))
     return questions
 

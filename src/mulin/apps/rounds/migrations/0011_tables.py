@@ -1,0 +1,63 @@
+import django.db.models.deletion
+import mulin.core.db.choices
+from django.db import migrations, models
+
+
+class Migration(migrations.Migration):
+
+    dependencies = [
+        ('people', '0025_times_of_typing'),
+        ('rounds', '0010_link_edits'),
+    ]
+
+    operations = [
+        migrations.AddField(
+            model_name='answer',
+            name='number',
+            field=models.BigIntegerField(blank=True, null=True, verbose_name='排序值'),
+        ),
+        migrations.AddField(
+            model_name='answer',
+            name='person',
+            field=models.ForeignKey(blank=True, null=True, on_delete=django.db.models.deletion.SET_NULL, related_name='+', to='people.person', verbose_name='居民'),
+        ),
+        migrations.AddField(
+            model_name='answer',
+            name='shown_in',
+            field=models.ForeignKey(blank=True, db_index=False, null=True, on_delete=django.db.models.deletion.SET_NULL, related_name='cells', to='rounds.stop', verbose_name='所在行'),
+        ),
+        migrations.AddField(
+            model_name='round',
+            name='matches_any',
+            field=models.BooleanField(db_default=False, default=False, verbose_name='符合任一条件'),
+        ),
+        migrations.AddField(
+            model_name='round',
+            name='series',
+            field=models.UUIDField(blank=True, db_index=True, null=True, verbose_name='下发批次'),
+        ),
+        migrations.AddField(
+            model_name='round',
+            name='way',
+            field=models.CharField(choices=mulin.core.db.choices.CurrentChoices(), db_default='visit', default='visit', max_length=5, verbose_name='安排联系'),
+        ),
+        migrations.AddField(
+            model_name='stop',
+            name='typed_door',
+            field=models.CharField(blank=True, db_default='', default='', max_length=120, verbose_name='原表住址'),
+        ),
+        migrations.AddField(
+            model_name='stop',
+            name='typed_name',
+            field=models.CharField(blank=True, db_default='', default='', max_length=120, verbose_name='原表姓名'),
+        ),
+        migrations.AlterField(
+            model_name='round',
+            name='due_on',
+            field=models.DateField(blank=True, null=True),
+        ),
+        migrations.AddIndex(
+            model_name='answer',
+            index=models.Index(fields=['shown_in', 'question'], name='answer_in_cell'),
+        ),
+    ]
