@@ -10,7 +10,7 @@ from mulin.core.workbench.action_pages import (
     run_action,
     serve_action,
 )
-from mulin.core.workbench.columns import Cell, CellEditor, Column, build_due_cell, build_hours_late_cell
+from mulin.core.workbench.columns import Cell, CellEditor, Column, HeadMenu, build_due_cell, build_hours_late_cell
 from mulin.core.workbench.filters import ChoiceFilter, DateFilter, SearchFilter, build_any_choice_filter
 from mulin.core.workbench.inline_actions import InlineForms, serve_button
 from mulin.core.workbench.list_pages import serve_list
@@ -28,6 +28,7 @@ __all__ = [
     "Column",
     "DateFilter",
     "Export",
+    "HeadMenu",
     "InlineForms",
     "Link",
     "ListTab",

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta
 from typing import Any
 
@@ -14,7 +14,7 @@ from django.utils.translation import ngettext
 
 from mulin.core.db.natural_order import NaturalOrder, pad_numbers
 from mulin.core.i18n.language import format_short_date
-from mulin.core.workbench.action_pages import Text
+from mulin.core.workbench.action_pages import Link, Text
 
 Rows = QuerySet[Any] | Sequence[Any]
 SHORT_TEXT = 10  # characters
@@ -98,7 +98,7 @@ class CellEditor:
     `subject` returns the database row that holds a list row's value, or None if the viewer cannot change it. `read`
     returns the subject's value as text, and `write` stores a text or raises `Refusal`; both get it locked and fresh.
     A text that `write` returns is shown to the user.
-    A cell shows its value, or with `choices` that value's label.
+    A cell shows its value, or with `choices` that value's label. `styles` has the `Cell.style` of some values.
 
     An undo writes the earlier value again. If that is not enough, because `write` stores more than `read` returns,
     `snapshot` returns the rest as JSON. `restore` is then called in place of `write`, with the snapshots from before
@@ -112,6 +112,7 @@ class CellEditor:
     max_length: int = 200
     snapshot: Callable[[Any], Any] = lambda _subject: None
     restore: Callable[[Any, str, Any, Any], object] | None = None
+    styles: Mapping[str, str] = field(default_factory=dict)
 
     def describe(self, value: str) -> str:
         """Return a value as its cell shows it."""
@@ -126,12 +127,26 @@ class CellEditor:
 
 
 @dataclass(frozen=True)
+class HeadMenu:
+    """The menu that a column's heading opens: the two orders if the column sorts, and then `template`.
+
+    The template gets `context` as `menu`. It stands inside the form of the ticked rows, so its inputs must name a form
+    outside the table with their `form` attribute.
+    """
+
+    template: str = ""
+    context: Mapping[str, Any] = field(default_factory=dict)
+    is_filtered: bool = False
+
+
+@dataclass(frozen=True)
 class Column:
     """A table column; `cell` is a lookup such as "holder__name", or a function from row to `Cell` or value.
 
     `sort` is the lookup by which its heading sorts. The first column names the row. A column with a `group` is
     switched on and off in that section of 显示列, and `shown` is its default. With an `editor` its cells are edited in
-    place. Both need its `name`.
+    place. Both need its `name`. `head_link` is shown in place of the heading. `footer` returns the `Cell` below the
+    last row, such as a sum.
     """
 
     label: Text
@@ -144,6 +159,9 @@ class Column:
     name: str = ""
     group: Text = ""
     editor: CellEditor | None = None
+    menu: HeadMenu | None = None
+    head_link: Link | None = None
+    footer: Callable[[], Cell] | None = None
 
     def build_cell(self, row: object) -> Cell:
         """Return this column's cell for a row."""

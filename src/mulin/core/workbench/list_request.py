@@ -241,6 +241,18 @@ class ListRequest:
                 headings.append((column, self.build_url(sort=column.sort), direction))
         return headings
 
+    @cached_property
+    def sort_url_start(self) -> str:
+        """Return the URL that sorts the list once an order is appended to it."""
+        return self.build_url(sort="")
+
+    @cached_property
+    def footers(self) -> list[tuple[Column, Cell]]:
+        """Return each column with its cell below the last row; [] if no column has one."""
+        if not any(column.footer for column in self.columns):
+            return []
+        return [(column, column.footer() if column.footer else Cell()) for column in self.columns]
+
     @property
     def chips(self) -> list[tuple[Text, str, str]]:
         """Return the label and setting of each active filter, with the URL that removes it."""

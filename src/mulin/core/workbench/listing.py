@@ -66,7 +66,7 @@ class Listing:
     rows of one page or one export, and returns what the columns read, so that it can look things up for all at once.
     `actions` belong to the list as a whole, such as adding a row; `primary` names the filled one, or is a link.
     `more_views` go into a menu beside the tabs, and `more_filters` into a fold unless they are set. `column_links`
-    stand at the foot of the menu of columns.
+    stand at the foot of the menu of columns. `toolbar` is the template above the table, inside its panel.
     """
 
     title: Text
@@ -92,3 +92,4 @@ class Listing:
     empty: Text = NO_ROWS
     per_page: int = 50
     layout: str = "desk.html"
+    toolbar: str = "workbench/list_filters.html"
