@@ -14,11 +14,12 @@ class RoundsConfig(AppConfig):
         """Register the policies, tasks, history, retention and the filling of forms' gaps."""
         from mulin.apps.rounds import history, policies, tasks
         from mulin.apps.rounds.actions import answers
-        from mulin.apps.rounds.desk import form_rounds
+        from mulin.apps.rounds.desk import doubts, form_rounds
         from mulin.core import events
 
         policies.register_policies()
         tasks.register_tasks()
+        doubts.register_review_task()
         history.register_history()
         form_rounds.register_gap_filler()
         events.subscribe(events.FaultReported, answers.on_fault_reported)

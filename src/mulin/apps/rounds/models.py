@@ -272,6 +272,20 @@ class Answer(models.Model):
         indexes = [models.Index(fields=["shown_in", "question"], name="answer_in_cell")]
 
 
+class Doubt(models.Model):
+    """Words that may touch a forbidden topic, which a second person must read: an `answer`, or the table's `wording`."""
+
+    uuid = models.UUIDField(unique=True, default=uuid.uuid4)
+    round = models.ForeignKey(Round, models.CASCADE, related_name="doubts", verbose_name=_("登记表"))
+    answer = models.OneToOneField(
+        Answer, models.CASCADE, null=True, blank=True, related_name="+", verbose_name=_("填写内容")
+    )
+    wording = models.TextField(_("名称、用途或列"), blank=True)
+    made_at = models.DateTimeField()
+    made_by = models.CharField(max_length=60)
+    passed_by = models.CharField(_("复核人"), max_length=60, blank=True)
+
+
 class Reply(models.Model):
     """A resident's own answers, encrypted, until a worker confirms them; `stop` is the sender's likely target."""
 

@@ -58,7 +58,7 @@ PRACTICES = (
         purpose=_("逐户上门或电话采集信息，结果直接写入居民档案和上报表格。"),
         needs=NEEDS_RESIDENT_LIST,
         names=("rounds",),
-        lasting=("rounds.conflict", "rounds.reply"),
+        lasting=("rounds.conflict", "rounds.doubt", "rounds.reply"),
         at_start=True,
     ),
     _build_switchable_feature(

@@ -1,5 +1,6 @@
 import django.db.models.deletion
 import mulin.core.db.choices
+import uuid
 from django.db import migrations, models
 
 
@@ -11,6 +12,19 @@ class Migration(migrations.Migration):
     ]
 
     operations = [
+        migrations.CreateModel(
+            name='Doubt',
+            fields=[
+                ('id', models.BigAutoField(auto_created=True, primary_key=True, serialize=False, verbose_name='ID')),
+                ('uuid', models.UUIDField(default=uuid.uuid4, unique=True)),
+                ('wording', models.TextField(blank=True, verbose_name='名称、用途或列')),
+                ('made_at', models.DateTimeField()),
+                ('made_by', models.CharField(max_length=60)),
+                ('passed_by', models.CharField(blank=True, max_length=60, verbose_name='复核人')),
+                ('answer', models.OneToOneField(blank=True, null=True, on_delete=django.db.models.deletion.CASCADE, related_name='+', to='rounds.answer', verbose_name='填写内容')),
+                ('round', models.ForeignKey(on_delete=django.db.models.deletion.CASCADE, related_name='doubts', to='rounds.round', verbose_name='登记表')),
+            ],
+        ),
         migrations.AddField(
             model_name='answer',
             name='number',

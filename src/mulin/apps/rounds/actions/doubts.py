@@ -1,0 +1,75 @@
+"""Sending words that may touch a forbidden topic to a second person, who passes or deletes them."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable
+from datetime import datetime
+from uuid import UUID
+
+from django.db import transaction
+from django.utils.translation import gettext as _
+
+from mulin.apps.rounds.actions.projection import refresh_stops
+from mulin.apps.rounds.models import ROUND_PERMISSION, Answer, Doubt, Round
+from mulin.core.gate import Viewer
+from mulin.core.people.rules.forbidden_topics import find_topic_sign
+from mulin.core.places.permission import require_permission_at
+from mulin.core.records.locking import lock_row_or_404
+from mulin.core.refusals import require
+
+
+def flag_doubtful_wording(round_: Round, author: str, now: datetime) -> None:
+    """Ask for a review of the title, purpose, columns and options that are doubtful now, and of no earlier ones."""
+    texts = [round_.title, round_.purpose]
+    texts += [text for question in round_.questions if not question.fact for text in question.texts]
+    doubtful_texts = [text for text in dict.fromkeys(texts) if find_topic_sign(text)]
+
+    doubts = Doubt.objects.filter(round=round_, answer=None)
+    doubts.exclude(wording__in=doubtful_texts).delete()
+    for text in doubtful_texts:
+        doubts.get_or_create(round=round_, wording=text, defaults={"made_at": now, "made_by": author})
+
+
+def _has_doubtful_value(round_: Round, answer: Answer) -> bool:
+    """Return whether an answer's own words are doubtful; an option is reviewed with its column, once for all rows."""
+    if not find_topic_sign(answer.value):
+        return False
+    return not any(answer.value in question.options for question in round_.questions)
+
+
+def flag_doubtful_answers(round_: Round, answers: Iterable[Answer], author: str, now: datetime) -> list[str]:
+    """Ask for a review of those new answers that are doubtful, and return what their author should be told."""
+    doubts = [
+        Doubt(round=round_, answer=answer, made_at=now, made_by=author)
+        for answer in answers
+        if _has_doubtful_value(round_, answer) or (answer.note and find_topic_sign(answer.note))
+    ]
+    Doubt.objects.bulk_create(doubts)
+    return [_("所填内容可能涉及不得登记的信息，将由另一位同事复核。")] if doubts else []
+
+
+def settle_doubts(
+    *, round_: Round, passed: Collection[UUID], refused: Collection[UUID], by: Viewer, now: datetime
+) -> None:
+    """Pass some doubts, and delete the doubtful words of refused answers. A wording is changed in its own form."""
+    require_permission_at(by, ROUND_PERMISSION, round_.place_path)
+    with transaction.atomic():
+        locked_round = lock_row_or_404(Round, pk=round_.pk)
+        doubts = locked_round.doubts.filter(uuid__in=[*passed, *refused], passed_by="")
+        require(not doubts.filter(made_by=by.ref).exists(), _("本人填写的内容须由另一位同事复核。"))
+
+        doubts.filter(uuid__in=passed).update(passed_by=by.ref)
+
+        answers = list(Answer.objects.filter(pk__in=doubts.values("answer")).select_related("attempt"))
+        doubts.filter(answer__in=answers).delete()
+        for answer in answers:
+            _delete_doubtful_words(locked_round, answer)
+        refresh_stops({answer.attempt.stop_id for answer in answers}, now)
+
+
+def _delete_doubtful_words(round_: Round, answer: Answer) -> None:
+    if _has_doubtful_value(round_, answer):
+        answer.delete()
+    else:  # the option stays, as it may be a call for help
+        answer.note = ""
+        answer.save(update_fields=["note"])

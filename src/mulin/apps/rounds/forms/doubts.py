@@ -1,0 +1,45 @@
+"""The form in which a second person passes or deletes doubtful words."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+from uuid import UUID
+
+from django import forms
+from django.utils.translation import gettext as _
+
+from mulin.apps.rounds.models import Doubt, Round
+
+KEEP = "keep"
+DELETE = "delete"
+
+
+class DoubtsForm(forms.Form):
+    """One verdict for each doubt. It shows the words without their row, since the verdict needs no name."""
+
+    def __init__(self, *args: Any, round_: Round, doubts: Sequence[Doubt], **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        titles = {question.key: question.title for question in round_.questions}
+
+        for doubt in doubts:
+            choices = [(KEEP, _("可以保留"))]
+            if doubt.answer:
+                label = f"{doubt.answer.value} {doubt.answer.note}".strip()
+                help_text = titles.get(doubt.answer.question, "")
+                choices.append((DELETE, _("删除这段文字")))
+            else:
+                label = doubt.wording
+                help_text = _("这是本表的名称、用途、列名或选项。如不应登记，请在表中修改或删除。")
+
+            self.fields[str(doubt.uuid)] = forms.ChoiceField(
+                label=label, help_text=help_text, choices=choices, required=False, widget=forms.RadioSelect
+            )
+
+    def clean(self) -> None:
+        if not any(self.cleaned_data.values()):
+            raise forms.ValidationError(_("请至少复核一项。"))
+
+    def list_doubts(self, verdict: str) -> list[UUID]:
+        """Return the doubts that got this verdict."""
+        return [UUID(name) for name, chosen in self.cleaned_data.items() if chosen == verdict]
