@@ -230,5 +230,5 @@ def test_a_round_is_made_once_and_not_too_long(roll: Roll, worker: Client, monke
     url = "/desk/rounds/new/call/?mark=dibao"
     initial_values = worker.get(url).context["form"].initial
     response = worker.post(url, initial_values)
-    assert "最多 3 个对象" in response.text
+    assert "最多 3 行" in response.text
     assert Round.objects.count() == 1

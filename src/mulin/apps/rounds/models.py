@@ -87,6 +87,8 @@ class Round(models.Model):
     )
     matches_any = models.BooleanField(_("符合任一条件"), default=False, db_default=False)
     series = models.UUIDField(_("下发批次"), null=True, blank=True, db_index=True)
+    checks_safety = models.BooleanField(_("联系不上时预警"), default=False, db_default=False)
+    review_due_on = models.DateField(_("下次确认日期"), null=True, blank=True)  # of an open table without a deadline
 
     class Meta:
         db_table = "care_round"
@@ -113,6 +115,11 @@ class Round(models.Model):
         return self.target not in {self.Target.SHOPS, self.Target.BUILDINGS, self.Target.FREE}
 
     @property
+    def hands_out(self) -> bool:
+        """Whether some option says that something was handed out."""
+        return any(question.receipts for question in self.questions)
+
+    @property
     def met_label(self) -> str:
         """The words with which a worker states that the answers came from the target itself."""
         return str(_("联系上本人") if self.target == self.Target.PEOPLE else _("联系上住户"))
@@ -122,6 +129,26 @@ class Round(models.Model):
         """Whether residents can answer by themselves; they cannot confirm their own hand-outs."""
         is_about_residents = self.kind != self.Kind.HANDOUT and self.target != self.Target.BUILDINGS
         return self.closed_at is None and is_about_residents and bool(self.questions)
+
+
+class SavedTemplate(models.Model):
+    """A table's columns, rule and terms without its rows, from which a community starts further tables."""
+
+    uuid = models.UUIDField(unique=True, default=uuid.uuid4)
+    title = models.CharField(_("名称"), max_length=40)
+    place_path = models.CharField(max_length=120)
+    is_shared = models.BooleanField(_("共享给全街道"), default=False)
+    target = models.CharField(_("每行对应"), max_length=10, choices=CurrentChoices(Round.Target))
+    selection = models.TextField(null=True, blank=True)  # noqa: DJ001 - "" selects everybody
+    matches_any = models.BooleanField(_("符合任一条件"), default=False)
+    stored_questions = models.TextField(default="[]")
+    way = models.CharField(_("安排联系"), max_length=5, choices=CurrentChoices(Round.Way))
+    checks_safety = models.BooleanField(_("联系不上时预警"), default=False)
+    purpose = models.CharField(_("用途"), max_length=60)
+    keep_months = models.PositiveSmallIntegerField(default=12)
+
+    def __str__(self) -> str:
+        return self.title
 
 
 class Stop(models.Model):

@@ -1,18 +1,17 @@
 """Starting, changing, closing and deleting a round.
 
-A round is a piece of door-to-door work in one community, such as checking details or handing something out. It has a
-stop for each `Target` to be visited. `Round.target` and `TargetList.target` hold the kind of these targets: people,
-households, doors, shops or buildings.
+A round is one community's table (登记表), with a stop for each of its rows. `Round.target` and `TargetList.target` say
+what a row stands for: a person, a household, a door, a shop, a building, or nothing of the roll.
 """
 
 from __future__ import annotations
 
 import secrets
-from collections import defaultdict
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date, datetime, timedelta
 from typing import Any
+from uuid import uuid4
 
 from django.db import transaction
 from django.utils.translation import gettext as _
@@ -20,7 +19,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.rounds.actions.projection import refresh_stops
 from mulin.apps.rounds.models import ROUND_PERMISSION, Answer, Attempt, Round, Stop
 from mulin.apps.rounds.queries.targets import Target, TargetList, require_no_ethnic_group
-from mulin.apps.rounds.rules.kinds import PERIODS
+from mulin.apps.rounds.rules.kinds import PERIODS, TEMPLATES
 from mulin.apps.rounds.rules.questions import RoundQuestion, dump_questions, validate_questions
 from mulin.core.access.grid_workers import list_grid_worker_candidates
 from mulin.core.dates import add_months, to_local_date
@@ -30,6 +29,7 @@ from mulin.core.people.facts.dwellings import DOOR_USE
 from mulin.core.people.rules.marks import find_forbidden_topic_in_text
 from mulin.core.people.rules.presence import require_not_departed
 from mulin.core.places.actions import clean_place_name
+from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_natural_sort_key
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import get_community_path
@@ -42,52 +42,91 @@ LONGEST_PURPOSE = 60
 MOST_STOPS = 5000  # of one community
 MAX_ROUND_DURATION = timedelta(days=366)
 FILE_KEPT_AFTER_DEADLINE = timedelta(days=31)  # of a round that fills a form
+REVIEW_MONTHS = 12  # after which the staff are asked whether a table without a deadline is still needed
 _LINK_CODE_BYTES = 9
 
 
 @dataclass(frozen=True, kw_only=True)
 class RoundTerms:
-    """What a worker decides about a round besides its targets."""
+    """What a worker decides about a round besides its targets.
+
+    Without `way` or `checks_safety`, a new round has that of its kind, and a changed one keeps its own.
+    """
 
     title: str
-    due_on: date
+    due_on: date | None = None
     purpose: str
     keep_months: int = 12
     handler: str = ""
     questions: Sequence[RoundQuestion] = ()
+    way: str = ""
+    checks_safety: bool | None = None
+
+
+def require_permitted_wording(*texts: str) -> None:
+    """Refuse a name or purpose with a subject that no table may have."""
+    subject = find_forbidden_topic_in_text("。".join(texts))
+    require(not subject, _("登记表不得询问%(subject)s。") % {"subject": subject})
+    require_no_ethnic_group(*texts)
+
+
+def _validate_columns(questions: Sequence[RoundQuestion], target_kind: str) -> None:
+    validate_questions(questions)
+    if target_kind == Round.Target.PEOPLE:
+        return
+
+    # A question's `fact` is the field of the residents' register that it fills, or "" if it fills none. The only
+    # field that is not about a person is the use of a door.
+    has_door = target_kind not in {Round.Target.BUILDINGS, Round.Target.FREE}
+    allowed_facts = {"", DOOR_USE.key} if has_door else {""}
+    personal_titles = [question.title for question in questions if question.fact not in allowed_facts]
+    message = _("以下问题仅适用于居民：%(questions)s。请删除这些问题，或将对象改为居民。")
+    require(not personal_titles, message % {"questions": _("、").join(personal_titles)})
 
 
 def _clean_terms(terms: RoundTerms, target_kind: str) -> dict[str, Any]:
     """Return the columns that a round's terms give, refusing a subject that no round may have."""
     title = clean_place_name(terms.title, LONGEST_TITLE)
     purpose = clean_place_name(terms.purpose, LONGEST_PURPOSE)
-    subject = find_forbidden_topic_in_text(f"{title}。{purpose}")
-    require(not subject, _("上门任务不得询问%(subject)s。") % {"subject": subject})
-    require_no_ethnic_group(title, purpose)
-    require(terms.keep_months in PERIODS, _("请从列表中选择。"))
+    require_permitted_wording(title, purpose)
+    require(terms.keep_months in PERIODS and terms.way in {"", *Round.Way.values}, _("请从列表中选择。"))
 
-    validate_questions(terms.questions)
-    if target_kind != Round.Target.PEOPLE:
-        # A question's `fact` is the field of the residents' register that it fills, or "" if it fills none. The only
-        # field that is not about a person is the use of a door, and a whole building has no such field.
-        allowed_facts = {""} if target_kind == Round.Target.BUILDINGS else {"", DOOR_USE.key}
-        personal_titles = [question.title for question in terms.questions if question.fact not in allowed_facts]
-        message = _("以下问题仅适用于居民：%(questions)s。请删除这些问题，或将对象改为居民。")
-        require(not personal_titles, message % {"questions": _("、").join(personal_titles)})
-
-    return {
+    columns: dict[str, Any] = {
         "title": title,
         "purpose": purpose,
         "due_on": terms.due_on,
         "handler": terms.handler,
         "keep_months": terms.keep_months,
-        "keep_until": add_months(terms.due_on, terms.keep_months),
-        "stored_questions": dump_questions(terms.questions),
     }
+    if terms.way:
+        columns["way"] = terms.way
+    if terms.checks_safety is not None:
+        columns["checks_safety"] = terms.checks_safety
+    if target_kind == Round.Target.FREE:  # there is nobody to contact
+        columns |= {"way": Round.Way.NONE, "checks_safety": False}
+    return columns
 
 
-def _validate_deadline(due_on: date, today: date) -> None:
-    require(today <= due_on <= today + MAX_ROUND_DURATION, _("完成期限须在今天起一年以内。"))
+def _compute_period(ends_on: date | None, keep_months: int, today: date) -> dict[str, date | None]:
+    """Return the columns that say how long a round is kept; one without an end is kept from its next review on."""
+    if ends_on:
+        return {"review_due_on": None, "keep_until": add_months(ends_on, keep_months)}
+
+    review_due_on = add_months(today, REVIEW_MONTHS)
+    return {"review_due_on": review_due_on, "keep_until": add_months(review_due_on, keep_months)}
+
+
+def _validate_deadline(due_on: date | None, today: date, form_url: str) -> None:
+    if due_on is None:
+        require(not form_url, _("补齐上级表格须填写截止日期。"))
+    else:
+        require(today <= due_on <= today + MAX_ROUND_DURATION, _("截止日期须在今天起一年以内。"))
+
+
+def require_room(row_count: int) -> None:
+    """Refuse more rows than a table may have."""
+    message = _("每张登记表最多 %(n)s 行，请按楼栋或按年度分成几张表。") % {"n": MOST_STOPS}
+    require(row_count <= MOST_STOPS, message)
 
 
 def _validate_handler(handler: str, community_path: str, by: Viewer, today: date) -> None:
@@ -98,14 +137,41 @@ def _validate_handler(handler: str, community_path: str, by: Viewer, today: date
     require(handler in colleagues, _("该同事目前不在本社区工作，请另选他人。"))
 
 
-def _build_stop(round_: Round, target: Target) -> Stop:
+def build_stop(round_: Round, target: Target) -> Stop:
+    """Return a target's unsaved stop."""
     return Stop(
         round=round_,
         person_id=target.person_id,
         place_id=target.place_id,
         household_id=target.household_id,
         prefilled=target.prefilled,
+        typed_name=target.typed_name,
+        typed_door=target.typed_door,
     )
+
+
+def _create_stops(round_: Round, targets: Sequence[Target]) -> None:
+    stops = [build_stop(round_, target) for target in targets]
+    if placeless_stops := [stop for stop in stops if not (stop.person_id or stop.place_id)]:
+        community = Place.objects.only("pk").get(path=round_.place_path)
+        for stop in placeless_stops:
+            stop.place = community
+    Stop.objects.bulk_create(stops)
+
+
+def _group_by_community(targets: TargetList, by: Viewer) -> dict[str, list[Target]]:
+    ordered_targets = list(targets.targets)
+    if not targets.keeps_order:
+        ordered_targets.sort(key=lambda target: (build_natural_sort_key(target.path), target.person_id or 0))
+
+    by_community: dict[str, list[Target]] = {}
+    for path in targets.communities:
+        require_permission_at(by, ROUND_PERMISSION, path)
+        by_community[path] = []
+    for target in ordered_targets:
+        require_permission_at(by, ROUND_PERMISSION, target.path)
+        by_community.setdefault(get_community_path(target.path), []).append(target)
+    return by_community
 
 
 def create_rounds(
@@ -118,27 +184,28 @@ def create_rounds(
     form: tuple[str, str] = ("", ""),
     key: str = "",
 ) -> list[Round]:
-    """Create a round for each community of the targets.
+    """Create a round for each community of the targets; several form a series.
 
     `form` is the key and URL of a spreadsheet from a higher authority, if the rounds are to fill its gaps. `key` is
     unrelated to it: it is the token by which a repeated submission of the web page is recognised.
     """
-    target_kind = targets.target
-    by_community = defaultdict[str, list[Target]](list)
-    sorted_targets = sorted(
-        targets.targets, key=lambda target: (build_natural_sort_key(target.path), target.person_id or 0)
-    )
-    for target in sorted_targets:
-        require_permission_at(by, ROUND_PERMISSION, target.path)
-        by_community[get_community_path(target.path)].append(target)
-
-    require(kind in Round.Kind.values and by_community, _("所选范围内没有对象，请重新选择。"))
-    too_many = _("每个社区单次最多 %(n)s 个对象，请按楼栋分批安排。") % {"n": MOST_STOPS}
-    require(all(len(own_targets) <= MOST_STOPS for own_targets in by_community.values()), too_many)
-    _validate_deadline(terms.due_on, to_local_date(now))
-    columns = _clean_terms(terms, target_kind)
-
+    today = to_local_date(now)
     form_key, form_url = form
+    by_community = _group_by_community(targets, by)
+    require(kind in Round.Kind.values and by_community, _("所选范围内没有对象，请重新选择。"))
+    require_room(max(map(len, by_community.values())))
+    _validate_deadline(terms.due_on, today, form_url)
+
+    columns = {
+        "way": TEMPLATES[kind].way,
+        "checks_safety": TEMPLATES[kind].checks_safety,
+        "series": uuid4() if len(by_community) > 1 else None,
+        "stored_questions": dump_questions(terms.questions),
+        **_clean_terms(terms, targets.target),
+        **_compute_period(terms.due_on, terms.keep_months, today),
+    }
+    _validate_columns(terms.questions, targets.target)
+
     with transaction.atomic():
         # A repeated submission creates nothing more; it gets the first round that it created before.
         if earlier_uuid := idempotency.claim_form_token(key, now=now):
@@ -146,11 +213,12 @@ def create_rounds(
 
         rounds = []
         for community_path, own_targets in by_community.items():
-            _validate_handler(terms.handler, community_path, by, to_local_date(now))
+            _validate_handler(terms.handler, community_path, by, today)
             round_ = Round.objects.create(
                 kind=kind,
                 place_path=community_path,
-                target=target_kind,
+                target=targets.target,
+                matches_any=targets.matches_any,
                 selection=targets.selection,
                 areas=" ".join(area for area in targets.areas if area.startswith(community_path)),
                 form_key=form_key,
@@ -159,7 +227,7 @@ def create_rounds(
                 made_by=by.ref,
                 **columns,
             )
-            Stop.objects.bulk_create(_build_stop(round_, target) for target in own_targets)
+            _create_stops(round_, own_targets)
             rounds.append(round_)
         idempotency.store_form_token_result(key, str(rounds[0].uuid))
     return rounds
@@ -170,41 +238,59 @@ def _lock_round(round_: Round, by: Viewer) -> Round:
     return lock_row_or_404(Round, pk=round_.pk)
 
 
+def _require_running(round_: Round) -> None:
+    require(round_.closed_at is None, _("本表已结束。如需修改，请先重新开启。"))
+
+
+def _replace_questions(round_: Round, questions: Sequence[RoundQuestion]) -> None:
+    _require_running(round_)
+    _validate_columns(questions, round_.target)
+
+    new_kinds = {question.key: question.kind for question in questions}
+    answers = Answer.objects.filter(attempt__stop__round=round_)
+    answered_keys = set(answers.filter(replaced=False).values_list("question", flat=True))
+    for question in round_.questions:
+        if question.key in answered_keys:
+            message = _("“%(question)s”已有回答，不能删除或更改类型。") % {"question": question.title}
+            require(new_kinds.get(question.key) == question.kind, message)
+
+    answers.exclude(question__in=new_kinds).delete()
+    Round.objects.filter(pk=round_.pk).update(stored_questions=dump_questions(questions))
+
+
 def update_round(*, round_: Round, terms: RoundTerms, by: Viewer, now: datetime) -> None:
     """Change a round's terms. A question that has answers stays; a new one reopens the stops that were done."""
     today = to_local_date(now)
     with transaction.atomic():
         locked_round = _lock_round(round_, by)
         if terms.due_on != locked_round.due_on:
-            _validate_deadline(terms.due_on, today)
+            _validate_deadline(terms.due_on, today, locked_round.form_url)
         if terms.handler != locked_round.handler:
             _validate_handler(terms.handler, locked_round.place_path, by, today)
+
         columns = _clean_terms(terms, locked_round.target)
-
-        kept_keys = {question.key for question in terms.questions}
-        answers = Answer.objects.filter(attempt__stop__round=locked_round)
-        answered_keys = set(answers.filter(replaced=False).values_list("question", flat=True))
-        for question in locked_round.questions:
-            is_removed = question.key not in kept_keys
-            message = _("“%(question)s”已有回答，不能删除。") % {"question": question.title}
-            require(not (is_removed and question.key in answered_keys), message)
-
-        answers.exclude(question__in=kept_keys).delete()
+        if (terms.due_on, terms.keep_months) != (locked_round.due_on, locked_round.keep_months):
+            ends_on = to_local_date(locked_round.closed_at) if locked_round.closed_at else terms.due_on
+            columns |= _compute_period(ends_on, terms.keep_months, today)
         Round.objects.filter(pk=locked_round.pk).update(**columns)
-        if columns["stored_questions"] != locked_round.stored_questions:
+
+        # Compared with the caller's copy, so that a column which a colleague has just added stays.
+        changes_questions = list(terms.questions) != round_.questions
+        if changes_questions:
+            _replace_questions(locked_round, terms.questions)
+        if changes_questions or terms.way not in {"", locked_round.way}:
             refresh_stops(locked_round.stops.exclude(outcome="").values_list("pk", flat=True), now)
 
-        if locked_round.form_url and terms.due_on > locked_round.due_on:
+        if locked_round.form_url and terms.due_on and terms.due_on > (locked_round.due_on or today):
             publish_event(FormRoundExtended(locked_round.form_url, terms.due_on + FILE_KEPT_AFTER_DEADLINE, now))
 
 
 def turn_calls_into_visits(*, round_: Round, terms: RoundTerms, by: Viewer, now: datetime) -> None:
     """Turn a round of calls into one of visits, for those who were not reached."""
     with transaction.atomic():
-        require(_lock_round(round_, by).kind == Round.Kind.CALL, _("该任务已改为上门。"))
-        Round.objects.filter(pk=round_.pk).update(kind=Round.Kind.VISIT)
-        update_round(round_=round_, terms=terms, by=by, now=now)
-        refresh_stops(round_.stops.filter(outcome=Stop.Outcome.MISSED).values_list("pk", flat=True), now)
+        require(_lock_round(round_, by).way == Round.Way.CALL, _("该任务已改为上门。"))
+        Round.objects.filter(pk=round_.pk, kind=Round.Kind.CALL).update(kind=Round.Kind.VISIT)
+        update_round(round_=round_, terms=replace(terms, way=Round.Way.VISIT), by=by, now=now)
 
 
 def add_stop(*, round_: Round, target: Target, by: Viewer) -> Stop:
@@ -219,23 +305,32 @@ def add_stop(*, round_: Round, target: Target, by: Viewer) -> Stop:
         if stop := matching_stops.first():
             return stop
 
-        stop = _build_stop(locked_round, target)
+        require_room(locked_round.stops.count() + 1)
+        stop = build_stop(locked_round, target)
         require_not_departed(stop.person)
         stop.save()
     return stop
 
 
 def set_round_closed(*, round_: Round, closed: bool, by: Viewer, now: datetime) -> None:
-    """Close a round although some targets were not reached, or reopen it."""
-    require_permission_at(by, ROUND_PERMISSION, round_.place_path)
-    Round.objects.filter(pk=round_.pk).update(closed_at=now if closed else None)
+    """End a round, from when on its period runs; or go on with it, which also answers the yearly review."""
+    today = to_local_date(now)
+    with transaction.atomic():
+        locked_round = _lock_round(round_, by)
+        if closed and locked_round.closed_at:
+            return
+
+        # A round that is reopened after its deadline must not be deleted the next night.
+        planned_end = max(locked_round.due_on, today) if locked_round.due_on else None
+        period = _compute_period(today if closed else planned_end, locked_round.keep_months, today)
+        Round.objects.filter(pk=round_.pk).update(closed_at=now if closed else None, **period)
 
 
 def set_round_link(*, round_: Round, enabled: bool, by: Viewer) -> None:
     """Give a round the link through which residents answer, unless it has one, or end that link."""
     with transaction.atomic():
         locked_round = _lock_round(round_, by)
-        require(locked_round.takes_replies or not enabled, _("该任务不支持居民自行填写。"))
+        require(locked_round.takes_replies or not enabled, _("本表不支持居民自行填写。"))
         if not enabled:
             locked_round.link_code = ""
         elif not locked_round.link_code:
@@ -248,5 +343,5 @@ def delete_round(*, round_: Round, by: Viewer) -> None:
     with transaction.atomic():
         locked_round = _lock_round(round_, by)
         has_results = Attempt.objects.filter(stop__round=locked_round).exists() or locked_round.replies.exists()
-        require(not has_results, _("该任务已有登记结果，不能删除，可以提前结束。"))
+        require(not has_results, _("本表已有登记结果，不能删除，可以结束本表。"))
         locked_round.delete()

@@ -21,6 +21,7 @@ from mulin.apps.rounds.forms.rounds import OfferedQuestion, RoundChoices, RoundF
 from mulin.apps.rounds.models import ROUND_PERMISSION, Round
 from mulin.apps.rounds.queries.stops import log_round_access
 from mulin.apps.rounds.queries.targets import (
+    RowRule,
     TargetList,
     count_targets,
     find_repeated_targets,
@@ -175,7 +176,7 @@ class StartPage:
         for name in self.template.targets:
             label, target, selection = TARGETS[name]
             with catch_refusal():  # a tag is not offered to a worker who may not read tags
-                count = count_targets(target, selection, self.viewer, self.now)
+                count = count_targets(RowRule(target, selection), self.viewer, self.now)
                 choice = (name, _label_targets(label, count, target))
                 if count:
                     choices_with_targets.append(choice)
@@ -303,7 +304,7 @@ class StartPage:
 @declare_page_access(verb=ROUND_PERMISSION, post=True)
 def start_round(request: Request, kind: str) -> HttpResponse:
     """Start a round of a kind; a superior's form starts one from its own page."""
-    if kind not in Round.Kind.values or kind == Round.Kind.FORM:
+    if kind not in Round.Kind.values or kind in {Round.Kind.FORM, Round.Kind.TABLE}:
         raise Http404
 
     page = StartPage(request, kind)

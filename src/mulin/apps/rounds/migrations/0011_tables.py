@@ -1,6 +1,7 @@
 import django.db.models.deletion
 import mulin.core.db.choices
 import uuid
+import uuid
 from django.db import migrations, models
 
 
@@ -44,6 +45,34 @@ class Migration(migrations.Migration):
             model_name='round',
             name='matches_any',
             field=models.BooleanField(db_default=False, default=False, verbose_name='符合任一条件'),
+        ),
+        migrations.CreateModel(
+            name='SavedTemplate',
+            fields=[
+                ('id', models.BigAutoField(auto_created=True, primary_key=True, serialize=False, verbose_name='ID')),
+                ('uuid', models.UUIDField(default=uuid.uuid4, unique=True)),
+                ('title', models.CharField(max_length=40, verbose_name='名称')),
+                ('place_path', models.CharField(max_length=120)),
+                ('is_shared', models.BooleanField(default=False, verbose_name='共享给全街道')),
+                ('target', models.CharField(choices=mulin.core.db.choices.CurrentChoices(), max_length=10, verbose_name='每行对应')),
+                ('selection', models.TextField(blank=True, null=True)),
+                ('matches_any', models.BooleanField(default=False, verbose_name='符合任一条件')),
+                ('stored_questions', models.TextField(default='[]')),
+                ('way', models.CharField(choices=mulin.core.db.choices.CurrentChoices(), max_length=5, verbose_name='安排联系')),
+                ('checks_safety', models.BooleanField(default=False, verbose_name='联系不上时预警')),
+                ('purpose', models.CharField(max_length=60, verbose_name='用途')),
+                ('keep_months', models.PositiveSmallIntegerField(default=12)),
+            ],
+        ),
+        migrations.AddField(
+            model_name='round',
+            name='checks_safety',
+            field=models.BooleanField(db_default=False, default=False, verbose_name='联系不上时预警'),
+        ),
+        migrations.AddField(
+            model_name='round',
+            name='review_due_on',
+            field=models.DateField(blank=True, null=True, verbose_name='下次确认日期'),
         ),
         migrations.AddField(
             model_name='round',

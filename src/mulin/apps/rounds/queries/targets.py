@@ -16,26 +16,45 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.facts import Selection
 from mulin.core.people.facts.marks import PREFIX
-from mulin.core.people.facts.selection import SelectionResult
 from mulin.core.people.models import Person
 from mulin.core.people.queries import list_current_residents
 from mulin.core.people.queries.mark_kinds import BUILTIN_KINDS, get_resident_mark_kinds_by_code
-from mulin.core.people.rules.choices import ETHNICITIES
+from mulin.core.people.rules.choices import ETHNICITIES, DoorUse
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import find_latest_successor
-from mulin.core.refusals import require
+from mulin.core.refusals import Refusal, require
 
 _ETHNIC_GROUP = re.compile("|".join(("民族", *ETHNICITIES)))
+RESIDENT_TARGETS = (Round.Target.PEOPLE, Round.Target.HOUSEHOLDS)  # those that conditions on residents choose
 
 
 class Target(NamedTuple):
-    """A target that is about to become a stop; `prefilled` are the keys of the questions that it need not be asked."""
+    """A target that is about to become a stop; `prefilled` are the keys of the questions that it need not be asked.
+
+    One with neither a person nor a place is a free row, or a typed line that matched nothing.
+    """
 
     path: str
     person_id: int | None = None
     place_id: int | None = None
     household_id: int | None = None
     prefilled: str = ""
+    typed_name: str = ""
+    typed_door: str = ""
+
+
+@dataclass(frozen=True)
+class RowRule:
+    """The rule that chooses a table's rows within some places, or within all.
+
+    For people and households, `selection` is a query string of conditions on residents, such as "mark=alone". For
+    places, it is the code of a dwelling's use, or "" for any use.
+    """
+
+    target: str
+    selection: str
+    areas: Sequence[str] = ()
+    matches_any: bool = False
 
 
 @dataclass(frozen=True)
@@ -46,17 +65,20 @@ class TargetList:
     targets: Sequence[Target]
     selection: str | None = None
     areas: Sequence[str] = ()
+    matches_any: bool = False
+    communities: Sequence[str] = ()  # the paths of those that get a round even if they have no target
+    keeps_order: bool = False  # the targets are not sorted by their addresses
 
 
 def require_no_ethnic_group(*texts: str) -> None:
     """Refuse words that single out an ethnic group."""
-    require(not any(map(_ETHNIC_GROUP.search, texts)), _("上门任务不得按民族筛选对象。"))
+    require(not any(map(_ETHNIC_GROUP.search, texts)), _("登记表不得按民族筛选对象。"))
 
 
 def require_permitted_selection(selection: Selection) -> None:
     """Refuse a selection by 民族, also through a community's own tag."""
     keys = {condition.key for condition in selection.conditions}
-    require("ethnicity" not in keys, _("上门任务不得按民族筛选对象。"))
+    require("ethnicity" not in keys, _("登记表不得按民族筛选对象。"))
 
     # A condition names a kind of tag in its key (`mark.contact=…`) or in its values (`mark=alone`).
     codes = set()
@@ -84,12 +106,18 @@ def _build_area_filter(viewer: Viewer, areas: Sequence[str], column: str) -> Q:
     return viewer.build_scope_filter(ROUND_PERMISSION, column) & within_areas
 
 
-def _run_selection(query: str, areas: Sequence[str], viewer: Viewer, now: datetime) -> SelectionResult:
-    conditions = Selection.from_query(query).conditions
-    selection = Selection(conditions)  # only the conditions count, not a day that the query names
-    require_permitted_selection(selection)
-    residents = list_current_residents().filter(_build_area_filter(viewer, areas, "place_path"))
-    return selection.run(viewer, now, among=residents)
+def _select_people(rule: RowRule, viewer: Viewer, now: datetime, *, logged: bool) -> QuerySet[Person]:
+    conditions = Selection.from_query(rule.selection).conditions  # a day that the query names does not count
+    require_permitted_selection(Selection(conditions))
+    residents = list_current_residents().filter(_build_area_filter(viewer, rule.areas, "place_path"))
+
+    alternatives = [(condition,) for condition in conditions] if rule.matches_any else [conditions]
+    meets_rule = Q()
+    for alternative in alternatives:
+        result = Selection(alternative).run(viewer, now, among=residents)
+        people = result.people if logged else result.unlogged_people
+        meets_rule |= Q(pk__in=people.values("pk"))
+    return gate.filter_visible(residents.filter(meets_rule), viewer, "list")
 
 
 def _select_places(target: str, use: str, areas: Sequence[str], viewer: Viewer) -> QuerySet[Place]:
@@ -106,17 +134,13 @@ def _select_households(people: QuerySet[Person]) -> QuerySet[Any, Any]:
     return people_at_doors.values_list("place_path", "place", "household").distinct()
 
 
-def count_targets(target: str, selection: str, viewer: Viewer, now: datetime) -> int:
-    """Count the targets in all of the viewer's places; this names nobody, so no look is logged.
+def count_targets(rule: RowRule, viewer: Viewer, now: datetime) -> int:
+    """Count the targets of a rule; this names nobody, so no look is logged."""
+    if rule.target not in RESIDENT_TARGETS:
+        return _select_places(rule.target, rule.selection, rule.areas, viewer).count()
 
-    For people and households, `selection` is a query string of conditions on residents, such as "mark=alone". For
-    places, it is the code of a dwelling's use, or "" for any use.
-    """
-    if target not in {Round.Target.PEOPLE, Round.Target.HOUSEHOLDS}:
-        return _select_places(target, use=selection, areas=(), viewer=viewer).count()
-
-    people = _run_selection(selection, areas=(), viewer=viewer, now=now).unlogged_people
-    if target == Round.Target.PEOPLE:
+    people = _select_people(rule, viewer, now, logged=False)
+    if rule.target == Round.Target.PEOPLE:
         return people.count()
     return _select_households(people).count()
 
@@ -126,20 +150,54 @@ def list_person_targets(people: QuerySet[Person]) -> list[Target]:
     return [Target(path, person_id) for path, person_id in people.values_list("place_path", "pk")]
 
 
-def find_targets(target: str, selection: str, areas: Sequence[str], viewer: Viewer, now: datetime) -> TargetList:
-    """Find the targets that a selection of residents, or a use of doors, gives within some places, or within all."""
-    if target == Round.Target.PEOPLE:
-        targets = list_person_targets(_run_selection(selection, areas, viewer, now).people)
-    elif target == Round.Target.HOUSEHOLDS:
-        households = _select_households(_run_selection(selection, areas, viewer, now).people)
-        targets = [
-            Target(path, place_id=door_id, household_id=household_id) for path, door_id, household_id in households
-        ]
-    else:
-        places = _select_places(target, selection, areas, viewer).values_list("path", "pk")
-        targets = [Target(path, place_id=place_id) for path, place_id in places]
+def _list_targets(rule: RowRule, viewer: Viewer, now: datetime, *, logged: bool) -> list[Target]:
+    if rule.target not in RESIDENT_TARGETS:
+        places = _select_places(rule.target, rule.selection, rule.areas, viewer).values_list("path", "pk")
+        return [Target(path, place_id=place_id) for path, place_id in places]
 
-    return TargetList(target, targets, selection, areas)
+    people = _select_people(rule, viewer, now, logged=logged)
+    if rule.target == Round.Target.PEOPLE:
+        return list_person_targets(people)
+    households = _select_households(people)
+    return [Target(path, place_id=door_id, household_id=household_id) for path, door_id, household_id in households]
+
+
+def find_targets(
+    target: str, selection: str, areas: Sequence[str], viewer: Viewer, now: datetime, *, matches_any: bool = False
+) -> TargetList:
+    """Find the targets that a selection of residents, or a use of doors, gives within some places, or within all."""
+    targets = _list_targets(RowRule(target, selection, areas, matches_any), viewer, now, logged=True)
+    return TargetList(target, targets, selection, areas, matches_any)
+
+
+def find_rule_targets(round_: Round, viewer: Viewer, now: datetime) -> list[Target]:
+    """Find the targets that a round's rule gives today in its community, without logging a look.
+
+    Raises a `Refusal` if a condition is no longer understood, such as a tag that was deleted.
+    """
+    if round_.selection is None:
+        return []
+
+    areas = follow_places(round_.areas.split()) or [round_.place_path]
+    rule = RowRule(round_.target, round_.selection, areas, round_.matches_any)
+    targets = _list_targets(rule, viewer, now, logged=False)
+    return [target for target in targets if target.path.startswith(round_.place_path)]
+
+
+def describe_rule(round_: Round, viewer: Viewer, now: datetime) -> str:
+    """Return the conditions of a round's rule in words, or "" if it has none."""
+    if not round_.selection:
+        return ""
+    if round_.target not in RESIDENT_TARGETS:
+        return str(DoorUse(round_.selection).label)
+
+    conditions = Selection.from_query(round_.selection).conditions
+    try:
+        texts = [Selection((condition,)).run(viewer, now).describe() for condition in conditions]
+    except Refusal as refusal:
+        return str(refusal)
+    conjunction = _("或") if round_.matches_any else _("且")
+    return f" {conjunction} ".join(texts)
 
 
 def follow_places(paths: Sequence[str]) -> list[str]:

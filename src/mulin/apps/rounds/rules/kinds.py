@@ -3,17 +3,18 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from typing import Any
 
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import gettext_noop
 
 from mulin.apps.rounds.models import Round
-from mulin.apps.rounds.rules.consequences import RECEIVED
 from mulin.apps.rounds.rules.questions import RoundQuestion
 from mulin.core.questions import NUMBER, ONE, TEXT
 from mulin.core.workbench.action_pages import Text
 
-PERIODS = {3: _("3 个月"), 12: _("1 年"), 24: _("2 年")}
+PERIODS = {3: _("结束后 3 个月"), 12: _("结束后 1 年"), 24: _("结束后 2 年"), 60: _("结束后 5 年")}
+RECEIVED = gettext_noop("已领取")
 NEEDS_HELP = gettext_noop("需要帮助")
 IN_ORDER = gettext_noop("正常")
 FAULTY = gettext_noop("有隐患")
@@ -43,6 +44,8 @@ class RoundTemplate:
     purpose: str
     days: int
     keep_months: int = 12
+    way: str = Round.Way.VISIT
+    checks_safety: bool = False
     targets: tuple[str, ...] = _RESIDENTS
     questions: tuple[RoundQuestion, ...] = ()
     spare_questions: tuple[RoundQuestion, ...] = ()
@@ -55,8 +58,8 @@ def _ask_fact(fact: str, label: str) -> RoundQuestion:
     return RoundQuestion(key=fact.removeprefix("mark."), kind=TEXT, label=label, fact=fact, optional=True)
 
 
-def _ask_choice(key: str, label: str, *options: str) -> RoundQuestion:
-    return RoundQuestion(key=key, kind=ONE, label=label, options=options)
+def _ask_choice(key: str, label: str, *options: str, **ticks: Any) -> RoundQuestion:
+    return RoundQuestion(key=key, kind=ONE, label=label, options=options, **ticks)
 
 
 TEMPLATES: dict[str, RoundTemplate] = {
@@ -85,11 +88,18 @@ TEMPLATES: dict[str, RoundTemplate] = {
         purpose=gettext_noop("寒潮关爱"),
         days=0,
         keep_months=3,
+        checks_safety=True,
         questions=(
-            _ask_choice("well", gettext_noop("身体还好吗？"), gettext_noop("还好"), gettext_noop("不舒服")),
-            _ask_choice("heating", gettext_noop("取暖、用水正常吗？"), IN_ORDER, NEEDS_HELP),
+            _ask_choice(
+                "well", gettext_noop("身体还好吗？"), gettext_noop("还好"), gettext_noop("不舒服"), urgent=("不舒服",)
+            ),
+            _ask_choice("heating", gettext_noop("取暖、用水正常吗？"), IN_ORDER, NEEDS_HELP, urgent=(NEEDS_HELP,)),
         ),
-        spare_questions=(_ask_choice("food", gettext_noop("食物和常用药够吗？"), gettext_noop("够"), NEEDS_HELP),),
+        spare_questions=(
+            _ask_choice(
+                "food", gettext_noop("食物和常用药够吗？"), gettext_noop("够"), NEEDS_HELP, urgent=(NEEDS_HELP,)
+            ),
+        ),
         note=_("可先电话联系。未联系上或需要帮助的居民，会列入网格员当天的待办。"),
     ),
     Round.Kind.HANDOUT: RoundTemplate(
@@ -99,7 +109,7 @@ TEMPLATES: dict[str, RoundTemplate] = {
         days=7,
         targets=("dibao", "dibao_homes", "over80", "alone", "disabled", "over60", "people", "homes"),
         questions=(
-            _ask_choice("received", gettext_noop("领到了吗？"), RECEIVED, gettext_noop("不需要")),
+            _ask_choice("received", gettext_noop("领到了吗？"), RECEIVED, gettext_noop("不需要"), receipts=(RECEIVED,)),
             RoundQuestion("count", NUMBER, gettext_noop("数量"), optional=True),
             RoundQuestion("signer", TEXT, gettext_noop("签收人"), optional=True),
         ),
@@ -112,11 +122,11 @@ TEMPLATES: dict[str, RoundTemplate] = {
         days=14,
         targets=("homes", "let", "shops", "buildings", "doors", "alone", "over80"),
         questions=(
-            _ask_choice("gas", gettext_noop("燃气软管和阀门"), IN_ORDER, FAULTY),
-            _ask_choice("wiring", gettext_noop("电线和插座"), IN_ORDER, FAULTY),
-            _ask_choice("exits", gettext_noop("消防通道"), IN_ORDER, FAULTY),
+            _ask_choice("gas", gettext_noop("燃气软管和阀门"), IN_ORDER, FAULTY, reported=(FAULTY,)),
+            _ask_choice("wiring", gettext_noop("电线和插座"), IN_ORDER, FAULTY, reported=(FAULTY,)),
+            _ask_choice("exits", gettext_noop("消防通道"), IN_ORDER, FAULTY, reported=(FAULTY,)),
         ),
-        spare_questions=(_ask_choice("charging", gettext_noop("电动车充电"), IN_ORDER, FAULTY),),
+        spare_questions=(_ask_choice("charging", gettext_noop("电动车充电"), IN_ORDER, FAULTY, reported=(FAULTY,)),),
         note=_("发现的隐患会自动登记为诉求，可附照片。"),
     ),
     Round.Kind.FORM: RoundTemplate(
@@ -126,7 +136,8 @@ TEMPLATES: dict[str, RoundTemplate] = {
         days=7,
         note=_("只需走访有缺项的住户。回答将填入本表，并同步更新档案中的对应项目。"),
     ),
+    Round.Kind.TABLE: RoundTemplate(purpose="", days=0, way=Round.Way.NONE),
     Round.Kind.VISIT: RoundTemplate(purpose=gettext_noop("上门看望"), days=7, keep_months=24),
-    Round.Kind.CALL: RoundTemplate(purpose=gettext_noop("电话问候"), days=2, keep_months=24),
+    Round.Kind.CALL: RoundTemplate(purpose=gettext_noop("电话问候"), days=2, way=Round.Way.CALL, keep_months=24),
     Round.Kind.PAIRING: RoundTemplate(purpose=gettext_noop("了解是否需要结对帮扶"), days=30, keep_months=24),
 }
