@@ -177,6 +177,7 @@ class Stop(models.Model):
     household = models.ForeignKey(
         "people.Household", on_delete=models.SET_NULL, null=True, blank=True, related_name="+"
     )
+    deleted_at = models.DateTimeField(_("删除时间"), null=True, blank=True)  # a deleted row can be restored
     prefilled = models.TextField(blank=True, default="", db_default="")
     typed_name = models.CharField(_("原表姓名"), max_length=120, blank=True, default="", db_default="")
     typed_door = models.CharField(_("原表住址"), max_length=120, blank=True, default="", db_default="")
@@ -265,6 +266,7 @@ class Answer(models.Model):
 
     The answer that a cell shows has its stop in `shown_in`, which `actions.projection` sets. `number` is what a number,
     an amount or a date is sorted and summed by (`rules.column_types`). `person` is the resident whom it names.
+    `calls_for_help` says that it raised an alarm when it was given; an imported answer or a later tick raises none.
     """
 
     class State(models.TextChoices):
@@ -287,6 +289,7 @@ class Answer(models.Model):
     problem = models.CharField(max_length=200, blank=True)  # why the answer was refused
     report_number = models.CharField(max_length=40, blank=True)  # of the report that a fault led to
     replaced = models.BooleanField(default=False)
+    calls_for_help = models.BooleanField(_("紧急"), default=False, db_default=False)
     shown_in = models.ForeignKey(
         Stop, models.SET_NULL, null=True, blank=True, related_name="cells", db_index=False, verbose_name=_("所在行")
     )
@@ -311,6 +314,13 @@ class Doubt(models.Model):
     made_at = models.DateTimeField()
     made_by = models.CharField(max_length=60)
     passed_by = models.CharField(_("复核人"), max_length=60, blank=True)
+
+
+class Photo(models.Model):
+    """The JPEG of an answer in a column of photos. Kept in the database, it is deleted with its row or table."""
+
+    answer = models.OneToOneField(Answer, on_delete=models.CASCADE, related_name="photo", verbose_name=_("回答"))
+    content = models.BinaryField(_("照片"))
 
 
 class Reply(models.Model):

@@ -19,6 +19,7 @@ from mulin.apps.rounds.models import Answer, Attempt
 from mulin.apps.rounds.queries.roll_values import is_shown_value
 from mulin.apps.rounds.queries.stops import load_people_at_stops, locate_visits
 from mulin.apps.rounds.rules.answer_parsing import LONGEST_ANSWER, parse_answer
+from mulin.apps.rounds.rules.column_types import compute_number
 from mulin.apps.rounds.rules.consequences import Consequence
 from mulin.apps.rounds.rules.questions import DECLINED_OR_UNSURE, NOTHING, UNCHANGED, RoundQuestion
 from mulin.apps.rounds.sealing import seal_value
@@ -141,7 +142,9 @@ class AnswerWriter:
             self.remarks.append(_("“%(question)s”保存失败，已列入待办。") % {"question": question.title})
         else:
             answer.value = _mask_answer(fact, whole_value)
+            answer.number = compute_number(question, answer.value)
 
+        answer.calls_for_help = Consequence.HELP in question.list_consequences(answer.value)
         answer.save()
         self._act_on_answer(question, answer, answer_input.photo)
 

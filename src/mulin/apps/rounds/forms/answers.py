@@ -18,7 +18,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.rounds.actions.answers import AnswerInput
 from mulin.apps.rounds.models import Attempt
 from mulin.apps.rounds.rules.answer_parsing import LONGEST_ANSWER
-from mulin.apps.rounds.rules.consequences import Consequence, find_consequence
+from mulin.apps.rounds.rules.consequences import Consequence
 from mulin.apps.rounds.rules.option_lists import SEPARATOR
 from mulin.apps.rounds.rules.questions import DECLINED, NOTHING, UNCHANGED, UNSURE, RoundQuestion, translate_wording
 from mulin.core.forms.fields import TickedKeysField
@@ -47,10 +47,12 @@ class TypedAnswerField(forms.CharField):
 class _MarksConsequences(forms.widgets.ChoiceWidget):
     """A choice widget that marks the options after which a note is asked for."""
 
+    noted_options: Sequence[str] = ()
+
     def create_option(self, name: str, value: Any, *args: Any, **kwargs: Any) -> dict[str, Any]:
         """Return an option, with `data-more` if it calls for help or reports a fault."""
         option = super().create_option(name, value, *args, **kwargs)
-        if find_consequence(str(value)) in {Consequence.HELP, Consequence.FAULT}:
+        if value in self.noted_options:
             option["attrs"]["data-more"] = True
         return option
 
@@ -192,6 +194,7 @@ class AnswersForm(forms.Form):
             )
 
         if question.consequences & {Consequence.HELP, Consequence.FAULT}:
+            self.fields[key].widget.noted_options = (*question.urgent, *question.reported)
             is_fault = Consequence.FAULT in question.consequences
             label = _("问题描述（将登记为诉求）") if is_fault else _("需要什么帮助？危急时请先拨打 120")
             self.fields[f"{key}-note"] = TypedAnswerField(label)

@@ -33,6 +33,24 @@ class Migration(migrations.Migration):
         ),
         migrations.AddField(
             model_name='answer',
+            name='calls_for_help',
+            field=models.BooleanField(db_default=False, default=False, verbose_name='紧急'),
+        ),
+        migrations.AddField(
+            model_name='stop',
+            name='deleted_at',
+            field=models.DateTimeField(blank=True, null=True, verbose_name='删除时间'),
+        ),
+        migrations.CreateModel(
+            name='Photo',
+            fields=[
+                ('id', models.BigAutoField(auto_created=True, primary_key=True, serialize=False, verbose_name='ID')),
+                ('content', models.BinaryField(verbose_name='照片')),
+                ('answer', models.OneToOneField(on_delete=django.db.models.deletion.CASCADE, related_name='photo', to='rounds.answer', verbose_name='回答')),
+            ],
+        ),
+        migrations.AddField(
+            model_name='answer',
             name='person',
             field=models.ForeignKey(blank=True, null=True, on_delete=django.db.models.deletion.SET_NULL, related_name='+', to='people.person', verbose_name='居民'),
         ),

@@ -2,16 +2,25 @@
 
 from __future__ import annotations
 
+import re
+from fractions import Fraction
+
 from django.utils.translation import gettext as _
 
+from mulin.apps.rounds.rules.column_types import DATE, MONEY, NUMBER_LIMIT, NUMBER_SCALE, PERSON, PHOTO, format_number
 from mulin.apps.rounds.rules.option_lists import SEPARATOR, find_spelled_out_options
 from mulin.apps.rounds.rules.questions import DECLINED_OR_UNSURE, RoundQuestion
+from mulin.apps.rounds.rules.typed_texts import require_allowed_subject, require_no_card_number
+from mulin.core import parsing
+from mulin.core.parsing.numerals import parse_number
 from mulin.core.people.queries.personal_details import clean_unencrypted_text
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.questions import MANY, NUMBER, TEXT, parse_question_answer
-from mulin.core.refusals import require
+from mulin.core.refusals import Refusal, require
 
 LONGEST_ANSWER = 200
+_LONGEST_QUOTE = 20
+_SIGN = re.compile("^¥?[-−负]")
 
 
 def parse_answer(question: RoundQuestion, typed: str) -> str:
@@ -19,11 +28,13 @@ def parse_answer(question: RoundQuestion, typed: str) -> str:
     text = collapse_whitespace(typed)
     if text in DECLINED_OR_UNSURE or text in question.options:
         return text
-    if question.kind == TEXT:
-        return clean_unencrypted_text(text, LONGEST_ANSWER)
-    if question.kind == NUMBER:
-        number = parse_question_answer(question, text)[0]
-        return str(number)
+    if question.kind in {TEXT, PERSON}:
+        return parse_free_text(text)
+    if question.kind in {NUMBER, MONEY}:
+        return format_number(question, _parse_signed_number(question, text))
+    if question.kind == DATE:
+        return parsing.parse_typed_date(text).isoformat()
+    require(question.kind != PHOTO, _("此列只能上传照片，请打开该行上传。"))
 
     chosen_options = _parse_chosen_options(question, text)
     is_allowed_count = question.kind == MANY or len(chosen_options) == 1
@@ -31,11 +42,46 @@ def parse_answer(question: RoundQuestion, typed: str) -> str:
     return SEPARATOR.join(chosen_options)
 
 
+def parse_free_text(typed: str) -> str:
+    """Return a typed text as a table may keep it, or raise `Refusal`."""
+    text = clean_unencrypted_text(typed, LONGEST_ANSWER)
+    require_no_card_number(text)
+    require_allowed_subject(text)
+    return text
+
+
+def _parse_signed_number(question: RoundQuestion, text: str) -> int:
+    """Parse a number or an amount into ten-thousandths; nothing is rounded."""
+    unsigned_text, minus_count = _SIGN.subn("", parsing.normalize_for_parsing(text).removeprefix("+"))
+    value: Fraction | None
+    if question.kind == MONEY:
+        amount = parsing.parse_money(unsigned_text)
+        require(not amount.rounded, _("金额最多保留两位小数。"))
+        value = Fraction(amount.hundredths, 100)
+    else:
+        value = parse_number(unsigned_text.removesuffix("个"))
+    if value is None:
+        raise parsing.build_invalid_input_refusal(_("无法识别“%(text)s”，请只填写数字，如 3、-2 或 1.5。"), text)
+
+    number = value * NUMBER_SCALE
+    require(value < NUMBER_LIMIT and number.denominator == 1, _("数字最多 11 位整数、4 位小数。编号请使用文字列。"))
+    return -int(number) if minus_count else int(number)
+
+
 def _parse_chosen_options(question: RoundQuestion, text: str) -> list[str]:
     """Return the options that a text names, either in their own words or by their numbers, which count from 1."""
-    spelled_out_options = find_spelled_out_options(text, question.options)
-    if spelled_out_options is not None:
-        return spelled_out_options
+    # An answer may have waited on a phone while its option was renamed.
+    options_by_name = dict(question.former_options) | {option: option for option in question.options}
+    names = [text] if text in options_by_name else find_spelled_out_options(text, list(options_by_name))
+    if names is not None:
+        named_options = {options_by_name[name] for name in names}
+        return [option for option in question.options if option in named_options]
+
+    # Among the options 2, 4 and 6, a typed 3 must not become the third.
+    has_numeric_options = any(option[:1].isdecimal() for option in question.options)
+    if has_numeric_options or not text[:1].isnumeric():
+        message = _("“%(text)s”不是此列的选项。可选：%(options)s。")
+        raise Refusal(message % {"text": text[:_LONGEST_QUOTE], "options": SEPARATOR.join(question.options)})
 
     option_numbers = parse_question_answer(question, text)
     return [question.options[number - 1] for number in option_numbers]

@@ -1,4 +1,14 @@
-"""The types that a table's column can have besides those of a survey's question."""
+"""The types of a table's columns, and the numbers by which their values are sorted and summed."""
+
+from __future__ import annotations
+
+import re
+from datetime import date
+from decimal import Decimal
+
+from django.utils.translation import gettext_lazy, gettext_noop
+
+from mulin.core.questions import MANY, NUMBER, ONE, TEXT, Question
 
 MONEY = "money"
 DATE = "date"
@@ -6,5 +16,44 @@ YES_NO = "yesno"
 PERSON = "person"
 PHOTO = "photo"
 
+TYPE_LABELS = {
+    TEXT: gettext_lazy("文字"),
+    NUMBER: gettext_lazy("数字"),
+    MONEY: gettext_lazy("金额"),
+    DATE: gettext_lazy("日期"),
+    ONE: gettext_lazy("选项"),
+    MANY: gettext_lazy("多选"),
+    YES_NO: gettext_lazy("是 / 否"),
+    PERSON: gettext_lazy("人员"),
+    PHOTO: gettext_lazy("照片"),
+}
+CHOICE_TYPES = (ONE, MANY, YES_NO)
+YES_NO_OPTIONS = (gettext_noop("是"), gettext_noop("否"))
+HAS_PHOTO = gettext_noop("有照片")  # the value of an answer that is a photo
+
 # `Answer.number` holds numbers and amounts in ten-thousandths, and a date as its ordinal.
 NUMBER_SCALE = 10_000
+NUMBER_LIMIT = 10**11  # below it, the sum of a full table fits into 64 bits
+_STORED_NUMBER = re.compile(r"-?[0-9]{1,11}(?:\.[0-9]{1,4})?")
+
+
+def compute_number(question: Question, value: str) -> int | None:
+    """Return the `Answer.number` of a stored value, or None if it is no number, amount or date."""
+    if question.kind in {NUMBER, MONEY} and _STORED_NUMBER.fullmatch(value):
+        return int(Decimal(value) * NUMBER_SCALE)
+    if question.kind != DATE:
+        return None
+
+    try:
+        return date.fromisoformat(value).toordinal()
+    except ValueError:  # such as 不愿回答
+        return None
+
+
+def format_number(question: Question, number: int) -> str:
+    """Return an `Answer.number`, or a sum of them, as the column stores its values."""
+    if question.kind == DATE:
+        return date.fromordinal(number).isoformat()
+
+    value = Decimal(number) / NUMBER_SCALE
+    return f"{value:.2f}" if question.kind == MONEY else f"{value:f}"

@@ -39,6 +39,22 @@ def contains_option(text: str, option: str) -> bool:
     return f"{SEPARATOR}{option}{SEPARATOR}" in f"{SEPARATOR}{text}{SEPARATOR}"
 
 
+def list_stored_options(text: str, options: Sequence[str]) -> list[str]:
+    """Return the options in a stored answer; one that is only part of a longer one does not count.
+
+    >>> list_stored_options("米、油、面", ["米", "米、油", "面"])
+    ['米、油', '面']
+    """
+    rest = f"{SEPARATOR}{text}{SEPARATOR}"
+    stored_options = set()
+    for option in sorted(options, key=len, reverse=True):
+        before, match, after = rest.partition(f"{SEPARATOR}{option}{SEPARATOR}")
+        if match:
+            stored_options.add(option)
+            rest = f"{before}{SEPARATOR}{after}"
+    return [option for option in options if option in stored_options]
+
+
 def find_spelled_out_options(text: str, options: Sequence[str]) -> list[str] | None:
     """Return the options that a typed text spells out, or None if something else was typed as well.
 

@@ -10,10 +10,11 @@ from dataclasses import dataclass
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
-from mulin.apps.rounds.rules.consequences import Consequence, collect_consequences
-from mulin.apps.rounds.rules.option_lists import contains_option
+from mulin.apps.rounds.rules.column_types import CHOICE_TYPES, PHOTO, TYPE_LABELS, YES_NO, YES_NO_OPTIONS
+from mulin.apps.rounds.rules.consequences import TICK_FIELDS, Consequence
+from mulin.apps.rounds.rules.option_lists import list_stored_options
 from mulin.core.people.rules.marks import find_forbidden_topic_in_text
-from mulin.core.questions import MANY, NUMBER, ONE, TEXT, Question, require_valid_question
+from mulin.core.questions import LONGEST_LABEL, MANY, MOST_OPTIONS, NUMBER, TEXT, Question
 from mulin.core.refusals import Refusal, require
 
 DECLINED = gettext_noop("不愿回答")
@@ -21,10 +22,10 @@ UNSURE = gettext_noop("不清楚")
 NOTHING = gettext_noop("没有")  # for example, the resident has no telephone
 UNCHANGED = gettext_noop("无变化")
 DECLINED_OR_UNSURE = (DECLINED, UNSURE)
+MOST_COLUMNS = 40
 
-_ALLOWED_KINDS = (ONE, MANY, NUMBER, TEXT)
-_OPTION_FIELDS = ("options", "urgent", "reported", "unfinished", "receipts")
-_STORED_FIELDS = ("key", "kind", "label", "fact", "optional", "column", "hidden", *_OPTION_FIELDS)
+_OPTION_FIELDS = ("options", *TICK_FIELDS.values())
+_STORED_FIELDS = ("key", "kind", "label", "fact", "optional", "column", "hidden", "former_options", *_OPTION_FIELDS)
 _SECRET_NUMBER_WORDS = re.compile("身份证|证件号|银行|卡号|账号|帐号|密码")
 
 
@@ -45,6 +46,12 @@ class RoundQuestion(Question):
     reported: tuple[str, ...] = ()  # the options that become a request
     unfinished: tuple[str, ...] = ()  # the options that leave the row open
     receipts: tuple[str, ...] = ()  # the options that say that something was handed out
+    former_options: tuple[tuple[str, str], ...] = ()  # earlier names, each with the option that it means now
+
+    def __post_init__(self) -> None:
+        """Give a yes-or-no column its two options."""
+        if self.kind == YES_NO:
+            object.__setattr__(self, "options", YES_NO_OPTIONS)
 
     @property
     def title(self) -> str:
@@ -54,7 +61,7 @@ class RoundQuestion(Question):
     @property
     def consequences(self) -> set[Consequence]:
         """All that the question's options may set off."""
-        return collect_consequences(self.options)
+        return self._collect_consequences(self.options)
 
     @property
     def other_answers(self) -> list[str]:
@@ -69,15 +76,24 @@ class RoundQuestion(Question):
         needs_definite_answer = Consequence.HELP in self.consequences or Consequence.RECEIPT in self.consequences
         return not needs_definite_answer
 
+    def list_chosen_options(self, stored_answer: str) -> list[str]:
+        """Return the options that an answer holds; a value for a resident's record holds none."""
+        if self.fact:
+            return []
+        if self.kind == MANY:
+            return list_stored_options(stored_answer, self.options)
+        return [stored_answer] if stored_answer in self.options else []
+
     def list_consequences(self, stored_answer: str) -> set[Consequence]:
         """Return what an answer to this question sets off. Only a chosen option sets off anything."""
-        if self.kind == MANY:
-            return collect_consequences(option for option in self.options if contains_option(stored_answer, option))
+        return self._collect_consequences(self.list_chosen_options(stored_answer))
 
-        is_value_for_residents_record = bool(self.fact)
-        if self.kind == ONE and not is_value_for_residents_record:
-            return collect_consequences([stored_answer])
-        return set()
+    def _collect_consequences(self, options: Sequence[str]) -> set[Consequence]:
+        return {
+            consequence
+            for consequence, field_name in TICK_FIELDS.items()
+            if any(option in options for option in getattr(self, field_name))
+        }
 
 
 def dump_questions(questions: Iterable[RoundQuestion]) -> str:
@@ -91,6 +107,7 @@ def load_questions(text: str) -> list[RoundQuestion]:
     questions = []
     for fields in json.loads(text):
         fields |= {name: tuple(fields.get(name, ())) for name in _OPTION_FIELDS}
+        fields["former_options"] = tuple(map(tuple, fields.get("former_options", ())))
         questions.append(RoundQuestion(**fields))
     return questions
 
@@ -100,27 +117,35 @@ def explain_refused_subject(question: RoundQuestion) -> str:
     if question.fact:  # residents' records have that field already
         return ""
     if subject := find_forbidden_topic_in_text("。".join(question.texts)):
-        return _("上门任务不得询问%(subject)s。") % {"subject": subject}
-    if _SECRET_NUMBER_WORDS.search(question.label):
+        return _("登记表不得询问%(subject)s。") % {"subject": subject}
+    if question.kind in {TEXT, NUMBER, PHOTO} and _SECRET_NUMBER_WORDS.search(question.label):
         return _("证件号码和银行账号必须加密保存。")
     return ""
 
 
 def validate_questions(questions: Sequence[RoundQuestion]) -> None:
     """Refuse the first question that may not be asked, with its title before the reason."""
+    require(len(questions) <= MOST_COLUMNS, _("每张登记表最多 %(n)s 列。") % {"n": MOST_COLUMNS})
     for position, question in enumerate(questions):
         try:
-            _validate_question(question, earlier_questions=questions[:position])
+            validate_question(question, earlier_questions=questions[:position])
         except Refusal as refusal:
             raise Refusal(_("%(act)s：%(subject)s") % {"act": question.title, "subject": refusal}) from refusal
 
 
-def _validate_question(question: RoundQuestion, earlier_questions: Sequence[RoundQuestion]) -> None:
-    require(question.kind in _ALLOWED_KINDS, _("请从列表中选择。"))
-    require_valid_question(question, earlier_questions)
+def validate_question(question: RoundQuestion, earlier_questions: Sequence[RoundQuestion]) -> None:
+    """Refuse a question that may not be asked, or not beside the others."""
+    require(question.kind in TYPE_LABELS, _("请从列表中选择。"))
+    require(question.label.strip(), _("请填写列名。"))
+    is_short_enough = all(len(text) <= LONGEST_LABEL for text in question.texts)
+    require(is_short_enough, _("列名和每个选项最多 %(n)s 个字。") % {"n": LONGEST_LABEL})
+
+    if question.kind in CHOICE_TYPES:
+        require(1 <= len(question.options) <= MOST_OPTIONS, _("请填写 1 至 %(n)s 个选项。") % {"n": MOST_OPTIONS})
+        require(len(set(question.options)) == len(question.options), _("选项不能重复。"))
 
     earlier_labels = [other.label for other in earlier_questions]
-    require(question.label not in earlier_labels, _("该问题重复。"))
+    require(question.label not in earlier_labels, _("已有同名的列。"))
 
     if reason := explain_refused_subject(question):
         raise Refusal(reason)

@@ -1,0 +1,70 @@
+"""The options of earlier rounds get ticks for what their words used to set off."""
+
+from __future__ import annotations
+
+from importlib import import_module
+
+import pytest
+
+migration = import_module("mulin.apps.rounds.migrations.0012_fill_tables")
+
+
+@pytest.mark.parametrize(
+    "option",
+    [
+        "不需帮助",
+        "不需要帮助",
+        "不用帮忙",
+        "不要帮忙",
+        "不必帮忙",
+        "不再需要帮助",
+        "暂不需要帮助",
+        "暂时不需要帮助",
+        "还好，不需帮助",
+        "没有不舒服",
+        "身体没有不舒服",
+        "线路未损坏",
+        "燃气没隐患",
+        "检查无不合格",
+        "不存在隐患",
+        "暂无隐患",
+        "目前无隐患",
+        "未发现明显隐患",
+        "无故障、损坏",
+        "燃气无隐患",
+        "不需要帮助，有子女帮忙",
+        "无隐患，此前故障已修复",
+        "无隐患，线路未发现明显故障",
+    ],
+)
+def test_a_denial_sets_off_nothing(option: str) -> None:
+    assert migration.find_tick(option) is None
+
+
+@pytest.mark.parametrize(
+    ("option", "consequence"),
+    [
+        ("不舒服", "urgent"),
+        ("目前需要帮助", "urgent"),
+        ("不能自理需要帮助", "urgent"),
+        ("目前无法自理需要帮助", "urgent"),
+        ("不需送医，需要帮助", "urgent"),
+        ("不需送医但需要帮助", "urgent"),
+        ("无人照顾，需要帮助", "urgent"),
+        ("有隐患，需要帮助", "urgent"),
+        ("暂时没电需要帮助", "urgent"),
+        ("目前无人帮忙", "urgent"),
+        ("说不清有没有不舒服", "urgent"),
+        ("吃饭没胃口不舒服", "urgent"),
+        ("身体没有不舒服，线路有故障", "reported"),
+        ("电表被淹没损坏", "reported"),
+        ("尚未整改隐患", "reported"),
+        ("不合格", "reported"),
+        ("存在隐患", "reported"),
+        ("已损坏", "reported"),
+        ("不需帮助，有隐患", "reported"),
+        ("燃气无隐患，线路有故障", "reported"),
+    ],
+)
+def test_what_is_not_denied_has_its_consequence(option: str, consequence: str) -> None:
+    assert migration.find_tick(option) == consequence
