@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 from mulin.core.spreadsheet.column_owners import HIDDEN_SUFFIX, heading_may_mean_other_person
 from mulin.core.spreadsheet.form_rows import is_column_legend_row
 from mulin.core.spreadsheet.grid import RawGrid, format_column_letters
-from mulin.core.spreadsheet.table import BadTable, SheetRow
+from mulin.core.spreadsheet.table import NoHeadings, SheetRow
 from mulin.core.spreadsheet.vocabulary import normalize_heading, strip_heading_hint
 
 HEADING_SEARCH_ROWS = 30  # rows in which the heads are looked for
@@ -39,7 +39,7 @@ def find_heading_rows(grid: RawGrid, known: Collection[str]) -> tuple[int, int]:
 
     Raises
     ------
-    BadTable
+    NoHeadings
         The list has no heading row, but starts straight with its data.
     """
     first_lines = grid.lines[:HEADING_SEARCH_ROWS]
@@ -51,7 +51,7 @@ def find_heading_rows(grid: RawGrid, known: Collection[str]) -> tuple[int, int]:
     if heading_index is None:
         heading_index = _find_first_wide_row(first_lines, known)
         if not known_counts[heading_index] and not _could_be_heading_row(first_lines[heading_index]):
-            raise BadTable(
+            raise NoHeadings(
                 _("第 %(line)s 行应为列名，但疑似名单数据。请在上方添加一行列名，例如“姓名”“门牌”“电话”。")
                 % {"line": first_lines[heading_index].number}
             )

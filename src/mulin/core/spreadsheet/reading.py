@@ -12,7 +12,7 @@ from mulin.core.spreadsheet import data_rows, headings, text
 from mulin.core.spreadsheet.cells import EMPTY
 from mulin.core.spreadsheet.fields import get_known_headings
 from mulin.core.spreadsheet.grid import MAX_COLUMNS, RawGrid, SheetSource, format_column_letters
-from mulin.core.spreadsheet.table import BadTable, Sheet, SheetRow, WhichSheet
+from mulin.core.spreadsheet.table import BadTable, Sheet, SheetRow, TooManyRows, WhichSheet
 
 MOST_BYTES = 10 * 1024 * 1024  # for an upload
 ALL_BYTES = 64 * 1024 * 1024  # for the command
@@ -62,7 +62,7 @@ def read_spreadsheet(
         grid, slice(heading_start, heading_end), known_headings
     )
     if len(lines) > most_rows or len(grid.lines) >= most_rows + EXTRA_ROWS_ALLOWED:
-        raise BadTable(
+        raise TooManyRows(
             _("每次最多导入 %(most)s 行。请拆分为多个文件，或请管理员通过命令行导入。") % {"most": most_rows}
         )
 
@@ -165,6 +165,18 @@ def read_all_sheets(data: bytes, *, most_bytes: int = MOST_BYTES) -> Iterator[tu
     """
     for source in _open_sheets(data, most_bytes):
         yield source.name, _read_sheet_grid(source, ALL_ROWS + EXTRA_ROWS_ALLOWED).lines
+
+
+def read_sheet_rows(data: bytes, *, sheet: str, most_rows: int) -> list[SheetRow]:
+    """Return the first rows of one sheet as they stand, hidden ones included.
+
+    Raises
+    ------
+    BadTable
+        The file cannot be read.
+    """
+    source, _notices = _choose_sheet(_open_sheets(data, MOST_BYTES), sheet)
+    return _read_sheet_grid(source, most_rows).lines
 
 
 def convert_to_spreadsheet(data: bytes, *, most_bytes: int = MOST_BYTES) -> bytes:

@@ -11,6 +11,14 @@ class BadTable(ValueError):  # noqa: N818 - named by what it is
     """An error raised when a file cannot be read as a table."""
 
 
+class NoHeadings(BadTable):
+    """An error raised when a list starts straight with its data."""
+
+
+class TooManyRows(BadTable):
+    """An error raised when a list is longer than the caller allows."""
+
+
 class WhichSheet(BadTable):
     """An error raised when several sheets hold a list, so the user must choose one of `names`."""
 

@@ -1,0 +1,170 @@
+"""Reading the file or pasted text from which a table is made or updated."""
+
+from __future__ import annotations
+
+import base64
+import zlib
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from functools import cached_property
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.rounds.rules.imported_cells import MOST_ROWS, require_row_count
+from mulin.core import spreadsheet
+from mulin.core.people.encryption import decrypt_file, encrypt_file
+from mulin.core.people.matching.reader import read_lines
+from mulin.core.people.matching.remarks import describe_remarks, list_line_remarks
+from mulin.core.people.matching.resolver import Scope
+from mulin.core.places.normalization import build_name_key
+from mulin.core.refusals import Refusal, require
+from mulin.core.spreadsheet import BadTable, Sheet, SheetCell, SheetRow
+from mulin.core.spreadsheet.cells import EMPTY, build_text_cell
+from mulin.core.spreadsheet.fields import get_known_headings
+from mulin.core.spreadsheet.headings import build_column_names, list_filled_columns
+from mulin.core.spreadsheet.reading import read_sheet_rows
+from mulin.core.spreadsheet.table import NoHeadings, TooManyRows
+from mulin.core.spreadsheet.vocabulary import normalize_heading
+
+# Where the headings are, if the reader is not to find them.
+FIRST_LINE = "first"
+NO_HEADINGS = "none"
+MOST_FILE_COLUMNS = 100  # more than a table has, so that she can leave some out
+_MEGABYTE = 1024 * 1024
+_MOST_PACKED_MEGABYTES = 3  # in base 64, this fits into a form
+_LIST_HEADINGS = ("姓名", "门牌", "电话", "身份证号", "备注")
+
+
+@dataclass(frozen=True)
+class ImportSource:
+    """A file, or without a `name` a pasted text. It travels with the preview's form, so the server keeps no copy."""
+
+    name: str
+    data: bytes
+
+    def seal(self) -> str:
+        """Return the source as the encrypted value of a hidden field, refusing one that is too large for that."""
+        packed = zlib.compress(self.name.encode() + b"\0" + self.data, level=1)
+        too_large = _("文件不能超过 %(n)s MB。请删除其中的图片和多余的工作表，或复制内容后粘贴。")
+        require(len(packed) <= _MOST_PACKED_MEGABYTES * _MEGABYTE, too_large % {"n": _MOST_PACKED_MEGABYTES})
+        return base64.urlsafe_b64encode(encrypt_file(packed)).decode()
+
+    @classmethod
+    def unseal(cls, sealed: str) -> ImportSource:
+        """Return the source that `seal` has packed."""
+        try:
+            packed = decrypt_file(base64.urlsafe_b64decode(sealed))
+            unpacked = zlib.decompressobj().decompress(packed, spreadsheet.MOST_BYTES + _MEGABYTE)
+            name, data = unpacked.split(b"\0", 1)
+            return cls(name.decode(), data)
+        except (OSError, ValueError, zlib.error) as error:
+            raise Refusal(_("预览已失效，请重新选择文件。")) from error
+
+    @cached_property
+    def sheet_names(self) -> tuple[str, ...]:
+        """The names of the sheets among which the user can choose."""
+        try:
+            return spreadsheet.list_importable_sheets(self.data)
+        except BadTable as error:
+            raise Refusal(str(error)) from error
+
+
+def _build_sheet(heading_lines: Sequence[SheetRow], lines: Sequence[SheetRow]) -> Sheet:
+    used_columns = {column for line in lines for column in list_filled_columns(line)}
+    head = build_column_names(heading_lines, used_columns, hidden=()) if lines else []
+    padding = (EMPTY,) * len(head)
+    return Sheet(tuple(head), tuple(SheetRow(line.number, (*line.cells, *padding)[: len(head)]) for line in lines))
+
+
+def _is_list_of_names(text: str) -> bool:
+    """Return whether a pasted text is neither a block of cells nor headed like one."""
+    first_line = text.strip().partition("\n")[0]
+    headings = {normalize_heading(word) for word in first_line.replace("，", ",").split(",")}
+    return "\t" not in text and not headings & get_known_headings()
+
+
+def _read_list_of_names(text: str, within: str) -> Sheet:
+    """Read typed lines as a sheet with a row for each name."""
+    written_lines = [line for line in text.splitlines() if line.strip()]
+    require_row_count(len(written_lines))
+    typed_lines = read_lines(written_lines, within)
+
+    rows = []
+    for number, (written_line, line) in enumerate(zip(written_lines, typed_lines, strict=True), start=1):
+        for mention in line.mentions:
+            # A doubt arises from the whole line, so it must be read whole again when its row is matched.
+            name = written_line if mention.doubt or mention.is_unregistered else mention.name or mention.card
+            texts = (name, mention.address, mention.phone, mention.identity_number, mention.remark)
+            rows.append(SheetRow(number, tuple(map(build_text_cell, texts))))
+
+    used_columns = {column for row in rows for column in list_filled_columns(row)}
+    head = tuple(heading if column in used_columns else "" for column, heading in enumerate(_LIST_HEADINGS))
+    notice = describe_remarks(list_line_remarks(typed_lines))
+    return Sheet(head, tuple(rows), told=(notice,) if notice else ())
+
+
+def _read_headed_sheet(source: ImportSource, sheet_name: str, scope: Scope) -> Sheet | None:
+    """Read a sheet below the headings that the reader finds, or return None if it begins with data."""
+    try:
+        sheet = spreadsheet.read_spreadsheet(source.data, sheet=sheet_name, most_rows=MOST_ROWS)
+    except NoHeadings:
+        return None
+
+    has_known_heading = not get_known_headings().isdisjoint(map(normalize_heading, sheet.head))
+    if not has_known_heading and scope.select_people().filter(name_key__in=map(build_name_key, sheet.head)).exists():
+        return None
+    return _undo_joined_cells(sheet)
+
+
+def _undo_joined_cells(sheet: Sheet) -> Sheet:
+    """Put back what the reader joined to the last column; a table keeps surplus cells as further columns."""
+    if not sheet.overflow:
+        return sheet
+
+    column = sheet.head.index(sheet.overflow_head)
+    lines = []
+    for line in sheet.lines:
+        cells: list[SheetCell] = list(line.cells)
+        cells[column] = sheet.overflow.get(line.number, cells[column])
+        lines.append(SheetRow(line.number, tuple(cells)))
+
+    notice = _("第 %(line)s 行的单元格多于列名，请核对各列是否错位。") % {"line": min(sheet.overflow)}
+    return replace(sheet, lines=tuple(lines), told=(*sheet.told, notice))
+
+
+def _read_sheet(source: ImportSource, sheet_name: str, headings: str, scope: Scope) -> Sheet:
+    if not headings:
+        pasted_text = "" if source.name else source.data.decode("utf-8-sig", "replace")
+        if pasted_text and _is_list_of_names(pasted_text):
+            return _read_list_of_names(pasted_text, scope.within)
+        if sheet := _read_headed_sheet(source, sheet_name, scope):
+            return sheet
+
+    lines = read_sheet_rows(source.data, sheet=sheet_name, most_rows=MOST_ROWS + 2)  # a heading, and one too many
+    heading_count = 1 if headings == FIRST_LINE else 0
+    sheet = _build_sheet(lines[:heading_count], lines[heading_count:])
+    notices = [_("所有行均按原样读取，包括合计行和隐藏的行、列。")]
+    if not headings:
+        notices.insert(0, _("未找到列名，第一行已作为内容读取。"))
+    return replace(sheet, told=tuple(notices))
+
+
+def read_source(source: ImportSource, scope: Scope, *, sheet_name: str = "", headings: str = "") -> Sheet:
+    """Read one sheet of a source, by default the first, or raise `Refusal`. A column without a heading is empty."""
+    if len(source.sheet_names) == 1:
+        sheet_name = ""  # so that the reader names the sheets that it passes over
+    elif sheet_name not in source.sheet_names:
+        sheet_name = source.sheet_names[0]
+
+    try:
+        sheet = _read_sheet(source, sheet_name, headings, scope)
+    except TooManyRows as error:
+        raise Refusal(_("每张登记表最多 %(n)s 行，请拆分后再导入。") % {"n": MOST_ROWS}) from error
+    except BadTable as error:
+        raise Refusal(str(error)) from error
+
+    require_row_count(len(sheet.lines))
+    column_count = sum(map(bool, sheet.head))
+    require(column_count, _("未读取到内容，请核对后重试。"))
+    require(column_count <= MOST_FILE_COLUMNS, _("文件超过 %(n)s 列，请先删除不需要的列。") % {"n": MOST_FILE_COLUMNS})
+    return sheet

@@ -1,0 +1,183 @@
+"""The cells of an imported column: which type they suggest, and what a table keeps of each."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.rounds.rules.answer_parsing import LONGEST_ANSWER, parse_answer
+from mulin.apps.rounds.rules.column_types import CHOICE_TYPES, DATE, MONEY, PERSON, YES_NO, YES_NO_OPTIONS
+from mulin.apps.rounds.rules.option_lists import SEPARATOR, find_spelled_out_options, split_options
+from mulin.apps.rounds.rules.questions import DECLINED_OR_UNSURE, RoundQuestion
+from mulin.apps.rounds.rules.typed_texts import mask_secret_numbers, require_allowed_subject
+from mulin.core.places.normalization import collapse_whitespace
+from mulin.core.questions import MANY, MOST_OPTIONS, NUMBER, ONE, TEXT
+from mulin.core.refusals import Refusal, require
+from mulin.core.spreadsheet import SheetCell
+from mulin.core.spreadsheet.import_field import EMPTY_WORDS
+
+MOST_ROWS = 5000
+LONGEST_ROW_LABEL = 120
+_SAMPLE_SIZE = 100  # cells from which a type is proposed
+_MOST_PROPOSED_OPTIONS = 10
+_LONGEST_PROPOSED_OPTION = 12
+_CODE = re.compile(r"0\d+|\d{8,}")  # as a number it would lose its zeros, or be summed although it is a telephone
+_TWO_DECIMALS = re.compile(r".*\.\d\d")
+_YUAN = re.compile("[¥￥]|(?<![单万千亿])元")
+_TIME_OF_DAY = re.compile(r"(?<![\d:])(?!0?0:00)\d\d?[:：]\d\d|[午晚点]")
+
+
+def require_row_count(count: int) -> None:
+    """Refuse more rows than a table can have."""
+    require(count <= MOST_ROWS, _("每张登记表最多 %(n)s 行，请拆分后再导入。") % {"n": MOST_ROWS})
+
+
+def explain_refused_text(text: str) -> str:
+    """Return why no table may hold a text, or ""."""
+    try:
+        require_allowed_subject(text)
+    except Refusal as refusal:
+        return str(refusal)
+    return ""
+
+
+def clean_cell_text(text: str) -> str:
+    """Return a cell's text on one line, with identity and card numbers masked."""
+    return mask_secret_numbers(collapse_whitespace(text))
+
+
+def clean_row_label(text: str) -> str:
+    """Return a written name or door without the words that no table may hold."""
+    label = clean_cell_text(text)[:LONGEST_ROW_LABEL]
+    if not explain_refused_text(label):
+        return label
+
+    allowed_words = " ".join(word for word in re.findall(r"[\w-]+", label) if not explain_refused_text(word))
+    return "" if explain_refused_text(allowed_words) else allowed_words
+
+
+def _parse_fitting_value(question: RoundQuestion, text: str) -> str | None:
+    """Return a text as its column stores it, or None if it does not fit the column's type."""
+    if question.kind in {TEXT, PERSON} or text in question.options or text in DECLINED_OR_UNSURE:
+        return text
+
+    # A typed 2 means the second option, but a file's 2 does not.
+    if question.kind in CHOICE_TYPES:
+        options = find_spelled_out_options(text, question.options) if question.kind == MANY else None
+        return SEPARATOR.join(options) if options else None
+
+    try:
+        return parse_answer(question, text)
+    except Refusal:
+        return None
+
+
+def sample_texts(cells: Sequence[SheetCell]) -> list[str]:
+    """Return some texts from all over a column, without those that stand for nothing."""
+    texts = [cell.text for cell in cells if cell.text and cell.text.lower() not in EMPTY_WORDS]
+    return texts[:: len(texts) // _SAMPLE_SIZE + 1]
+
+
+def is_true_of_most(texts: Sequence[str], test: Callable[[str], object]) -> bool:
+    """Return whether more than half of some texts pass a test."""
+    return 2 * sum(bool(test(text)) for text in texts) > len(texts)
+
+
+def _fits_type(texts: Sequence[str], kind: str) -> bool:
+    question = RoundQuestion("", kind, "")
+    return is_true_of_most(texts, lambda text: any(map(str.isdecimal, text)) and _parse_fitting_value(question, text))
+
+
+def propose_type(heading: str, cells: Sequence[SheetCell]) -> str:
+    """Return the type that a column's values suggest; it is text where another type would lose something."""
+    texts = sample_texts(cells)
+    distinct_texts = {cell.text for cell in cells} - {"", *DECLINED_OR_UNSURE}
+    if distinct_texts and distinct_texts <= set(YES_NO_OPTIONS):
+        return YES_NO
+    if _fits_type(texts, DATE):
+        return TEXT if any(map(_TIME_OF_DAY.search, distinct_texts)) else DATE
+    if any(map(_CODE.fullmatch, distinct_texts)):
+        return TEXT
+
+    names_yuan = any(map(_YUAN.search, {heading, *texts, *(cell.format for cell in cells)}))
+    has_cents = all(map(_TWO_DECIMALS.fullmatch, texts)) and any(text.endswith(".00") for text in texts)
+    if (names_yuan or has_cents) and _fits_type(texts, MONEY):
+        return MONEY
+    if _fits_type(texts, NUMBER):
+        return NUMBER
+
+    filled_count = sum(bool(cell.text) for cell in cells)
+    are_few = 0 < len(distinct_texts) <= min(_MOST_PROPOSED_OPTIONS, filled_count * 2 // 3)
+    are_short = all(len(text) <= _LONGEST_PROPOSED_OPTION for text in distinct_texts)
+    return ONE if are_few and are_short else TEXT
+
+
+def list_options(kind: str, cells: Sequence[SheetCell]) -> tuple[str, ...]:
+    """Return the options of a new column: its commonest values."""
+    if kind not in {ONE, MANY}:
+        return ()
+
+    counts = Counter[str]()
+    for written_text, count in Counter(cell.text for cell in cells).items():
+        text = clean_cell_text(written_text)
+        if text and text not in DECLINED_OR_UNSURE and not explain_refused_text(text):
+            counts.update(dict.fromkeys(split_options(text) if kind == MANY else [text], count))
+    return tuple(option for option, _count in counts.most_common(MOST_OPTIONS))
+
+
+class _Reading(NamedTuple):
+    value: str
+    fits: bool = True
+    warning: str = ""
+
+
+def _read_text(question: RoundQuestion, written_text: str) -> _Reading:
+    text = clean_cell_text(written_text)
+    if not text:
+        return _Reading("")
+
+    value = _parse_fitting_value(question, text)
+    is_free_text = value is None or question.kind in {TEXT, PERSON}
+    if is_free_text and (reason := explain_refused_text(text)):
+        return _Reading("", warning=_("不导入。%(reason)s") % {"reason": reason})
+
+    was_masked = text.count("*") > written_text.count("*")
+    return _Reading(value or text, fits=value is not None, warning=_("证件号或卡号已遮盖。") if was_masked else "")
+
+
+@dataclass
+class ColumnValues:
+    """What a table keeps of a column, a value for each row. `misfits` are kept as typed; `warnings` name lines."""
+
+    values: list[str] = field(default_factory=list)
+    misfits: Counter[str] = field(default_factory=Counter)
+    warnings: dict[str, list[int]] = field(default_factory=dict)
+    overlong_lines: list[int] = field(default_factory=list)
+
+
+def read_column(question: RoundQuestion, cells: Sequence[SheetCell], line_numbers: Sequence[int]) -> ColumnValues:
+    """Read a file's cells as the answers to a question."""
+    readings = {text: _read_text(question, text) for text in {cell.text for cell in cells}}
+
+    column = ColumnValues()
+    counted_merges = set()
+    for line_number, cell in zip(line_numbers, cells, strict=True):
+        reading = readings[cell.text]
+        if cell.group in counted_merges:
+            reading = _Reading("", warning=_("合并单元格的数值只计入第一行。"))
+        elif cell.group and question.kind in {NUMBER, MONEY}:
+            counted_merges.add(cell.group)
+
+        column.values.append(reading.value)
+        if not reading.fits:
+            column.misfits[reading.value] += 1
+        if warning := reading.warning or cell.fault:
+            column.warnings.setdefault(warning, []).append(line_number)
+        if len(reading.value) > LONGEST_ANSWER:
+            column.overlong_lines.append(line_number)
+    return column
