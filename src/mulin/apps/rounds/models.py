@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import uuid
+from datetime import date
 from functools import cached_property
 
 from django.db import models
@@ -87,6 +88,7 @@ class Round(models.Model):
     )
     matches_any = models.BooleanField(_("符合任一条件"), default=False, db_default=False)
     series = models.UUIDField(_("下发批次"), null=True, blank=True, db_index=True)
+    followed_at = models.DateTimeField(_("名单核对时间"), null=True, blank=True)
     checks_safety = models.BooleanField(_("联系不上时预警"), default=False, db_default=False)
     review_due_on = models.DateField(_("下次确认日期"), null=True, blank=True)  # of an open table without a deadline
 
@@ -151,6 +153,24 @@ class SavedTemplate(models.Model):
         return self.title
 
 
+class HandOut(models.Model):
+    """The terms on which some rows of a table are contacted again (再催一轮); without `handler` the table's applies.
+
+    One press makes a hand-out of the same `number` for each `previous` one that its rows had, so it can be taken back.
+    """
+
+    round = models.ForeignKey(Round, models.CASCADE, related_name="hand_outs", verbose_name=_("登记表"))
+    number = models.PositiveSmallIntegerField(_("轮次"))
+    previous = models.ForeignKey(
+        "self", models.SET_NULL, null=True, blank=True, related_name="+", verbose_name=_("上一轮")
+    )
+    way = models.CharField(_("方式"), max_length=5, choices=CurrentChoices(Round.Way))
+    handler = models.CharField(max_length=60, blank=True)
+    due_on = models.DateField()
+    made_at = models.DateTimeField()
+    made_by = models.CharField(max_length=60)
+
+
 class Stop(models.Model):
     """One target of a round: a `person`, or a `place` with perhaps one `household` at it.
 
@@ -159,6 +179,10 @@ class Stop(models.Model):
 
     A free row, and a line that matched nothing in the roll, has the round's community as its `place`. Such a line keeps
     its `typed_name` and `typed_door`.
+
+    `outcome` says whether the row is complete, and `turn_outcome` what came of contacting it since it was last handed
+    out. `change` is the last thing that the roll did to the row (`actions.following`). A row with `matched_at` is there
+    because of the table's rule. A household that has moved has its first door as `noted_place`.
     """
 
     class Outcome(models.TextChoices):
@@ -169,6 +193,16 @@ class Stop(models.Model):
         MISSED = "missed", _("无人在家")
         UNANSWERED = "unanswered", _("未接通")
         SKIPPED = "skipped", _("无需上门")
+
+    class Change(models.TextChoices):
+        """How a row came into its table, or why it left; all but the first two take it out of the counts."""
+
+        JOINED = "joined", _("新符合条件")
+        MOVED = "moved", _("社区内搬迁")
+        LEFT = "left", _("已迁出")
+        DIED = "died", _("已去世")
+        MERGED = "merged", _("已并入其他户")
+        UNFIT = "unfit", _("不再符合条件")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     round = models.ForeignKey(Round, on_delete=models.CASCADE, related_name="stops")
@@ -181,7 +215,18 @@ class Stop(models.Model):
     prefilled = models.TextField(blank=True, default="", db_default="")
     typed_name = models.CharField(_("原表姓名"), max_length=120, blank=True, default="", db_default="")
     typed_door = models.CharField(_("原表住址"), max_length=120, blank=True, default="", db_default="")
+    matched_at = models.DateTimeField(_("符合条件的时间"), null=True, blank=True)
+    change = models.CharField(
+        _("名单变动"), max_length=8, choices=CurrentChoices(Change), blank=True, default="", db_default=""
+    )
+    changed_at = models.DateTimeField(_("变动时间"), null=True, blank=True)
+    hand_out = models.ForeignKey(
+        HandOut, models.SET_NULL, null=True, blank=True, related_name="stops", verbose_name=_("轮次")
+    )
     outcome = models.CharField(max_length=10, choices=CurrentChoices(Outcome), blank=True)
+    turn_outcome = models.CharField(
+        _("本轮结果"), max_length=10, choices=CurrentChoices(Outcome), blank=True, default="", db_default=""
+    )
     noted_at = models.DateTimeField(null=True, blank=True)
     noted_by = models.CharField(max_length=60, blank=True)
     noted_place = models.ForeignKey(Place, on_delete=models.PROTECT, null=True, blank=True, related_name="+")
@@ -198,6 +243,36 @@ class Stop(models.Model):
         return bool(self.typed_name or self.typed_door)
 
     @property
+    def is_free(self) -> bool:
+        """Whether the stop is a free row, which stands for nobody and no place."""
+        return self.round.target == Round.Target.FREE
+
+    @property
+    def way(self) -> str:
+        """How the target is to be contacted."""
+        return (self.hand_out or self.round).way
+
+    @property
+    def due_on(self) -> date | None:
+        """The day by which the target is to be contacted."""
+        return (self.hand_out or self.round).due_on
+
+    @property
+    def door_title(self) -> str:
+        """The address to go to; an unmatched line's is as it was typed."""
+        return self.typed_door or self.home.title
+
+    @property
+    def title(self) -> str:
+        """The name of the stop's person, or else its address."""
+        return self.person.name if self.person else self.typed_name or self.door_title
+
+    @property
+    def has_household_moved(self) -> bool:
+        """Whether the stop has followed its household to another door."""
+        return self.person_id is None and self.noted_place_id is not None
+
+    @property
     def has_moved_away(self) -> bool:
         """Whether the stop's person now lives in another community than the round's."""
         return self.person is not None and not self.person.place_path.startswith(self.round.place_path)
@@ -212,6 +287,9 @@ class Stop(models.Model):
     @property
     def door_key(self) -> tuple[int, int | None]:
         """The key that the stops at one door share; a person whose door is unknown counts as a separate door."""
+        if self.is_unmatched:  # so does such a line; the sign keeps its key apart from people's
+            return self.home.pk, -self.pk
+
         doorless_person_id = None if self.home.kind == PlaceKind.DOOR else self.person_id
         return self.home.pk, doorless_person_id
 

@@ -13,6 +13,7 @@ from mulin.core.places.models import Kind
 OWN = "own"
 RESULTS = "results"
 PAPER = "paper"
+DELETED = "deleted"
 
 
 class StopPolicy:
@@ -20,9 +21,12 @@ class StopPolicy:
 
     With the purpose `results`, a round's workers also see whom they tried before she moved to another community.
     With `paper` they see her in any case, for the sheet of a day on which she still lived here.
+    A row that was deleted by hand is seen only with `deleted`.
     """
 
     def visible(self, rows: QuerySet[Stop], viewer: Viewer, purpose: str) -> QuerySet[Stop]:
+        if purpose != DELETED:
+            rows = rows.filter(deleted_at=None)
         if purpose == OWN:
             return rows.filter(self._build_own_filter(viewer)) if viewer.person else rows.none()
 

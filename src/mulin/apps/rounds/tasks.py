@@ -14,22 +14,33 @@ type watches, for a test that checks that none is forgotten.
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable
 from dataclasses import replace
 from datetime import datetime, timedelta
 from functools import partial
 from typing import Any
 from uuid import UUID
 
-from django.db.models import QuerySet, TextField, Value
-from django.db.models.functions import Cast, Coalesce, Concat
+from django.db.models import Exists, OuterRef, Q, QuerySet, TextField, Value
+from django.db.models.functions import Cast, Coalesce, Concat, NullIf
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.rounds.models import ROUND_PERMISSION, Reply, Round, Stop
-from mulin.apps.rounds.queries.stops import select_open_stops, select_stops
+from mulin.apps.rounds.queries.stops import (
+    SETTLED,
+    STAYING,
+    WAITING,
+    select_counted_stops,
+    select_open_stops,
+)
 from mulin.core import gate
-from mulin.core.access.task_assignment import find_claimed_keys, find_task_handlers, split_task_keys
+from mulin.core.access.task_assignment import (
+    Assignee,
+    compute_task_hash,
+    find_claimed_keys,
+    find_task_handlers,
+)
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.places.grids import GridMap
 from mulin.core.places.queries import get_community_path
@@ -45,6 +56,7 @@ STOP_COLUMNS: dict[str, Any] = {
     "person": "person__uuid",
     "sensitive": "dealings",
 }
+_HANDLER = Coalesce(NullIf("hand_out__handler", Value("")), "round__handler")
 REPLY_COLUMNS: dict[str, Any] = {
     "day": "received_at",
     "text": "round__title",
@@ -72,71 +84,113 @@ def _select_replies(viewer: Viewer, _now: datetime, *, needs_help: bool) -> Quer
     return gate.filter_visible(Reply.objects.filter(needs_help=needs_help), viewer, "list")
 
 
+def _select_due_stops(viewer: Viewer, _now: datetime) -> QuerySet[Stop]:
+    """Return the rows that are to be visited or rung by a deadline."""
+    stops = select_counted_stops(viewer).filter(WAITING).exclude(round__kind=Round.Kind.PAIRING)
+    deadline = Coalesce("hand_out__due_on", "round__due_on")
+    return stops.alias(deadline=deadline, handler=_HANDLER).filter(deadline__isnull=False)
+
+
+def _select_due_tables(viewer: Viewer, _now: datetime) -> QuerySet[Round]:
+    """Return the unfinished tables with a deadline in which nobody waits to be contacted; free rows never finish."""
+    stops = Stop.objects.filter(round=OuterRef("pk"), change__in=STAYING, deleted_at=None, person__merged_into=None)
+    is_unfinished = Q(target=Round.Target.FREE) | Exists(stops.exclude(outcome__in=SETTLED))
+    tables = Round.objects.filter(closed_at=None, due_on__isnull=False).exclude(kind=Round.Kind.PAIRING)
+    tables = tables.filter(is_unfinished, ~Exists(stops.filter(WAITING)))
+    return gate.filter_visible(tables.alias(keeper=Coalesce(NullIf("handler", Value("")), "made_by")), viewer, "list")
+
+
 _VISIT = TaskType(
     "rounds.visit",
-    _("上门任务"),
+    _("登记表"),
     ROUND_PERMISSION,
-    lambda viewer, _now: select_open_stops(viewer).exclude(round__kind=Round.Kind.PAIRING),
-    day="round__due_on",
+    _select_due_stops,
+    day="deadline",
     url=_build_door_url,
-    pile_url=partial(reverse, "rounds:doors"),
-    covers=("rounds.Round.due_on",),
+    covers=("rounds.Round.due_on", "rounds.HandOut.due_on"),
     icon="door-open",
-    **STOP_COLUMNS,
+    **STOP_COLUMNS | {"by": "handler"},
 )
 
 
-def _group_stops_with_one_handler(stops: QuerySet[Stop]) -> dict[str, list[int]]:
-    """Group the ids of stops that must have the same handler, under the task key of the first of each group.
+def list_stop_task_hashes(stops: QuerySet[Stop], now: datetime) -> list[str]:
+    """Return the hashes under which the tasks of these stops are claimed or assigned."""
+    keys = stops.values_list(STOP_COLUMNS["key"], flat=True)
+    return [compute_task_hash(Task(_VISIT, "", key, to_local_date(now))) for key in keys]
 
-    These are the stops of one round in one grid, except those that somebody has claimed or was assigned.
-    """
-    rows = list(stops.values_list("pk", STOP_COLUMNS["key"], "round", STOP_COLUMNS["place"]))
-    claimed_keys = find_claimed_keys(_VISIT, [key for _pk, key, _round_id, _path in rows])
+
+def _load_handlers(stops: QuerySet[Stop], viewer: Viewer, now: datetime) -> dict[int, Assignee]:
+    """Return by stop whom 待办 names for it, or would if it were waiting; a stop that is nobody's is left out."""
+    rows = list(stops.order_by().values_list("pk", STOP_COLUMNS["key"], _HANDLER, STOP_COLUMNS["place"]))
+    claimed_keys = find_claimed_keys(_VISIT, [key for _pk, key, _handler, _path in rows])
     grids = GridMap()
 
-    first_keys: dict[object, str] = {}
-    stop_ids_by_key = defaultdict[str, list[int]](list)
-    for pk, key, round_id, path in rows:
-        group = key if key in claimed_keys else (round_id, get_community_path(path), grids.find_grid(path))
-        stop_ids_by_key[first_keys.setdefault(group, key)].append(pk)
-    return stop_ids_by_key
+    # A table has thousands of rows, so only one is looked up of each group that must have the same handler.
+    sample_stop_ids: list[int] = []
+    kind = replace(
+        _VISIT,
+        rows=lambda colleague, _now: gate.filter_visible(
+            Stop.objects.filter(pk__in=sample_stop_ids), colleague, "list"
+        ),
+    )
+    sample_tasks: dict[object, Task] = {}
+    stop_ids_by_group = defaultdict[object, list[int]](list)
+    today = to_local_date(now)
+    for pk, key, handler, path in rows:
+        grid = grids.find_grid(path)
+        if not (handler or grid or key in claimed_keys):
+            continue
+
+        group = key if key in claimed_keys else (handler, get_community_path(path), grid)
+        stop_ids_by_group[group].append(pk)
+        if group not in sample_tasks:
+            sample_tasks[group] = Task(kind, "", key, today, by=handler, place=path, stored_key=key)
+            sample_stop_ids.append(pk)
+
+    handlers_by_key = find_task_handlers(list(sample_tasks.values()), viewer, now)
+    handlers: dict[int, Assignee] = {}
+    for group, task in sample_tasks.items():
+        if task.key in handlers_by_key:
+            handlers |= dict.fromkeys(stop_ids_by_group[group], handlers_by_key[task.key])
+    return handlers
 
 
-def _load_sample_tasks(
-    select: Callable[[Viewer], QuerySet[Stop]], viewer: Viewer, now: datetime
-) -> tuple[list[Task], dict[str, list[int]]]:
-    """Return a task for each group of the selected stops with one handler, and the group's ids by that task's key."""
-    # A round has thousands of stops, so the handler is looked up for only one of each group.
-    stop_ids_by_key = _group_stops_with_one_handler(select(viewer))
-    first_ids = [stop_ids[0] for stop_ids in stop_ids_by_key.values()]
-    kind = replace(_VISIT, rows=lambda colleague, _now: select(colleague).filter(pk__in=first_ids))
-    return list(tasks.load_tasks_of_type(kind, viewer, now)), stop_ids_by_key
+def list_own_stop_ids(stops: QuerySet[Stop], viewer: Viewer, now: datetime) -> list[int]:
+    """Return those of the stops of `select_stops` whose task is the viewer's, or would be if they were waiting."""
+    return [pk for pk, handler in _load_handlers(stops, viewer, now).items() if handler.is_mine]
 
 
-def list_own_stop_ids(select: Callable[[Viewer], QuerySet[Stop]], viewer: Viewer, now: datetime) -> list[int]:
-    """Return those of the selected stops whose task is the viewer's, or would be if the stop were still open."""
-    sample_tasks, stop_ids_by_key = _load_sample_tasks(select, viewer, now)
-    own_keys, _colleagues_keys = split_task_keys(sample_tasks, viewer, now)
-    return [pk for key, stop_ids in stop_ids_by_key.items() if key in own_keys for pk in stop_ids]
+def load_handler_names(stops: QuerySet[Stop], viewer: Viewer, now: datetime) -> dict[int, str]:
+    """Return by primary key who handles each of the stops of `select_stops`, if anybody does."""
+    return {pk: handler.name for pk, handler in _load_handlers(stops, viewer, now).items()}
 
 
 def list_handler_names(rounds: list[Round], viewer: Viewer, now: datetime) -> dict[UUID, list[str]]:
     """Return the names that 待办 gives for the open stops of each of these rounds, by the round's uuid."""
-    sample_tasks, _stop_ids = _load_sample_tasks(
-        lambda colleague: select_open_stops(colleague).filter(round__in=rounds), viewer, now
-    )
+    stops = select_open_stops(viewer).filter(round__in=rounds)
+    names = load_handler_names(stops, viewer, now)
 
     names_by_round = defaultdict[UUID, set[str]](set)
-    for key, handler in find_task_handlers(sample_tasks, viewer, now).items():
-        round_uuid, _slash, _stop_uuid = key.partition("/")
-        names_by_round[UUID(round_uuid)].add(handler.name)
-    return {round_uuid: sorted(names) for round_uuid, names in names_by_round.items()}
+    for pk, round_uuid in stops.values_list("pk", "round__uuid"):
+        if pk in names:
+            names_by_round[round_uuid].add(names[pk])
+    return {round_uuid: sorted(round_names) for round_uuid, round_names in names_by_round.items()}
 
 
 def register_tasks() -> None:
     tasks.register(
         _VISIT,
+        TaskType(
+            "rounds.table",
+            _("完成登记表"),
+            ROUND_PERMISSION,
+            _select_due_tables,
+            day="due_on",
+            text="title",
+            key="uuid",
+            url=_build_round_url,
+            by="keeper",
+        ),
         TaskType(
             "rounds.pairing",
             _("评估并安排结对"),
@@ -152,7 +206,7 @@ def register_tasks() -> None:
             "rounds.conflict",
             _("核实上门记录"),
             ROUND_PERMISSION,
-            lambda viewer, _now: select_stops(viewer).filter(has_conflict=True),
+            lambda viewer, _now: select_counted_stops(viewer).filter(has_conflict=True),
             day="noted_at",
             due=lambda day: day + timedelta(days=3),
             url=_build_door_url,

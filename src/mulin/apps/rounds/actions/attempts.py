@@ -12,6 +12,7 @@ from datetime import date, datetime, timedelta
 from uuid import UUID, uuid4
 
 from django.db import transaction
+from django.db.models import Q
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.answers import AnswerInput, AnswerWriter
@@ -19,7 +20,8 @@ from mulin.apps.rounds.actions.projection import refresh_stops
 from mulin.apps.rounds.actions.roll_updates import confirm_marks
 from mulin.apps.rounds.models import ROUND_PERMISSION, Attempt, Channel, Round, Stop
 from mulin.apps.rounds.queries.roll_values import get_asked_facts
-from mulin.apps.rounds.queries.stops import RELATED, find_kept_stop, load_people_at_stops, load_progress
+from mulin.apps.rounds.queries.stops import RELATED, UNREACHED, find_kept_stop, load_people_at_stops, load_progress
+from mulin.apps.rounds.rules.progress import NOON, require_running
 from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.changes.contacts import choose_channel
@@ -31,7 +33,6 @@ from mulin.core.records import idempotency
 from mulin.core.refusals import require
 
 MAX_AGE = timedelta(days=366)
-NOON = timedelta(hours=12)
 Outcome = Attempt.Outcome
 
 
@@ -190,7 +191,8 @@ def record_stop_outcomes(
     with transaction.atomic():
         locked_stops = lock_stops((stop.uuid for stop in stops), by)
         current_stops = Stop.objects.filter(pk__in=[stop.pk for stop in locked_stops.values()])
-        unfinished_stops = list(current_stops.exclude(outcome=Stop.Outcome.REACHED).select_related(*RELATED))
+        is_unfinished = ~Q(outcome=Stop.Outcome.REACHED) | UNREACHED
+        unfinished_stops = list(current_stops.filter(is_unfinished).select_related(*RELATED))
         people = load_people_at_stops(unfinished_stops, to_local_date(time.at))
         if outcome == Outcome.REACHED:
             require_present(*(stop.person for stop in unfinished_stops), on=to_local_date(time.at), by=by)
@@ -198,13 +200,15 @@ def record_stop_outcomes(
         chosen_channel = channel or Channel.VISIT
         attempts = []
         for stop in unfinished_stops:
+            require_running(stop.round)
+
             # A PAIRING round lists candidates for care. Its stop is done when the resident becomes a care recipient,
             # so the only result to note by hand is that no care is needed.
             is_pairing = stop.round.kind == Round.Kind.PAIRING
             allowed_outcomes = [Outcome.SKIPPED] if is_pairing else Outcome.values
             require(outcome in allowed_outcomes, _("请选择结果。"))
 
-            is_call = stop.round.kind == Round.Kind.CALL
+            is_call = stop.way == Round.Way.CALL
             way = Channel.CALL if is_call else chosen_channel
             own_channel = _choose_attempt_channel(way, outcome, people[stop.pk], met=not stop.round.questions)
             attempts.append(
@@ -220,11 +224,13 @@ def record_stop_outcomes(
 
 def record_stop_met(*, stop: Stop, by: Viewer, now: datetime, day: date | None = None, channel: str = "") -> None:
     """Record that a stop's resident was reached in person, as a paper sheet says whose answers have been typed."""
-    way = Channel.CALL if stop.round.kind == Round.Kind.CALL else channel or Channel.VISIT
+    way = Channel.CALL if stop.way == Round.Way.CALL else channel or Channel.VISIT
     visit = DoorVisit(time=VisitTime.from_day(day, now), stops=[StopInput(stop.uuid, met=True)], channel=way)
 
     with transaction.atomic():
         locked_stops = list(lock_stops([stop.uuid], by).values())
         is_unconfirmed = any(progress.lacks_contact for progress in load_progress(locked_stops).values())
-        require(is_unconfirmed, _("该记录已被处理，请刷新页面。"))
+        is_waiting = Stop.objects.filter(UNREACHED, pk=stop.pk, hand_out__isnull=False).exists()
+        require_running(stop.round)
+        require(is_unconfirmed or is_waiting, _("该记录已被处理，请刷新页面。"))
         record_door_visit(visit=visit, by=by, now=now)

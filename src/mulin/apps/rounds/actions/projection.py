@@ -28,7 +28,7 @@ from mulin.core.people.models import ContactRecord
 from mulin.core.places.models import Place
 from mulin.core.records.locking import bulk_save_locked_rows
 
-_COMPUTED_FIELDS = ["outcome", "noted_at", "noted_by", "noted_place", "has_conflict", "receipt_count"]
+_COMPUTED_FIELDS = ["outcome", "turn_outcome", "noted_at", "noted_by", "noted_place", "has_conflict", "receipt_count"]
 
 
 def refresh_stops(stop_ids: Iterable[int], now: datetime, visits: Collection[UUID] = ()) -> None:
@@ -36,13 +36,14 @@ def refresh_stops(stop_ids: Iterable[int], now: datetime, visits: Collection[UUI
     locked_ids = (
         Stop.objects.filter(pk__in=list(stop_ids)).order_by("pk").select_for_update().values_list("pk", flat=True)
     )
-    stops = list(Stop.objects.filter(pk__in=list(locked_ids)).select_related("round"))
+    stops = list(Stop.objects.filter(pk__in=list(locked_ids)).select_related("round", "hand_out"))
 
     progress_by_stop = load_progress(stops)
     for stop in stops:
         progress = progress_by_stop[stop.pk]
         attempt = progress.deciding_attempt
         stop.outcome = progress.outcome
+        stop.turn_outcome = progress.turn_outcome
         stop.noted_at = attempt.at if attempt else None
         stop.noted_by = attempt.recorded_by if attempt else ""
         stop.has_conflict = bool(progress.unresolved_answers)
@@ -75,9 +76,9 @@ def _set_noted_places(stops: Sequence[Stop]) -> None:
     """Note where each person was first tried, and forget it if no attempt is left."""
     days = {}
     for stop in stops:
-        if stop.noted_at is None:
+        if stop.noted_at is None and not stop.change:  # after a move it says where the target lived
             stop.noted_place = None
-        elif stop.person_id and stop.noted_place_id is None:
+        elif stop.noted_at and stop.person_id and stop.noted_place_id is None:
             days[stop] = to_local_date(stop.noted_at)
 
     for stop, place in locate_visits(days).items():
@@ -115,13 +116,16 @@ def _update_contacts(visits: Collection[UUID], now: datetime) -> None:
     contacts: dict[tuple[UUID, int], ContactRecord] = {}
     for attempt in sorted(attempts.order_by("pk"), key=_rank_attempt, reverse=True):
         stop_progress = progress[attempt.stop_id]
-        area = stop_progress.stop.place or communities[stop_progress.stop.round.place_path]
+        stop = stop_progress.stop
+        area = stop.place if stop.place and not stop.has_household_moved else communities[stop.round.place_path]
         people = people_by_day[to_local_date(attempt.at)][attempt.stop_id]
         person_ids = [person.merged_into_id or person.pk for person in people]
-        person_ids += former_residents[attempt.visit, stop_progress.stop.place_id]
+        person_ids += former_residents[attempt.visit, stop.place_id]
+        if stop.has_household_moved:
+            person_ids += former_residents[attempt.visit, stop.noted_place_id]
         for position, person_id in enumerate(person_ids):
             contact = contacts.setdefault((attempt.visit, person_id), _build_contact(attempt, person_id, area))
-            contact.checks_safety |= stop_progress.stop.round.kind == Round.Kind.WELFARE
+            contact.checks_safety |= stop.round.kind == Round.Kind.WELFARE
 
             # A household that needs help raises one alarm, in the name of its eldest.
             is_eldest = position == 0

@@ -16,9 +16,9 @@ from uuid import UUID
 
 from django.contrib import messages
 from django.db import transaction
-from django.db.models import Q
 from django.http import HttpResponse, JsonResponse, QueryDict
 from django.shortcuts import redirect, render
+from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
@@ -28,7 +28,7 @@ from mulin.apps.rounds.desk.offline import build_outbox_context
 from mulin.apps.rounds.desk.saving import save_door_and_continue
 from mulin.apps.rounds.forms.door import DoorSection, SentDoor, VisitForm, build_sections, is_one_press_door
 from mulin.apps.rounds.models import ROUND_PERMISSION, Answer, Attempt, Channel, Reply, Round, Stop
-from mulin.apps.rounds.queries.doors import Walk, list_stops_at_door, read_channel, read_day
+from mulin.apps.rounds.queries.doors import Walk, build_door_filter, read_channel, read_day
 from mulin.apps.rounds.queries.roll_values import RollValues, describe_answers, load_roll_values
 from mulin.apps.rounds.queries.stops import (
     RELATED,
@@ -37,7 +37,8 @@ from mulin.apps.rounds.queries.stops import (
     load_progress,
     log_round_access,
 )
-from mulin.apps.rounds.rules.consequences import RECEIVED
+from mulin.apps.rounds.rules.consequences import Consequence
+from mulin.apps.rounds.rules.progress import is_receipt
 from mulin.apps.rounds.rules.questions import RoundQuestion
 from mulin.core import gate
 from mulin.core.access.actor_names import get_public_actor_names
@@ -86,14 +87,14 @@ class DoorPage:
         self.now = timezone.now()
         self.stop = stop
         self.walk = Walk(self.viewer, request.GET)
-        self.stops = list_stops_at_door(stop, self.viewer)
+        self.stops = self.walk.list_stops_at_door(stop)
         self.progress = load_progress(self.stops)
 
     @cached_property
     def asked_stops(self) -> list[Stop]:
-        """The door's open stops, and the stop in the page's URL, which is asked again even if it is done."""
-        # `is_open` is an annotation of the query, not a field.
-        return [stop for stop in self.stops if vars(stop)["is_open"] or stop.pk == self.stop.pk]
+        """The stops whose questions the page asks."""
+        # `is_asked` is an annotation of the query, not a field.
+        return [stop for stop in self.stops if vars(stop)["is_asked"]]
 
     @cached_property
     def people(self) -> list[Person]:
@@ -155,25 +156,20 @@ class DoorPage:
 
     def _list_recent_receipts(self) -> list[Answer]:
         """Return what those at the door were given lately, on any round, if something is handed out here now."""
-        if not any(stop.round.kind == Round.Kind.HANDOUT for stop in self.asked_stops):
+        questions = (question for stop in self.asked_stops for question in stop.round.questions)
+        if not any(Consequence.RECEIPT in question.consequences for question in questions):
             return []
 
-        # A resident without a door of their own is looked up as a person.
-        _home_id, doorless_person_id = self.stop.door_key
-        if doorless_person_id:
-            at_this_door = Q(attempt__stop__person=self.stop.person_id)
-        else:
-            at_this_door = Q(attempt__stop__person__place=self.stop.home) | Q(attempt__stop__place=self.stop.home)
-        receipts = Answer.objects.filter(
-            at_this_door, value=RECEIVED, replaced=False, at__gte=self.now - RECENT_RECEIPTS
-        )
-        return list(receipts.select_related("attempt__stop__round", "attempt__stop__person").order_by("at", "pk"))
+        stops = Stop.objects.filter(build_door_filter(self.stop), receipt_count__gt=0)
+        answers = Answer.objects.filter(attempt__stop__in=stops, replaced=False, at__gte=self.now - RECENT_RECEIPTS)
+        answers = answers.select_related("attempt__stop__round", "attempt__stop__person").order_by("at", "pk")
+        return [answer for answer in answers if is_receipt(answer.attempt.stop.round, answer)]
 
     def _build_visit_form(self, data: QueryDict | None) -> VisitForm:
         query = self.request.GET
-        is_only_calls = {stop.round.kind for stop in self.asked_stops} == {Round.Kind.CALL}
+        is_call = self.stop.way == Round.Way.CALL and self.walk.chosen is None
         day = read_day(query)
-        channel = Channel.CALL if is_only_calls else read_channel(query)
+        channel = Channel.CALL if is_call else read_channel(query)
         return VisitForm(data, initial={"day": day, "how": channel})
 
     def render(
@@ -192,7 +188,8 @@ class DoorPage:
         people_with_phones = [person for person in self.people if person.phone and not person.left_on]
         refusing_calls = [person for person in people_with_phones if has_refused_calls(person, now=self.now)]
         context = {
-            "door": self.stop.home.title,
+            "door": self.stop.door_title,
+            "opened_stop": self.stop,
             "people": [(person, describe_age(person, today)) for person in self.people],
             "callable_people": [person for person in people_with_phones if person not in refusing_calls],
             "people_refusing_calls": refusing_calls,
@@ -317,6 +314,8 @@ def show_door(request: Request, uuid: UUID) -> HttpResponse:
     stop = find_kept_stop(requested_stop)
     if stop.round.kind == Round.Kind.PAIRING:
         return redirect("rounds:round", stop.round.uuid)
+    if stop.is_free:
+        return redirect(reverse("rounds:row", args=[stop.round.uuid], query={"row": stop.uuid}))
 
     page = DoorPage(request, stop)
     if request.method != "POST":

@@ -2,7 +2,7 @@
 
 A stop is one target of one round, and its `home` is the place to go to. A `Door` groups the stops that share a home.
 Some residents are registered only at a building or a community, without a door number. Each of them gets a `Door` of
-their own, which is the only case in which `Door.person_id` is set.
+their own, and so does a line that matched nobody. Only then is `Door.person_id` set.
 """
 
 from __future__ import annotations
@@ -10,11 +10,12 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
+from datetime import date
 from itertools import groupby
 
 from django.core.paginator import Paginator
 from django.http import HttpResponse
-from django.shortcuts import render
+from django.shortcuts import redirect, render
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
@@ -22,7 +23,8 @@ from mulin.apps.rounds.desk.offline import build_outbox_context
 from mulin.apps.rounds.desk.printing import render_sheet
 from mulin.apps.rounds.models import ROUND_PERMISSION, Reply, Round, Stop
 from mulin.apps.rounds.queries.doors import DONE, EVERYBODYS, MINE, MISSED, WAITING, Door, Walk
-from mulin.apps.rounds.queries.stops import RELATED, load_people_at_stops, log_round_access, select_open_stops
+from mulin.apps.rounds.queries.stops import RELATED, load_people_at_stops, log_round_access
+from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.places.grids import build_grid_choices, list_grids
 from mulin.core.places.models import Kind, Place
@@ -39,7 +41,7 @@ class DoorRow:
     building: str
     number: str
     names: str
-    rounds: Sequence[Round]
+    rounds: Sequence[tuple[Round, date | None]]  # each with its deadline at this door
     url: str
     stop_uuid: str
     has_reply: bool
@@ -77,7 +79,7 @@ def _build_door_rows(doors: Sequence[Door], walk: Walk) -> list[DoorRow]:
 
         if door.person_id:  # a resident without a door number is listed directly under the place where they live
             building = home
-            number = ""
+            number = own_stops[0].typed_door
         else:
             building = parent_places[home.parent_id] if home.parent_id else home
             number = _name_in_building(home, building)
@@ -85,8 +87,8 @@ def _build_door_rows(doors: Sequence[Door], walk: Walk) -> list[DoorRow]:
             DoorRow(
                 building=building.title,
                 number=number,
-                names=_("、").join(person.name for person in residents),
-                rounds=list(dict.fromkeys(stop.round for stop in own_stops)),
+                names=_("、").join(person.name for person in residents) or own_stops[0].typed_name,
+                rounds=list({stop.round: stop.due_on for stop in own_stops}.items()),
                 url=walk.build_door_url(door.first_stop.uuid),
                 stop_uuid=door.first_stop.uuid.hex,
                 has_reply=any(stop.pk in replied_stop_ids for stop in own_stops),
@@ -96,14 +98,17 @@ def _build_door_rows(doors: Sequence[Door], walk: Walk) -> list[DoorRow]:
     return rows
 
 
-def _list_due_rounds(doors: Sequence[Door]) -> list[tuple[Round, int]]:
-    """Return the rounds that end today or are overdue, each with the number of its doors that are left."""
-    counts: Counter[int] = Counter()
+def _list_due_rounds(doors: Sequence[Door]) -> list[tuple[Round, date, int]]:
+    """Return the rounds that end today or are overdue, each with that day and the number of its doors that are left."""
+    today = to_local_date(timezone.now())
+    counts: Counter[tuple[date, int]] = Counter()
     for door in doors:
-        counts.update({stop.round_id for stop in door.open_stops})
+        counts.update(
+            {(stop.due_on, stop.round_id) for stop in door.open_stops if stop.due_on and stop.due_on <= today}
+        )
 
-    due_rounds = Round.objects.filter(pk__in=counts, due_on__lte=to_local_date(timezone.now())).order_by("due_on", "pk")
-    return [(round_, counts[round_.pk]) for round_ in due_rounds]
+    rounds = Round.objects.in_bulk({round_id for _due_on, round_id in counts})
+    return [(rounds[round_id], due_on, count) for (due_on, round_id), count in sorted(counts.items())]
 
 
 @declare_page_access(verb=ROUND_PERMISSION)
@@ -111,9 +116,14 @@ def list_doors(request: Request) -> HttpResponse:
     """List the doors of a walk, each once, or print them."""
     walk = Walk(request.viewer, request.GET)
     if "print" in request.GET:
-        return render_sheet(request, walk.filter_stops(select_open_stops(request.viewer)))
+        return render_sheet(request, walk.open_stops)
 
     doors = walk.list_doors()
+    if walk.round_uuid and not doors:
+        call_lists = Round.objects.filter(uuid=walk.round_uuid, way=Round.Way.CALL)
+        if gate.filter_visible(call_lists, request.viewer, "read").exists():  # earlier versions walked these too
+            return redirect("rounds:round", walk.round_uuid)
+
     counts = Counter(door.state for door in doors)
     listed_doors = [door for door in doors if door.state == walk.state]
     page = Paginator(listed_doors, DOORS_PER_PAGE).get_page(request.GET.get("page"))

@@ -31,10 +31,11 @@ from mulin.apps.rounds.actions.attempts import MAX_AGE, VisitTime, record_door_v
 from mulin.apps.rounds.desk.saving import save_door_and_continue
 from mulin.apps.rounds.forms.answers import AnswersForm, AnswerSheet
 from mulin.apps.rounds.forms.door import SentDoor, is_one_press_door, list_door_sheets
-from mulin.apps.rounds.models import ROUND_PERMISSION, Round, Stop
-from mulin.apps.rounds.queries.doors import DONE, Walk, group_stops_by_door
+from mulin.apps.rounds.models import ROUND_PERMISSION, Stop
+from mulin.apps.rounds.queries.doors import Walk, group_stops_by_door
 from mulin.apps.rounds.queries.roll_values import load_roll_values
-from mulin.apps.rounds.queries.stops import RELATED, select_open_stops
+from mulin.apps.rounds.queries.stops import RELATED
+from mulin.apps.rounds.rules.chosen_rows import LONGEST_TOKEN
 from mulin.apps.rounds.sealing import get_public_key, open_phone_part
 from mulin.core.refusals import Refusal, require
 from mulin.core.web import offline
@@ -89,9 +90,14 @@ def _name_person_without_name(stop: Stop, door_stops: Sequence[Stop]) -> str:
     return _("第 %(n)s 位（按年龄从大到小）") % {"n": people.index(stop.person_id) + 1}
 
 
+def _get_pack_key(stop: Stop) -> tuple[str, int | None]:
+    _door_id, doorless_id = stop.door_key
+    return stop.home.path, doorless_id
+
+
 def _has_known_door(stop: Stop) -> bool:
     _door_id, doorless_person_id = stop.door_key
-    return not doorless_person_id
+    return bool(stop.typed_door) or not doorless_person_id
 
 
 @declare_page_access(verb=ROUND_PERMISSION)
@@ -99,22 +105,22 @@ def download_pack(request: Request) -> HttpResponse:
     """Return the open doors of a walk for the phone to keep; a resident without a door is left out."""
     viewer = request.viewer
     walk = Walk(viewer, request.GET)
-    # A resident whose door is unknown is listed as a `Door` of their own, and only such a one has a `person_id`.
-    open_doors = [door for door in walk.list_doors() if door.state != DONE and door.person_id is None]
-    doors = open_doors[:MOST_KEPT_DOORS]
-    states = {door.path: door.state for door in doors}
+    # A `Door` with a positive `person_id` stands for a resident whose door is unknown.
+    open_doors = [door for door in walk.list_open_doors() if door.person_id is None or door.person_id < 0]
+    states = {(door.path, door.person_id): door.state for door in open_doors[:MOST_KEPT_DOORS]}
 
-    # A pairing round is completed through needs assessments in the care app, and has no door pages.
-    open_stops = select_open_stops(viewer).exclude(round__kind=Round.Kind.PAIRING).filter(Q(path__in=states))
-    # Stops are selected by path, and the stop of a resident without a door has the path of a larger place, such as a
-    # building. That place may be in `states` as a target of its own, so such residents are left out once more.
-    stops = [stop for stop in open_stops.select_related(*RELATED) if _has_known_door(stop)]
+    # Targets without a door share the path of a larger place, so the stops at these paths are narrowed once more.
+    nearby_stops = walk.select_asked_stops().filter(Q(path__in={path for path, _doorless_id in states}))
+    stops = [
+        stop
+        for stop in nearby_stops.select_related(*RELATED)
+        if _get_pack_key(stop) in states and _has_known_door(stop)
+    ]
     roll = load_roll_values(stops, viewer, timezone.now(), log=False)
     templates = _SectionTemplates()
 
     packed_doors = []
     for door_stops in group_stops_by_door(stops):
-        path = door_stops[0].home.path
         sections = [
             {
                 "stop": stop.uuid.hex,
@@ -127,9 +133,9 @@ def download_pack(request: Request) -> HttpResponse:
         ]
         packed_doors.append(
             {
-                "label": door_stops[0].home.title,
+                "label": door_stops[0].door_title,
                 "url": walk.build_door_url(door_stops[0].uuid),
-                "state": states[path],
+                "state": states[_get_pack_key(door_stops[0])],
                 "onePress": is_one_press_door(door_stops),
                 "asksNothing": not any(stop.round.questions for stop in door_stops),
                 "sections": sections,
@@ -151,7 +157,7 @@ class EnvelopeForm(forms.Form):
     heard_at = forms.IntegerField()
     sent_at = forms.IntegerField()
     live = forms.BooleanField(required=False)
-    walk = forms.CharField(required=False, max_length=500)
+    walk = forms.CharField(required=False, max_length=LONGEST_TOKEN + 500)
 
     def compute_moment(self, earliest: datetime, now: datetime) -> datetime | None:
         """Return when the answers were given, by the server's clock; None if the phone's was reset since."""

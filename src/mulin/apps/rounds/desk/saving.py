@@ -10,10 +10,12 @@ from datetime import datetime
 from uuid import UUID
 
 from django.contrib import messages
+from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.attempts import record_door_visit
 from mulin.apps.rounds.forms.door import SentDoor
+from mulin.apps.rounds.models import Round
 from mulin.apps.rounds.queries.doors import Walk
 from mulin.core.web.pages import Request
 
@@ -31,7 +33,13 @@ def save_door_and_continue(
         return walk.build_list_url()
 
     stop = sent_door.sections[0].stop
-    messages.success(request, _("已保存：%(door)s") % {"door": stop.home.title})
+    messages.success(request, _("已保存：%(door)s") % {"door": stop.door_title})
+
+    # A call is made from its table, and leads back there.
+    called_stops = [section.stop for section in sent_door.sections if section.stop.way == Round.Way.CALL]
+    if called_stops and walk.chosen is None:
+        return reverse("rounds:round", args=[called_stops[0].round.uuid], query={"state": "waiting"})
+
     next_door = walk.find_next_door(stop)
     if next_door:
         return walk.build_door_url(next_door.first_stop.uuid, previous=stop.uuid)

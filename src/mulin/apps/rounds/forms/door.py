@@ -228,14 +228,15 @@ class SentDoor:
             stop = section.stop
             result = section.form.read_text("result")
             met = _get_target(stop) in met_targets
-            # A round without questions only has to reach the person, which may be stated in another round.
-            is_reached_in_other_round = not stop.round.questions and met
+            # Meeting the person, which may be stated in another round, is enough where nothing new has to be said.
+            is_asked_again = stop.outcome == Stop.Outcome.PARTIAL or stop.hand_out is not None
+            is_reached_without_answers = met and (is_asked_again or not stop.round.questions)
 
             if answers[stop.pk]:
                 inputs.append(StopInput(stop.uuid, Outcome.REACHED, answers[stop.pk], met=met))
             elif result in Outcome.values:
                 inputs.append(StopInput(stop.uuid, result, met=met))
-            elif is_reached_in_other_round or self.pressed_button == ALL_UNCHANGED:
+            elif is_reached_without_answers or self.pressed_button == ALL_UNCHANGED:
                 inputs.append(StopInput(stop.uuid, Outcome.REACHED, met=met))
             elif self.pressed_button == NOBODY_HOME and not met:
                 inputs.append(StopInput(stop.uuid, Outcome.MISSED))

@@ -112,6 +112,50 @@ class Migration(migrations.Migration):
             name='typed_name',
             field=models.CharField(blank=True, db_default='', default='', max_length=120, verbose_name='原表姓名'),
         ),
+        migrations.AddField(
+            model_name='round',
+            name='followed_at',
+            field=models.DateTimeField(blank=True, null=True, verbose_name='名单核对时间'),
+        ),
+        migrations.AddField(
+            model_name='stop',
+            name='matched_at',
+            field=models.DateTimeField(blank=True, null=True, verbose_name='符合条件的时间'),
+        ),
+        migrations.AddField(
+            model_name='stop',
+            name='change',
+            field=models.CharField(blank=True, choices=mulin.core.db.choices.CurrentChoices(), db_default='', default='', max_length=8, verbose_name='名单变动'),
+        ),
+        migrations.AddField(
+            model_name='stop',
+            name='changed_at',
+            field=models.DateTimeField(blank=True, null=True, verbose_name='变动时间'),
+        ),
+        migrations.AddField(
+            model_name='stop',
+            name='turn_outcome',
+            field=models.CharField(blank=True, choices=mulin.core.db.choices.CurrentChoices(), db_default='', default='', max_length=10, verbose_name='本轮结果'),
+        ),
+        migrations.CreateModel(
+            name='HandOut',
+            fields=[
+                ('id', models.BigAutoField(auto_created=True, primary_key=True, serialize=False, verbose_name='ID')),
+                ('number', models.PositiveSmallIntegerField(verbose_name='轮次')),
+                ('way', models.CharField(choices=mulin.core.db.choices.CurrentChoices(), max_length=5, verbose_name='方式')),
+                ('handler', models.CharField(blank=True, max_length=60)),
+                ('due_on', models.DateField()),
+                ('made_at', models.DateTimeField()),
+                ('made_by', models.CharField(max_length=60)),
+                ('previous', models.ForeignKey(blank=True, null=True, on_delete=django.db.models.deletion.SET_NULL, related_name='+', to='rounds.handout', verbose_name='上一轮')),
+                ('round', models.ForeignKey(on_delete=django.db.models.deletion.CASCADE, related_name='hand_outs', to='rounds.round', verbose_name='登记表')),
+            ],
+        ),
+        migrations.AddField(
+            model_name='stop',
+            name='hand_out',
+            field=models.ForeignKey(blank=True, null=True, on_delete=django.db.models.deletion.SET_NULL, related_name='stops', to='rounds.handout', verbose_name='轮次'),
+        ),
         migrations.AlterField(
             model_name='round',
             name='due_on',

@@ -6,18 +6,25 @@ from collections import defaultdict
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from datetime import date
-from functools import cached_property, partial
+from functools import cached_property
 from typing import Any, NamedTuple
 from uuid import UUID
 
-from django.db.models import Q, QuerySet
+from django.db.models import BigIntegerField, BooleanField, Case, F, Q, QuerySet, When
 from django.db.models.functions import Coalesce
 from django.http import QueryDict
 from django.urls import reverse
 from django.utils import timezone
 
-from mulin.apps.rounds.models import Channel, Round, Stop
-from mulin.apps.rounds.queries.stops import RELATED, select_open_stops, select_stops
+from mulin.apps.rounds.models import Attempt, Channel, Round, Stop
+from mulin.apps.rounds.queries.stops import (
+    RELATED,
+    RUNNING,
+    UNREACHED,
+    WAY,
+    select_counted_stops,
+)
+from mulin.apps.rounds.rules.chosen_rows import ChosenRows, parse_chosen_rows
 from mulin.apps.rounds.tasks import list_own_stop_ids
 from mulin.core.gate import Viewer
 from mulin.core.parsing import parse_typed_date, parse_uuid
@@ -31,7 +38,14 @@ MISSED = "missed"
 DONE = "done"
 MINE = "mine"
 EVERYBODYS = "all"
-_PARAMETERS = ("grid", "round", "state", "day", "how")
+_PARAMETERS = ("grid", "round", "rows", "state", "day", "how")
+# The second part of `Stop.door_key`.
+_DOORLESS_ID = Case(
+    When(person__place__kind=Kind.DOOR, then=None),
+    When(typed_name="", typed_door="", then="person"),
+    default=-F("pk"),
+    output_field=BigIntegerField(),
+)
 
 
 class DoorStop(NamedTuple):
@@ -40,13 +54,14 @@ class DoorStop(NamedTuple):
     pk: int
     uuid: UUID
     round_id: int
-    outcome: str
+    is_missed: bool
     is_open: bool
+    due_on: date | None
 
 
 @dataclass
 class Door:
-    """A door, shop or building with its stops; `person_id` is set for a resident whose door is not known."""
+    """A door, shop or building with its stops; `person_id` sets apart a target without one (`Stop.door_key`)."""
 
     path: str
     person_id: int | None
@@ -60,10 +75,9 @@ class Door:
     @property
     def state(self) -> str:
         """Whether the door waits for a first knock, was knocked on in vain, or is done."""
-        outcomes = {stop.outcome for stop in self.open_stops}
-        if not outcomes:
+        if not self.open_stops:
             return DONE
-        return MISSED if outcomes == {Stop.Outcome.MISSED} else WAITING
+        return MISSED if all(stop.is_missed for stop in self.open_stops) else WAITING
 
     @property
     def first_stop(self) -> DoorStop:
@@ -74,7 +88,7 @@ class Door:
     @property
     def walking_key(self) -> tuple[list[str], int]:
         """The door's position on the way."""
-        return build_natural_sort_key(self.path), self.person_id or 0
+        return build_natural_sort_key(self.path), abs(self.person_id or 0)
 
 
 def _get_walking_key(stop: Stop) -> tuple[list[str], int]:
@@ -98,80 +112,132 @@ def read_channel(query: QueryDict) -> str:
     return Channel.CALL if query.get("how") == Channel.CALL else Channel.VISIT
 
 
+def _to_flag(condition: Q) -> Case:
+    return Case(When(condition, then=True), default=False, output_field=BooleanField())
+
+
 class Walk:
-    """The doors that a query string selects: the viewer's own, a grid's or everybody's, perhaps for one round."""
+    """The doors that a query string selects: the viewer's own, a grid's or everybody's, perhaps for one round.
+
+    It has the rows that are to be visited, and never those that are to be rung. With `rows` it has exactly the rows
+    that were chosen in a table, whatever was planned for them.
+    """
 
     def __init__(self, viewer: Viewer, query: QueryDict) -> None:
         self.viewer = viewer
         self.query = query
-        self.grid_map = GridMap()
+        self.round_uuid = parse_uuid(query.get("round", ""))
+        self.chosen = parse_chosen_rows(query.get("rows", "")) if query.get("rows") else None
         requested_state = query.get("state", "")
         self.state = requested_state if requested_state in {MISSED, DONE} else WAITING
 
-    def _select_door_stops(self, stops: QuerySet[Stop]) -> QuerySet[Stop]:
-        """Narrow the stops to the round that the query names, if any; pairing rounds have no door pages."""
-        stops = stops.exclude(round__kind=Round.Kind.PAIRING)
-        round_uuid = parse_uuid(self.query.get("round", ""))
-        return stops.filter(round__uuid=round_uuid) if round_uuid else stops
+    @cached_property
+    def _visible_stops(self) -> QuerySet[Stop]:
+        """The stops that have a door's page. A pairing round is completed in the care app instead."""
+        has_no_door = Q(round__kind=Round.Kind.PAIRING) | Q(round__target=Round.Target.FREE)
+        return select_counted_stops(self.viewer).exclude(has_no_door).alias(planned_way=WAY)
 
     @cached_property
-    def _open_stops(self) -> QuerySet[Stop]:
-        return select_open_stops(self.viewer)
-
-    def _list_running_round_ids(self) -> list[int]:
-        return list(self._open_stops.order_by().values_list("round", flat=True).distinct())
-
-    def _select_stops_of_rounds(self, round_ids: list[int], viewer: Viewer) -> QuerySet[Stop]:
-        """Return the rounds' stops, open or done, as the viewer or a colleague sees them."""
-        return self._select_door_stops(select_stops(viewer).filter(round__in=round_ids))
+    def _is_on_walk(self) -> Q:
+        if self.chosen:
+            return RUNNING & Q(pk__in=self.chosen.stop_ids)
+        if self.round_uuid:  # a table for which nothing is planned is walked when it is asked for
+            return RUNNING & Q(round__uuid=self.round_uuid) & ~Q(planned_way=Round.Way.CALL)
+        return RUNNING & Q(planned_way=Round.Way.VISIT)
 
     @cached_property
-    def _own_filter(self) -> Q:
-        """The stops whose handler on 待办 is the viewer."""
-        select = partial(self._select_stops_of_rounds, self._list_running_round_ids())
-        return Q(pk__in=list_own_stop_ids(select, self.viewer, timezone.now()))
+    def _is_open(self) -> Q:
+        if self.chosen is None:
+            return UNREACHED
+        return ~Q(pk__in=_select_attempts_since(self.chosen).exclude(outcome=Attempt.Outcome.MISSED).values("stop"))
+
+    @cached_property
+    def _is_missed(self) -> Q:
+        if self.chosen is None:  # the rows of earlier versions have only an `outcome`
+            return Q(turn_outcome=Stop.Outcome.MISSED) | Q(hand_out=None, outcome=Stop.Outcome.MISSED)
+        return Q(pk__in=_select_attempts_since(self.chosen).values("stop"))
+
+    @cached_property
+    def _everybodys_open_stops(self) -> QuerySet[Stop]:
+        return self._visible_stops.filter(self._is_on_walk, self._is_open)
+
+    @cached_property
+    def _own_open_stop_ids(self) -> list[int]:
+        return list_own_stop_ids(self._everybodys_open_stops, self.viewer, timezone.now())
 
     @cached_property
     def scope(self) -> str:
         """`MINE`, `EVERYBODYS` or a grid's value; the default is `MINE` if the viewer has any doors."""
         if chosen_scope := self.query.get("grid"):
             return chosen_scope
-        has_own_doors = self._select_door_stops(self._open_stops).filter(self._own_filter).exists()
-        return MINE if has_own_doors else EVERYBODYS
+        return MINE if self.chosen is None and self._own_open_stop_ids else EVERYBODYS
 
-    def filter_stops(self, stops: QuerySet[Stop]) -> QuerySet[Stop]:
-        """Narrow the stops of `select_stops` to this walk."""
-        stops = self._select_door_stops(stops)
-        if self.scope == EVERYBODYS:
-            return stops
+    def _filter_by_grid(self, stops: QuerySet[Stop]) -> QuerySet[Stop]:
+        return stops if self.scope == EVERYBODYS else stops.filter(GridMap().build_condition(self.scope, "path"))
+
+    @cached_property
+    def open_stops(self) -> QuerySet[Stop]:
+        """The stops of this walk that are still to be visited."""
         if self.scope == MINE:
-            return stops.filter(self._own_filter)
-        return stops.filter(self.grid_map.build_condition(self.scope, "path"))
+            return self._everybodys_open_stops.filter(pk__in=self._own_open_stop_ids)
+        return self._filter_by_grid(self._everybodys_open_stops)
+
+    def _build_asked_filter(self, way: str) -> Q:
+        """Match the stops to ask about at a door: this walk's, and all others that wait to be contacted in a way."""
+        is_waiting = RUNNING & UNREACHED & Q(planned_way__in={way, Round.Way.VISIT} - {Round.Way.NONE})
+        if self.chosen or self.round_uuid:
+            return is_waiting | (self._is_on_walk & self._is_open)
+        return is_waiting
+
+    def select_asked_stops(self) -> QuerySet[Stop]:
+        """Return the stops that a visit to their door serves, whoever handles them."""
+        return self._visible_stops.filter(self._build_asked_filter(Round.Way.VISIT))
+
+    def list_stops_at_door(self, stop: Stop) -> list[Stop]:
+        """Return this stop and those of all running tables at its door, annotated with `is_asked`."""
+        is_this_stop = Q(pk=stop.pk)
+        stops = self._visible_stops.filter((build_door_filter(stop) & Q(round__closed_at=None)) | is_this_stop)
+        is_asked = self._build_asked_filter(stop.way)
+        if stop.round.closed_at is None:  # the stop that was opened is asked again even if it is done
+            is_asked |= is_this_stop
+        return sort_stops_at_door(stops.annotate(is_asked=_to_flag(is_asked)).select_related(*RELATED))
 
     def list_doors(self) -> list[Door]:
-        """Return the doors of the rounds that are under way."""
-        stops = self.filter_stops(self._select_stops_of_rounds(self._list_running_round_ids(), self.viewer))
-        home_kind = Coalesce("person__place__kind", "place__kind")
-        columns: list[Any] = ["pk", "uuid", "round_id", "outcome", "is_open", "path", "person", home_kind]
-        rows = stops.order_by("pk").values_list(*columns)
+        """Return the doors, open or done, of the rounds that are under way."""
+        stops = self._visible_stops.filter(self._is_on_walk)
+        if not (self.chosen or self.round_uuid):
+            round_ids = self._everybodys_open_stops.values_list("round", flat=True).distinct()
+            stops = stops.filter(round__in=list(round_ids))
+
+        if self.scope == MINE:
+            return self._load_doors(stops.filter(pk__in=list_own_stop_ids(stops, self.viewer, timezone.now())))
+        return self._load_doors(self._filter_by_grid(stops))
+
+    def list_open_doors(self) -> list[Door]:
+        """Return the doors that are still to be visited."""
+        return self._load_doors(self.open_stops)
+
+    def _load_doors(self, stops: QuerySet[Stop]) -> list[Door]:
+        flags = [_to_flag(self._is_missed), _to_flag(self._is_open)]
+        due_on = Coalesce("hand_out__due_on", "round__due_on")
+        columns: list[Any] = ["path", _DOORLESS_ID, "pk", "uuid", "round_id", *flags, due_on]
 
         doors: dict[tuple[str, int | None], Door] = {}
-        for pk, uuid, round_id, outcome, is_open, path, person_id, place_kind in rows:
-            doorless_person_id = None if place_kind == Kind.DOOR else person_id
-            door = doors.setdefault((path, doorless_person_id), Door(path, doorless_person_id))
-            door.stops.append(DoorStop(pk, uuid, round_id, outcome, is_open))
+        for path, doorless_id, *stop_values in stops.order_by("pk").values_list(*columns):
+            door = doors.setdefault((path, doorless_id), Door(path, doorless_id))
+            door.stops.append(DoorStop(*stop_values))
         return sorted(doors.values(), key=lambda door: door.walking_key)
 
     def count_waiting_doors(self) -> int:
-        """Count the places that nobody has knocked on yet."""
-        waiting_stops = self.filter_stops(self._open_stops).exclude(outcome=Stop.Outcome.MISSED)
-        return waiting_stops.values("path").distinct().count()  # type: ignore[misc]
+        """Count the doors that nobody has knocked on yet."""
+        columns: list[Any] = ["path", _DOORLESS_ID]
+        return self.open_stops.exclude(self._is_missed).values_list(*columns).distinct().count()
 
     def find_next_door(self, after: Stop) -> Door | None:
         """Return the next door on the way that is in the state being worked through."""
         position = _get_walking_key(after)
         state = MISSED if self.state == MISSED else WAITING  # a finished door leads on to a waiting one
-        doors_ahead = (door for door in self.list_doors() if door.state == state and door.walking_key > position)
+        doors_ahead = (door for door in self.list_open_doors() if door.state == state and door.walking_key > position)
         return next(doors_ahead, None)
 
     def build_query(self, **changes: object) -> dict[str, str]:
@@ -188,18 +254,21 @@ class Walk:
         return reverse("rounds:door", args=[stop_uuid], query=self.build_query(**changes))
 
 
-def list_stops_at_door(stop: Stop, viewer: Viewer) -> list[Stop]:
-    """Return the stops at the same door as this one, of all rounds that were not closed, and this one in any case."""
+def _select_attempts_since(chosen: ChosenRows) -> QuerySet[Attempt]:
+    return Attempt.objects.filter(pk__gt=chosen.last_attempt_id, from_table=False)
+
+
+def build_door_filter(stop: Stop) -> Q:
+    """Return a `Q` for the stops at the same door as this one."""
+    if stop.is_unmatched:
+        return Q(pk=stop.pk)
+
     place_id, doorless_person_id = stop.door_key
     if doorless_person_id:
-        at_door = Q(person=doorless_person_id)
-    elif stop.home.kind == Kind.DOOR:
-        at_door = Q(place=place_id) | Q(person__in=stop.home.people.values("pk"))
-    else:  # a building
-        at_door = Q(place=place_id)
-
-    stops = select_stops(viewer).filter((at_door & Q(round__closed_at=None)) | Q(pk=stop.pk))
-    return sort_stops_at_door(stops.exclude(round__kind=Round.Kind.PAIRING).select_related(*RELATED))
+        return Q(person=doorless_person_id)
+    if stop.home.kind == Kind.DOOR:
+        return Q(place=place_id) | Q(person__in=stop.home.people.values("pk"))
+    return Q(place=place_id)  # a building
 
 
 def sort_stops_at_door(stops: Iterable[Stop]) -> list[Stop]:
@@ -210,7 +279,7 @@ def sort_stops_at_door(stops: Iterable[Stop]) -> list[Stop]:
         age_order: tuple[int, ...] = ()
         if stop.person:
             age_order = (stop.person.birth_year or date.max.year, stop.person.pk)  # an unknown year last
-        return is_of_place, age_order, stop.round.due_on, stop.pk
+        return is_of_place, age_order, stop.due_on or date.max, stop.pk
 
     return sorted(stops, key=get_position)
 

@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from datetime import date, datetime
 from typing import Any
 
-from django.db.models import BooleanField, Case, Exists, F, OuterRef, Q, QuerySet, When
+from django.db.models import BooleanField, Case, F, Q, QuerySet, When
 from django.db.models.functions import Coalesce
 from django.utils import timezone
 from django.utils.translation import gettext_noop
@@ -29,50 +29,55 @@ from mulin.core.places.models import Place
 
 PURPOSE = gettext_noop("上门走访和日常服务")
 SETTLED = (Stop.Outcome.REACHED, Stop.Outcome.SKIPPED)
-RELATED = ("round", "person__place", "place", "noted_place", "household")
+RELATED = ("round", "person__place", "place", "noted_place", "household", "hand_out")
+STAYING = ("", Stop.Change.JOINED, Stop.Change.MOVED)
+DEPARTED = (Stop.Change.LEFT, Stop.Change.DIED, Stop.Change.MERGED)
+
+_LIVES_HERE = Q(person__place_path__startswith=F("round__place_path"))
+_IS_PRESENT = Q(person=None) | (Q(person__left_on=None) & _LIVES_HERE)
+_IS_SETTLED = Q(outcome__in=SETTLED)
+_IS_ENDED = Q(round__closed_at__isnull=False)
+# What was handed out, and what was completed on a fixed list, has happened whoever leaves afterwards.
+_IS_ON_RECORD = Q(change__in=DEPARTED) & (Q(receipt_count__gt=0) | (_IS_SETTLED & Q(round__selection=None)))
+COUNTED = (Q(change__in=STAYING) & (_IS_SETTLED | _IS_ENDED | _IS_PRESENT)) | _IS_ON_RECORD
+
+# As in `Stop.home`, somebody who has moved to another community stays where she was tried.
+PATH = Case(
+    When(_LIVES_HERE, then="person__place_path"),
+    default=Coalesce("place__path", "noted_place__path", "person__place_path"),
+)
+WAY = Coalesce("hand_out__way", "round__way")
+
+# These narrow the stops of `select_stops`. A row waits until its person is reached, whether that completes it or not.
+RUNNING = Q(round__closed_at=None, change__in=STAYING)
+UNREACHED = ~Q(turn_outcome=Stop.Outcome.REACHED) & (Q(hand_out__isnull=False) | ~_IS_SETTLED)
+_IS_PLANNED = ~Q(round__way=Round.Way.NONE) & ~Q(round__target=Round.Target.FREE)
+WAITING = RUNNING & UNREACHED & (Q(hand_out__isnull=False) | _IS_PLANNED)
 
 
-def _build_present_filter() -> Q:
-    """Return a `Q` for the stops whose person or household has not left the round's community."""
-    members = list_current_residents().filter(household=OuterRef("household"), place=OuterRef("place"))
-    is_place_target_present = Q(person=None) & (Q(household=None) | Exists(members))
-    is_person_present = Q(person__left_on=None, person__place_path__startswith=F("round__place_path"))
-    return is_place_target_present | is_person_present
+def select_counted_stops(viewer: Viewer, purpose: str = "list", *, left_since: Collection[int] = ()) -> QuerySet[Stop]:
+    """Return the visible rows that count, annotated with their place's `path`.
+
+    A row that has left the counts is returned only if its key is in `left_since` (see `list_stops_left_since`).
+    """
+    is_counted = COUNTED | Q(pk__in=left_since) if left_since else COUNTED
+    stops = Stop.objects.filter(is_counted, person__merged_into=None)
+    return gate.filter_visible(stops.annotate(path=PATH), viewer, purpose)
 
 
 def select_stops(viewer: Viewer, purpose: str = "list", *, left_since: Collection[int] = ()) -> QuerySet[Stop]:
-    """Return the visible stops, annotated with their place's `path` and with `is_open`.
-
-    A stop is one target of a round, such as a person or a door, and is open while there is something to do at it. A
-    target that has left the community is returned only if its stop is settled or partly done, or if its key is in
-    `left_since` (see `list_stops_left_since`).
-    """
-    is_present = _build_present_filter()
-    if left_since:
-        is_present |= Q(pk__in=left_since)
+    """Return the rows of `select_counted_stops`, annotated with `is_open`: the row is not complete."""
     # A PAIRING round finds out who needs a helper. That is answered for anybody who has been registered for care at
     # some time since the round was made, so such a stop needs no visit.
     is_care_recipient = profile.build_care_recipient_filter("person", "round__made_at")
     is_looked_after = Q(round__kind=Round.Kind.PAIRING) & is_care_recipient
-    is_open = Case(
-        When(Q(outcome__in=SETTLED) | is_looked_after, then=False),
-        When(is_present, then=True),
-        default=False,
-        output_field=BooleanField(),
-    )
-
-    stops = Stop.objects.filter(Q(outcome__in=(*SETTLED, Stop.Outcome.PARTIAL)) | is_present, person__merged_into=None)
-    # As in `Stop.home`, somebody who has moved to another community stays where she was tried.
-    path = Case(
-        When(person__place_path__startswith=F("round__place_path"), then="person__place_path"),
-        default=Coalesce("noted_place__path", "person__place_path", "place__path"),
-    )
-    return gate.filter_visible(stops.annotate(path=path, is_open=is_open), viewer, purpose)
+    is_open = Case(When(_IS_SETTLED | is_looked_after, then=False), default=True, output_field=BooleanField())
+    return select_counted_stops(viewer, purpose, left_since=left_since).annotate(is_open=is_open)
 
 
 def select_open_stops(viewer: Viewer) -> QuerySet[Stop]:
     """Return the stops at which something is still to be done, of the rounds that were not closed."""
-    return select_stops(viewer).filter(round__closed_at=None).filter(Q(is_open=True))
+    return select_stops(viewer).filter(RUNNING, Q(is_open=True))
 
 
 def build_resident_filter(person: Person, prefix: str = "") -> Q:
@@ -82,7 +87,8 @@ def build_resident_filter(person: Person, prefix: str = "") -> Q:
         return of_person
 
     of_household = Q((f"{prefix}household", None)) | Q((f"{prefix}household", person.household_id))
-    return of_person | (Q((f"{prefix}place", person.place_id)) & of_household)
+    of_former_family = Q((f"{prefix}change__in", DEPARTED))  # the next family at a door may get the same household
+    return of_person | (Q((f"{prefix}place", person.place_id)) & of_household & ~of_former_family)
 
 
 def find_kept_stop(stop: Stop) -> Stop:
@@ -133,10 +139,13 @@ def _load_residents_by_door(
     """Return by door those who live there, or did on a day, each with the key of their household; the eldest first."""
     eldest_first = (F("birth_year").asc(nulls_last=True), "pk")
     residents = defaultdict[int, list[tuple[Person, int | None]]](list)
+    if not door_ids:
+        return residents
+
     if day is None or day >= to_local_date(timezone.now()):
         for person in list_current_residents().filter(place__in=door_ids).order_by(*eldest_first):
             residents[person.place_id].append((person, person.household_id))
-    elif door_ids:
+    else:
         doors = _map_former_doors(door_ids)
         homes = _load_homes_on(day, Q(place__in=list(doors)))
         for person in Person.objects.filter(pk__in=homes).order_by(*eldest_first):
@@ -160,13 +169,15 @@ def load_people_at_stops(stops: Sequence[Stop], day: date | None = None) -> dict
         people_by_stop[stop.pk] = [
             person for person, household_id in residents if stop.household_id in {None, household_id}
         ]
+
+    if day:  # a household that has moved did not live at its present door then
+        people_by_stop |= load_people_at_stops([stop for stop in stops if stop.has_household_moved])
     return people_by_stop
 
 
 def list_stops_left_since(round_: Round, day: date) -> set[int]:
     """Return the keys of a round's stops whose person or household was there on a day, and has died or left since."""
-    present_stops = round_.stops.filter(_build_present_filter())
-    stops = list(round_.stops.exclude(pk__in=present_stops.values("pk")).select_related(*RELATED))
+    stops = list(round_.stops.filter(Q(change__in=DEPARTED) | ~_IS_PRESENT).select_related(*RELATED))
     people = load_people_at_stops(stops, day)
 
     person_ids = [stop.person_id for stop in stops if stop.person_id]
@@ -189,7 +200,13 @@ def locate_visits(days: Mapping[Stop, date]) -> dict[Stop, Place]:
         if stop.person_id
     }
     places = locate_acts(list(acts.values()))
-    return {stop: places[acts[stop]] if stop in acts else stop.home for stop in days}
+    return {stop: places[acts[stop]] if stop in acts else _get_door_on(stop, day) for stop, day in days.items()}
+
+
+def _get_door_on(stop: Stop, day: date) -> Place:
+    """Return the place of a stop without a person; a household's is its first door until its move was entered."""
+    is_before_move = stop.changed_at is not None and day < to_local_date(stop.changed_at)
+    return stop.noted_place if stop.noted_place and is_before_move else stop.home
 
 
 def log_round_access(people: Iterable[Person], viewer: Viewer, now: datetime) -> None:

@@ -4,13 +4,33 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
+from datetime import datetime, timedelta
 from functools import cached_property
 
+from django.utils.translation import gettext as _
+
 from mulin.apps.rounds.models import Answer, Attempt, Channel, Round, Stop
-from mulin.apps.rounds.rules.consequences import RECEIVED, Consequence
+from mulin.apps.rounds.rules.consequences import Consequence
 from mulin.apps.rounds.rules.questions import RoundQuestion
+from mulin.core.dates import start_of_day, to_local_date
+from mulin.core.refusals import require
 
 UNRESOLVED = (Answer.State.CONFLICT, Answer.State.REFUSED)
+NOON = timedelta(hours=12)  # the time of a visit that is typed in from paper
+
+
+def require_running(round_: Round) -> None:
+    """Refuse a change to a table that has ended."""
+    require(round_.closed_at is None, _("本表已结束，不能修改。如需修改，请先重新开启。"))
+
+
+def is_receipt(round_: Round, answer: Answer) -> bool:
+    """Return whether an answer says that something was handed out."""
+    return any(
+        Consequence.RECEIPT in question.list_consequences(answer.value)
+        for question in round_.questions
+        if question.receipts and question.key == answer.question
+    )
 
 
 @dataclass(frozen=True)
@@ -31,7 +51,9 @@ class StopProgress:
     @cached_property
     def receipts(self) -> list[Answer]:
         """The answers that say that something was handed out, one for each attempt."""
-        receipt_by_attempt = {answer.attempt_id: answer for answer in self.answers if answer.value == RECEIVED}
+        receipt_by_attempt = {
+            answer.attempt_id: answer for answer in self.answers if is_receipt(self.stop.round, answer)
+        }
         return list(receipt_by_attempt.values())
 
     @property
@@ -50,17 +72,26 @@ class StopProgress:
             if not question.optional and question.key not in settled_keys
         ]
 
+    @property
+    def is_complete(self) -> bool:
+        """Whether the required columns are filled, and no cell has an option that counts as unfinished."""
+        cells = self.latest_answers
+        answered_questions = (
+            question for question in self.stop.round.questions if question.unfinished and question.key in cells
+        )
+        is_unfinished = any(
+            Consequence.UNFINISHED in question.list_consequences(cells[question.key].value)
+            for question in answered_questions
+        )
+        return not self.open_questions and not is_unfinished
+
     def list_answers(self, attempt: Attempt) -> list[Answer]:
         """Return the answers that were given at one attempt."""
         return [answer for answer in self.answers if answer.attempt_id == attempt.pk]
 
     def needs_help(self, attempt: Attempt) -> bool:
         """Return whether an answer at this attempt calls for help."""
-        values = {answer.question: answer.value for answer in self.list_answers(attempt)}
-        return any(
-            Consequence.HELP in question.list_consequences(values.get(question.key, ""))
-            for question in self.stop.round.questions
-        )
+        return any(answer.calls_for_help for answer in self.list_answers(attempt))
 
     @property
     def outcome(self) -> str:
@@ -68,18 +99,48 @@ class StopProgress:
         outcomes = {attempt.outcome for attempt in self.attempts}
         was_reached = Attempt.Outcome.REACHED in outcomes
 
-        if was_reached and not self.open_questions:
+        if was_reached and self.is_complete:
             return Stop.Outcome.REACHED
         if Attempt.Outcome.SKIPPED in outcomes:
             return Stop.Outcome.SKIPPED
         if was_reached:
             return Stop.Outcome.PARTIAL
-        if not outcomes:
+        return self._name_failure(self.attempts)
+
+    def _name_failure(self, failed_attempts: Sequence[Attempt]) -> str:
+        if not failed_attempts:
             return ""
 
-        was_only_called = all(attempt.channel == Channel.CALL for attempt in self.attempts)
-        is_visit_owed = was_only_called and self.stop.round.kind != Round.Kind.CALL
+        was_only_called = all(attempt.channel == Channel.CALL for attempt in failed_attempts)
+        is_visit_owed = was_only_called and self.stop.way != Round.Way.CALL
         return Stop.Outcome.UNANSWERED if is_visit_owed else Stop.Outcome.MISSED
+
+    def _is_in_turn(self, at: datetime) -> bool:
+        """Return whether something happened since the row was last handed out; a paper of that day counts."""
+        hand_out = self.stop.hand_out
+        if hand_out is None:
+            return True
+        return at > hand_out.made_at or at == start_of_day(to_local_date(hand_out.made_at)) + NOON
+
+    def _ends_turn(self, attempt: Attempt) -> bool:
+        """Return whether an attempt met the person, got every answer from somebody else, or called the visit off."""
+        if attempt.outcome == Attempt.Outcome.REACHED:
+            return attempt.channel != Channel.NOTED or not self.open_questions
+        return attempt.outcome == Attempt.Outcome.SKIPPED
+
+    def _was_completed_in_turn(self) -> bool:
+        questions = self.stop.round.questions
+        deciding_keys = {question.key for question in questions if question.unfinished or not question.optional}
+        deciding_answers = (answer for key, answer in self.latest_answers.items() if key in deciding_keys)
+        return self.is_complete and any(self._is_in_turn(answer.at) for answer in deciding_answers)
+
+    @property
+    def turn_outcome(self) -> str:
+        """What came of contacting the target since it was last handed out; REACHED if nobody need try again."""
+        attempts = [attempt for attempt in self.attempts if not attempt.from_table and self._is_in_turn(attempt.at)]
+        if any(map(self._ends_turn, attempts)) or self._was_completed_in_turn():
+            return Stop.Outcome.REACHED
+        return self._name_failure([attempt for attempt in attempts if attempt.outcome == Attempt.Outcome.MISSED])
 
     @property
     def lacks_contact(self) -> bool:

@@ -1,0 +1,113 @@
+"""What the roll has changed in a table: one line above its rows, and the list behind 查看."""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta
+from functools import partial
+from typing import NamedTuple
+
+from django.db.models import Count, Q, QuerySet
+from django.http import HttpResponse
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from mulin.apps.rounds.actions.rounds import MOST_STOPS
+from mulin.apps.rounds.models import Round, Stop
+from mulin.apps.rounds.policies import RESULTS
+from mulin.apps.rounds.queries.roll_values import describe_answers, get_asked_facts
+from mulin.apps.rounds.queries.stops import COUNTED, RELATED, STAYING, load_progress, log_round_access
+from mulin.core import gate
+from mulin.core.dates import to_local_date
+from mulin.core.gate import Viewer
+from mulin.core.web.pages import Request
+from mulin.core.workbench import Column, Link, Listing, serve_list
+
+RECENT = timedelta(days=7)
+
+
+class ChangedRow(NamedTuple):
+    """A row that joined, moved or left, with its cells in words."""
+
+    stop: Stop
+    effect: str
+    answers: str
+
+
+def _select_changed_stops(round_: Round, viewer: Viewer) -> QuerySet[Stop]:
+    return gate.filter_visible(round_.stops.exclude(change="").filter(person__merged_into=None), viewer, RESULTS)
+
+
+def _name_effect(change: str, *, is_counted: bool) -> str:
+    if change == Stop.Change.JOINED:
+        return _("已加入本表")
+    if change == Stop.Change.MOVED:
+        return _("门牌已更新")
+    return _("已有结果，仍计入") if is_counted else _("不再计入")
+
+
+def describe_row_changes(round_: Round, viewer: Viewer, now: datetime) -> str:
+    """Return what changed in a table's rows in the last week, or else how many changed before; "" if none did."""
+    is_recent = Q(changed_at__gte=now - RECENT)
+    groups = _select_changed_stops(round_, viewer).values_list("change")
+    counts = groups.annotate(
+        total=Count("pk"), recent=Count("pk", filter=is_recent), counted=Count("pk", filter=is_recent & COUNTED)
+    )
+
+    clauses = []
+    changed_count = 0
+    for change, total, recent, counted in sorted(counts, key=lambda group: Stop.Change.values.index(group[0])):
+        changed_count += total
+        for count, is_counted in ((recent - counted, False), (counted, True)):
+            if count:
+                words = {"n": count, "unit": round_.get_target_display(), "change": Stop.Change(change).label}
+                words["effect"] = _name_effect(change, is_counted=is_counted)
+                clauses.append(_("%(n)s %(unit)s%(change)s，%(effect)s") % words)
+
+    sentences = []
+    if clauses:
+        sentences.append(_("近 7 天名单变动：%(changes)s。") % {"changes": _("；").join(clauses)})
+    elif changed_count:
+        sentences.append(_("建表以来名单变动：%(n)s 行。") % {"n": changed_count})
+    if round_.selection is not None and round_.stops.filter(change__in=STAYING, deleted_at=None).count() >= MOST_STOPS:
+        sentences.append(_("本表已满 %(n)s 行，新符合条件的对象不再加入。") % {"n": MOST_STOPS})
+    return " ".join(sentences)
+
+
+def _build_changed_rows(round_: Round, viewer: Viewer, stops: list[Stop]) -> list[ChangedRow]:
+    log_round_access((stop.person for stop in stops if stop.person), viewer, timezone.now())
+    facts = get_asked_facts(round_.questions)
+    progress = load_progress(stops)
+    counted_ids = set(Stop.objects.filter(COUNTED, pk__in=progress).values_list("pk", flat=True))
+    return [
+        ChangedRow(
+            stop,
+            _name_effect(stop.change, is_counted=stop.pk in counted_ids),
+            describe_answers(round_, progress[stop.pk].latest_answers.values(), facts),
+        )
+        for stop in stops
+    ]
+
+
+def list_row_changes(request: Request, round_: Round) -> HttpResponse:
+    """List the rows that joined a table, moved or left it, the latest first."""
+    stops = _select_changed_stops(round_, request.viewer).select_related(*RELATED)
+    columns = [
+        Column(_("门牌"), lambda row: row.stop.door_title),
+        Column(_("名单变动"), lambda row: row.stop.get_change_display()),
+        Column(_("结果"), "effect"),
+        Column(_("登记日期"), lambda row: row.stop.changed_at and to_local_date(row.stop.changed_at)),
+        Column(_("已填内容"), "answers"),
+    ]
+    if round_.target == Round.Target.PEOPLE:
+        columns.insert(0, Column(_("姓名"), lambda row: row.stop.title))
+
+    listing = Listing(
+        title=_("名单变动"),
+        parent=Link(round_.title, reverse("rounds:round", args=[round_.uuid])),
+        rows=stops.order_by("-changed_at", "pk"),
+        prepare=partial(_build_changed_rows, round_, request.viewer),
+        columns=columns,
+        empty=_("名单暂无变动"),
+    )
+    return serve_list(request, listing)
