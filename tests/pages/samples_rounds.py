@@ -101,6 +101,7 @@ for _kind in ("welfare", "call", "pairing"):
     page("rounds:round", partial(name_round, _kind), sign_in=as_worker, desk=True)
 page("rounds:round", partial(name_round, "check"), query="?print=1", sign_in=as_worker)
 page("rounds:list", sign_in=as_worker, desk=True)
+page("rounds:import", sign_in=as_worker, desk=True)
 page("rounds:doors", create_stops, sign_in=as_worker, desk=True)
 page("rounds:door", name_stop, sign_in=as_worker, desk=True)
 page("rounds:link", partial(name_round, "welfare"), sign_in=as_worker, desk=True)

@@ -10,14 +10,16 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import partial
 
-from mulin.apps.rounds.actions import attempts, cell_undo, corrections, replies, rounds
+from mulin.apps.rounds.actions import attempts, cell_undo, corrections, imports, matching, replies, rounds
 from mulin.apps.rounds.actions.answers import AnswerInput
 from mulin.apps.rounds.actions.attempts import DoorVisit, StopInput, VisitTime
 from mulin.apps.rounds.actions.rounds import RoundTerms
 from mulin.apps.rounds.models import Answer, Attempt, Reply, Round
+from mulin.apps.rounds.queries.import_plan import RowChange
 from mulin.apps.rounds.queries.targets import Target, TargetList
 from mulin.apps.rounds.rules.kinds import TEMPLATES
 from mulin.apps.rounds.rules.questions import RoundQuestion
+from mulin.core.places.queries import get_community_path
 from tests.actions.scenarios import Scene, who_may
 
 WORKER = "care.work"
@@ -93,6 +95,16 @@ def test_answering(s: Scene) -> None:
 
     do(corrections.set_answer, **cell, value="不愿回答")
     do(attempts.record_stop_met, stop=stop)
+
+
+@who_may({imports.import_table: WORKER, imports.update_table: WORKER, matching.match_rows: WORKER})
+def test_importing(s: Scene) -> None:
+    do = partial(s.do, by=s.worker)
+    target = build_target(s)
+    path = get_community_path(target.path)
+    round_ = do(imports.import_table, community_path=path, target_kind="people", terms=build_terms(s), rows=[])
+    do(imports.update_table, round_=round_, questions=[], rows=[RowChange(target, [])])
+    do(matching.match_rows, round_=round_, targets={round_.stops.get(): target})
 
 
 @who_may(

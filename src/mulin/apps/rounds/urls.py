@@ -3,7 +3,7 @@
 from django.urls import path
 
 from mulin.apps.rounds import views
-from mulin.apps.rounds.desk import door, doors, offline, replies, round_actions, rounds, starting, table
+from mulin.apps.rounds.desk import door, doors, importing, offline, replies, round_actions, rounds, starting, table
 
 app_name = "rounds"
 urlpatterns = [
@@ -11,6 +11,7 @@ urlpatterns = [
     path("rounds/<uuid:uuid>/", views.reply_by_card, name="reply_by_card"),
     path("rounds/link/<slug:code>/", views.reply_by_link, name="reply_by_link"),
     path("desk/rounds/", rounds.list_rounds, name="list"),
+    path("desk/rounds/import/", importing.import_sheet, name="import"),
     path("desk/rounds/new/<slug:kind>/", starting.start_round, name="new"),
     path("desk/rounds/<uuid:uuid>/", table.show_round, name="round"),
     path("desk/rounds/<uuid:uuid>/link/", round_actions.show_group_link, name="link"),

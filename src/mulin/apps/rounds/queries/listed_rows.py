@@ -62,6 +62,12 @@ class ListedRow:
         """The name with the door."""
         return f"{self.name} {self.door}".strip()
 
+    def find_candidate(self, answer: str) -> Candidate | None:
+        """Return the candidate whom a form's value chooses."""
+        if not answer:
+            return None
+        return next((candidate for candidate in self.candidates if candidate.choice[0] == answer), None)
+
     def build_target(self, community: Place) -> Target:
         """Return the line's match, or else a target that keeps what was written."""
         if self.match:

@@ -1,0 +1,173 @@
+"""The page on which a file or pasted text becomes a table, or updates one, after a preview."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from pathlib import PurePath
+from typing import Any, cast
+
+from django.contrib import messages
+from django.http import HttpResponse
+from django.shortcuts import redirect, render
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from mulin.apps.rounds.actions.imports import import_table, update_table
+from mulin.apps.rounds.actions.rounds import LONGEST_TITLE
+from mulin.apps.rounds.desk.import_preview import build_preview_context
+from mulin.apps.rounds.forms.imports import PreviewFields, SourceForm
+from mulin.apps.rounds.forms.terms import TermsForm
+from mulin.apps.rounds.models import ROUND_PERMISSION, Round
+from mulin.apps.rounds.queries.import_plan import ImportPlan
+from mulin.apps.rounds.queries.import_sources import ImportSource, read_source
+from mulin.apps.rounds.queries.stops import load_people_at_stops, log_round_access
+from mulin.apps.rounds.queries.update_plan import UpdatePlan
+from mulin.apps.rounds.rules.imported_cells import MOST_ROWS
+from mulin.apps.rounds.rules.progress import require_running
+from mulin.apps.rounds.rules.questions import MOST_COLUMNS
+from mulin.core import gate
+from mulin.core.dates import to_local_date
+from mulin.core.forms.fields import TokenForm
+from mulin.core.gc_tuning import reduce_garbage_collection
+from mulin.core.parsing import parse_uuid
+from mulin.core.people.matching.resolver import Scope
+from mulin.core.places.queries import list_permitted_communities
+from mulin.core.records.idempotency import is_form_token_used
+from mulin.core.refusals import Question, require
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import INVALID_FORM_STATUS, refusal_as_form_error
+from mulin.core.workbench import Action, ActionSubject, Link, get_posted_action, serve_action
+
+STORE = "store"
+
+
+class ImportPreview:
+    """One request's reading of a source, which is shown or stored."""
+
+    def __init__(self, request: Request, source: ImportSource, round_: Round | None) -> None:
+        self.request = request
+        self.source = source
+        self.sealed_source = source.seal()
+        self.round = round_
+        self.now = timezone.now()
+
+        communities = list_permitted_communities(request.viewer, ROUND_PERMISSION, ended=bool(round_))
+        self.communities = list(communities.filter(path=round_.place_path) if round_ else communities)
+        require(self.communities, _("请先添加社区。"))
+        communities_by_path = {community.path: community for community in self.communities}
+        self.community = communities_by_path.get(request.POST.get("community", ""), self.communities[0])
+
+        self.reading = {
+            "community": self.community.path,
+            "sheet": request.POST.get("sheet", source.sheet_names[0]),
+            "headings": request.POST.get("headings", ""),
+        }
+        self.read_as = " ".join(self.reading.values())
+        self.plan = self._build_plan()
+
+    def _build_plan(self) -> ImportPlan:
+        scope = Scope(self.request.viewer, self.community.path)
+        sheet = read_source(self.source, scope, sheet_name=self.reading["sheet"], headings=self.reading["headings"])
+
+        # What was chosen for the columns and rows of one sheet says nothing about another.
+        choices = self.request.POST.dict() if self.request.POST.get("read_as") == self.read_as else {}
+        today = to_local_date(self.now)
+        if self.round:
+            return UpdatePlan(sheet, self.round, self.request.viewer, today, choices)
+        return ImportPlan(sheet, self.community, scope, today, choices)
+
+    def _build_form(self) -> TokenForm:
+        form_class = TokenForm if self.round else TermsForm
+        if get_posted_action(self.request) == STORE:
+            return form_class(self.request.POST)
+
+        title = PurePath(self.source.name).stem[:LONGEST_TITLE]
+        typed_terms = {name: value for name, value in self.request.POST.items() if name != "key"}
+        return form_class(initial={"title": title, **typed_terms})
+
+    def _require_reviewed_plan(self) -> None:
+        problems = self.plan.list_problems()
+        require(not problems, " ".join(problems))
+        if not self.plan.choices or self.request.POST.get("digest") != self.plan.compute_digest():
+            raise Question(_("预览内容有变化，请核对后再次提交。"))
+
+    def _store(self, form: TokenForm) -> HttpResponse:
+        plan = self.plan
+        key = form.cleaned_data["key"]
+        is_repeated = is_form_token_used(key)
+        if not is_repeated:
+            self._require_reviewed_plan()
+
+        arguments: dict[str, Any] = {
+            "rows": plan.list_changes(),
+            "by": self.request.viewer,
+            "now": self.now,
+            "key": key,
+        }
+        if isinstance(plan, UpdatePlan):
+            round_ = plan.round
+            update_table(round_=round_, questions=plan.new_questions, **arguments)
+        else:
+            terms = replace(cast("TermsForm", form).read_terms(), questions=plan.list_questions())
+            round_ = import_table(community_path=self.community.path, target_kind=plan.target, terms=terms, **arguments)
+
+        messages.success(self.request, _("此前已提交，未重复导入。") if is_repeated else _("已导入，未改动居民档案。"))
+        if round_.doubts.filter(made_at=self.now).exists():
+            messages.warning(self.request, _("所填内容可能涉及不得登记的信息，将由另一位同事复核。"))
+        return redirect("rounds:round", round_.uuid)
+
+    def _log_shown_rows(self, plan: UpdatePlan) -> None:
+        stops = [plan.stops[plan.pairs[position]] for position in plan.changed_cells]
+        people = [person for residents in load_people_at_stops(stops).values() for person in residents]
+        log_round_access(people, self.request.viewer, self.now)
+
+    def respond(self) -> HttpResponse:
+        """Store the plan if the user asks for that and has seen it, or else show it."""
+        form = self._build_form()
+        if form.is_valid():
+            with refusal_as_form_error(form):
+                return self._store(form)
+
+        if isinstance(self.plan, UpdatePlan):
+            self._log_shown_rows(self.plan)
+        fields = PreviewFields(self.plan, self.source.sheet_names, self.communities, self.reading)
+        context = {**build_preview_context(self.plan, fields), "preview": self, "round": self.round, "form": form}
+        return render(self.request, "rounds/import.html", context, status=INVALID_FORM_STATUS if form.errors else 200)
+
+
+def _find_updated_round(request: Request) -> Round | None:
+    if "round" not in request.GET:
+        return None
+    return gate.get_visible_or_404(Round.objects.all(), request.viewer, "read", uuid=parse_uuid(request.GET["round"]))
+
+
+@declare_page_access(verb=ROUND_PERMISSION, post=True)
+def import_sheet(request: Request) -> HttpResponse:
+    """Ask for a source and preview it as a new table, or as changes to the table in `?round=`."""
+    round_ = _find_updated_round(request)
+
+    def respond(form: SourceForm) -> HttpResponse:
+        if round_:
+            require_running(round_)
+        sealed_source = request.POST.get("source")
+        source = ImportSource.unseal(sealed_source) if sealed_source else form.read_source()
+        with reduce_garbage_collection():
+            return ImportPreview(request, source, round_).respond()
+
+    tables = Link(_("登记表"), reverse("rounds:list"))
+    if round_:
+        subject = ActionSubject(title=round_.title, url=reverse("rounds:round", args=[round_.uuid]), parent=tables)
+    else:
+        subject = ActionSubject(title=tables.label, url=tables.href)
+
+    note = _("最多 %(rows)s 行、%(columns)s 列。确认预览后才会保存，不改动居民档案。")
+    action = Action(
+        _("用 Excel 更新本表") if round_ else _("导入现有表格"),
+        respond,
+        SourceForm,
+        note=note % {"rows": MOST_ROWS, "columns": MOST_COLUMNS},
+        success="",
+        button=_("预览"),
+    )
+    return serve_action(request, subject, action)

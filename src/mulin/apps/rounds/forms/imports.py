@@ -1,0 +1,113 @@
+"""The forms of an import: choosing a source, correcting how it was read, and matching rows later."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from django import forms
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from mulin.apps.rounds.models import Round, Stop
+from mulin.apps.rounds.queries.import_plan import ImportPlan
+from mulin.apps.rounds.queries.import_sources import FIRST_LINE, NO_HEADINGS, ImportSource
+from mulin.apps.rounds.queries.listed_rows import ListedRow
+from mulin.apps.rounds.queries.targets import Target
+from mulin.core import spreadsheet
+from mulin.core.places.models import Place
+from mulin.core.refusals import Refusal, require
+
+MOST_QUESTIONS = 200  # on one page
+
+
+class SourceForm(forms.Form):
+    """A file, or text that was copied from one."""
+
+    file = forms.FileField(label=gettext_lazy("Excel 或 CSV 文件"), required=False)
+    pasted = forms.CharField(
+        label=gettext_lazy("或粘贴内容"),
+        help_text=gettext_lazy("可连同列名从 Excel 复制，也可粘贴每行一人的名单。"),
+        required=False,
+        strip=False,  # a leading tab is an empty cell
+        widget=forms.Textarea(attrs={"rows": 6}),
+    )
+
+    def read_source(self) -> ImportSource:
+        """Return what a valid form was given, or raise `Refusal`."""
+        file = self.cleaned_data["file"]
+        text = self.cleaned_data["pasted"]
+        require(bool(file) != bool(text.strip()), _("请选择文件或粘贴内容，二者选其一。"))
+        if not file:
+            return ImportSource("", text.encode("utf-8-sig"))
+
+        try:
+            return ImportSource(file.name, spreadsheet.convert_to_spreadsheet(file.read(spreadsheet.MOST_BYTES + 1)))
+        except spreadsheet.BadTable as error:
+            raise Refusal(str(error)) from error
+
+
+def _build_who_field(label: str, row: ListedRow) -> forms.ChoiceField:
+    choices = [*(candidate.choice for candidate in row.candidates), ("none", _("暂不确定，按原文保留"))]
+    initial = row.match.choice[0] if row.match else "none"
+    return forms.ChoiceField(
+        label=label, help_text=row.question, choices=choices, initial=initial, widget=forms.RadioSelect
+    )
+
+
+class PreviewFields(forms.Form):
+    """The controls of a preview, set as its plan has them. The plan reads their values itself."""
+
+    use_required_attribute = False
+
+    target = forms.ChoiceField(label=gettext_lazy("每行对应"), choices=Round.Target.choices)
+    headings = forms.ChoiceField(
+        label=gettext_lazy("列名所在行"),
+        choices=[
+            ("", gettext_lazy("自动识别")),
+            (FIRST_LINE, gettext_lazy("第一行")),
+            (NO_HEADINGS, gettext_lazy("没有列名")),
+        ],
+    )
+
+    def __init__(
+        self, plan: ImportPlan, sheet_names: Sequence[str], communities: Sequence[Place], reading: Mapping[str, str]
+    ) -> None:
+        super().__init__(initial={**reading, "target": plan.target})
+        if len(sheet_names) > 1:
+            self.fields["sheet"] = forms.ChoiceField(label=_("工作表"), choices=[(name, name) for name in sheet_names])
+        if len(communities) > 1:
+            choices = [(community.path, community.title) for community in communities]
+            self.fields["community"] = forms.ChoiceField(label=_("社区"), choices=choices)
+
+        for column in plan.columns:
+            roles = list(plan.list_roles(column).items())
+            self.fields[f"column-{column.index}"] = forms.ChoiceField(choices=roles, initial=column.role)
+
+        asked_rows = [(position, row) for position, row in plan.doubtful_rows.items() if not row.is_number_unchecked]
+        self.unasked_count = len(asked_rows[MOST_QUESTIONS:])
+        for position, row in asked_rows[:MOST_QUESTIONS]:
+            label = _("第 %(line)s 行“%(text)s”") % {"line": plan.line_numbers[position], "text": row.label}
+            self.fields[f"who-{position}"] = _build_who_field(label, row)
+
+    @property
+    def questions(self) -> list[forms.BoundField]:
+        """The fields that ask whom a row means."""
+        return [field for field in self if field.name.startswith("who-")]
+
+
+class MatchForm(forms.Form):
+    """A question for each unmatched row for which the roll has candidates."""
+
+    def __init__(self, *args: Any, rows: Mapping[Stop, ListedRow]) -> None:
+        super().__init__(*args)
+        self._rows = dict(list(rows.items())[:MOST_QUESTIONS])
+        if self.is_bound:  # a row may have gained a candidate since the form was shown
+            self._rows = {stop: row for stop, row in rows.items() if f"who-{stop.uuid}" in self.data}
+        for stop, row in self._rows.items():
+            self.fields[f"who-{stop.uuid}"] = _build_who_field(row.label, row)
+
+    def read_targets(self) -> dict[Stop, Target]:
+        """Return the targets that were chosen in a valid form."""
+        matches = {stop: row.find_candidate(self.cleaned_data[f"who-{stop.uuid}"]) for stop, row in self._rows.items()}
+        return {stop: match.target for stop, match in matches.items() if match}

@@ -1,0 +1,332 @@
+"""The table that a sheet would become, given what the user has chosen in its preview."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from datetime import date
+from functools import cached_property
+from typing import Any, NamedTuple
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.rounds.models import Round
+from mulin.apps.rounds.queries import import_roles as roles
+from mulin.apps.rounds.queries.import_roles import FileColumn
+from mulin.apps.rounds.queries.listed_rows import PLACE_TARGETS, ListedRow, match_listed_rows
+from mulin.apps.rounds.queries.targets import Target
+from mulin.apps.rounds.rules.answer_parsing import LONGEST_ANSWER
+from mulin.apps.rounds.rules.column_types import PERSON, PHOTO, TYPE_LABELS
+from mulin.apps.rounds.rules.imported_cells import ColumnValues, explain_refused_text, list_options, read_column
+from mulin.apps.rounds.rules.questions import MOST_COLUMNS, RoundQuestion
+from mulin.core.access.grid_workers import list_grid_worker_candidates
+from mulin.core.parsing.phones import extract_phone_digits
+from mulin.core.people.matching.mention import Mention
+from mulin.core.people.matching.resolver import Scope
+from mulin.core.places.models import Place
+from mulin.core.places.normalization import build_name_key
+from mulin.core.questions import TEXT
+from mulin.core.spreadsheet import Sheet, SheetCell, vocabulary
+from mulin.core.spreadsheet.cells import EMPTY
+from mulin.core.spreadsheet.import_field import ImportField
+
+_DOOR_FIELD = ImportField(roles.DOOR, "", (), numbered=True)
+_ROWS_PER_REPEAT = 10  # with more repeats, a list is a log and not a list of people
+_MOST_LINES_NAMED = 20
+
+
+class CellChange(NamedTuple):
+    """A cell's new value, which is empty to clear it, and the value that it replaces."""
+
+    question: RoundQuestion
+    value: str
+    person_id: int | None = None
+    was: str = ""
+
+
+class RowChange(NamedTuple):
+    """The cells to write into the stop `stop_id`, or without one into a new stop for `target`."""
+
+    target: Target
+    cells: Sequence[CellChange]
+    stop_id: int | None = None
+
+
+@dataclass
+class KeptColumn:
+    """A file's column as answers to a question; `person_ids` are the residents whom it names, by row."""
+
+    question: RoundQuestion
+    content: ColumnValues
+    person_ids: dict[int, int | None] = field(default_factory=dict)
+
+
+def describe_lines(line_numbers: Sequence[int]) -> str:
+    """Name some lines of a file, or the first of many."""
+    lines = _("第 %(line)s 行") % {"line": _("、").join(map(str, line_numbers[:_MOST_LINES_NAMED]))}
+    if len(line_numbers) <= _MOST_LINES_NAMED:
+        return lines
+    return _("%(lines)s 等 %(count)s 行") % {"lines": lines, "count": len(line_numbers)}
+
+
+def _join_address(parts: Sequence[str]) -> str:
+    address = ""
+    for part in filter(None, parts):
+        address += f"-{part}" if address[-1:].isdecimal() else part
+    return address
+
+
+class ImportPlan:
+    """A sheet as a new table. `choices` holds the fields of the preview; what it lacks is proposed."""
+
+    def __init__(self, sheet: Sheet, community: Place, scope: Scope, day: date, choices: Mapping[str, Any]) -> None:
+        self.sheet = sheet
+        self.community = community
+        self.scope = scope
+        self.day = day
+        self.choices = choices
+        self.line_numbers = [line.number for line in sheet.lines]
+        self._staff_names = set(list_grid_worker_candidates([community.path], day)[community.path].values())
+        self._matches_by_kind: dict[str, list[ListedRow]] = {}
+
+    def list_roles(self, column: FileColumn) -> dict[str, object]:
+        """Return the roles that a column may be given, with their labels."""
+        labels: dict[str, object] = {roles.SKIP: _("不导入")}
+        if not column.refusal:
+            labels |= {kind: label for kind, label in TYPE_LABELS.items() if kind != PHOTO}
+            labels |= {roles.NAME: _("档案：姓名"), roles.DOOR: _("档案：门牌"), roles.PHONE: _("档案：电话")}
+        return labels | {roles.IDENTITY: _("档案：身份证号")}
+
+    def _propose_role(self, column: FileColumn) -> str:
+        return column.role
+
+    @cached_property
+    def columns(self) -> list[FileColumn]:
+        """The sheet's columns with their chosen roles."""
+        columns = roles.propose_columns(self.sheet, self.scope, self._staff_names)
+        for column in columns:
+            chosen_role = self.choices.get(f"column-{column.index}", "")
+            column.role = chosen_role if chosen_role in self.list_roles(column) else self._propose_role(column)
+            if column.role == roles.DOOR:
+                column.cells = [_DOOR_FIELD.normalize_cell(cell) for cell in column.cells]
+        return columns
+
+    def list_columns(self, *wanted_roles: str) -> list[FileColumn]:
+        """Return the columns that have one of these roles."""
+        return [column for column in self.columns if column.role in wanted_roles]
+
+    @cached_property
+    def _mentions(self) -> list[Mention]:
+        names, doors, numbers = map(self.list_columns, roles.IDENTIFYING_ROLES)
+        return [
+            Mention(
+                names[0].cells[row].text if names else "",
+                address=_join_address([column.cells[row].text for column in doors]),
+                identity_number=numbers[0].cells[row].text if numbers and not numbers[0].cells[row].fault else "",
+            )
+            for row in range(len(self.line_numbers))
+        ]
+
+    def _match_rows(self, target_kind: str) -> list[ListedRow]:
+        if target_kind == Round.Target.FREE:
+            has_names = bool(self.list_columns(roles.NAME))
+            return self._match_rows(Round.Target.PEOPLE) if has_names else [ListedRow()] * len(self.line_numbers)
+
+        if target_kind not in self._matches_by_kind:
+            self._matches_by_kind[target_kind] = match_listed_rows(self._mentions, target_kind, self.scope, self.day)
+        return self._matches_by_kind[target_kind]
+
+    def _choose_target(self) -> str:
+        if self.choices.get("target") in Round.Target.values:
+            return str(self.choices["target"])
+
+        kinds = [Round.Target.DOORS, Round.Target.BUILDINGS] if self.list_columns(roles.DOOR) else []
+        if names := self.list_columns(roles.NAME) or self.list_columns(roles.IDENTITY):
+            names_heads = vocabulary.normalize_heading(names[0].heading) in vocabulary.HEAD_NAME
+            kinds.insert(0, Round.Target.HOUSEHOLDS if names_heads else Round.Target.PEOPLE)
+
+        for kind in kinds:
+            rows = self._match_rows(kind)
+            if any(row.match or row.candidates for row in rows):
+                targets = [row.match.target for row in rows if row.match]
+                repeat_count = len(targets) - len(set(targets))
+                return Round.Target.FREE if repeat_count * _ROWS_PER_REPEAT > len(rows) else kind
+        return kinds[0] if names else Round.Target.FREE
+
+    @cached_property
+    def target(self) -> str:
+        """What a row stands for."""
+        return str(self._choose_target())
+
+    @cached_property
+    def _answered_rows(self) -> list[ListedRow]:
+        rows = []
+        for position, row in enumerate(self._match_rows(self.target)):
+            match = row.match or row.find_candidate(self.choices.get(f"who-{position}", ""))
+            if row.is_number_unchecked and self.choices.get("trusts_names"):
+                match = row.candidates[0]
+            rows.append(replace(row, match=match))
+        return rows
+
+    def _list_new_rows(self) -> dict[int, ListedRow]:
+        return dict(enumerate(self._answered_rows))
+
+    def _list_taken_targets(self) -> set[Target]:
+        return set()
+
+    @cached_property
+    def new_rows(self) -> dict[int, ListedRow]:
+        """The rows to add by their position in the sheet. A target has one row, so a second stays as written."""
+        rows = self._list_new_rows()
+        if self.target == Round.Target.FREE:
+            return rows
+
+        taken_targets = self._list_taken_targets()
+        for position, row in rows.items():
+            if row.match and row.match.target in taken_targets:
+                rows[position] = replace(row, match=None, is_repeated=True)
+            elif row.match:
+                taken_targets.add(row.match.target)
+        return rows
+
+    @property
+    def doubtful_rows(self) -> dict[int, ListedRow]:
+        """The rows about which the user is asked, also those that she has answered."""
+        rows = enumerate(self._answered_rows)
+        return {position: row for position, row in rows if row.candidates and (row.match or position in self.new_rows)}
+
+    def shows_roll_phone(self, column: FileColumn) -> bool:
+        """Return whether a column is replaced by the roll's telephones, and kept only where it differs from them."""
+        return column.role == roles.PHONE and self.target == Round.Target.PEOPLE
+
+    def _find_type(self, column: FileColumn) -> str:
+        """Return the type with which a column is kept, or "" if the row's target says the same."""
+        if column.role in TYPE_LABELS:
+            return column.role
+        if self.target == Round.Target.FREE:
+            return {roles.NAME: PERSON, roles.DOOR: TEXT, roles.PHONE: TEXT}.get(column.role, "")
+        if column.role == roles.NAME and self.target != Round.Target.PEOPLE:
+            return TEXT
+        return TEXT if column.role == roles.PHONE else ""
+
+    def _find_question(self, column: FileColumn) -> RoundQuestion | None:
+        kind = self._find_type(column)
+        if not kind:
+            return None
+
+        label = f"{column.heading}（原表）" if self.shows_roll_phone(column) else column.heading
+        return RoundQuestion(f"c{column.index + 1}", kind, label, list_options(kind, column.cells), optional=True)
+
+    def _blank_known_phones(self, cells: Sequence[SheetCell]) -> list[SheetCell]:
+        differing_cells = []
+        for row, cell in zip(self.new_rows.values(), cells, strict=True):
+            phone = row.match.record.phone if row.match else ""
+            has_remark = any(map(str.isalpha, cell.text))
+            is_known = phone and not has_remark and extract_phone_digits(phone) == extract_phone_digits(cell.text)
+            differing_cells.append(EMPTY if is_known else cell)
+        return differing_cells
+
+    def _link_residents(self, column: FileColumn, content: ColumnValues) -> dict[int, int | None]:
+        if column.role == roles.NAME and self.target == Round.Target.FREE:
+            rows = self._answered_rows
+        else:
+            # A colleague's name must not lead to the record of a resident who shares it.
+            mentions = [Mention("" if name in self._staff_names else name) for name in content.values]
+            rows = match_listed_rows(mentions, Round.Target.PEOPLE, self.scope, self.day)
+            if lines := [line for line, row in zip(self.line_numbers, rows, strict=True) if row.candidates]:
+                content.warnings[_("无法确定是哪位居民，只保留姓名。")] = lines
+        return {position: row.match.target.person_id for position, row in enumerate(rows) if row.match}
+
+    @cached_property
+    def kept_columns(self) -> dict[int, KeptColumn]:
+        """The columns whose cells are stored, by their index in the sheet."""
+        kept_columns = {}
+        for column in self.columns:
+            question = self._find_question(column)
+            if question is None:
+                continue
+
+            cells = self._blank_known_phones(column.cells) if self.shows_roll_phone(column) else column.cells
+            content = read_column(question, cells, self.line_numbers)
+            person_ids = self._link_residents(column, content) if question.kind == PERSON else {}
+            if any(content.values) or not self.shows_roll_phone(column):
+                kept_columns[column.index] = KeptColumn(question, content, person_ids)
+        return kept_columns
+
+    def list_questions(self) -> list[RoundQuestion]:
+        """Return the table's columns after the import."""
+        questions = []
+        for column in self.columns:
+            if self.shows_roll_phone(column):
+                questions.append(RoundQuestion("phone", TEXT, column.heading, fact="phone", optional=True))
+            if column.index in self.kept_columns:
+                questions.append(self.kept_columns[column.index].question)
+        return questions
+
+    def list_warnings(self, column: FileColumn) -> dict[str, list[int]]:
+        """Return what is not kept as it stands in a column, each with its lines."""
+        if column.index in self.kept_columns:
+            return self.kept_columns[column.index].content.warnings
+        if column.role == roles.SKIP:
+            return {}
+
+        warnings: dict[str, list[int]] = {}
+        for line_number, cell, row in zip(self.line_numbers, column.cells, self._answered_rows, strict=True):
+            if warning := self._explain_matching_cell(column.role, cell, row):
+                warnings.setdefault(warning, []).append(line_number)
+        return warnings
+
+    def _explain_matching_cell(self, role: str, cell: SheetCell, row: ListedRow) -> str:
+        if role == roles.IDENTITY:  # its fault would quote the number
+            return _("号码已损坏，未用于匹配。") if cell.fault else ""
+        if reason := cell.fault or explain_refused_text(cell.text):
+            return reason
+
+        if role != roles.NAME or self.target != Round.Target.PEOPLE or row.match is None or row.candidates:
+            return ""
+        is_same = build_name_key(cell.text) in {"", row.match.record.name_key}
+        return "" if is_same else _("表中只显示档案中的姓名，不保留其他文字。")
+
+    def _list_cells(self, position: int) -> list[CellChange]:
+        return [
+            CellChange(column.question, column.content.values[position], column.person_ids.get(position))
+            for column in self.kept_columns.values()
+        ]
+
+    def list_changes(self) -> list[RowChange]:
+        """Return what the import writes."""
+        free_target = Target(self.community.path, place_id=self.community.pk)
+        changes = []
+        for position, row in self.new_rows.items():
+            target = free_target if self.target == Round.Target.FREE else row.build_target(self.community)
+            changes.append(RowChange(target, [cell for cell in self._list_cells(position) if cell.value]))
+        return changes
+
+    def list_problems(self) -> list[str]:
+        """Return what the user must change before the sheet can be imported."""
+        problems = []
+        needed_roles = [roles.DOOR] if self.target in PLACE_TARGETS else roles.IDENTIFYING_ROLES
+        if self.target != Round.Target.FREE and not self.list_columns(*needed_roles):
+            problems.append(_("请指定用于匹配的列：居民按姓名，房屋、商铺和楼栋按门牌。"))
+        if any(len(self.list_columns(role)) > 1 for role in (roles.NAME, roles.IDENTITY, roles.PHONE)):
+            problems.append(_("档案的姓名、电话和身份证号各只能对应一列。"))
+        if len(self.list_questions()) > MOST_COLUMNS:
+            problems.append(_("每张登记表最多 %(n)s 列，请将多余的列设为“不导入”。") % {"n": MOST_COLUMNS})
+
+        too_long = _("“%(column)s”%(lines)s超过 %(n)s 个字。请缩短后重新上传，或不导入该列。")
+        for column in self.kept_columns.values():
+            if column.content.overlong_lines:
+                lines = describe_lines(column.content.overlong_lines)
+                problems.append(too_long % {"column": column.question.title, "lines": lines, "n": LONGEST_ANSWER})
+        return problems
+
+    def _list_reviewed_facts(self) -> list[object]:
+        matching_columns = [(column.index, column.role) for column in self.list_columns(*roles.IDENTIFYING_ROLES)]
+        warned_lines = [lines for column in self.columns for lines in self.list_warnings(column).values()]
+        repeats = [position for position, row in self.new_rows.items() if row.is_repeated]
+        return [self.target, matching_columns, warned_lines, repeats]
+
+    def compute_digest(self) -> str:
+        """Return a digest of what the user must have seen before she imports; a mere type needs no second look."""
+        return hashlib.sha256(repr(self._list_reviewed_facts()).encode()).hexdigest()

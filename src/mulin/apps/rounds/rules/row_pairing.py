@@ -1,0 +1,53 @@
+"""Pairing the rows of a file with those of the table that it updates."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Hashable, Mapping, Sequence
+from typing import NamedTuple
+
+
+class PairedRow(NamedTuple):
+    """A row's `values`, and the `keys` of which its partner must share one."""
+
+    keys: Sequence[Hashable]
+    values: tuple[str, ...]
+
+
+def _pair_equal_rows(lines: Sequence[PairedRow], stored_rows: Mapping[int, PairedRow]) -> dict[int, int]:
+    ids_by_content = defaultdict(list)
+    for row_id, row in reversed(list(stored_rows.items())):
+        for key in row.keys:
+            ids_by_content[key, row.values].append(row_id)
+
+    pairs: dict[int, int] = {}
+    taken_ids = set()
+    for position, line in enumerate(lines):
+        for key in line.keys:
+            equal_ids = ids_by_content[key, line.values]
+            while equal_ids and position not in pairs:
+                row_id = equal_ids.pop()
+                if row_id not in taken_ids:
+                    pairs[position] = row_id
+                    taken_ids.add(row_id)
+    return pairs
+
+
+def pair_rows(lines: Sequence[PairedRow], stored_rows: Mapping[int, PairedRow]) -> dict[int, int]:
+    """Return the ids of stored rows by the position of their line.
+
+    Equal rows are paired first. Of the rest, a line and a row are paired only if neither has another partner.
+    """
+    pairs = _pair_equal_rows(lines, stored_rows)
+
+    ids_by_key = defaultdict(list)
+    for row_id in stored_rows.keys() - pairs.values():
+        for key in stored_rows[row_id].keys:
+            ids_by_key[key].append(row_id)
+
+    positions_by_id = defaultdict(list)
+    for position, line in enumerate(lines):
+        possible_ids = {row_id for key in line.keys for row_id in ids_by_key[key][:2]}  # a second is one too many
+        if position not in pairs and len(possible_ids) == 1:
+            positions_by_id[possible_ids.pop()].append(position)
+    return pairs | {positions[0]: row_id for row_id, positions in positions_by_id.items() if len(positions) == 1}

@@ -1,0 +1,60 @@
+"""The types proposed for a file's columns, what is kept of their cells, and the pairing of rows."""
+
+from __future__ import annotations
+
+import pytest
+
+from mulin.apps.rounds.rules.imported_cells import clean_row_label, propose_type, read_column
+from mulin.apps.rounds.rules.questions import RoundQuestion
+from mulin.apps.rounds.rules.row_pairing import PairedRow, pair_rows
+from mulin.core.spreadsheet import SheetCell
+
+
+def build_cells(texts: str) -> list[SheetCell]:
+    return [SheetCell(text) for text in texts.split("|")]
+
+
+@pytest.mark.parametrize(
+    ("heading", "texts", "kind"),
+    [
+        ("餐数", "5|7|-3|待定|/|/|/", "number"),
+        ("补贴", "3.00|5.50", "money"),
+        ("补贴（元）", "3|5", "money"),
+        ("投入（万元）", "3|5.125", "number"),
+        ("单元", "1|2", "number"),
+        ("开始", "2026.3.5|2026年4月1日|国庆后", "date"),
+        ("用印时间", "2026-03-05 14:30:00|2026-03-06", "text"),
+        ("柜号", "001|12|13", "text"),
+        ("子女电话", "13800000001|13800000002", "text"),
+        ("办卡", "是||否", "yesno"),
+        ("方式", "堂食|自取|堂食", "one"),
+        ("备注", "少盐|周末不送|", "text"),
+        ("签名", "||", "text"),
+    ],
+)
+def test_a_type_is_proposed_from_the_values(heading: str, texts: str, kind: str) -> None:
+    assert propose_type(heading, build_cells(texts)) == kind
+
+
+def test_a_digit_in_a_file_is_not_the_number_of_an_option() -> None:
+    column = read_column(RoundQuestion("paid", "one", "缴费", ("未缴", "已缴")), build_cells("1|已缴"), [2, 3])
+    assert (column.values, column.misfits) == (["1", "已缴"], {"1": 1})
+
+
+def test_a_merged_amount_counts_once() -> None:
+    cells = [SheetCell("300", group=2), SheetCell("300", group=2), SheetCell("300")]
+    column = read_column(RoundQuestion("sum", "money", "金额"), cells, [2, 3, 4])
+    assert column.values == ["300.00", "", "300.00"]
+    assert column.warnings == {"合并单元格的数值只计入第一行。": [3]}
+
+
+def test_a_name_is_kept_without_a_refused_subject() -> None:
+    assert clean_row_label("老周（基督教徒）") == "老周"
+
+
+def test_equal_rows_are_paired_first_and_rivals_not_at_all() -> None:
+    def build_rows(texts: str) -> list[PairedRow]:
+        return [PairedRow([key], (value,)) for key, value in texts.split()]
+
+    stored_rows = dict(enumerate(build_rows("a1 a2 b1 b2 c1"), start=10))
+    assert pair_rows(build_rows("a9 a1 b9 c8 c9 d1"), stored_rows) == {0: 11, 1: 10}

@@ -1,0 +1,191 @@
+"""A worker's own file or pasted text becomes a table, or updates one."""
+
+from __future__ import annotations
+
+import io
+from dataclasses import replace
+from datetime import date
+
+import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
+from django.utils import timezone
+from openpyxl import Workbook
+
+from mulin.apps.rounds.models import Answer, Round, Stop
+from mulin.apps.rounds.rules.questions import dump_questions
+from mulin.core.people.models import ContactRecord, Edit, Person
+from tests.browsing import Page
+from tests.new_street import NewStreet, street
+
+__all__ = ["street"]
+
+MEALS = """老年助餐登记
+序号,姓名,身份证号码,家庭住址,联系电话,就餐方式,每餐补贴,开始时间,银行卡号,负责社工,备注
+1,段建军,99010119350308012X,3-103,13800000001,堂食,3.00,2026/3/5,6222020000000000001,王芳,=少盐
+2,贺敏,,3幢102室,13800000002,堂食,5.00,国庆后,,李娜,基督教徒
+3,王建国,,,,自取,3.00,2026.4.1,,王芳,
+4,邱凤仙,,住女儿家,,堂食,3.00,2026.4.2,,王芳,儿子 99010119350308012X
+合计,,,,,,14.00
+"""
+
+
+def upload(street: NewStreet, content: str | Workbook, table: Round | None = None) -> Page:
+    buffer = io.BytesIO()
+    if isinstance(content, str):
+        buffer.write(content.encode("gb18030"))
+    else:
+        content.save(buffer)
+    query = f"?round={table.uuid}" if table else ""
+    page = street.open(f"/desk/rounds/import/{query}", "worker")
+    return page.send(file=SimpleUploadedFile("老年助餐.xlsx", buffer.getvalue()))
+
+
+def paste(street: NewStreet, text: str) -> Page:
+    return street.open("/desk/rounds/import/", "worker").send(pasted=text)
+
+
+def create(preview: Page, **choices: object) -> Page:
+    return preview.press("创建登记表", title="老年助餐", purpose="安排助餐", **choices)
+
+
+def read_rows() -> list[str]:
+    """Return each stored row as its target, marked ? if it is unmatched, and its cells."""
+    rows = []
+    for stop in Stop.objects.order_by("pk"):
+        values = dict(stop.cells.values_list("question", "value"))
+        label = f"?{stop.typed_name}{stop.typed_door}" if stop.is_unmatched else f"{stop.person or ''}{stop.home}"
+        rows.append("|".join([label, *(values.get(question.key, "") for question in stop.round.questions)]))
+    return rows
+
+
+@pytest.mark.both_databases
+def test_her_file_becomes_a_table_once_and_changes_no_record(street: NewStreet) -> None:
+    Person.objects.filter(name__in=["段建军", "贺敏"]).update(phone="13800000001")
+    edit_count = Edit.objects.count()
+
+    preview = upload(street, MEALS)
+    for words in (
+        "堂食 3 自取 1",
+        "1 格与类型不符 “国庆后”",
+        "第 4 行 不导入。登记表不得记录",
+        "第 5 行“王建国”",
+        "已跳过合计行",
+    ):
+        assert words in preview.text
+    assert b"19350308" not in preview.content
+    assert not Round.objects.exists()
+
+    namesake = {"who-2": str(street.people["王建国"].uuid)}
+    create(preview, **namesake)
+    assert "未重复导入" in create(preview, **namesake).text
+
+    assert [f"{question.label} {question.fact or question.kind}" for question in Round.objects.get().questions] == [
+        "联系电话 phone",
+        "联系电话（原表） text",
+        "就餐方式 one",
+        "每餐补贴 money",
+        "开始时间 date",
+        "负责社工 person",
+        "备注 text",
+    ]
+    assert read_rows() == [
+        "段建军3幢103|||堂食|3.00|2026-03-05|王芳|=少盐",
+        "贺敏3幢102||13800000002|堂食|5.00|国庆后|李娜|",
+        "王建国3幢402|||自取|3.00|2026-04-01|王芳|",
+        "?邱凤仙住女儿家|||堂食|3.00|2026-04-02|王芳|儿子 990101********012X",
+    ]
+    assert [Answer.objects.get(value=value).number for value in ("5.00", "国庆后")] == [50_000, None]
+    assert (Edit.objects.count(), ContactRecord.objects.count()) == (edit_count, 0)
+    assert "将修改 0 格，新增 0 行" in upload(street, MEALS, Round.objects.get()).text
+
+
+@pytest.mark.parametrize(
+    ("text", "target", "rows"),
+    [
+        ("1. 贺敏 3-102\n2. 段建军、邱凤仙", "people", ["贺敏3幢102", "段建军3幢103", "?邱凤仙"]),
+        ("贺敏\t已缴\n段建军\t未缴", "people", ["贺敏3幢102|已缴", "段建军3幢103|未缴"]),
+        ("楼栋\t房号\t意见\n3\t101\t同意\n9\t101\t反对", "doors", ["3幢101|同意", "?9-101|反对"]),
+        ("户主\t门牌\n贺敏\t\n\t3-103", "households", ["3幢102|贺敏", "3幢103|"]),
+        ("物品\t数量\n大米\t20\n大米\t-3", "free", ["桂花社区|大米|20", "桂花社区|大米|-3"]),
+    ],
+)
+def test_pasted_text_loses_no_line(street: NewStreet, text: str, target: str, rows: list[str]) -> None:
+    create(paste(street, text))
+    assert (Round.objects.get().target, read_rows()) == (target, rows)
+
+
+def test_a_person_who_occurs_twice_loses_no_row(street: NewStreet) -> None:
+    preview = paste(street, "姓名\t次数\n贺敏\t1\n贺敏\t2")
+    changed_preview = preview.send(do="store", title="探访", purpose="探访", target="people")
+    assert "预览内容有变化" in changed_preview.text
+    assert "1 行对象重复" in changed_preview.text
+
+    changed_preview.press("创建登记表", **{"column-1": "金额"})
+    assert read_rows() == ["贺敏3幢102|1.00", "?贺敏|2.00"]
+
+
+def test_a_log_names_residents_and_is_corrected_or_continued(street: NewStreet) -> None:
+    heading = "姓名,日期,时长\n"
+    create(upload(street, heading + "贺敏,2026-10-01,1\n贺敏,2026-11-01,2"))
+    table = Round.objects.get()
+    upload(street, heading + "贺敏,2026/11/1,3\n贺敏,2026/10/1,1", table).press("确认更新")
+    upload(street, heading + "贺敏,2026-11-01,4", table).press("确认更新")
+
+    assert read_rows() == ["桂花社区|贺敏|2026-10-01|1", "桂花社区|贺敏|2026-11-01|3", "桂花社区|贺敏|2026-11-01|4"]
+    assert Answer.objects.filter(person=street.people["贺敏"]).count() == 3
+
+
+def test_she_chooses_among_sheets(street: NewStreet) -> None:
+    workbook = Workbook()
+    for title, name in (("十月", "贺敏"), ("十一月", "段建军")):
+        sheet = workbook.create_sheet(title)
+        sheet.append(["姓名", "日期"])
+        sheet.append([name, date(2026, 11, 2)])
+
+    preview = upload(street, workbook)
+    assert "本次只导入“十月”" in preview.text
+    create(preview.press("更新预览", sheet="十一月"))
+    assert read_rows() == ["段建军3幢103|2026-11-02"]
+
+
+def test_past_a_limit_nothing_is_saved(street: NewStreet) -> None:
+    assert "最多 5000 行，请拆分" in paste(street, "物品\t数量\n" + "米\t1\n" * 5001).text
+
+    headings = "\t".join(f"第{number}项" for number in range(41))
+    preview = paste(street, f"{headings}\n{'长' * 201}" + "\t1" * 40)
+    refused = preview.send(do="store", title="物资", purpose="盘点")
+    assert "最多 40 列" in refused.text
+    assert "“第0项”第 2 行超过 200 个字" in refused.text
+    assert "预览已失效" in preview.send(source="AAAA").text
+    assert not Round.objects.exists()
+
+
+@pytest.mark.both_databases
+def test_an_update_is_shown_first_and_sets_off_nothing(street: NewStreet) -> None:
+    create(upload(street, "姓名,取暖,备注\n贺敏,是,怕冷\n段建军,是,\n高立群,是,\n孙国平,是,"))
+    table = Round.objects.get()
+    heating, note = table.questions
+    Round.objects.update(stored_questions=dump_questions([replace(heating, urgent=("否",), reported=("否",)), note]))
+    Stop.objects.filter(person__name="孙国平").update(deleted_at=timezone.now())
+
+    preview = upload(street, "姓名,取暖,备注,棉被\n贺敏,否,,2\n段建军,是,,\n陆文华,否,,\n孙国平,否,,", table)
+    for words in ("将修改 1 格，新增 1 行、0 列", "贺敏 取暖 是 否", "本表有 1 行不在文件中", "第 5 行 已从本表删除"):
+        assert words in preview.text
+
+    upload(street, "姓名,取暖\n段建军,否", table).press("确认更新")  # by a colleague, meanwhile
+    second_preview = preview.send(do="store")
+    assert "预览内容有变化" in second_preview.text
+    assert "段建军 取暖 否 是" in second_preview.text
+
+    last_preview = second_preview.press("更新预览", clears="on", **{"column-3": "新增列：数字"})
+    last_preview.press("确认更新")
+    last_preview.press("确认更新")
+    assert read_rows() == [
+        "贺敏3幢102|否||2",
+        "段建军3幢103|是||",
+        "高立群3幢101|是||",
+        "孙国平3幢303|是||",
+        "陆文华3幢202|否||",
+    ]
+    assert set(Answer.objects.values_list("calls_for_help", "report_number")) == {(False, "")}
+    assert not ContactRecord.objects.exists()
