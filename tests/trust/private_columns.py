@@ -33,6 +33,7 @@ PRIVATE = {
     "records.Attachment": ["caption"],
     "records.Sealed": ["text"],
     "rounds.Answer": ["value", "note", "problem"],
+    "rounds.Stop": ["typed_name", "typed_door"],
     "rounds.Reply": ["name", "door"],
     "sharing.Loan": ["words", "answer", "look_out", "look_back"],
     "timebank.Application": ["words", "why"],

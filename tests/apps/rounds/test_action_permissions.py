@@ -10,7 +10,17 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import partial
 
-from mulin.apps.rounds.actions import attempts, cell_undo, corrections, imports, matching, replies, rounds
+from mulin.apps.rounds.actions import (
+    attempts,
+    cell_undo,
+    columns,
+    corrections,
+    imports,
+    matching,
+    replies,
+    rounds,
+    row_editing,
+)
 from mulin.apps.rounds.actions.answers import AnswerInput
 from mulin.apps.rounds.actions.attempts import DoorVisit, StopInput, VisitTime
 from mulin.apps.rounds.actions.rounds import RoundTerms
@@ -105,6 +115,32 @@ def test_importing(s: Scene) -> None:
     round_ = do(imports.import_table, community_path=path, target_kind="people", terms=build_terms(s), rows=[])
     do(imports.update_table, round_=round_, questions=[], rows=[RowChange(target, [])])
     do(matching.match_rows, round_=round_, targets={round_.stops.get(): target})
+
+
+@who_may(
+    {
+        columns.add_column: WORKER,
+        columns.update_column: WORKER,
+        columns.set_column_hidden: WORKER,
+        columns.delete_column: WORKER,
+        row_editing.add_row: WORKER,
+        row_editing.update_row: WORKER,
+        row_editing.set_row_deleted: WORKER,
+    }
+)
+def test_editing_columns_and_rows(s: Scene) -> None:
+    do = partial(s.do, by=s.worker)
+    round_ = start_round(s, "visit")
+    stop = round_.stops.get()
+    change = columns.ColumnChange(RoundQuestion("remark", "text", "备注"))
+
+    do(columns.add_column, round_=round_, change=change)
+    do(columns.update_column, round_=round_, change=change)
+    do(columns.set_column_hidden, round_=round_, key="remark", hidden=True)
+    do(row_editing.add_row, round_=round_, target=Target(round_.place_path, typed_name="路人"), answers={})
+    do(row_editing.update_row, stop=stop, answers={"remark": AnswerInput("都好")})
+    do(row_editing.set_row_deleted, stop=stop, deleted=True)
+    do(columns.delete_column, round_=round_, key="remark", with_cells=True)
 
 
 @who_may(

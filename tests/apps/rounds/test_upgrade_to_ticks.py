@@ -2,9 +2,15 @@
 
 from __future__ import annotations
 
+import json
 from importlib import import_module
 
 import pytest
+from django.apps import apps
+from django.db import connection
+
+from mulin.apps.rounds.models import Answer, Round
+from tests.new_street import NOW
 
 migration = import_module("mulin.apps.rounds.migrations.0012_fill_tables")
 
@@ -68,3 +74,34 @@ def test_a_denial_sets_off_nothing(option: str) -> None:
 )
 def test_what_is_not_denied_has_its_consequence(option: str, consequence: str) -> None:
     assert migration.find_tick(option) == consequence
+
+
+@pytest.mark.django_db
+@pytest.mark.both_databases
+def test_an_earlier_round_gets_its_ticks_cells_and_way() -> None:
+    questions = [
+        {"key": "state", "kind": "many", "label": "情况", "options": ["无隐患", "有隐患", "需要帮助"]},
+        {"key": "rice", "kind": "one", "label": "大米", "options": ["已领取", "不需要"]},
+        {"key": "count", "kind": "number", "label": "数量", "options": []},
+    ]
+    Round.objects.create(kind="welfare", made_at=NOW)
+    stop = Round.objects.create(kind="call", made_at=NOW, stored_questions=json.dumps(questions)).stops.create()
+    attempt = stop.attempts.create(visit=stop.uuid, at=NOW, outcome="reached")
+    for key, value in (
+        ("state", "有隐患、需要帮助"),
+        ("rice", "已领取"),
+        ("rice", "不需要"),
+        ("count", "2"),
+        ("count", "3"),
+    ):
+        attempt.answers.create(question=key, value=value, at=NOW)
+    attempt.answers.create(question="count", value="很多", at=NOW, state="refused")
+    attempt.answers.create(question="count", value="9", at=NOW, replaced=True)
+
+    migration.fill_tables(apps, connection.schema_editor())
+
+    assert list(Round.objects.order_by("pk").values_list("way", "checks_safety")) == [("visit", True), ("call", False)]
+    state, rice, _count = Round.objects.get(kind="call").questions
+    assert (state.urgent, state.reported, rice.receipts) == (("需要帮助",), ("有隐患",), ("已领取",))
+    cells = Answer.objects.filter(shown_in=stop).order_by("pk").values_list("value", "number", "calls_for_help")
+    assert list(cells) == [("有隐患、需要帮助", None, True), ("已领取", None, False), ("3", 30_000, False)]

@@ -344,7 +344,7 @@ class Answer(models.Model):
 
     The answer that a cell shows has its stop in `shown_in`, which `actions.projection` sets. `number` is what a number,
     an amount or a date is sorted and summed by (`rules.column_types`). `person` is the resident whom it names.
-    `calls_for_help` says that it raised an alarm when it was given; an imported answer or a later tick raises none.
+    `calls_for_help` says that it raised an alarm when it was given; an import or a later tick raises none.
     """
 
     class State(models.TextChoices):
@@ -397,7 +397,7 @@ class Doubt(models.Model):
 class Photo(models.Model):
     """The JPEG of an answer in a column of photos. Kept in the database, it is deleted with its row or table."""
 
-    answer = models.OneToOneField(Answer, on_delete=models.CASCADE, related_name="photo", verbose_name=_("回答"))
+    answer = models.OneToOneField(Answer, models.CASCADE, related_name="photo", verbose_name=_("回答"))
     content = models.BinaryField(_("照片"))
 
 

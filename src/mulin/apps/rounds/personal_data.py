@@ -11,22 +11,24 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.rounds.actions.projection import refresh_stops
-from mulin.apps.rounds.models import Answer, Attempt, Reply, Stop
+from mulin.apps.rounds.models import Answer, Attempt, Reply, Round, Stop
 from mulin.apps.rounds.queries.roll_values import describe_answers, get_asked_facts
 from mulin.apps.rounds.queries.stops import build_resident_filter, load_progress
 from mulin.apps.rounds.retention import select_expired_earlier_rounds, select_expired_rounds
+from mulin.apps.rounds.rules.column_types import PHOTO
 from mulin.core.gate import Viewer
 from mulin.core.people.data_sections import DataSection
 from mulin.core.people.merging import MergeContext, MergeRules
 from mulin.core.people.models import Person
 from mulin.core.people.personal_data import PersonalDataRow
-from mulin.core.people.personal_models import DormantLink, PersonalModel, Retention
-from mulin.core.places.queries import get_community_path
+from mulin.core.people.personal_models import DormantLink, Link, PersonalModel, Retention
+from mulin.core.places.queries import find_place_by_address, get_community_path
+from mulin.core.questions import TEXT
 from mulin.core.records.retention import delete_rows
 
 REDACTED_NAME = "某人"
 TWO_YEARS = 731
-ROUNDS = DataSection("rounds", gettext_lazy("上门任务"), rank=56)
+ROUNDS = DataSection("rounds", gettext_lazy("登记表"), rank=56)
 
 
 def _join_stops(work: MergeContext) -> None:
@@ -44,34 +46,46 @@ def _refresh_both_records(work: MergeContext) -> None:
     refresh_stops(stops.values_list("pk", flat=True), work.now, visits)
 
 
-def _redact_name_in_answers(person: Person) -> None:
-    """Remove the person's name from the answers given at their door, where they may have signed for somebody else."""
+def _redact_name(answers: QuerySet[Answer], person: Person) -> None:
     if len(person.name) <= 1:  # a single character would match ordinary words
         return
 
-    at_door = Q(attempt__stop__place=person.place_id) | Q(attempt__stop__person__place=person.place_id)
     contains_name = Q(value__contains=person.name) | Q(note__contains=person.name)
-    Answer.objects.filter(at_door, contains_name).update(
+    answers.filter(contains_name).update(
         value=Replace("value", Value(person.name), Value(REDACTED_NAME)),
         note=Replace("note", Value(person.name), Value(REDACTED_NAME)),
     )
+
+
+def _list_unmatched_stop_ids(person: Person) -> list[int]:
+    """Return the unmatched lines with a person's name in her community; if she has a namesake, those with her door."""
+    path = get_community_path(person.place_path)
+    names = {person.name, *Person.records.filter(merged_into=person).values_list("name", flat=True)} - {""}
+    lines = list(Stop.objects.filter(round__place_path=path, person=None, typed_name__in=names))
+    if not lines:
+        return []
+
+    namesakes = Person.objects.filter(place_path__startswith=path, name__in=names).exclude(pk=person.pk)
+    if namesakes.exists():
+        lines = [line for line in lines if find_place_by_address(path, line.typed_door) == person.place]
+    return [line.pk for line in lines]
 
 
 @ROUNDS.declare
 class StopData(PersonalModel[Stop]):
     model = Stop
     links = (DormantLink("person", "an open stop leaves its round, and one with answers stays"),)
-    includes = ("rounds.Attempt", "rounds.Answer")
+    includes = ("rounds.Attempt", "rounds.Photo", "rounds.Doubt")
     kept_because = gettext_lazy("这是全户共同的记录，已删除您的姓名，其余内容到期后删除")
-    kept_when = Q(person=None)
+    kept_when = Q(person=None, typed_name="")
     # A person has only one stop on a round, so the stops that `_join_stops` has emptied stay with the duplicate.
     on_merge = MergeRules(settle=_join_stops, joined=_refresh_both_records, parted=_refresh_both_records)
     retention = (
         Retention(
             "rounds.answers",
-            gettext_lazy("超过保存期限的上门任务"),
+            gettext_lazy("超过保存期限的登记表"),
             1,
-            gettext_lazy("保存期限在创建任务时设定，期满次日删除（个人信息保护法第十九条）"),
+            gettext_lazy("保存期限在建表时设定，期满次日删除（个人信息保护法第十九条）"),
             due=select_expired_rounds,
             remove=delete_rows,
             most=1,
@@ -87,9 +101,9 @@ class StopData(PersonalModel[Stop]):
     )
 
     def select(self, person: Person) -> QuerySet[Stop]:
-        """Return the person's own stops, and those of their household and door at which something was noted."""
+        """Return the person's own stops and lines, and those of their household and door with something noted."""
         shared_stops = Stop.objects.filter(build_resident_filter(person), person=None).exclude(outcome="")
-        return super().select(person) | shared_stops
+        return super().select(person) | shared_stops | Stop.objects.filter(pk__in=_list_unmatched_stop_ids(person))
 
     def describe(self, rows: QuerySet[Stop], person: Person) -> Iterator[PersonalDataRow]:
         stops = list(rows.select_related("round"))
@@ -97,12 +111,52 @@ class StopData(PersonalModel[Stop]):
         for progress in load_progress(stops).values():
             stop = progress.stop
             answers = describe_answers(stop.round, progress.answers, facts)
-            text = " ".join(part for part in (stop.round.title, stop.get_outcome_display(), answers) if part)
-            yield PersonalDataRow(stop.noted_at or stop.round.made_at, stop.round.purpose_text, text, _("上门任务"))
+            text = " ".join(
+                part for part in (stop.round.title, stop.typed_door, stop.get_outcome_display(), answers) if part
+            )
+            yield PersonalDataRow(stop.noted_at or stop.round.made_at, stop.round.purpose_text, text, _("登记表"))
 
     def erase(self, rows: QuerySet[Stop], person: Person, by: Viewer, now: datetime) -> None:
         rows.delete()
-        _redact_name_in_answers(person)
+
+        # At their door, they may have signed for somebody else.
+        at_door = Q(attempt__stop__place=person.place_id) | Q(attempt__stop__person__place=person.place_id)
+        _redact_name(Answer.objects.filter(at_door, person=None), person)
+
+
+def _select_free_rows_about(person: Person) -> QuerySet[Stop]:
+    """Return the free rows that name a resident and no other, such as the notes of visits to her."""
+    cells = Answer.objects.exclude(shown_in=None).exclude(person=None)
+    rows = Stop.objects.filter(round__target=Round.Target.FREE, pk__in=cells.filter(person=person).values("shown_in"))
+    return rows.exclude(pk__in=cells.exclude(person=person).values("shown_in"))
+
+
+@ROUNDS.declare
+class NamingCellData(PersonalModel[Answer]):
+    """The cells that name a resident. An erasure leaves their rows' numbers, dates and options, so that sums stay."""
+
+    model = Answer
+    links = (Link("person", "a row says what happened, and stays until its table is deleted"),)
+
+    def describe(self, rows: QuerySet[Answer], person: Person) -> Iterator[PersonalDataRow]:
+        for answer in rows.select_related("attempt__stop__round").prefetch_related("shown_in__cells"):
+            round_ = answer.attempt.stop.round
+            cells = [answer]
+            # Any other row is about its own resident or door.
+            if answer.shown_in and round_.target == Round.Target.FREE:
+                cells = [cell for cell in answer.shown_in.cells.all() if cell.person_id in {None, person.pk}]
+            text = f"{round_.title} {describe_answers(round_, cells, facts={})}"
+            yield PersonalDataRow(answer.at, round_.purpose_text, text, _("登记表"))
+
+    def erase(self, rows: QuerySet[Answer], person: Person, by: Viewer, now: datetime) -> None:
+        for stop in _select_free_rows_about(person).select_related("round"):
+            keys = [question.key for question in stop.round.questions if question.kind in {TEXT, PHOTO}]
+            answers = Answer.objects.filter(attempt__stop=stop)
+            answers.filter(question__in=keys).delete()
+            answers.update(note="")
+
+        _redact_name(Answer.objects.filter(attempt__stop__in=rows.values("attempt__stop"), person=None), person)
+        rows.update(value=REDACTED_NAME, person=None)
 
 
 @ROUNDS.declare
@@ -118,6 +172,4 @@ class ReplyData(PersonalModel[Reply]):
 
     def describe(self, rows: QuerySet[Reply], person: Person) -> Iterator[PersonalDataRow]:
         for reply in rows.select_related("round"):
-            yield PersonalDataRow(
-                reply.received_at, _("本人填写的回答（待社区确认）"), reply.round.title, _("上门任务")
-            )
+            yield PersonalDataRow(reply.received_at, _("本人填写的回答（待社区确认）"), reply.round.title, _("登记表"))

@@ -3,7 +3,19 @@
 from django.urls import path
 
 from mulin.apps.rounds import views
-from mulin.apps.rounds.desk import door, doors, importing, offline, replies, round_actions, rounds, starting, table
+from mulin.apps.rounds.desk import (
+    column_editor,
+    door,
+    doors,
+    importing,
+    offline,
+    replies,
+    round_actions,
+    rounds,
+    row_editor,
+    starting,
+    table,
+)
 
 app_name = "rounds"
 urlpatterns = [
@@ -15,6 +27,8 @@ urlpatterns = [
     path("desk/rounds/new/<slug:kind>/", starting.start_round, name="new"),
     path("desk/rounds/<uuid:uuid>/", table.show_round, name="round"),
     path("desk/rounds/<uuid:uuid>/link/", round_actions.show_group_link, name="link"),
+    path("desk/rounds/<uuid:uuid>/column/", column_editor.edit_column, name="column"),
+    path("desk/rounds/<uuid:uuid>/row/", row_editor.edit_row, name="row"),
     path("desk/rounds/replies/<uuid:uuid>/", replies.show_reply, name="reply"),
     path("desk/rounds/doors/", doors.list_doors, name="doors"),
     path("desk/rounds/doors/<uuid:uuid>/", door.show_door, name="door"),

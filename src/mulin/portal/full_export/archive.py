@@ -19,6 +19,7 @@ from django.utils import translation
 from mulin import __version__
 from mulin.apps.culture.models import Lesson
 from mulin.apps.culture.recording_storage import get_recording_storage_name
+from mulin.apps.rounds.models import Photo
 from mulin.apps.voice.models import Voice
 from mulin.core import storage
 from mulin.core.dates import to_local_date
@@ -84,6 +85,7 @@ class _ArchiveWriter:
         person_ids = roll_reader.list_person_ids()
         files = dict(self._iter_files(table_reader))
         self._size = sum(map(len, pks_by_table.values())) + len(person_ids) + len(files)
+        self._size += len(pks_by_table[Photo])
 
         headings, *places = roll.iter_place_rows(self._rows)
         self._write_sheet(PLACES_FILE, headings, places)
@@ -100,6 +102,8 @@ class _ArchiveWriter:
 
         for name, stored_name in files.items():
             self._copy_file(name, stored_name)
+        for pk in pks_by_table[Photo]:
+            self._copy_table_photo(pk)
 
         self._summary.people = self._list_people(table_reader)
         self._write_description()
@@ -159,6 +163,12 @@ class _ArchiveWriter:
             member = zipfile.ZipInfo(name, self._archive.infolist()[0].date_time)
             with self._archive.open(member, "w", force_zip64=True) as target:
                 target.writelines(chain([first_chunk], chunks))
+            self._summary.file_count += 1
+        self._advance(1)
+
+    def _copy_table_photo(self, pk: int) -> None:
+        if photo := Photo.objects.filter(pk=pk).first():
+            self._archive.writestr(f"附件/登记表/{pk}.jpg", bytes(photo.content))
             self._summary.file_count += 1
         self._advance(1)
 

@@ -7,21 +7,25 @@ the round.
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field, replace
 from datetime import datetime
 from uuid import UUID
 
 from django.utils import translation
 from django.utils.translation import gettext as _
 
+from mulin.apps.rounds.actions.doubts import flag_doubtful_answers
 from mulin.apps.rounds.actions.roll_updates import RollField
-from mulin.apps.rounds.models import Answer, Attempt
+from mulin.apps.rounds.models import Answer, Attempt, Channel, Photo, Round, Stop
+from mulin.apps.rounds.queries.named_people import NamedPerson, find_named_people
 from mulin.apps.rounds.queries.roll_values import is_shown_value
 from mulin.apps.rounds.queries.stops import load_people_at_stops, locate_visits
 from mulin.apps.rounds.rules.answer_parsing import LONGEST_ANSWER, parse_answer
-from mulin.apps.rounds.rules.column_types import compute_number
+from mulin.apps.rounds.rules.column_types import HAS_PHOTO, PERSON, PHOTO, compute_number
 from mulin.apps.rounds.rules.consequences import Consequence
 from mulin.apps.rounds.rules.questions import DECLINED_OR_UNSURE, NOTHING, UNCHANGED, RoundQuestion
+from mulin.apps.rounds.rules.typed_texts import mask_secret_numbers, omit_refused_subjects, require_allowed_subject
 from mulin.apps.rounds.sealing import seal_value
 from mulin.core import events
 from mulin.core.danger.advice import ADVICE
@@ -30,11 +34,11 @@ from mulin.core.danger.words import Danger
 from mulin.core.danger.work_reports import drop_what_is_mended, read_danger_in_work_report
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
-from mulin.core.people.changes.fact_editing import mask_fact_text, parse_fact_text
+from mulin.core.people.changes.fact_editing import is_editable_fact, mask_fact_text, parse_fact_text
 from mulin.core.people.facts import Fact, FactType
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.queries import find_latest_successor
+from mulin.core.questions import TEXT
 from mulin.core.records.attachments import sanitize_upload
 from mulin.core.refusals import Refusal, catch_refusal, require
 
@@ -43,12 +47,17 @@ SAID_NOTHING = (NOTHING, "无")  # two ways to type that there is none, such as 
 
 @dataclass(frozen=True)
 class AnswerInput:
-    """An answer as it was chosen or typed; `shown_digest` stands for the roll's value that the page showed."""
+    """An answer as it was chosen or typed; `shown_digest` stands for the roll's value that the page showed.
+
+    `named` is whom a name means, if a form has settled that. `is_emergency` is set by `mark_emergency`.
+    """
 
     value: str
     note: str = ""
     shown_digest: str = ""
     photo: bytes = b""
+    named: NamedPerson | None = None
+    is_emergency: bool = False
 
 
 class AnswerRefusal(Refusal):
@@ -77,22 +86,75 @@ def clean_answer(question: RoundQuestion, fact: Fact | None, typed: str) -> str:
 
     if text in {*DECLINED_OR_UNSURE, UNCHANGED}:
         return text
+    require(is_editable_fact(fact), _("此列取自居民档案，不能在表中修改。"))
     if text in SAID_NOTHING and fact.type is FactType.TEXT:
         return NOTHING
     return parse_fact_text(fact, text)
 
 
 def _clean_note(text: str) -> str:
-    return mask_identity_numbers_in_text(collapse_whitespace(text))[:LONGEST_ANSWER]
+    return mask_secret_numbers(collapse_whitespace(text))[:LONGEST_ANSWER]
 
 
 def join_answer_words(question: RoundQuestion, value: str, note: str) -> str:
-    """Return the words of an answer that may tell of a danger; a value for the roll is a record, and may be secret."""
-    return note if question.fact else f"{value}。{note}"
+    """Return the words of an answer that may tell of a danger.
+
+    A value for the roll is a record, and may be secret. An option is read only if its ticks raise something anyway.
+    """
+    is_ticked = bool(question.list_consequences(value) & {Consequence.HELP, Consequence.FAULT})
+    is_plain_option = bool(question.list_chosen_options(value)) and not is_ticked
+    return note if question.fact or is_plain_option else f"{value}。{note}"
 
 
-def _read_danger_in_answer(question: RoundQuestion, answer: Answer) -> DangerSign | None:
+def _read_danger_in_answer(question: RoundQuestion, answer: Answer | AnswerInput) -> DangerSign | None:
     return read_danger_in_work_report(join_answer_words(question, answer.value, answer.note))
+
+
+def _tells_of_emergency(question: RoundQuestion, given: AnswerInput) -> bool:
+    if Consequence.HELP in question.list_consequences(given.value):
+        return True
+    sign = _read_danger_in_answer(question, given)
+    return sign is not None and sign.is_sure
+
+
+def mark_emergency(questions: Iterable[RoundQuestion], answers: Mapping[str, AnswerInput]) -> dict[str, AnswerInput]:
+    """Mark all answers of a form if one calls for help or tells of a danger, so that no subject holds them up."""
+    answered_questions = [question for question in questions if question.key in answers]
+    is_emergency = any(_tells_of_emergency(question, answers[question.key]) for question in answered_questions)
+    return {key: replace(given, is_emergency=is_emergency) for key, given in answers.items()}
+
+
+def screen_answer(question: RoundQuestion, given: AnswerInput, *, may_refuse: bool) -> AnswerInput:
+    """Refuse an answer on a refused subject, or return it without those words if it must not be lost."""
+    # An option was checked with its column.
+    is_typed = not question.list_chosen_options(given.value)
+    value = omit_refused_subjects(given.value) if is_typed else given.value
+    screened = replace(given, value=value, note=omit_refused_subjects(given.note))
+
+    is_refusable = screened != given and may_refuse and not given.is_emergency
+    if is_refusable and not _tells_of_emergency(question, given):
+        require_allowed_subject(given.note)
+        require_allowed_subject(given.value)
+    # The roll must not get a shortened value; it refuses the whole one by its own rules.
+    return replace(screened, value=given.value) if question.fact else screened
+
+
+def _sanitize_photo(upload: bytes) -> bytes:
+    # `sanitize_upload` accepts photos, which all come back as JPEG, and PDFs, which are not wanted here.
+    content, content_type, _width, _height = sanitize_upload(upload)
+    require(content_type == "image/jpeg", _("请上传 JPG、PNG 或 WebP 格式的照片。"))
+    return content
+
+
+def _describe_unplaced_row(stop: Stop, key: str) -> str:
+    """Return what a request must say of a row that has neither a resident nor a door, besides one column."""
+    if not stop.is_free:
+        return f"{stop.typed_name} {stop.typed_door}".strip()
+
+    values = dict(stop.cells.exclude(question=key).values_list("question", "value"))
+    questions = [question for question in stop.round.questions if question.kind in {TEXT, PERSON}]
+    parts = [f"{question.label}：{values[question.key]}" for question in questions if question.key in values]
+    return "；".join(parts)[:LONGEST_ANSWER]
 
 
 def _to_roll_text(whole_value: str) -> str:
@@ -125,28 +187,82 @@ class AnswerWriter:
 
     def store(self, question: RoundQuestion, answer_input: AnswerInput, at: datetime) -> None:
         """Store an answer that holds from a time, and act on it."""
-        fact = self.facts.get(question.fact)
-        answer = Answer(attempt=self.attempt, question=question.key, note=_clean_note(answer_input.note), at=at)
-
+        answer = Answer(attempt=self.attempt, question=question.key, at=at)
+        photo = b""
         try:
-            whole_value = clean_answer(question, fact, answer_input.value)
-            if fact and whole_value not in DECLINED_OR_UNSURE:  # those leave the roll alone
-                roll = RollField(self.attempt.stop, question, fact, self.by, self.now)
-                self._update_roll(roll, answer, whole_value, shown_digest=answer_input.shown_digest)
+            screened = screen_answer(question, answer_input, may_refuse=self.strict)
+            answer.note = _clean_note(screened.note)
+            if screened != answer_input:
+                remark = _("“%(question)s”中有不得登记的内容，已略去，其余照常保存。")
+                self.remarks.append(remark % {"question": question.title})
+
+            if question.kind == PHOTO and screened.photo:
+                photo = _sanitize_photo(screened.photo)
+                answer.value = HAS_PHOTO
+            else:
+                self._set_value(question, answer, screened)
         except Refusal as refusal:
             if self.strict:
                 raise AnswerRefusal(self.stop_uuid, question.key, str(refusal)) from refusal
-            answer.value = _clean_note(answer_input.value)
+            answer.value = _clean_note(omit_refused_subjects(answer_input.value))
             answer.state = Answer.State.REFUSED
             answer.problem = _clean_note(str(refusal))
             self.remarks.append(_("“%(question)s”保存失败，已列入待办。") % {"question": question.title})
-        else:
-            answer.value = _mask_answer(fact, whole_value)
-            answer.number = compute_number(question, answer.value)
 
-        answer.calls_for_help = Consequence.HELP in question.list_consequences(answer.value)
+        self._set_call_for_help(question, answer)
         answer.save()
-        self._act_on_answer(question, answer, answer_input.photo)
+        if photo:
+            Photo.objects.create(answer=answer, content=photo)
+
+        self.remarks += flag_doubtful_answers(self.attempt.stop.round, [answer], self.by.ref, self.now)
+        self._act_on_answer(question, answer, answer_input)
+
+    def _set_value(self, question: RoundQuestion, answer: Answer, given: AnswerInput) -> None:
+        stop = self.attempt.stop
+        fact = self.facts.get(question.fact)
+        whole_value = clean_answer(question, fact, given.value)
+        answer.value = _mask_answer(fact, whole_value)
+        answer.number = compute_number(question, answer.value)
+        if whole_value in DECLINED_OR_UNSURE:
+            return
+
+        if fact and stop.is_unmatched:
+            require(whole_value == UNCHANGED, _("该行尚未对应居民档案，不能填写档案信息。"))
+        elif fact:
+            roll = RollField(stop, question, fact, self.by, self.now)
+            self._update_roll(roll, answer, whole_value, shown_digest=given.shown_digest)
+        elif question.kind == PERSON:
+            self._set_person(answer, given.named)
+
+    def _set_person(self, answer: Answer, named: NamedPerson | None) -> None:
+        if named is None:
+            day = to_local_date(answer.at)
+            named = find_named_people(self.attempt.stop.round, [answer.value], self.by, day)[answer.value]
+
+        answer.person = named.person
+        # A resident reads her own answer again, and must not learn from it whose a telephone number is.
+        if self.attempt.channel != Channel.MESSAGE:
+            answer.value = omit_refused_subjects(named.text)
+        if named.remark:
+            self.remarks.append(named.remark)
+
+    def _set_call_for_help(self, question: RoundQuestion, answer: Answer) -> None:
+        """Let an urgent option raise its alarm, unless the row has held it since it raised one and nothing is new."""
+        urgent_options = set(question.list_chosen_options(answer.value)).intersection(question.urgent)
+        if not urgent_options:
+            return
+
+        earlier_answers = Answer.objects.filter(
+            attempt__stop=self.attempt.stop, question=question.key, replaced=False, at__lte=answer.at
+        )
+        for earlier in earlier_answers.order_by("-at", "-pk"):
+            if not urgent_options.issubset(question.list_chosen_options(earlier.value)):
+                break
+            if earlier.calls_for_help and answer.note in {"", earlier.note}:
+                remark = _("“%(question)s”此前已发出紧急提醒，不再重复。如有新情况，请填写说明。")
+                self.remarks.append(remark % {"question": question.title})
+                return
+        answer.calls_for_help = True
 
     def _update_roll(self, roll: RollField, answer: Answer, whole_value: str, *, shown_digest: str) -> None:
         """Write a fact's answer to the roll, or mark it as a conflict if it could overwrite a newer value.
@@ -156,7 +272,7 @@ class AnswerWriter:
         """
         if roll.has_moved_on(to_local_date(answer.at)):
             answer.state = Answer.State.KEPT
-            self.remarks.append(_("该居民此后已搬迁，回答只保存在本任务中，未写入档案。"))
+            self.remarks.append(_("该居民此后已搬迁，回答只保存在本表中，未写入档案。"))
             return
 
         person = roll.stop.person
@@ -183,7 +299,7 @@ class AnswerWriter:
                 _("档案中的“%(question)s”已被修改过，本次回答未写入档案，请核实。") % {"question": roll.question.title}
             )
 
-    def _act_on_answer(self, question: RoundQuestion, answer: Answer, photo: bytes) -> None:
+    def _act_on_answer(self, question: RoundQuestion, answer: Answer, given: AnswerInput) -> None:
         """Have a report registered if the answer names a fault or a sure danger, and ask about a possible one.
 
         A call for help normally raises an alarm for a resident. If the roll has nobody at the stop, it becomes an
@@ -191,16 +307,21 @@ class AnswerWriter:
         """
         stop = self.attempt.stop
         consequences = question.list_consequences(answer.value)
-        is_call_for_help = Consequence.HELP in consequences
+        is_call_for_help = answer.calls_for_help
         is_nameless_call = is_call_for_help and not load_people_at_stops([stop], to_local_date(answer.at))[stop.pk]
-        sign = _read_danger_in_answer(question, answer)
+
+        # Words on a refused subject are read too, and whoever must deal with a danger gets them whole.
+        heard_value = _clean_note(given.value) if question.kind == TEXT and not question.fact else answer.value
+        heard = replace(given, value=heard_value, note=_clean_note(given.note))
+        sign = _read_danger_in_answer(question, heard)
         sure_kind = sign.kind if sign and sign.is_sure else None
 
         if is_call_for_help and not is_nameless_call and not sure_kind:  # a report has its own message
             events.publish_event(events.HelpCalled(str(self.attempt.visit), stop.home.path, answer.at, self.now))
 
         if sure_kind or is_nameless_call or Consequence.FAULT in consequences:
-            self._report(question, answer, photo, danger=sure_kind, is_urgent=is_nameless_call)
+            reported = heard if sure_kind else replace(given, value=answer.value, note=answer.note)
+            self._report(question, answer, reported, danger=sure_kind, is_urgent=is_nameless_call)
         elif sign and not is_call_for_help:
             remark = _(
                 "“%(question)s”的回答可能涉及危险。现在有人身危险吗？如有，请先拨打 110、119 或 120，再登记诉求。"
@@ -210,20 +331,29 @@ class AnswerWriter:
         if sure_kind:
             self.remarks.append(_("登记不能代替报警。") + ADVICE[sure_kind].sentence)
 
-    def _find_earlier_report(self, question: RoundQuestion, danger: Danger | None) -> str:
-        """Return the number of the report that this question of the stop has, unless that lacks this danger."""
+    def report_stored_answer(self, question: RoundQuestion, answer: Answer) -> None:
+        """Have a report registered for an option that was chosen before it had that tick."""
+        self._report(question, answer, AnswerInput(answer.value, answer.note), danger=None, is_urgent=False)
+
+    def _find_earlier_report(self, question: RoundQuestion, value: str, danger: Danger | None) -> str:
+        """Return the number of this cell's report, unless the value has an option or a danger that none has told of."""
         answers = Answer.objects.filter(attempt__stop=self.attempt.stop, question=question.key)
+        new_options = set(question.list_chosen_options(value)) & {*question.reported, *question.urgent}
+        is_danger_reported = danger is None
         for earlier in answers.exclude(report_number="").order_by("-pk"):
-            if danger is None or _read_danger_in_answer(question, earlier) == DangerSign(danger, Level.SURE):
+            new_options -= set(question.list_chosen_options(earlier.value))
+            if danger and _read_danger_in_answer(question, earlier) == DangerSign(danger, Level.SURE):
+                is_danger_reported = True
+            if is_danger_reported and not new_options:
                 return earlier.report_number
         return ""
 
     def _report(
-        self, question: RoundQuestion, answer: Answer, photo: bytes, *, danger: Danger | None, is_urgent: bool
+        self, question: RoundQuestion, answer: Answer, given: AnswerInput, *, danger: Danger | None, is_urgent: bool
     ) -> None:
-        """Have a report registered; each question of a stop gets at most one, and one more for each new danger."""
+        """Have a report registered: one for each row and option, and one more for each new danger."""
         stop = self.attempt.stop
-        if number := self._find_earlier_report(question, danger):
+        if number := self._find_earlier_report(question, answer.value, danger):
             Answer.objects.filter(pk=answer.pk).update(report_number=number)
             self.remarks.append(
                 _("“%(question)s”已登记为诉求 %(number)s。") % {"question": question.title, "number": number}
@@ -231,9 +361,12 @@ class AnswerWriter:
             return
 
         with translation.override("zh-hans"):
-            words = f"{stop.round.get_kind_display()}：{question.label.rstrip('？?')}，{answer.value}。{answer.note}"
+            source = stop.round.title if stop.round.kind == Round.Kind.TABLE else stop.round.get_kind_display()
+            words = f"{source}：{question.label.rstrip('？?')}，{given.value}。{given.note}"
             if danger and detect_danger(words) != danger:  # the question's own words hide it, or name another
-                words = drop_what_is_mended(join_answer_words(question, answer.value, answer.note))
+                words = drop_what_is_mended(join_answer_words(question, given.value, given.note))
+        if row_words := _describe_unplaced_row(stop, question.key):
+            words = f"{words.rstrip('。')}。{row_words}"
 
         # The fault is at the door that was visited, wherever its resident lives now.
         door = locate_visits({stop: to_local_date(answer.at)})[stop]
@@ -243,7 +376,7 @@ class AnswerWriter:
                 words=words,
                 place_path=find_latest_successor(door).path,
                 person=str(stop.person.uuid) if stop.person else "",
-                photo=self._check_photo(question, photo),
+                photo=self._check_photo(question, given.photo),
                 urgent=is_urgent,
                 found_at=answer.at,
                 by=self.by.ref,
@@ -264,9 +397,7 @@ class AnswerWriter:
             return photo
 
         with catch_refusal() as caught:
-            # `sanitize_upload` accepts photos, which all come back as JPEG, and PDFs, which are not wanted here.
-            _cleaned, content_type, _width, _height = sanitize_upload(photo)
-            require(content_type == "image/jpeg", _("请上传 JPG、PNG 或 WebP 格式的照片。"))
+            _sanitize_photo(photo)
         if not caught.refusal:
             return photo
 

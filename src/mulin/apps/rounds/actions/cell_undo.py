@@ -20,16 +20,18 @@ from mulin.apps.rounds.actions.corrections import (
     describe_kept_reports,
     find_roll_field,
     lock_stop,
+    require_editable_cell,
 )
 from mulin.apps.rounds.actions.projection import refresh_stops
 from mulin.apps.rounds.actions.roll_updates import RollField, is_edit_superseded, read_given_text
 from mulin.apps.rounds.models import Answer, Attempt, Stop
+from mulin.apps.rounds.rules.column_changes import compute_column_version
 from mulin.apps.rounds.rules.questions import RoundQuestion
 from mulin.core.gate import Viewer
 from mulin.core.refusals import Changed
 
 Rows = list[dict[str, Any]]  # as Django serialises them
-CellSnapshot = dict[str, Rows]  # under "answers" and "attempts"
+CellSnapshot = dict[str, Rows]  # under "answers", "attempts" and "column"
 
 
 def _list_answers_in_force(stop: Stop, question: RoundQuestion) -> QuerySet[Answer]:
@@ -40,6 +42,10 @@ def _serialize_rows(rows: QuerySet[Any]) -> Rows:
     # Django's JSON format would cut off the microseconds, by which answers are ordered.
     as_json: Rows = json.loads(json.dumps(serializers.serialize("python", rows.order_by("pk")), default=str))
     return as_json
+
+
+def _serialize_column(question: RoundQuestion) -> Rows:
+    return [{"version": compute_column_version(question)}]
 
 
 def _list_keys(rows: Rows) -> list[int]:
@@ -60,6 +66,7 @@ def take_cell_snapshot(stop: Stop, question: RoundQuestion) -> CellSnapshot:
     return {
         "answers": _serialize_rows(_list_answers_in_force(stop, question)),
         "attempts": _serialize_rows(Attempt.objects.filter(stop=stop)),
+        "column": _serialize_column(question),
     }
 
 
@@ -78,6 +85,10 @@ def restore_cell(
     """Take back the edit between two snapshots of a cell, or raise `Refusal`; return the remarks to show."""
     with transaction.atomic():
         stop = lock_stop(stop, by)
+        require_editable_cell(stop, question)
+        if before.get("column") != _serialize_column(question):  # the earlier value may not fit it any more
+            raise Changed(_("相关内容此后又被修改，无法恢复原值。"))
+
         answers = _list_answers_in_force(stop, question)
         if _list_states(_serialize_rows(answers)) != _list_states(after["answers"]):
             raise Changed(_("相关内容此后又被修改，无法恢复原值。"))

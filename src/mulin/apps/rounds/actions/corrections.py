@@ -26,10 +26,11 @@ from mulin.apps.rounds.actions.answers import AnswerInput, AnswerWriter
 from mulin.apps.rounds.actions.attempts import VisitTime, lock_stops
 from mulin.apps.rounds.actions.projection import refresh_stops
 from mulin.apps.rounds.actions.roll_updates import RollField, read_given_text
-from mulin.apps.rounds.models import Answer, Attempt, Channel, Stop
+from mulin.apps.rounds.models import Answer, Attempt, Channel, Photo, Stop
 from mulin.apps.rounds.queries.roll_values import get_asked_facts
 from mulin.apps.rounds.queries.stops import load_progress
-from mulin.apps.rounds.rules.progress import UNRESOLVED, StopProgress
+from mulin.apps.rounds.rules.column_types import PHOTO
+from mulin.apps.rounds.rules.progress import UNRESOLVED, StopProgress, require_running
 from mulin.apps.rounds.rules.questions import RoundQuestion
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
@@ -43,6 +44,13 @@ def lock_stop(stop: Stop, by: Viewer) -> Stop:
     if locked_stop is None:
         raise Refusal(_("该行已删除。"))
     return locked_stop
+
+
+def require_editable_cell(stop: Stop, question: RoundQuestion) -> None:
+    """Refuse to change a cell of a locked stop if its table has ended, or its row or column is no longer the same."""
+    require_running(stop.round)
+    require(stop.deleted_at is None, _("该行已删除。"))
+    require(question in stop.round.questions, _("此列刚被修改，请刷新页面。"))
 
 
 def find_roll_field(stop: Stop, key: str, by: Viewer, now: datetime) -> RollField | None:
@@ -77,6 +85,7 @@ def withdraw_attempt(*, attempt: Attempt, by: Viewer, now: datetime) -> list[str
     """Take back an attempt with its answers, its contact and its alarm; return what could not be undone."""
     with transaction.atomic():
         stop = lock_stop(attempt.stop, by)
+        require_running(stop.round)
         answers = list(Answer.objects.filter(attempt=attempt.pk).order_by("pk"))
         remarks = _withdraw_answers(stop, answers, by, now)
 
@@ -156,7 +165,7 @@ def set_answer(
     *,
     stop: Stop,
     question: RoundQuestion,
-    value: str,
+    value: str | AnswerInput,
     by: Viewer,
     now: datetime,
     day: date | None = None,
@@ -171,9 +180,11 @@ def set_answer(
 
     `day` is the day of the visit if the worker is copying from a paper sheet, and None for today.
     """
+    given = AnswerInput(value) if isinstance(value, str) else value
     visit_time = VisitTime.from_day(day, now)
     with transaction.atomic():
         stop = lock_stop(stop, by)
+        require_editable_cell(stop, question)
         progress = load_progress([stop])[stop.pk]
         earlier_answers = [answer for answer in progress.answers if answer.question == question.key]
         roll = find_roll_field(stop, question.key, by, now)
@@ -181,10 +192,10 @@ def set_answer(
         # Each visit has entries in the residents' contact record, which `refresh_stops` computes again below.
         visit_uuids = {attempt.visit for attempt in progress.attempts}
 
-        is_undo = bool(earlier_answers) and _is_undo_of_answer(roll, earlier_answers[-1], value)
+        is_undo = bool(earlier_answers) and _is_undo_of_answer(roll, earlier_answers[-1], given.value)
         if is_undo:
             remarks = _undo_answer(stop, earlier_answers[-1], by, now)
-        elif not value:
+        elif not given.value:
             require(not is_fact, _("如需清空档案中的该项，请填写“没有”，或到居民档案中修改。"))
             remarks = _withdraw_answers(stop, earlier_answers, by, now)
             _mark_answers_replaced(earlier_answers)
@@ -202,10 +213,12 @@ def set_answer(
             )
             # The new answer is never dated before those it follows.
             answered_at = max([visit_time.at, *(answer.at for answer in earlier_answers)])
-            writer.store(question, AnswerInput(value), answered_at)
+            writer.store(question, given, answered_at)
             remarks = writer.remarks
             visit_uuids.add(attempt.visit)
 
+        if question.kind == PHOTO:
+            Photo.objects.filter(answer__in=earlier_answers).delete()
         delete_emptied_table_attempts(stop)
         refresh_stops([stop.pk], now, visit_uuids)
     return remarks

@@ -11,7 +11,7 @@ from datetime import datetime
 from django.db import transaction
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.actions.answers import AnswerInput, AnswerRefusal, clean_answer, join_answer_words
+from mulin.apps.rounds.actions.answers import AnswerInput, AnswerRefusal, clean_answer, join_answer_words, screen_answer
 from mulin.apps.rounds.actions.attempts import DoorVisit, StopInput, VisitTime, record_door_visit
 from mulin.apps.rounds.actions.rounds import add_stop
 from mulin.apps.rounds.models import ROUND_PERMISSION, Channel, Reply, Round, Stop
@@ -39,25 +39,33 @@ LONGEST_DOOR = 60  # the length of `Reply.door`
 def _match_stop(round_: Round, name: str, door: str, now: datetime) -> Stop | None:
     """Return the one stop that a typed name and door mean; the sender is never told whether there is one."""
     if person := find_resident_for_public_form(name, door, round_.place_path, on=to_local_date(now)):
-        return round_.stops.filter(build_resident_filter(person)).first()
+        return round_.stops.filter(build_resident_filter(person), deleted_at=None).first()
 
     place = find_place_by_address(round_.place_path, door)
-    stops = list(round_.stops.filter(place=place)) if place else []
+    stops = list(round_.stops.filter(place=place, deleted_at=None)) if place else []
     return stops[0] if len(stops) == 1 else None
 
 
-def _validate_answers(round_: Round, answers: Mapping[str, AnswerInput]) -> set[Consequence]:
-    """Raise `AnswerRefusal` for the first answer that cannot be taken; return the consequences of all answers."""
+def _validate_answers(round_: Round, answers: Mapping[str, AnswerInput], *, needs_help: bool) -> None:
+    """Raise `AnswerRefusal` for the first answer that cannot be taken; no subject holds up a call for help."""
     facts = get_asked_facts(round_.questions)
-    consequences: set[Consequence] = set()
     for question in round_.questions:
         if question.key in answers:
             with catch_refusal() as caught:
-                value = clean_answer(question, facts.get(question.fact), answers[question.key].value)
-                consequences.update(question.list_consequences(value))
+                screened = screen_answer(question, answers[question.key], may_refuse=not needs_help)
+                clean_answer(question, facts.get(question.fact), screened.value)
             if caught.refusal:
                 raise AnswerRefusal(round_.uuid, question.key, caught.why)
-    return consequences
+
+
+def _has_urgent_option(round_: Round, answers: Mapping[str, AnswerInput]) -> bool:
+    for question in round_.questions:
+        if question.urgent and question.key in answers:
+            with catch_refusal():
+                value = clean_answer(question, None, answers[question.key].value)
+                if Consequence.HELP in question.list_consequences(value):
+                    return True
+    return False
 
 
 def read_danger_in_reply(round_: Round, answers: Mapping[str, AnswerInput]) -> DangerSign | None:
@@ -86,8 +94,8 @@ def receive_reply(
     require(round_.takes_replies, _("本次登记已结束。"))
     require(answers, _("请至少回答一个问题。"))
 
-    consequences = _validate_answers(round_, answers)
-    needs_help = Consequence.HELP in consequences or read_danger_in_reply(round_, answers) is not None
+    needs_help = _has_urgent_option(round_, answers) or read_danger_in_reply(round_, answers) is not None
+    _validate_answers(round_, answers, needs_help=needs_help)
 
     with transaction.atomic():
         if idempotency.claim_form_token(key, now=now) is not None:

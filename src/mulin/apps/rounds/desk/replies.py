@@ -105,7 +105,7 @@ def show_reply(request: Request, uuid: UUID) -> HttpResponse:
             _("指定填写人"),
             lambda form: assign_reply(reply=reply, target=resolve_target(round_, form, viewer), by=viewer),
             partial(TargetForm, is_place=is_place, typed=typed_target),
-            note=_("不在名单中的居民将加入本任务。"),
+            note=_("不在名单中的居民将加入本表。"),
             button=_("保存"),
         ),
         "discard": Action(

@@ -8,24 +8,27 @@ are "listed": the page shows these values together, to be confirmed at once. Oth
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+from datetime import date
 from typing import Any
 
 from django import forms
 from django.core.files.uploadedfile import UploadedFile
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.actions.answers import AnswerInput
+from mulin.apps.rounds.actions.answers import AnswerInput, mark_emergency
 from mulin.apps.rounds.models import Attempt
 from mulin.apps.rounds.rules.answer_parsing import LONGEST_ANSWER
+from mulin.apps.rounds.rules.column_types import DATE, HAS_PHOTO, MONEY, PERSON, PHOTO
 from mulin.apps.rounds.rules.consequences import Consequence
 from mulin.apps.rounds.rules.option_lists import SEPARATOR
 from mulin.apps.rounds.rules.questions import DECLINED, NOTHING, UNCHANGED, UNSURE, RoundQuestion, translate_wording
-from mulin.core.forms.fields import TickedKeysField
-from mulin.core.people.changes.fact_editing import is_phone_fact, list_fact_choices
+from mulin.core.forms.fields import DayInput, TickedKeysField
+from mulin.core.people.changes.fact_editing import is_editable_fact, is_phone_fact, list_fact_choices
 from mulin.core.people.facts import Fact, FactType
 from mulin.core.places.normalization import collapse_whitespace
-from mulin.core.questions import MANY, NUMBER
+from mulin.core.questions import MANY
 
 MOST_BUTTONS = 8  # more choices become a drop-down
 MET = "met"
@@ -44,6 +47,42 @@ class TypedAnswerField(forms.CharField):
         return collapse_whitespace(super().to_python(value) or "")
 
 
+class _DayAnswerInput(DayInput):
+    """The date picker for an answer, which is stored as text."""
+
+    def get_context(self, name: str, value: Any, attrs: dict[str, Any] | None) -> dict[str, Any]:
+        with suppress(ValueError):
+            value = date.fromisoformat(value or "")
+        return super().get_context(name, value, attrs)
+
+
+def is_read_only(question: RoundQuestion, facts: Mapping[str, Fact]) -> bool:
+    """Return whether a column only shows a fact of the roll, such as the age."""
+    return question.fact in facts and not is_editable_fact(facts[question.fact])
+
+
+def build_typed_field(question: RoundQuestion, fact: Fact | None) -> forms.CharField:
+    """Return the field of a column without options. A phone's number pad may lack the minus, so none is asked for."""
+    attributes = {}
+    if question.kind == MONEY:
+        attributes["placeholder"] = _("元")
+    elif question.kind == PERSON:
+        attributes["placeholder"] = _("姓名")
+    elif fact and is_phone_fact(fact):
+        attributes["inputmode"] = "tel"
+    elif fact and fact.type is FactType.DAY:
+        attributes["placeholder"] = _("年-月-日")
+
+    typed_field = TypedAnswerField(question.title, **attributes)
+    if question.kind == DATE:
+        typed_field.widget = _DayAnswerInput({"data-draft-skip": True})
+    return typed_field
+
+
+def build_photo_field(label: str) -> forms.FileField:
+    return forms.FileField(label=label, required=False, widget=forms.FileInput({"accept": "image/*"}))
+
+
 class _MarksConsequences(forms.widgets.ChoiceWidget):
     """A choice widget that marks the options after which a note is asked for."""
 
@@ -59,6 +98,10 @@ class _MarksConsequences(forms.widgets.ChoiceWidget):
 
 class AnswerRadios(_MarksConsequences, forms.RadioSelect):
     """The buttons of a question with one answer."""
+
+
+class AnswerSelect(_MarksConsequences, forms.Select):
+    """The list of a question with many options."""
 
 
 class AnswerCheckboxes(_MarksConsequences, forms.CheckboxSelectMultiple):
@@ -86,6 +129,11 @@ class AnswerSheet:
     by_resident: bool = False
     met_label: str = ""
     presumes_met: bool = False
+
+    def is_asked(self, question: RoundQuestion) -> bool:
+        """Return whether the form has a column; a resident sends no photo and confirms no hand-out."""
+        is_for_staff = question.hidden or question.kind == PHOTO or bool(question.receipts)
+        return not is_read_only(question, self.facts) and not (self.by_resident and is_for_staff)
 
 
 @dataclass(frozen=True)
@@ -115,7 +163,7 @@ class AnswersForm(forms.Form):
 
     def __init__(self, data: Any = None, files: Any = None, *, sheet: AnswerSheet, prefix: str) -> None:
         super().__init__(data, files, prefix=prefix)
-        self.sheet = sheet
+        self.sheet = replace(sheet, questions=list(filter(sheet.is_asked, sheet.questions)))
 
         # The field "facts" answers all listed questions at once. It needs no choice for UNCHANGED where the submit
         # button already means that.
@@ -137,7 +185,7 @@ class AnswersForm(forms.Form):
         self.fields["answered-by"] = _build_radio_field(_("联系情况"), sources)
         self.initial["answered-by"] = MET if sheet.presumes_met else ""
 
-        for question in sheet.questions:
+        for question in self.sheet.questions:
             self._add_answer_fields(question, sheet.facts.get(question.fact))
             self._add_detail_fields(question)
 
@@ -156,11 +204,13 @@ class AnswersForm(forms.Form):
         choices = list_fact_choices(fact) if fact else _name_words(*question.options)
         other_choices = _name_words(*self._list_other_answers(question, fact))
 
-        if question.kind == MANY and not fact:
+        if question.kind == PHOTO:
+            self.fields[key] = build_photo_field(question.title)
+        elif question.kind == MANY and not fact:
             self.fields[key] = TickedKeysField(label=question.title, required=False, widget=AnswerCheckboxes)
             self.fields[key].widget.choices = choices
         elif len(choices) > MOST_BUTTONS:
-            widget = forms.Select(choices=[("", ""), *choices])
+            widget = AnswerSelect(choices=[("", ""), *choices])
             self.fields[key] = forms.CharField(
                 label=question.title, required=False, max_length=LONGEST_ANSWER, widget=widget
             )
@@ -168,20 +218,10 @@ class AnswersForm(forms.Form):
             self.fields[key] = _build_radio_field(question.title, [*choices, *other_choices])
             return  # the other answers are among the buttons, and need no field of their own
         else:
-            self.fields[key] = self._build_text_field(question, fact)
+            self.fields[key] = build_typed_field(question, fact)
 
         if other_choices:
             self.fields[f"{key}-other"] = _build_radio_field(question.title, other_choices)
-
-    def _build_text_field(self, question: RoundQuestion, fact: Fact | None) -> forms.CharField:
-        attributes = {}
-        if question.kind == NUMBER:
-            attributes["inputmode"] = "numeric"
-        elif fact and is_phone_fact(fact):
-            attributes["inputmode"] = "tel"
-        elif fact and fact.type is FactType.DAY:
-            attributes["placeholder"] = _("年-月-日")
-        return TypedAnswerField(question.title, **attributes)
 
     def _add_detail_fields(self, question: RoundQuestion) -> None:
         key = question.key
@@ -200,9 +240,7 @@ class AnswersForm(forms.Form):
             self.fields[f"{key}-note"] = TypedAnswerField(label)
 
         if Consequence.FAULT in question.consequences and not self.sheet.by_resident:
-            self.fields[f"{key}-photo"] = forms.FileField(
-                label=_("照片（承办单位可见）"), required=False, widget=forms.FileInput({"accept": "image/*"})
-            )
+            self.fields[f"{key}-photo"] = build_photo_field(_("照片（承办单位可见）"))
 
     def _find_field(self, name: str) -> forms.BoundField | None:
         return self[name] if name in self.fields else None
@@ -247,6 +285,9 @@ class AnswersForm(forms.Form):
 
     def read_text(self, name: str) -> str:
         """Return what was sent for a field, whether or not the form is valid."""
+        if name in self.fields and isinstance(self[name].data, UploadedFile):
+            return HAS_PHOTO
+
         value = self[name].value() if name in self.fields else None
         if isinstance(value, list):
             value = SEPARATOR.join(value)
@@ -272,7 +313,7 @@ class AnswersForm(forms.Form):
         default_answer = self._read_default_answer(is_implied_unchanged=all_unchanged or has_change)
         typed_answers |= {key: default_answer for key in listed_keys if not typed_answers[key]}
 
-        return {
+        answers = {
             key: AnswerInput(
                 value,
                 note=self.read_text(f"{key}-note"),
@@ -282,6 +323,7 @@ class AnswersForm(forms.Form):
             for key, value in typed_answers.items()
             if value
         }
+        return mark_emergency(self.sheet.questions, answers)
 
     def _read_default_answer(self, *, is_implied_unchanged: bool) -> str:
         """Return the answer for the listed facts to which nothing was typed: declined, unchanged or none."""
@@ -293,5 +335,5 @@ class AnswersForm(forms.Form):
         return ""
 
     def _read_photo(self, key: str) -> bytes:
-        photo = self[f"{key}-photo"].data if f"{key}-photo" in self.fields else None
+        photo = self[f"{key}-photo"].data if f"{key}-photo" in self.fields else self[key].data
         return photo.read() if isinstance(photo, UploadedFile) else b""

@@ -80,6 +80,7 @@ def fill_tables(apps, schema_editor):
     answer_rows = apps.get_model("rounds", "Answer").objects.using(database)
 
     rounds.filter(kind="call").update(way="call")
+    rounds.filter(kind="welfare").update(checks_safety=True)
     for round_ in rounds.order_by("pk"):
         questions = json.loads(round_.stored_questions)
         for question in questions:

@@ -1,0 +1,234 @@
+"""Editing a table's columns and rows, what an option sets off, and the residents whom rows name."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Any
+
+import pytest
+from django.utils import timezone
+
+from mulin.apps.rounds.actions.answers import AnswerInput
+from mulin.apps.rounds.actions.attempts import DoorVisit, StopInput, VisitTime, record_door_visit
+from mulin.apps.rounds.actions.columns import ColumnChange, update_column
+from mulin.apps.rounds.actions.replies import confirm_reply, receive_reply
+from mulin.apps.rounds.actions.row_editing import add_row, update_row
+from mulin.apps.rounds.models import Answer, Photo, Reply, Round, Stop
+from mulin.apps.rounds.queries.targets import Target
+from mulin.apps.rounds.rules.questions import RoundQuestion, dump_questions
+from mulin.apps.voice.models import Voice
+from mulin.core.access.viewers import build_login_viewer
+from mulin.core.gate import SYSTEM
+from mulin.core.people.actions.merging import merge_people
+from mulin.core.people.changes.erasure import erase_person
+from mulin.core.people.models import ContactRecord, Person
+from mulin.core.people.personal_data import collect_personal_data
+from mulin.core.refusals import Refusal
+from tests.new_street import NOW, NewStreet, build_photo, street
+from tests.roll_pages import get_person
+from tests.round_pages import answer_door, get_stop, open_stop_door
+
+__all__ = ["street"]
+GAS = RoundQuestion(
+    "gas", "one", "燃气情况", ("正常", "软管老化", "未装报警器", "要人来"), urgent=("要人来",), reported=("软管老化",)
+)
+REMARK = RoundQuestion("remark", "text", "事由", optional=True)
+WHO = RoundQuestion("who", "person", "申请人")
+COUNT = RoundQuestion("count", "number", "份数")
+PICTURE = RoundQuestion("picture", "photo", "文件照片", optional=True)
+
+
+def create_table(*columns: RoundQuestion, target: str = "people") -> Round:
+    """Create a table; one of people has a row for 高立群."""
+    terms = {
+        "kind": "table",
+        "title": "冬季登记",
+        "place_path": "BG/GH/",
+        "due_on": NOW.date(),
+        "made_at": timezone.now(),
+    }
+    table = Round.objects.create(target=target, stored_questions=dump_questions(columns), **terms)
+    if target == "people":
+        table.stops.create(person=get_person("高立群"))
+    return table
+
+
+@pytest.fixture
+def worker(street: NewStreet) -> dict[str, Any]:
+    """The keywords of an action by the worker."""
+    return {"by": build_login_viewer(street.logins["worker"], today=NOW.date()), "now": timezone.now()}
+
+
+def build_answers(**values: str) -> dict[str, AnswerInput]:
+    return {key: AnswerInput(value) for key, value in values.items()}
+
+
+def record_visit(worker: dict[str, Any], answers: dict[str, AnswerInput]) -> str:
+    now = timezone.now()
+    visit = DoorVisit(time=VisitTime(now, now), stops=[StopInput(get_stop("高立群").uuid, answers=answers)])
+    return "".join(record_door_visit(visit=visit, by=worker["by"], now=now))
+
+
+def read_cells() -> dict[str, str]:
+    """Return the cells of the newest row."""
+    return dict(Stop.objects.latest("pk").cells.values_list("question", "value"))
+
+
+def count_alarms() -> int:
+    return ContactRecord.objects.filter(finding=ContactRecord.Finding.NEEDS_HELP).count()
+
+
+def test_a_free_row_is_added_edited_by_two_deleted_and_restored(street: NewStreet) -> None:
+    table = create_table(REMARK, WHO, COUNT, PICTURE, target="free")
+    form = street.open(f"/desk/rounds/{table.uuid}/row/", "worker")
+
+    asked = form.send(cell_remark="困难补助申请表", cell_who="王建国", cell_count="几份")
+    refused = asked.send(**asked.choose("王建国 · 3幢402"))
+    assert "无法识别“几份”" in refused.text
+    assert not Stop.objects.exists()
+
+    for _press in range(2):
+        refused.press("保存并继续新增", cell_count="-2", cell_picture=build_photo())
+    stop = Stop.objects.get()
+    assert stop.cells.get(question="who").person == street.people["王建国"]
+
+    url = f"{form.url}?row={stop.uuid}"
+    own_form = form.open(url)
+    street.open(url, "colleague").submit(cell_count="3")
+    own_form.submit(cell_remark="居住证明")
+    assert read_cells() == {"remark": "居住证明", "who": "王建国", "count": "3", "picture": "有照片"}
+    assert form.open(f"{url}&photo=picture").response["Content-Type"] == "image/jpeg"
+
+    assert "居住证明" not in own_form.follow("删除此行").submit().text
+    assert "居住证明" in form.open(form.url).follow("居住证明 · 王建国").submit().text
+
+    table.delete()
+    assert not Photo.objects.exists()
+
+
+def test_a_resident_is_added_once_and_a_stranger_as_a_line(street: NewStreet) -> None:
+    table = create_table(COUNT)
+    form = street.open(f"/desk/rounds/{table.uuid}/row/", "worker")
+
+    assert "表中已有该对象" in form.send(target="高立群", cell_count="1").text
+    form = form.press("保存并继续新增", target="贺敏", cell_count="2")
+    asked = form.send(target="欧阳远 3-909", cell_count="3")
+    asked.press("保存并继续新增", **asked.choose("欧阳远"))
+
+    rows = table.stops.order_by("pk").values_list("person__name", "typed_name", "typed_door", "cells__value")
+    assert list(rows) == [("高立群", "", "", None), ("贺敏", "", "", "2"), (None, "欧阳远", "3-909", "3")]
+
+
+def test_a_used_option_asks_where_its_rows_go(street: NewStreet, worker: dict[str, Any]) -> None:
+    table = create_table(REMARK, GAS)
+    record_visit(worker, build_answers(gas="未装报警器"))
+    editor = street.open(f"/desk/rounds/{table.uuid}/column/?key=gas", "worker")
+
+    asked = editor.submit(step="up 1", option_0="待复查").submit(step="drop 2").send(unfinished_0="on")
+    assert "已填“未装报警器”的 1 行改为" in asked.text
+    asked.submit(move_2="待复查", position="最前")
+
+    column = Round.objects.get().questions[0]
+    assert (column.options, column.reported) == (("软管老化", "待复查", "要人来"), ("软管老化",))
+    assert (read_cells(), get_stop("高立群").outcome) == ({"gas": "待复查"}, "partial")
+    assert "同事刚修改过此列" in editor.send().text
+
+    record_visit(worker, build_answers(gas="正常"))  # from a phone that still has the earlier options
+    assert read_cells() == {"gas": "待复查"}
+
+    deletion = editor.follow("删除此列")
+    assert deletion.send().status == 422
+    deletion.submit(with_cells="on")
+    assert (Round.objects.get().questions, read_cells()) == ([REMARK], {})
+
+
+def test_new_columns_are_asked_at_the_door_unless_they_are_computed(street: NewStreet) -> None:
+    table = create_table(WHO, PICTURE)
+    editor = street.open(f"/desk/rounds/{table.uuid}/column/", "worker")
+    editor.press("保存并继续新增", kind="fact", fact="age", required="on")
+    editor.press("保存并继续新增", label="同意加装", kind="yesno", unfinished_no="on")
+
+    door = open_stop_door(street, "高立群")
+    assert "年龄" not in door.text
+    answer_door(door, {"申请人": "贺敏", "同意加装": "是"}, **{door.find_field("文件照片"): build_photo()})
+
+    assert sorted(read_cells().values()) == ["是", "有照片", "贺敏"]
+    assert (get_stop("高立群").outcome, Photo.objects.count()) == ("reached", 1)
+
+
+def test_a_type_changes_only_if_every_cell_fits(worker: dict[str, Any]) -> None:
+    table = create_table(REMARK)
+    record_visit(worker, build_answers(remark="贺敏"))
+
+    with pytest.raises(Refusal, match="有 1 行的内容不符合新的类型或选项，如：贺敏"):
+        update_column(round_=table, change=ColumnChange(replace(REMARK, kind="money")), **worker)
+    update_column(round_=table, change=ColumnChange(replace(REMARK, kind="person")), **worker)
+
+    assert Answer.objects.get().person == get_person("贺敏")
+
+
+def test_only_the_office_changes_a_column_that_it_gave_out(street: NewStreet, worker: dict[str, Any]) -> None:
+    tables = [create_table(COUNT, target="free") for _community in range(2)]
+    Round.objects.update(series=tables[0].uuid)
+    Round.objects.filter(pk=tables[1].pk).update(place_path="BG/XX/")
+    tables[0].refresh_from_db()
+    change = ColumnChange(replace(COUNT, label="数量"))
+
+    with pytest.raises(Refusal, match="只能由街道修改"):
+        update_column(round_=tables[0], change=change, **worker)
+    office = build_login_viewer(street.logins["office"], today=NOW.date())
+    update_column(round_=tables[0], change=change, by=office, now=NOW)
+
+    assert [table.questions[0].label for table in Round.objects.all()] == ["数量", "数量"]
+
+
+def test_an_option_fires_once_in_a_row_and_a_later_tick_only_if_asked(worker: dict[str, Any]) -> None:
+    table = create_table(GAS, REMARK)
+    for option in ("软管老化", "软管老化", "未装报警器"):
+        record_visit(worker, build_answers(gas=option))
+    ticked = replace(GAS, reported=("软管老化", "未装报警器"), urgent=("未装报警器", "要人来"))
+    update_column(round_=table, change=ColumnChange(ticked), **worker)
+    update_row(stop=get_stop("高立群"), answers=build_answers(remark="下周再去"), **worker)
+    assert (Voice.objects.count(), count_alarms()) == (1, 0)
+
+    update_column(round_=table, change=ColumnChange(ticked, reports_filled_rows=True), **worker)
+    record_visit(worker, build_answers(gas="要人来"))
+    assert "不再重复" in record_visit(worker, build_answers(gas="要人来"))
+    assert (Voice.objects.count(), count_alarms()) == (2, 1)
+
+    record_visit(worker, {"gas": AnswerInput("要人来", "米吃完了")})
+    assert count_alarms() == 2
+
+
+def test_a_refused_subject_holds_up_neither_a_call_for_help_nor_a_danger(worker: dict[str, Any]) -> None:
+    table = create_table(REMARK, GAS)
+    with pytest.raises(Refusal, match="不得记录"):
+        record_visit(worker, {"gas": AnswerInput("软管老化", "刑满释放")})
+
+    answers = build_answers(remark="精神分裂症，没人做饭", gas="要人来")
+    receive_reply(round_=table, name="高立群", door="3-101", answers=answers, now=NOW)
+    confirm_reply(reply=Reply.objects.get(needs_help=True), **worker)
+    assert (read_cells()["remark"], count_alarms()) == ("（已略去），没人做饭", 1)
+
+    record_visit(worker, build_answers(remark="精神分裂症老人屋里煤气味很重"))
+    assert (read_cells()["remark"], Voice.objects.get().danger) == ("（已略去）", "gas")
+
+
+def test_rows_that_name_a_resident_follow_her_merge_copy_and_erasure(worker: dict[str, Any]) -> None:
+    kept, other = Person.objects.filter(name="王建国").order_by("pk")
+    listed = create_table(REMARK)
+    for door, remark in (("3-401", "领了大米"), ("9-999", "领了面粉")):
+        target = Target("BG/GH/", typed_name="王建国", typed_door=door)
+        add_row(round_=listed, target=target, answers=build_answers(remark=remark), **worker)
+    log = create_table(REMARK, WHO, COUNT, target="free")
+    add_row(round_=log, target=None, answers=build_answers(remark="居住证明", who="王建国 3-402", count="2"), **worker)
+
+    copy = str(collect_personal_data(kept))
+    assert [words in copy for words in ("领了大米", "领了面粉", "居住证明")] == [True, False, False]
+
+    merge_people(keep=kept, other=other, by=SYSTEM, now=timezone.now())
+    assert "居住证明" in str(collect_personal_data(kept))
+
+    erase_person(person=kept, by=SYSTEM, now=timezone.now())
+    assert read_cells() == {"who": "某人", "count": "2"}
+    assert not Stop.objects.filter(typed_door="3-401").exists()
