@@ -111,6 +111,7 @@ OPEN = {
     "nearby.HomeService.source": "offered to everybody",
     "people.IdentityNumber.ciphertext": "encrypted; no page shows it",
     "people.Mark.kind": "a code",
+    **dict.fromkeys(["people.DwellingChange.old", "people.DwellingChange.new"], "a code"),
     "people.Change.old": "not plain text; `tests/core/people/test_journal_pages.py` checks who reads it",
     "people.Change.new": "not plain text; `tests/core/people/test_journal_pages.py` checks who reads it",
     "people.Change.undo_values": "what an undo puts back; no page reads it",

@@ -71,6 +71,7 @@ TOLD_APART_BY = {
     "election_voter": ["person_id"],  # namesakes stand on one voters' list
     "care_stop": ["person_id"],  # the stops of a round differ only in the person
     "people_change": ["person_id"],
+    "people_dwellingchange": ["dwelling_id"],
 }
 
 

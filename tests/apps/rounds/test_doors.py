@@ -380,3 +380,4 @@ def test_the_use_of_an_empty_flat_is_recorded_and_taken_back(street: NewStreet) 
 
     press_correction(table.follow("3幢105"), "撤回")
     assert not Dwelling.objects.filter(use="let").exists()
+    assert flat.dwelling.changes.values_list("edit__source", "undone__source").get() == ("round", "undo")

@@ -1,4 +1,4 @@
-"""A fixture that fails a test in which the product writes residents, tags or identity numbers outside the journal."""
+"""A fixture that fails a test if the product writes residents, tags, identity numbers or flats outside the journal."""
 
 from __future__ import annotations
 
@@ -11,11 +11,11 @@ from django.db import connection
 
 from mulin.core.people.journal import get_open_edit
 
-ROLL_WRITE = re.compile(r'(INSERT INTO|UPDATE|DELETE FROM) "people_(person|mark|identitynumber)"')
+ROLL_WRITE = re.compile(r'(INSERT INTO|UPDATE|DELETE FROM) "people_(person|mark|identitynumber|dwelling)"')
 # The functions that write those tables and change no fact of a resident, or take the history along.
 OUTSIDE_THE_JOURNAL = {
     "create_guest": "a guest is not on the roll",
-    "restore_dwelling": "deletes a guest",
+    "delete_imported_dwelling": "deletes a flat with its history, and a guest",
     "confirm_resident_marks_still_true": "a tag's day of review is no fact of the resident",
     "retire_resident_mark_kind": "deletes the tags with their history",
     "delete_unused_people": "deletes the records with their history",

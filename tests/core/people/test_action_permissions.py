@@ -242,7 +242,9 @@ def test_who_may_change_details_identity_numbers_and_marks(s: Scene) -> None:
         households.request_record_handover: EDITOR,
         households.close_record_review: f"{EDITOR} and {KEEPER}",
         dwellings.update_dwelling: EDITOR,
-        dwellings.restore_dwelling: EDITOR,
+        dwellings.correct_dwelling_change_day: EDITOR,
+        dwellings.undo_dwelling_changes: EDITOR,
+        dwellings.delete_imported_dwelling: EDITOR,
         marks.set_resident_column: KEEPER,
         mark_kinds.add_resident_column: KEEPER,
     }
@@ -259,7 +261,10 @@ def test_who_may_change_households_and_columns(s: Scene) -> None:
     do(marks.set_resident_column, person=wang, kind="remark", value="楼道长")
     do(mark_kinds.add_resident_column, place=s.world.gh, name="车牌号", purpose="safety")
     dwelling = do(dwellings.update_dwelling, door=door, use="let")
-    do(dwellings.restore_dwelling, dwelling=dwelling, values=None)
+    change = dwelling.changes.get()
+    do(dwellings.correct_dwelling_change_day, change=change, on=change.on.replace(year=2020))
+    do(dwellings.undo_dwelling_changes, changes=[change])
+    do(dwellings.delete_imported_dwelling, dwelling=dwelling)
     do(households.move_household_members, people=[wang], to=door, joins=None, relations={})
 
 

@@ -23,6 +23,7 @@ from mulin.core.people.models import (
     ContactRecord,
     DataRequest,
     Delegation,
+    DwellingChange,
     Edit,
     Household,
     IdentityNumber,
@@ -76,7 +77,7 @@ def test_person(town):
 
 
 @access_table(
-    (Household, Dwelling),
+    (Household, Dwelling, DwellingChange),
     """
     visible: list read | may: read
         any     STAFF STEWARDS
@@ -85,7 +86,9 @@ def test_person(town):
     """,
 )
 def test_household(town):
-    return {"the resident's": town.resident.household, "her flat": town.make(Dwelling, door=town.resident.place)}
+    dwelling = town.make(Dwelling, door=town.resident.place)
+    change = town.make(DwellingChange, dwelling=dwelling)
+    return {"the resident's": town.resident.household, "her flat": dwelling, "its change": change}
 
 
 @access_table(

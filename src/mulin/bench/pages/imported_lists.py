@@ -49,7 +49,7 @@ def _import_and_roll_back(data: bytes, outcome: str, *, with_journal: bool) -> N
     now = timezone.now()
     with ExitStack() as stack, transaction.atomic():
         if not with_journal:
-            for method in ("watch", "note_registered", "save"):
+            for method in ("watch", "watch_doors", "note_registered", "save"):
                 stack.enter_context(patch.object(EditRecorder, method, lambda *_arguments: None))
 
         sheet = read_spreadsheet(data)

@@ -5,7 +5,7 @@
     journal.track_created(assets)       # after these rows were created
 
 The journal reads the rows itself, before and after, so an importer need not name any columns.
-Changes to residents' records are not tracked here, because the roll's own journal has them (`people.journal`).
+Changes to residents' records and flats are not tracked here, because the roll's journal has them (`people.journal`).
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from django.db.models import Model
 from django.db.models.functions import Coalesce
 
 from mulin.core.access.models import Login, RoleGrant
-from mulin.core.people.models import Change, Delegation, Different, Edit, Person
+from mulin.core.people.models import Change, Delegation, Different, DwellingChange, Edit, Person
 from mulin.core.people.models.residence import Dwelling
 from mulin.core.places.models import GridPlace, Place
 from mulin.core.places.naming import LabelParts
@@ -34,6 +34,7 @@ OWN_PATHS: dict[type[Model], Any] = {
     RoleGrant: "place__path",
     GridPlace: "place__path",
     Dwelling: "door__path",
+    DwellingChange: "dwelling__door__path",
     Delegation: "principal__place_path",
     Different: "one__place_path",
 }
@@ -134,10 +135,14 @@ class ImportJournal:
                 self._made.setdefault(type(row), {})[row.pk] = None
 
     def track_roll_edit(self, edit: Edit) -> None:
-        """Record what the import changed in earlier residents' records; call it last, so that an undo begins there."""
+        """Record what the import changed in earlier records and flats; call it last, so that an undo begins there."""
         new_people = self._made.get(Person, {})
         changes = edit.changes.exclude(field=Change.REGISTRATION).order_by("pk").values_list("pk", "person")
         self._made[Change] = {pk: None for pk, person_id in changes if person_id not in new_people}
+
+        new_dwellings = self._made.get(Dwelling, {})
+        flat_changes = edit.dwelling_changes.order_by("pk").values_list("pk", "dwelling")
+        self._made[DwellingChange] = {pk: None for pk, dwelling_id in flat_changes if dwelling_id not in new_dwellings}
 
     def list_written_rows(self) -> Iterator[WrittenRow]:
         """Yield every created or changed row in its current state; call it after all writes."""

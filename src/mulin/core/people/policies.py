@@ -20,6 +20,7 @@ from mulin.core.people.models import (
     Consent,
     DataRequest,
     Delegation,
+    DwellingChange,
     Household,
     IdentityNumber,
     Mark,
@@ -217,10 +218,23 @@ class ChangePolicy:
         return viewer.can("people.read" if verb == "read" else "people.edit", path)
 
 
+class DwellingChangePolicy:
+    """Access to the changes of a flat: the same as to the flat."""
+
+    def visible(self, rows: QuerySet[DwellingChange], viewer: Viewer, purpose: str) -> QuerySet[DwellingChange]:
+        """Filter changes to those at addresses where the viewer has the people.read permission."""
+        return rows.filter(viewer.build_scope_filter("people.read", "dwelling__door__path"))
+
+    def may(self, viewer: Viewer, verb: str, row: DwellingChange) -> bool:
+        """Check people.read or people.edit at the flat's door."""
+        return HouseholdPolicy().may(viewer, verb, row.dwelling)
+
+
 def register_policies() -> None:
     gate.register(Change, ChangePolicy())
     gate.register(RecordReview, RecordReviewPolicy())
     gate.register(Dwelling, HouseholdPolicy())
+    gate.register(DwellingChange, DwellingChangePolicy())
     gate.register(Vacancy, VacancyPolicy())
     gate.register(DataRequest, DataRequestPolicy())
     gate.register(Person, PersonPolicy())

@@ -233,4 +233,5 @@ class Population:
             sentences.append(_("居民档案自 %(day)s 起登记，此前的人数无法得知。") % {"day": first_day})
         if any(balance.lacks_erased for balance in balances):
             sentences.append(_("部分档案或标签已删除，按网格、标签等统计的人数可能偏少，全社区的人数不受影响。"))
+            sentences.append(_("为免认出本人，档案删除后不保留其住址、标签和年龄。"))
         return sentences

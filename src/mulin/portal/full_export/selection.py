@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from functools import cached_property
+from functools import cached_property, reduce
+from operator import or_
 from typing import Any
 
 from django.db.models import Model, Q, QuerySet
@@ -12,7 +13,7 @@ from mulin.apps.timebank.models import Account, Holder, Posting
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.notifications.models import Notification
-from mulin.core.people.models import Consent
+from mulin.core.people.models import Change, Consent, DwellingChange, Edit
 from mulin.core.places.models import Place
 from mulin.core.places.paths import list_path_prefixes
 from mulin.core.places.queries import is_community_alone
@@ -55,7 +56,7 @@ class CommunityRows:
         return rows.model._base_manager.filter(is_readable)  # type: ignore[no-any-return]
 
     def _build_ownership_filter(self, table: Table) -> Q:
-        """Return what makes a row the community's; three tables cannot say it with a lookup."""
+        """Return what makes a row the community's; four tables cannot say it with a lookup."""
         if table.model is Item:  # a book's title is shared by all stations
             return Q(place_path__startswith=self._path) | Q(pk__in=self.select(Copy).values("item"))
         if table.model is Account:
@@ -63,6 +64,10 @@ class CommunityRows:
         if table.model is Posting:
             accounts = self.select(Account).values("pk")
             return Q(src__in=accounts) | Q(dst__in=accounts)
+        if table.model is Edit:
+            histories = [self.select(model) for model in (Change, DwellingChange)]
+            acts = [Q(pk__in=changes.values(column)) for changes in histories for column in ("edit", "undone")]
+            return reduce(or_, acts)
 
         is_owned = Q()
         for lookup in table.lookups:

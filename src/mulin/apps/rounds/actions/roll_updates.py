@@ -10,7 +10,7 @@ from collections.abc import Collection
 from datetime import date, datetime
 
 from django.db import transaction
-from django.db.models import Q
+from django.db.models import Exists, OuterRef, Q
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions import unjournalled
@@ -29,8 +29,8 @@ from mulin.core.people.changes import former_values
 from mulin.core.people.changes.fact_editing import ID_NUMBER, get_mark_code, write_fact
 from mulin.core.people.facts import NO, Fact, FactType
 from mulin.core.people.facts.dwellings import DOOR_USE
-from mulin.core.people.journal import acts
-from mulin.core.people.models import Change, Edit, IdentityNumber, Mark
+from mulin.core.people.journal import acts, order
+from mulin.core.people.models import Change, DwellingChange, Edit, IdentityNumber, Mark
 from mulin.core.places.queries import find_latest_successor
 from mulin.core.refusals import Changed, catch_refusal, require
 
@@ -55,9 +55,20 @@ def read_given_text(answer: Answer) -> str:
 
 def is_edit_superseded(edit_id: int) -> bool:
     """Return whether a later act, which still stands, changed one of the facts that an act changed."""
+    for flat_change in DwellingChange.objects.filter(edit=edit_id):
+        if acts.is_dwelling_change_superseded(flat_change, order.select_history(flat_change)):
+            return True
+
     changes = list(Change.objects.filter(edit=edit_id))
     others = list(Change.objects.filter(person__in={change.person_id for change in changes}))
     return any(acts.is_superseded(change, others) for change in changes)
+
+
+def _build_newer_filter(moment: datetime) -> Q:
+    """Return a `Q` for the changes that were typed after a time, except earlier answers that were typed late."""
+    earlier_answers = Answer.objects.filter(edit=OuterRef("edit"), at__lte=moment)
+    is_no_later = Q(on=None) | Q(on__lte=to_local_date(moment))
+    return Q(edit__at__gt=moment) & ~(Q(Exists(earlier_answers)) & is_no_later)
 
 
 class RollField:
@@ -104,16 +115,17 @@ class RollField:
     def has_changed_since(self, moment: datetime) -> bool:
         """Return whether the roll's value was replaced after a time, other than by an earlier answer typed late."""
         person = self.stop.person
+        if self.fact.key == DOOR_USE.key:
+            door = person.place if person else self.stop.home
+            changes = DwellingChange.objects.filter(dwelling__door=door, field=DwellingChange.USE, undone=None)
+            return changes.filter(_build_newer_filter(moment)).exists()
         if person is None:
             return False
         if self.fact.key == ID_NUMBER:  # it may be older than the journal
             return IdentityNumber.objects.filter(person=person, recorded_at__gt=moment).exists()
 
-        earlier_answers = Answer.objects.filter(attempt__stop__person=person, at__lte=moment).exclude(edit=None)
-        is_no_later = Q(on=None) | Q(on__lte=to_local_date(moment))
-        is_earlier_answer = Q(edit__in=earlier_answers.values("edit")) & is_no_later
         fields = former_values.list_outdating_fields(self.fact.column or self.fact.key)
-        return person.changes.standing().filter(~is_earlier_answer, field__in=fields, edit__at__gt=moment).exists()
+        return person.changes.standing().filter(_build_newer_filter(moment), field__in=fields).exists()
 
     def is_own_earlier_answer(self, answer: Answer, stored: str) -> bool:
         """Return whether the roll holds what the same worker noted here before, which makes this a correction."""
@@ -128,7 +140,7 @@ class RollField:
         if last_answer is None:
             return False
         if last_answer.edit_id:
-            is_standing = Change.objects.standing().filter(edit=last_answer.edit_id).exists()
+            is_standing = acts.find_standing_change(last_answer.edit_id) is not None
             return is_standing and not is_edit_superseded(last_answer.edit_id)
 
         with catch_refusal():
@@ -169,8 +181,8 @@ class RollField:
             return self._restore_replaced_text(answer)
 
         changes = Change.objects.standing().filter(edit=answer.edit_id)
-        change = changes.first()
-        if change:  # it may have been undone in the resident's record
+        change = acts.find_standing_change(answer.edit_id)
+        if change:  # it may have been undone on the resident's or the door's page
             require(all(map(acts.is_undoable_kind, changes)), _("原值未保留，无法撤销，请直接修改。"))
             undo_change(change=change, by=self.viewer, now=self.now)
         return ""

@@ -1,6 +1,6 @@
 """The applied answers that have no act in the roll's journal to undo, and so keep the text that they replaced.
 
-The journal holds neither a door's use nor a replaced identity number, and answers may be older than the journal.
+The journal never holds an identity number, and answers may be older than the journal.
 """
 
 from __future__ import annotations

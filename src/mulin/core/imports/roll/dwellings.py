@@ -18,6 +18,7 @@ from mulin.core.imports.roll.dwelling_columns import OWNER, OWNER_PHONE, USE
 from mulin.core.people.actions.dwellings import update_dwelling
 from mulin.core.people.changes.departures import annotate_deaths
 from mulin.core.people.guests import GuestDetails
+from mulin.core.people.journal import get_open_edit
 from mulin.core.people.models import Person
 from mulin.core.people.models.residence import Dwelling
 from mulin.core.people.queries.sensitive_reads import split_into_batches
@@ -133,9 +134,11 @@ class DwellingChanges:
     def write(self, journal: ImportJournal, *, by: Viewer, now: datetime) -> None:
         """Save the uses and owners; the doors must already exist."""
         for paths in split_into_batches(list(self._changes)):
-            journal.track_changes(Dwelling, [self._stored[path].pk for path in paths if path in self._stored])
+            doors = list(Place.objects.filter(path__in=paths))
+            get_open_edit().watch_doors(door.pk for door in doors)
+
             new_dwellings_without_owner = []  # these are created in bulk
-            for door in Place.objects.filter(path__in=paths):
+            for door in doors:
                 listed_dwelling = self._changes[door.path]
                 if door.path not in self._stored and listed_dwelling.owner is None:
                     new_dwellings_without_owner.append(Dwelling(door=door, use=listed_dwelling.use or ""))
@@ -143,7 +146,8 @@ class DwellingChanges:
                 dwelling = update_dwelling(
                     door=door, use=listed_dwelling.use, owner=listed_dwelling.owner, by_hand=False, by=by, now=now
                 )
-                journal.track_created([dwelling])  # ignored for a stored dwelling, which `track_changes` has seen
+                if door.path not in self._stored:
+                    journal.track_created([dwelling])
 
             journal.track_created(Dwelling.objects.bulk_create(new_dwellings_without_owner))
 

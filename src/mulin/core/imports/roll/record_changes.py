@@ -28,6 +28,7 @@ from mulin.core.imports.undo import handlers
 from mulin.core.imports.undo.handlers import UndoHandler
 from mulin.core.people.actions.consents import find_later_withdrawal
 from mulin.core.people.actions.mark_kinds import retire_kind_with_marks
+from mulin.core.people.journal import get_open_edit
 from mulin.core.people.models import SENSITIVE, Consent, Different, Mark, MarkKind, Person
 from mulin.core.people.models.residence import Dwelling
 from mulin.core.places.normalization import build_name_key
@@ -144,10 +145,11 @@ class RecordChanges:
     def _write_owner(self, person_id: int, door_paths: Sequence[str], journal: ImportJournal) -> None:
         """Store an owner without the question whether she is present: a flat stays hers when she leaves or dies."""
         for path in door_paths:
-            dwelling, is_new = Dwelling.objects.get_or_create(door=self._parser.place_index.by_path[path])
+            door = self._parser.place_index.by_path[path]
+            get_open_edit().watch_doors([door.pk])
+            dwelling, is_new = Dwelling.objects.get_or_create(door=door)
             if is_new:
                 journal.track_created([dwelling])
-            journal.track_changes(Dwelling, [dwelling.pk])
             Dwelling.objects.filter(pk=dwelling.pk, owner=None).update(owner=person_id)
 
 

@@ -14,13 +14,13 @@ from mulin.core.imports.journal import Values
 from mulin.core.imports.models import Import, Made
 from mulin.core.imports.undo import handlers
 from mulin.core.imports.undo.handlers import IMPORT_MODELS, UndoHandler
-from mulin.core.people.actions.dwellings import restore_dwelling
+from mulin.core.people.actions.dwellings import delete_imported_dwelling, undo_dwelling_changes
 from mulin.core.people.actions.imported_facts import delete_imported_id_numbers_and_marks
 from mulin.core.people.actions.journal import undo_imported_changes
 from mulin.core.people.actions.undoing import delete_unused_people
 from mulin.core.people.changes.households import step_down_as_second_head
 from mulin.core.people.journal import record_edit
-from mulin.core.people.models import Change, Edit, Person
+from mulin.core.people.models import Change, DwellingChange, Edit, Person
 from mulin.core.people.models.residence import Dwelling
 from mulin.core.places.imported_grids import remove_imported_grids, restore_previous_grid_of_place
 
@@ -55,14 +55,14 @@ def _revert_management_grid_assignment(row: Any, old: Values, by: Viewer, _now: 
     restore_previous_grid_of_place(link=row, grid=old["grid_id"], by=by)
 
 
-def _remove_imported_dwellings(rows: Sequence[Dwelling], by: Viewer, now: datetime) -> dict[int, str]:
+def _remove_imported_dwellings(rows: Sequence[Dwelling], by: Viewer, _now: datetime) -> dict[int, str]:
     for dwelling in rows:
-        restore_dwelling(dwelling=dwelling, values=None, by=by, now=now)
+        delete_imported_dwelling(dwelling=dwelling, by=by)
     return {}
 
 
-def _revert_dwelling(row: Dwelling, old: Values, by: Viewer, now: datetime) -> None:
-    restore_dwelling(dwelling=row, values=old, by=by, now=now)
+def _undo_changes_of_dwellings(rows: Sequence[DwellingChange], by: Viewer, now: datetime) -> dict[int, str]:
+    return undo_dwelling_changes(changes=rows, by=by, now=now)
 
 
 def register_undo_handlers() -> None:
@@ -71,7 +71,8 @@ def register_undo_handlers() -> None:
     handlers.register("people.Change", UndoHandler(_undo_changes_of_records, checks_itself=True))
     handlers.register("people.IdentityNumber", UndoHandler(_remove_imported_facts, checks_itself=True))
     handlers.register("people.Mark", UndoHandler(_remove_imported_facts))
-    handlers.register("people.Dwelling", UndoHandler(_remove_imported_dwellings, _revert_dwelling))
+    handlers.register("people.Dwelling", UndoHandler(_remove_imported_dwellings))
+    handlers.register("people.DwellingChange", UndoHandler(_undo_changes_of_dwellings, checks_itself=True))
     handlers.register("places.Grid", UndoHandler(_remove_imported_management_grids))
     handlers.register(
         "places.GridPlace", UndoHandler(_remove_imported_management_grids, _revert_management_grid_assignment)

@@ -5,7 +5,7 @@ is small and safe to interrupt: a reverted row is removed from the import's reco
 
 An import's `changes` are the rows it changed; `why` says why one could not be reverted, and is empty until it is tried.
 Its `made` are batches of the rows it created; a batch that is `tried` holds only the rows that could not be removed.
-What it changed in residents' records is in the roll's journal: those `Change` rows are among the rows it created.
+What it changed in residents' records and flats is in the roll's journal, whose lines are among the rows it created.
 """
 
 from __future__ import annotations

@@ -2,22 +2,24 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Sequence
 from datetime import date, datetime
-from typing import Any
 
 from django.db import transaction
+from django.db.models import Q
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
 
 from mulin.core import gate
-from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people import guests, journal
 from mulin.core.people.guests import GuestDetails
+from mulin.core.people.journal import acts, order
+from mulin.core.people.journal.dwellings import write_old_value
 from mulin.core.people.matching.doubles import list_records_with_name_and_phone
 from mulin.core.people.matching.mention import Mention
 from mulin.core.people.matching.resolver import Scope, resolve_mention
-from mulin.core.people.models import Edit, Person
+from mulin.core.people.models import DwellingChange, Edit, Person
 from mulin.core.people.models.residence import Dwelling
 from mulin.core.people.rules import phone as phones
 from mulin.core.people.rules.choices import DoorUse
@@ -26,8 +28,9 @@ from mulin.core.places.models import Kind, Place
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import get_community_path
+from mulin.core.records.day_corrections import record_date_correction
 from mulin.core.records.references import find_referenced_rows
-from mulin.core.refusals import require
+from mulin.core.refusals import Changed, require
 
 
 def _resolve_listed_owner(door: Place, name: str, phone: str) -> Person | None:
@@ -51,7 +54,7 @@ def _get_or_create_owner(
     dwelling: Dwelling, owner: Person | GuestDetails, typed_phone: str, *, by: Viewer, now: datetime, by_hand: bool
 ) -> Person | None:
     if isinstance(owner, Person):
-        require_present(owner, on=to_local_date(now), by=by)
+        require_present(owner, on=journal.get_open_edit().day, by=by)
         may_edit = gate.has_permission(by, "people.edit", owner)
         return _update_owner_phone(owner, phones.clean_phone_number(typed_phone), by, now) if may_edit else owner
 
@@ -101,8 +104,8 @@ def update_dwelling(
     require(door.kind == Kind.DOOR, _("请先登记门牌。"))
     require(use in {None, "", *DoorUse.values}, _("请从列表中选择。"))
 
-    with transaction.atomic():
-        Place.objects.select_for_update(no_key=True).get(pk=door.pk)  # so that two workers cannot both create the row
+    with journal.record_edit(Edit.Source.FORM, by=by, now=now) as edit:
+        edit.watch_doors([door.pk])
         dwelling = Dwelling.objects.filter(door=door).first() or Dwelling(door=door)
         if use is not None:
             dwelling.use = use
@@ -113,21 +116,74 @@ def update_dwelling(
     return dwelling
 
 
-def restore_dwelling(*, dwelling: Dwelling, values: Mapping[str, Any] | None, by: Viewer, now: datetime) -> None:
-    """Give a door the use and owner that it had before an import, or with no values remove them.
+def _delete_unused_guest(person_id: int | None, since: datetime | None = None) -> None:
+    """Delete a guest whom only a mistaken entry as an owner made known, unless she was there before `since`."""
+    guest = guests.list_guests().filter(pk=person_id).first() if person_id else None
+    if guest is None or (since and guest.added_at and guest.added_at < since):
+        return
 
-    A guest whom only this door made known is deleted.
-    """
+    ownerships = DwellingChange.objects.filter(Q(old_owner=guest) | Q(new_owner=guest), undone=None)
+    if not ownerships.exists() and not find_referenced_rows([guest]):
+        guest.delete()
+
+
+def delete_imported_dwelling(*, dwelling: Dwelling, by: Viewer) -> None:
+    """Remove, with their history, the use and the owner of a door that had neither before an import."""
     require_permission_at(by, "people.edit", dwelling.door.path)
-    owner_id = values.get("owner_id") if values else None
-    require(owner_id is None or Person.records.filter(pk=owner_id).exists(), _("原房东已被删除。"))
 
     with transaction.atomic():
-        # The owner that the import set is read before the row is restored. It is None unless that owner is a guest.
-        imported_guest = guests.list_guests().filter(pk=dwelling.owner_id).first() if dwelling.owner_id else None
-        if values is None:
-            dwelling.delete()
-        else:
-            Dwelling.objects.filter(pk=dwelling.pk).update(**values)
-        if imported_guest and not find_referenced_rows([imported_guest]):
-            imported_guest.delete()
+        dwelling.delete()
+        _delete_unused_guest(dwelling.owner_id)
+
+
+def undo_dwelling_changes(*, changes: Sequence[DwellingChange], by: Viewer, now: datetime) -> dict[int, str]:
+    """Undo changes of flats one by one, as if they had never happened; return why the others stay, by key."""
+    rows = DwellingChange.objects.filter(pk__in=[change.pk for change in changes])
+    paths_by_door = dict(rows.values_list("dwelling__door", "dwelling__door__path"))
+    for path in paths_by_door.values():
+        require_permission_at(by, "people.edit", path)
+
+    reasons = {}
+    with journal.record_edit(Edit.Source.UNDO, by=by, now=now) as edit:
+        edit.watch_doors(paths_by_door)
+        for change in rows.filter(undone=None).select_related("edit", "dwelling").order_by("-pk"):
+            others = list(change.dwelling.changes.filter(undone=None).exclude(edit=change.edit_id))
+            if obstacle := acts.find_dwelling_obstacle(change, others):
+                reasons[change.pk] = obstacle
+                continue
+
+            edit.mark_dwelling_change_undone(change)
+            _take_back_change(change, is_last=all(other.pk < change.pk for other in others))
+    return reasons
+
+
+def _take_back_change(change: DwellingChange, *, is_last: bool) -> None:
+    if successor := order.find_overtaking_change(change):
+        order.copy_old_value(change, successor)
+        successor.save()
+    else:
+        write_old_value(change)
+        if is_last:
+            Dwelling.objects.filter(pk=change.dwelling_id).update(corrected_by_hand=change.was_corrected_by_hand)
+
+    _delete_unused_guest(change.new_owner_id, since=change.edit.at)
+
+
+def correct_dwelling_change_day(*, change: DwellingChange, on: date, by: Viewer, now: datetime) -> None:
+    """Correct the day of what one act changed about a flat."""
+    door = change.dwelling.door
+    require_permission_at(by, "people.edit", door.path)
+
+    with journal.record_edit(Edit.Source.FORM, by=by, now=now, on=on) as edit:
+        edit.watch_doors([door.pk])
+        changes = list(acts.select_dwelling_changes_of_act(change).filter(on=change.on, on__isnull=False))
+        if change not in changes:
+            raise Changed(_("日期已被修改，请查看最新记录后再更正。"))
+
+        for other in changes:
+            order.require_day_between_neighbours(other, on)
+            order.bound_undated_changes(order.select_history(other), on, before=other)
+            DwellingChange.objects.filter(pk=other.pk).update(on=on, day_unknown=False)
+
+        known_day = None if change.day_unknown else change.on
+        record_date_correction(change.dwelling, gettext_noop("变动日期"), known_day, on, ref=by.ref, now=now)

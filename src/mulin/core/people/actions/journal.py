@@ -17,6 +17,7 @@ from mulin.core import gate
 from mulin.core.events import PeopleMoved, PersonLeft, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people import journal
+from mulin.core.people.actions.dwellings import undo_dwelling_changes
 from mulin.core.people.actions.moves import record_departure, undo_departure
 from mulin.core.people.actions.registration import clean_arrival_day, lock_unchanged_person
 from mulin.core.people.actions.undoing import restore_person_fields
@@ -29,7 +30,7 @@ from mulin.core.people.changes.households import (
     step_down_as_second_head,
 )
 from mulin.core.people.journal import acts, order
-from mulin.core.people.models import Change, Edit, Household, IdentityNumber, Mark, Person, RecordReview
+from mulin.core.people.models import Change, DwellingChange, Edit, Household, IdentityNumber, Mark, Person, RecordReview
 from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records.day_corrections import format_date_with_year, record_date_correction
@@ -38,13 +39,15 @@ from mulin.core.refusals import Changed, Refusal, require
 _HOUSEHOLD_FIELDS = (Change.HOUSEHOLD, "relation")
 
 
-def _require_right_to_change(changes: Sequence[Change], by: Viewer) -> None:
+def _require_right_to_change(changes: Sequence[Change | DwellingChange], by: Viewer) -> None:
     if by.ref != gate.SYSTEM.ref:
         for change in changes:
             gate.require_permission(by, "people.edit", change)
 
 
-def undo_change(*, change: Change, by: Viewer, now: datetime, report: Callable[[str], object] | None = None) -> None:
+def undo_change(
+    *, change: Change | DwellingChange, by: Viewer, now: datetime, report: Callable[[str], object] | None = None
+) -> None:
     """Undo the whole act that a change was part of, as if it had never happened; its rows stay, marked as undone.
 
     `report` is called with a sentence for each thing that a departure ended and that could not be restored.
@@ -53,11 +56,15 @@ def undo_change(*, change: Change, by: Viewer, now: datetime, report: Callable[[
     require(change.field != Change.REGISTRATION, _("原值未保留，无法撤销，请直接修改。"))
 
     with journal.record_edit(Edit.Source.UNDO, by=by, now=now) as edit:
+        dwelling_changes = list(acts.select_dwelling_changes_of_act(change))
+        edit.watch_doors(other.dwelling.door_id for other in dwelling_changes)
         edit.watch(acts.select_changes_of_act(change).values_list("person", flat=True))
         changes = list(acts.select_changes_of_act(change))  # read again, now that the records are locked
         _require_undoable(changes, by)
         if second_heads := _take_back_changes(changes, by, now, report):
             raise Refusal(second_heads.popitem()[1])
+        if dwelling_changes and (obstacles := undo_dwelling_changes(changes=dwelling_changes, by=by, now=now)):
+            raise Changed(obstacles.popitem()[1])
 
 
 def undo_imported_changes(
@@ -293,7 +300,7 @@ def _is_dated_with(other: Change, change: Change) -> bool:
 
 def _set_change_day(change: Change, day: date) -> None:
     order.require_day_between_neighbours(change, day)
-    order.bound_undated_changes(change.person_id, change.field, day, before=change)
+    order.bound_undated_changes(order.select_history(change), day, before=change)
 
     if change.field == Change.RETURN:
         _require_not_before(day, date.fromisoformat(change.old) if change.new == Change.MOVED else None)

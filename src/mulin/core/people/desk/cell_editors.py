@@ -6,6 +6,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Any
 
+from django.db.models import QuerySet
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
@@ -16,7 +17,7 @@ from mulin.core.people.actions.journal import undo_change
 from mulin.core.people.actions.marks import LONGEST_VALUE, set_resident_column
 from mulin.core.people.changes.fact_editing import write_fact
 from mulin.core.people.facts import YES, Fact
-from mulin.core.people.models import SENSITIVE, Edit, MarkKind, Person
+from mulin.core.people.models import SENSITIVE, Change, DwellingChange, Edit, MarkKind, Person
 from mulin.core.people.models.residence import Dwelling
 from mulin.core.people.queries.marks import read_column_values
 from mulin.core.people.rules.choices import DoorUse
@@ -32,19 +33,26 @@ def _get_editable_resident(person: Person, viewer: Viewer, verb: str) -> Person 
     return None
 
 
-def _find_last_edit_id(person: Person) -> int:
-    return person.changes.standing().order_by("-pk").values_list("edit", flat=True).first() or 0
+def _select_standing_changes(subject: Person | Place) -> QuerySet[Change] | QuerySet[DwellingChange]:
+    if isinstance(subject, Place):
+        return DwellingChange.objects.filter(dwelling__door=subject, undone=None)
+    return subject.changes.standing()
+
+
+def _find_last_edit_id(subject: Person | Place) -> int:
+    change = _select_standing_changes(subject).order_by("pk").last()
+    return change.edit_id if change else 0
 
 
 def _add_journal(editor: CellEditor, viewer: Viewer) -> CellEditor:
-    """Return an editor of a resident's fact whose edits are acts in the journal, and are undone as such."""
+    """Return an editor of a resident's or a door's fact whose edits are acts in the journal, and are undone as such."""
 
-    def write(person: Person, value: str) -> None:
+    def write(subject: Person | Place, value: str) -> None:
         with journal.record_edit(Edit.Source.TABLE, by=viewer, now=timezone.now()):
-            editor.write(person, value)
+            editor.write(subject, value)
 
-    def restore(person: Person, _value: str, _earlier_edit_id: int, edit_id: int) -> None:
-        change = person.changes.standing().filter(edit=edit_id).first()
+    def restore(subject: Person | Place, _value: str, _earlier_edit_id: int, edit_id: int) -> None:
+        change = _select_standing_changes(subject).filter(edit=edit_id).first()
         if change is None:
             raise Refusal(_("已无法撤销，请直接修改。"))
         undo_change(change=change, by=viewer, now=timezone.now())
@@ -94,9 +102,10 @@ def build_door_use_editor(get_door: Callable[[Any], Place | None], viewer: Viewe
             return None
         return door if viewer.can("people.edit", door.path) else None
 
-    return CellEditor(
+    editor = CellEditor(
         subject=get_subject,
         read=lambda door: Dwelling.objects.filter(door=door).values_list("use", flat=True).first() or "",
         write=lambda door, use: update_dwelling(door=door, use=use, by=viewer, now=timezone.now()),
         choices=DoorUse.choices,
     )
+    return _add_journal(editor, viewer)

@@ -25,6 +25,7 @@ from mulin.core.people.changes.departures import annotate_deaths
 from mulin.core.people.desk.badges import list_resident_badges
 from mulin.core.people.desk.buildings import get_visible_place, group_residents_by_door, list_place_action_links
 from mulin.core.people.desk.cells import build_last_visit_cell, describe_age
+from mulin.core.people.desk.dwelling_history import CHANGE_ACTIONS, list_dwelling_lines, serve_change_action
 from mulin.core.people.desk.households import build_dwelling_action, build_household_edit_action, build_move_action
 from mulin.core.people.facts.households import get_member_sort_key
 from mulin.core.people.models import Household, Person
@@ -154,6 +155,7 @@ def _build_door_context(dwelling: Dwelling, residents: list[Person], viewer: Vie
         "panels": panels,
         "cases": [(person, matter) for person in residents_with_matters for matter in open_matters[person.pk]],
         "history": _list_household_events([*residents, *former_residents], visits),
+        "lines": list_dwelling_lines(door, viewer) if dwelling.pk else [],
         "visit": build_last_visit_cell(max(visits.values(), default=None), today),
         "sees_visits": bool(residents) and profile.may_see_visits(viewer, door.path),
     }
@@ -164,6 +166,9 @@ def show_door(request: Request, uuid: UUID) -> HttpResponse:
     """Show a flat's households, its use and owner, its residents' open matters and its former residents."""
     viewer = request.viewer
     door = get_visible_place(viewer, uuid, Kind.DOOR)
+    if get_requested_action(request) in CHANGE_ACTIONS:
+        return serve_change_action(request, door)
+
     residents = group_residents_by_door(door, viewer).get(door.pk, [])
     dwelling = Dwelling.objects.filter(door=door).select_related("door", "owner").first() or Dwelling(door=door)
 
@@ -177,6 +182,7 @@ def show_door(request: Request, uuid: UUID) -> HttpResponse:
         parent=parent,
         template="people/household.html",
         context=lambda: _build_door_context(dwelling, residents, viewer),
+        dated=dwelling if dwelling.pk else None,
     )
 
     actions = _build_door_actions(request, dwelling, residents)

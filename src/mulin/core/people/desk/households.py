@@ -177,8 +177,9 @@ class DwellingForm(UnshownValuesMixin, forms.Form):
     use = forms.ChoiceField(
         label=gettext_lazy("房屋使用"), choices=[("", gettext_lazy("不详")), *DoorUse.choices], required=False
     )
-    owner = PersonField(label=gettext_lazy("房东姓名"), phone="phone", with_guests=True, required=False)
+    owner = PersonField(label=gettext_lazy("房东姓名"), day="on", phone="phone", with_guests=True, required=False)
     phone = PhoneField(label=gettext_lazy("房东电话"))
+    on = ActDayField()
 
     def __init__(self, *args: Any, dwelling: Dwelling) -> None:
         owner = dwelling.owner
@@ -206,14 +207,14 @@ def build_dwelling_action(request: Request, dwelling: Dwelling) -> Action:
     def save_dwelling(form: DwellingForm) -> None:
         data = form.cleaned_data
         owner = _resolve_owner(form, dwelling, request.viewer)
-        saved = update_dwelling(
-            door=dwelling.door,
-            use=data["use"],
-            owner=owner,
-            owner_phone=data["phone"],
-            by=request.viewer,
-            now=timezone.now(),
-        )
+        now = timezone.now()
+        with journal.record_edit(Edit.Source.FORM, by=request.viewer, now=now, on=data["on"]) as edit:
+            saved = update_dwelling(
+                door=dwelling.door, use=data["use"], owner=owner, owner_phone=data["phone"], by=request.viewer, now=now
+            )
+
+        if edit.is_overtaken:
+            report_overtaken_edit(request)
         if saved.owner and data["phone"] and data["phone"] != saved.owner.phone:
             text = _("%(name)s已有居民档案，电话未修改。如需更换电话，请在其档案中修改。")
             messages.warning(request, text % {"name": saved.owner.name})

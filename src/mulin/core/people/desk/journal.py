@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from datetime import date
 from functools import partial
@@ -32,8 +32,8 @@ from mulin.core.people.entry_text import get_actor_names
 from mulin.core.people.forms.residents import build_arrival_field
 from mulin.core.people.journal import acts
 from mulin.core.people.journal.differences import read_mark_id
-from mulin.core.people.journal.wording import ChangeWording, ChangeWords
-from mulin.core.people.models import Change, Person
+from mulin.core.people.journal.wording import ChangeWording, ChangeWords, describe_dwelling_change
+from mulin.core.people.models import Change, DwellingChange, Person
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, ActionSubject, Link, Record, render_record, serve_action
 
@@ -44,9 +44,9 @@ _IMPLIED_BY = {Change.HOUSEHOLD: Change.PLACE, "birth_year": "birth_date"}
 
 @dataclass
 class ChangeLine:
-    """One line of a resident's change history. `day_note` stands in place of a day that there is not."""
+    """One line of a change history. `day_note` stands in place of a day that there is not."""
 
-    change: Change
+    change: Change | DwellingChange
     words: ChangeWords
     author: str
     undone_by: str
@@ -60,6 +60,12 @@ class ChangeLine:
     def is_late(self) -> bool:
         """Whether it was typed after its day."""
         return self.day is not None and self.day < to_local_date(self.change.edit.at)
+
+    @property
+    def sort_key(self) -> tuple[bool, date, int]:
+        """The line's place in its history, which begins with a registration."""
+        change = self.change
+        return change.field != Change.REGISTRATION, change.on or to_local_date(change.edit.at), change.pk
 
 
 class ChangeDayForm(forms.Form):
@@ -160,12 +166,7 @@ def _list_change_lines(person: Person, viewer: Viewer) -> list[ChangeLine]:
         if acts.is_undoable_kind(change) and not line.is_superseded:
             line.undo_url = reverse("people:undo_change", args=[change.uuid])
 
-    return sorted(lines, key=_get_line_sort_key, reverse=True)
-
-
-def _get_line_sort_key(line: ChangeLine) -> tuple[bool, date, int]:
-    change = line.change
-    return change.field != Change.REGISTRATION, change.on or to_local_date(change.edit.at), change.pk
+    return sorted(lines, key=lambda line: line.sort_key, reverse=True)
 
 
 def _build_history_subject(person: Person, **context: object) -> ActionSubject:
@@ -205,17 +206,51 @@ def _get_editable_change(viewer: Viewer, uuid: UUID) -> Change:
     return change
 
 
-def _build_act_subject(change: Change, viewer: Viewer, *, for_undo: bool = False) -> ActionSubject:
-    """Build the header of a page about a change, with the words for all that its act changed."""
+def describe_act(change: Change | DwellingChange, viewer: Viewer, *, for_undo: bool = False) -> dict[str, Any]:
+    """Return the context of a page about a change, with the words for all that its act changed."""
     changes = list(gate.filter_visible(acts.select_changes_of_act(change), viewer, "read"))
     _log_shown_changes(changes, viewer)
 
     wording = ChangeWording(changes)
     act = [(other.person.name, wording.describe(other)) for other in _omit_implied_changes(changes)]
+    flat_changes = gate.filter_visible(acts.select_dwelling_changes_of_act(change), viewer, "read")
+    act += [(other.dwelling.door.title, describe_dwelling_change(other)) for other in flat_changes]
+
     is_undoable = for_undo and not acts.find_undo_obstacle(changes)
     # A template calls it, so that it is only worked out for a page that is shown.
     consequences = partial(describe_undo_consequences, changes if is_undoable else [], viewer, timezone.now())
-    return _build_history_subject(change.person, act=act, consequences=consequences)
+    return {"act": act, "consequences": consequences}
+
+
+def build_undo_action(request: Request, change: Change | DwellingChange, history_url: str) -> Action:
+    """Build the action that undoes the act of a change."""
+
+    def undo_act(_form: forms.Form) -> str:
+        report = partial(messages.warning, request)
+        actions.undo_change(change=change, by=request.viewer, now=timezone.now(), report=report)
+        return history_url
+
+    return Action(
+        _("撤销这次登记"),
+        undo_act,
+        note=_("请仅在登记有误时撤销。以上各项将一并恢复原值，统计中视为从未发生。如情况确有变化，请另行登记。"),
+        success=_("这次登记已撤销。"),
+        button=_("确认撤销"),
+        intro="people/act_changes.html",
+    )
+
+
+def build_day_action(change: Change | DwellingChange, correct_day: Callable[[ChangeDayForm], None]) -> Action:
+    """Build the action that asks for the right day of a change."""
+    return Action(
+        _("更正发生日期"),
+        correct_day,
+        partial(ChangeDayForm, initial={"on": None if change.day_unknown else change.on}),
+        note=_("人口变动等统计按发生日期计算，将随之更正。"),
+        button=_("保存"),
+        intro="people/act_changes.html",
+        edits=True,
+    )
 
 
 @declare_page_access(verb="people.edit", post=True)
@@ -224,24 +259,12 @@ def undo_resident_change(request: Request, uuid: UUID) -> HttpResponse:
     """Show all that an act changed, and undo it."""
     viewer = request.viewer
     change = _get_editable_change(viewer, uuid)
-    subject = _build_act_subject(change, viewer, for_undo=True)
+    subject = _build_history_subject(change.person, **describe_act(change, viewer, for_undo=True))
     if change.undone:
         messages.info(request, _("这次登记已撤销。"))
         return redirect(subject.url)
 
-    def undo_act(_form: forms.Form) -> str:
-        actions.undo_change(change=change, by=viewer, now=timezone.now(), report=partial(messages.warning, request))
-        return subject.url
-
-    action = Action(
-        _("撤销这次登记"),
-        undo_act,
-        note=_("请仅在登记有误时撤销。以上各项将一并恢复原值，统计中视为从未发生。如情况确有变化，请另行登记。"),
-        success=_("这次登记已撤销。"),
-        button=_("确认撤销"),
-        intro="people/act_changes.html",
-    )
-    return serve_action(request, subject, action)
+    return serve_action(request, subject, build_undo_action(request, change, subject.url))
 
 
 @declare_page_access(verb="people.edit", post=True)
@@ -254,16 +277,8 @@ def edit_change_day(request: Request, uuid: UUID) -> HttpResponse:
     def correct_day(form: ChangeDayForm) -> None:
         actions.correct_change_day(change=change, on=form.cleaned_data["on"], by=viewer, now=timezone.now())
 
-    action = Action(
-        _("更正发生日期"),
-        correct_day,
-        partial(ChangeDayForm, initial={"on": None if change.day_unknown else change.on}),
-        note=_("人口变动等统计按发生日期计算，将随之更正。"),
-        button=_("保存"),
-        intro="people/act_changes.html",
-        edits=True,
-    )
-    return serve_action(request, _build_act_subject(change, viewer), action)
+    subject = _build_history_subject(change.person, **describe_act(change, viewer))
+    return serve_action(request, subject, build_day_action(change, correct_day))
 
 
 @declare_page_access(verb="people.edit", post=True)

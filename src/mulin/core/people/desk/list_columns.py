@@ -9,7 +9,6 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.people import facts, profile
 from mulin.core.people.desk.badges import Badge, list_resident_badges
@@ -19,6 +18,7 @@ from mulin.core.people.desk.cells import build_age_cell, build_last_visit_cell, 
 from mulin.core.people.facts.marks import load_visible_resident_mark_kinds
 from mulin.core.people.models import MarkKind, Person
 from mulin.core.people.models.residence import Dwelling
+from mulin.core.people.past.dwellings import load_dwellings
 from mulin.core.people.past.roll import is_out_of_sight
 from mulin.core.people.queries import mark_kinds
 from mulin.core.people.queries.list_query import ResidentQuery
@@ -226,8 +226,8 @@ class ResidentColumns:
 
         dwellings = {}
         if self.shown_names & {"use", "owner"}:
-            rows = Dwelling.objects.filter(door__in={person.place_id for person in people}).select_related("owner")
-            dwellings = {dwelling.door_id: dwelling for dwelling in gate.filter_visible(rows, viewer, "list")}
+            door_ids = {person.place_id for person in people if viewer.can("people.read", person.place_path)}
+            dwellings = load_dwellings(door_ids, reading.past)
 
         return [
             ResidentRow(
@@ -236,7 +236,7 @@ class ResidentColumns:
                 visit=visits.get(person.pk, Cell()),
                 badges=badges.get(person.pk, []),
                 marks=marks[person.pk],
-                dwelling=None if person.left_on else dwellings.get(person.place_id),
+                dwelling=None if person.left_on and person.left_on <= reading.day else dwellings.get(person.place_id),
                 is_out_of_sight=is_out_of_sight(person, viewer),
             )
             for person in people

@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-from django.db.models import Q
 from django.utils.translation import gettext_lazy
 
 from mulin.core import gate
 from mulin.core.people.facts import masks
 from mulin.core.people.facts.catalogue import (
-    MOST_KEYS,
     ConditionMatch,
     Criterion,
     Fact,
@@ -19,6 +17,7 @@ from mulin.core.people.facts.catalogue import (
 )
 from mulin.core.people.models import Person
 from mulin.core.people.models.residence import Dwelling
+from mulin.core.people.past.dwellings import build_use_filter, load_dwellings
 from mulin.core.people.rules.choices import DoorUse
 
 _USE_SPELLINGS = {
@@ -31,9 +30,7 @@ USES = tuple(FactChoice(use.value, use.label, tuple(words.split())) for use, wor
 
 
 def _load_dwellings(context: FactContext) -> dict[int, Dwelling]:
-    doors = {person.place_id for person in context.people}
-    rows = Dwelling.objects.filter(door__in=doors) if len(doors) <= MOST_KEYS else Dwelling.objects.all()
-    dwellings = {dwelling.door_id: dwelling for dwelling in rows.select_related("owner")}
+    dwellings = load_dwellings({person.place_id for person in context.people}, context.past)
     return {person.pk: dwellings[person.place_id] for person in context.people if person.place_id in dwellings}
 
 
@@ -52,9 +49,9 @@ def _load_household_numbers(context: FactContext) -> dict[int, Value]:
     return dict(gate.filter_visible(people, context.viewer, "list").values_list("pk", "household__number"))
 
 
-def _build_door_use_filter(value: str, _context: FactContext) -> ConditionMatch:
-    is_unknown = ~Q(place__in=Dwelling.objects.exclude(use="").values("door"))
-    return ConditionMatch(Q(place__in=Dwelling.objects.filter(use=value).values("door")), is_unknown)
+def _build_door_use_filter(value: str, context: FactContext) -> ConditionMatch:
+    is_unknown = ~build_use_filter(DoorUse.values, context.past)
+    return ConditionMatch(build_use_filter([value], context.past), is_unknown)
 
 
 DOOR_USE = Fact(

@@ -1,4 +1,4 @@
-"""The journal of the roll. Whatever writes a resident's record, tags or identity number does so inside `record_edit`.
+"""The journal of the roll. Whatever writes a resident's record, tags, identity number or flat uses `record_edit`.
 
     with journal.record_edit(Edit.Source.FORM, [person], by=by, now=now, on=day):
         ...

@@ -9,7 +9,7 @@ from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 
 from mulin.core.people.journal.order import PRESENCE_FIELDS
-from mulin.core.people.models import Change, Edit, Person
+from mulin.core.people.models import Change, DwellingChange, Edit, Person
 
 _BIRTH = ("birth_year", "birth_date")
 _HOME = (Change.PLACE, Change.HOUSEHOLD)
@@ -23,12 +23,26 @@ _LINKED_FIELDS = {
 }
 
 
-def select_changes_of_act(change: Change) -> QuerySet[Change]:
+def select_changes_of_act(change: Change | DwellingChange) -> QuerySet[Change]:
     """Return the standing changes that were made together with one; of an import, those of the same resident."""
     changes = Change.objects.standing().filter(edit=change.edit_id).exclude(field=Change.REGISTRATION)
     if change.edit.source == Edit.Source.IMPORT:
-        changes = changes.filter(person=change.person_id)
+        changes = changes.filter(person=change.person_id) if isinstance(change, Change) else changes.none()
     return changes.select_related("edit", "person", "old_place", "new_place").order_by("pk")
+
+
+def select_dwelling_changes_of_act(change: Change | DwellingChange) -> QuerySet[DwellingChange]:
+    """Return the standing changes of flats that were made together with one; of an import, those of the same flat."""
+    changes = DwellingChange.objects.filter(edit=change.edit_id, undone=None)
+    if change.edit.source == Edit.Source.IMPORT:
+        changes = changes.none() if isinstance(change, Change) else changes.filter(dwelling=change.dwelling_id)
+    return changes.select_related("edit", "dwelling__door", "old_owner", "new_owner").order_by("pk")
+
+
+def find_standing_change(edit_id: int) -> Change | DwellingChange | None:
+    """Return one of an act's changes, unless the act was undone."""
+    of_resident = Change.objects.standing().filter(edit=edit_id).first()
+    return of_resident or DwellingChange.objects.filter(edit=edit_id, undone=None).first()
 
 
 def select_changes_of_households(changes: Sequence[Change]) -> QuerySet[Change]:
@@ -78,4 +92,27 @@ def find_undo_obstacle(changes: Sequence[Change]) -> str:
             return _("相关内容此后又被修改，无法恢复原值。")
         if obstacle := find_lost_old_value(change):
             return obstacle
+    return ""
+
+
+def is_dwelling_change_superseded(change: DwellingChange, others: Iterable[DwellingChange]) -> bool:
+    """Return whether one of a flat's changes was made to the same fact by a later act."""
+    return any(other.field == change.field and other.pk > change.pk and other.undone_id is None for other in others)
+
+
+def _is_overwritten_outside_journal(change: DwellingChange) -> bool:
+    """Return whether a flat lacks the value of a change without a day, which may be older than its history."""
+    if change.on:
+        return False
+    if change.field == DwellingChange.USE:
+        return change.dwelling.use != change.new
+    return change.dwelling.owner_id != change.new_owner_id
+
+
+def find_dwelling_obstacle(change: DwellingChange, others: Iterable[DwellingChange]) -> str:
+    """Return why a flat's standing change cannot be undone, given its other changes, or ""."""
+    if is_dwelling_change_superseded(change, others) or _is_overwritten_outside_journal(change):
+        return _("相关内容此后又被修改，无法恢复原值。")
+    if change.old == DwellingChange.SOMEBODY and change.old_owner_id is None:
+        return _("原房东已被删除。")
     return ""

@@ -3,16 +3,18 @@
 from __future__ import annotations
 
 from datetime import date
+from typing import TypeVar
 
 from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 
-from mulin.core.people.models import Change, Person
+from mulin.core.people.models import Change, DwellingChange, Person
 from mulin.core.records.day_corrections import format_date_with_year
 from mulin.core.refusals import Refusal
 
 PRESENCE_FIELDS = (Change.DEPARTURE, Change.RETURN)
-_OLD_SIDE = ("old", "old_place_id", "old_key", "undo_values", "keeps_phone")
+
+AnyChange = TypeVar("AnyChange", Change, DwellingChange)
 
 
 def list_fields_of_fact(field: str) -> tuple[str, ...]:
@@ -25,10 +27,21 @@ def select_changes_of_fact(person_id: int, field: str) -> QuerySet[Change]:
     return Change.objects.standing().filter(person=person_id, field__in=list_fields_of_fact(field))
 
 
+def select_history(change: AnyChange) -> QuerySet[AnyChange]:
+    """Return the standing changes of the fact that a change is about."""
+    if isinstance(change, DwellingChange):
+        return DwellingChange.objects.filter(dwelling=change.dwelling_id, field=change.field, undone=None)
+    return select_changes_of_fact(change.person_id, change.field)
+
+
+def find_first_after(history: QuerySet[AnyChange], day: date) -> AnyChange | None:
+    """Return the first of a fact's changes that is known to have happened after a day."""
+    return history.filter(on__gt=day, day_unknown=False).order_by("on", "pk").first()
+
+
 def find_change_after(person_id: int, field: str, day: date) -> Change | None:
-    """Return the first change of a fact that is known to have happened after a day."""
-    later_changes = select_changes_of_fact(person_id, field).filter(on__gt=day, day_unknown=False)
-    return later_changes.order_by("on", "pk").first()
+    """Return the first change of a resident's fact that is known to have happened after a day."""
+    return find_first_after(select_changes_of_fact(person_id, field), day)
 
 
 def find_last_arrival_day(person: Person) -> date | None:
@@ -44,44 +57,44 @@ def find_first_departure_day(person: Person) -> date | None:
     return date.fromisoformat(left_on) if left_on else person.left_on
 
 
-def copy_old_value(source: Change, target: Change) -> None:
+def copy_old_value(source: AnyChange, target: AnyChange) -> None:
     """Make a change start from the value from which another starts; the caller saves."""
-    for column in _OLD_SIDE:
+    for column in source.OLD_SIDE:
         setattr(target, column, getattr(source, column))
 
 
-def insert_before(change: Change, reverse: Change, successor: Change) -> None:
+def insert_before(change: AnyChange, reverse: AnyChange, successor: AnyChange) -> None:
     """Put an unsaved change before one that happened later; `reverse` is a change that starts from its new value."""
     copy_old_value(successor, change)
     copy_old_value(reverse, successor)
     successor.save()
 
 
-def _build_earlier_filter(change: Change) -> Q:
+def _build_earlier_filter(change: Change | DwellingChange) -> Q:
     """Return a Q for the changes that come before a dated one; on one day, the order is that of typing."""
     return Q(on__lt=change.on) | Q(on=change.on, pk__lt=change.pk)
 
 
-def _select_other_dated_changes(change: Change) -> QuerySet[Change]:
-    changes = select_changes_of_fact(change.person_id, change.field).filter(on__isnull=False)
+def _select_other_dated_changes(change: AnyChange) -> QuerySet[AnyChange]:
+    changes = select_history(change).filter(on__isnull=False)
     return changes.exclude(pk=change.pk).order_by("on", "pk")
 
 
-def find_next_change(change: Change) -> Change | None:
+def find_next_change(change: AnyChange) -> AnyChange | None:
     """Return the change of the same fact that follows a dated one."""
     return _select_other_dated_changes(change).exclude(_build_earlier_filter(change)).first()
 
 
-def find_overtaking_change(change: Change) -> Change | None:
+def find_overtaking_change(change: AnyChange) -> AnyChange | None:
     """Return the change before which one was inserted when it was typed late, so that the record never showed it."""
-    if change.on is None or change.mark_kind or change.field in PRESENCE_FIELDS:
+    if change.on is None or change.field.startswith(Change.MARK_PREFIX) or change.field in PRESENCE_FIELDS:
         return None
     return find_next_change(change)
 
 
-def require_day_between_neighbours(change: Change, day: date) -> None:
+def require_day_between_neighbours(change: AnyChange, day: date) -> None:
     """Refuse a day that would move a change past another of the same fact."""
-    if change.mark_kind:  # nothing is computed from their order
+    if change.field.startswith(Change.MARK_PREFIX):  # nothing is computed from their order
         return
 
     previous = _select_other_dated_changes(change).filter(_build_earlier_filter(change), day_unknown=False).last()
@@ -93,13 +106,13 @@ def require_day_between_neighbours(change: Change, day: date) -> None:
         raise Refusal(_("日期不能晚于下一次变动（%(day)s）。") % {"day": format_date_with_year(following.on)})
 
 
-def bound_undated_changes(person_id: int, field: str, day: date, before: Change | None = None) -> None:
+def bound_undated_changes(history: QuerySet[AnyChange], day: date, before: AnyChange | None = None) -> None:
     """Bring forward the latest possible day of a fact's undated changes, which came before what happened on `day`.
 
     Those that follow the change `before` stay; by default that is the first dated one after the day.
     """
-    undated_changes = select_changes_of_fact(person_id, field).filter(on__gt=day, day_unknown=True)
-    if limit := before or find_change_after(person_id, field, day):
+    undated_changes = history.filter(on__gt=day, day_unknown=True)
+    if limit := before or find_first_after(history, day):
         undated_changes = undated_changes.filter(_build_earlier_filter(limit))
 
     for change in undated_changes:

@@ -14,10 +14,10 @@ from django.utils.translation import gettext as _
 
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.people.journal import order
+from mulin.core.people.journal import dwellings, order
 from mulin.core.people.journal.differences import RecordComparison, list_plain_columns, read_mark_id
 from mulin.core.people.journal.states import RecordState, lock_and_read_records
-from mulin.core.people.models import Change, Edit, Household, Person
+from mulin.core.people.models import Change, DwellingChange, Edit, Household, Person
 from mulin.core.places.models import Place
 from mulin.core.refusals import require
 
@@ -47,9 +47,11 @@ class EditRecorder:
         self._ref = ref
         self._now = now
         self._states: dict[int, RecordState] = {}
+        self._dwellings: dict[int, dwellings.DwellingState] = {}  # by door
         self._registrations: dict[int, int] = {}  # the key of each new resident's place
         self._earlier_moves: list[Change] = []
         self._undone: list[Change] = []
+        self._undone_dwelling_facts: set[tuple[int, str]] = set()
         self._undated_end_ids: set[int] = set()
 
     @cached_property
@@ -71,6 +73,12 @@ class EditRecorder:
         for start in range(0, len(new_ids), BATCH):
             self._states |= lock_and_read_records(new_ids[start : start + BATCH])
 
+    def watch_doors(self, door_ids: Iterable[int]) -> None:
+        """Lock and remember the doors whose use or owner is about to be written."""
+        new_ids = sorted({pk for pk in door_ids if pk not in self._dwellings})
+        for start in range(0, len(new_ids), BATCH):
+            self._dwellings |= dwellings.lock_and_read_dwellings(new_ids[start : start + BATCH])
+
     def note_registered(self, people: Iterable[Person]) -> None:
         """Note that residents have just been created."""
         self._registrations.update((person.pk, person.place_id) for person in people)
@@ -78,6 +86,11 @@ class EditRecorder:
     def note_undone(self, changes: Iterable[Change]) -> None:
         """Note that the act takes these changes back, so that writing their old values is no change of its own."""
         self._undone += changes
+
+    def mark_dwelling_change_undone(self, change: DwellingChange) -> None:
+        """Store that the act takes a flat's change back, so that writing its old value is no change of its own."""
+        DwellingChange.objects.filter(pk=change.pk).update(undone=self._edit)
+        self._undone_dwelling_facts.add((change.dwelling_id, change.field))
 
     def note_undated_ends(self, mark_ids: Iterable[int]) -> None:
         """Note that the last day which the act gives some tags is only the latest possible one."""
@@ -101,7 +114,7 @@ class EditRecorder:
         for build_change, successor in successors:
             change = build_change(forward)
             order.insert_before(change, build_change(backward), successor)
-            order.bound_undated_changes(person.pk, change.field, self.day)
+            order.bound_undated_changes(order.select_history(change), self.day)
             self._earlier_moves.append(change)
 
         self.is_overtaken = True
@@ -110,6 +123,7 @@ class EditRecorder:
     def save(self) -> None:
         """Write the act's changes; an act that changed nothing leaves no row."""
         self._save_registrations()
+        self._save_dwelling_changes()
         self._save_changes(self._earlier_moves)
 
         plain_columns = list_plain_columns()
@@ -147,6 +161,31 @@ class EditRecorder:
                 ]
             )
 
+    def _save_dwelling_changes(self) -> None:
+        door_ids = list(self._dwellings)
+        for start in range(0, len(door_ids), BATCH):
+            changes = []
+            for door_id, after in dwellings.lock_and_read_dwellings(door_ids[start : start + BATCH]).items():
+                before = self._dwellings[door_id]
+                for change in dwellings.list_dwelling_changes(before, after):
+                    if (change.dwelling_id, change.field) not in self._undone_dwelling_facts:
+                        self._settle_dwelling_change(change, is_first=not before.pk)
+                        changes.append(change)
+            DwellingChange.objects.bulk_create(changes)
+
+    def _settle_dwelling_change(self, change: DwellingChange, *, is_first: bool) -> None:
+        """Give a flat's change its act and its day, and fit it into its fact's history."""
+        change.edit = self._edit
+        change.day_unknown = self.source == Edit.Source.IMPORT
+
+        # What a list first says of a flat holds for earlier days too, as the details of its new residents do.
+        if self.source == Edit.Source.UNDO or (change.day_unknown and is_first):
+            return
+
+        change.on = self.day
+        if self._is_late and dwellings.insert_late_change(change, self.day):
+            self.is_overtaken = True
+
     def _save_changes(self, changes: Sequence[Change]) -> None:
         for change in changes:
             change.edit = self._edit
@@ -169,7 +208,7 @@ class EditRecorder:
                 change.on = None
                 change.day_unknown = False
         elif change.on and change.on < to_local_date(self._now) and not change.mark_kind:
-            order.bound_undated_changes(change.person_id, change.field, change.on)
+            order.bound_undated_changes(order.select_history(change), change.on)
             self._order_late_change(change, change.on, comparison)
         return True
 
@@ -178,7 +217,7 @@ class EditRecorder:
         """Give a recorded departure its corrected day or cause; return False if it is older than the journal."""
         recorded = order.select_changes_of_fact(change.person_id, change.field).order_by("pk").last()
         if change.on:
-            order.bound_undated_changes(change.person_id, change.field, change.on)
+            order.bound_undated_changes(order.select_history(change), change.on)
         if recorded is None or recorded.field != Change.DEPARTURE:
             return False
 

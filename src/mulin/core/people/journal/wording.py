@@ -1,4 +1,4 @@
-"""The words in which a change of a resident's record is shown."""
+"""The words in which a change of a resident's record or of a flat is shown."""
 
 from __future__ import annotations
 
@@ -11,8 +11,9 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, pgettext
 
 from mulin.core.people import facts
-from mulin.core.people.models import Change, MarkKind
+from mulin.core.people.models import Change, DwellingChange, MarkKind, Person
 from mulin.core.people.queries.mark_kinds import get_resident_mark_kinds_by_code
+from mulin.core.people.rules.choices import DoorUse
 from mulin.core.places.models import Place
 from mulin.core.places.queries import format_full_address
 from mulin.core.records.day_corrections import format_date_with_year
@@ -60,6 +61,25 @@ def _describe_mark(kind: MarkKind, text: str) -> str:
     if mark["ends_on"]:
         parts.append(_("至 %(day)s") % {"day": format_date_with_year(date.fromisoformat(mark["ends_on"]))})
     return " · ".join(filter(None, parts))
+
+
+def _describe_use(code: str) -> str:
+    return str(DoorUse(code).label) if code else _("未填")
+
+
+def _describe_owner(text: str, owner: Person | None) -> str:
+    if owner:
+        return owner.name
+    return _("（档案已删除）") if text else _("未填")
+
+
+def describe_dwelling_change(change: DwellingChange) -> ChangeWords:
+    """Return a flat's change, which was loaded with its owners, in words."""
+    if change.field == DwellingChange.USE:
+        return ChangeWords(_("房屋使用"), _describe_use(change.old), _describe_use(change.new))
+
+    old_owner = _describe_owner(change.old, change.old_owner)
+    return ChangeWords(_("房东"), old_owner, _describe_owner(change.new, change.new_owner))
 
 
 class ChangeWording:

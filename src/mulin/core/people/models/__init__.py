@@ -2,7 +2,7 @@
 
 from mulin.core.people.models.contacts import ContactRecord
 from mulin.core.people.models.erased_counts import ErasedCount
-from mulin.core.people.models.journal import Change, Edit
+from mulin.core.people.models.journal import Change, DwellingChange, Edit
 from mulin.core.people.models.residence import Dwelling, RecordReview
 from mulin.core.people.models.residents import (
     REQUEST_STATUS,
@@ -43,6 +43,7 @@ __all__ = [
     "Departure",
     "Different",
     "Dwelling",
+    "DwellingChange",
     "Edit",
     "ErasedCount",
     "Handover",

@@ -1,4 +1,4 @@
-"""Models of the roll's journal: each act that wrote residents' records, and what it changed."""
+"""Models of the roll's journal: each act that wrote residents' records or flats, and what it changed."""
 
 from __future__ import annotations
 
@@ -76,6 +76,7 @@ class Change(models.Model):
     DIED = "died"
     UNDATED = "undated"
 
+    OLD_SIDE = ("old", "old_place_id", "old_key", "undo_values", "keeps_phone")
     is_history = True  # a row that only the journal names is unused (`records.references`)
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
@@ -106,3 +107,35 @@ class Change(models.Model):
     def mark_kind(self) -> str:
         """The code of the tag or column that was changed, or ""."""
         return self.field.removeprefix(self.MARK_PREFIX) if self.field.startswith(self.MARK_PREFIX) else ""
+
+
+class DwellingChange(models.Model):
+    """The change of a flat's use or owner; its day and its undo are as those of a `Change`.
+
+    For an owner, `old` and `new` only say whether there was one, which stays known when she is erased.
+    """
+
+    USE = "use"
+    OWNER = "owner"
+    SOMEBODY = "somebody"
+
+    OLD_SIDE = ("old", "old_owner_id", "was_corrected_by_hand")
+    is_history = True
+
+    uuid = models.UUIDField(unique=True, default=uuid.uuid4)
+    edit = models.ForeignKey(Edit, on_delete=models.CASCADE, related_name="dwelling_changes")
+    dwelling = models.ForeignKey("people.Dwelling", on_delete=models.CASCADE, related_name="changes")
+    field = models.CharField(max_length=8)
+    old = models.CharField(max_length=8, blank=True)
+    new = models.CharField(max_length=8, blank=True)
+    old_owner = models.ForeignKey("people.Person", on_delete=models.SET_NULL, null=True, blank=True, related_name="+")
+    new_owner = models.ForeignKey("people.Person", on_delete=models.SET_NULL, null=True, blank=True, related_name="+")
+    on = models.DateField(null=True, blank=True)
+    day_unknown = models.BooleanField(default=False)
+    was_corrected_by_hand = models.BooleanField(default=False)
+    undone = models.ForeignKey(
+        Edit, on_delete=models.PROTECT, null=True, blank=True, related_name="undone_dwelling_changes"
+    )
+
+    def __str__(self) -> str:
+        return str(self.dwelling)

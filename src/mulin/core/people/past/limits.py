@@ -40,7 +40,10 @@ def list_journal_limits(day: date, today: date) -> list[str]:
 
 def list_limits_of_past_roll(day: date, today: date, is_in_area: Callable[[str], bool]) -> list[str]:
     """Return sentences that say what the roll of an earlier day cannot know, in the communities that pass a test."""
-    sentences = [_("电话、户号、房屋使用和房东为现在的情况。"), *list_journal_limits(day, today)]
+    sentences = [
+        _("电话、户号和网格为现在的情况；房屋使用和房东按已有的变动记录推算。"),
+        *list_journal_limits(day, today),
+    ]
 
     erased = erased_lives.count_erased_terms(erased_lives.load_erased_changes(), day, day, is_in_area)
     if erased[Term.CLOSING] > 0:
