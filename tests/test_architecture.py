@@ -151,6 +151,7 @@ NO_POLICY = {
     "voice.RateRule": "public rules with their source, shown to everybody",
     "reports.MonthNote": "what the office writes about a month; its pages ask for the verb and the place",
     "reports.MonthSubmission": "the figures of a month; its pages ask for the verb and the place",
+    "rounds.HandOut": "reached only from its table or its stops, which have policies",
     "rounds.Attempt": "reached only from its stop, which has a policy",
     "rounds.Answer": "reached only from its stop, which has a policy",
     "voice.Round": "reached only from its matter, which has a policy",

@@ -94,6 +94,7 @@ def name_called_resident() -> dict[str, Any]:
 
 
 page("people:undo_call", name_call, sign_in=as_worker, desk=True)
+page("people:away", name_called_resident, sign_in=as_worker, desk=True)
 page("people:past_call", name_called_resident, sign_in=as_worker, desk=True)
 page("rounds:new", lambda: {"kind": "visit"}, query="?age=80", sign_in=as_worker, desk=True)
 page("rounds:new", lambda: {"kind": "welfare"}, sign_in=as_worker, desk=True)

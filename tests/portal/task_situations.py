@@ -252,6 +252,12 @@ def plan_round(kind: str, scene: Scene) -> None:
     start_round(scene, kind)
 
 
+def keep_table_without_contacts(scene: Scene) -> None:
+    table = start_round(scene, "visit")
+    table.way = "none"
+    table.save()
+
+
 def let_hour_rules_expire(scene: Scene) -> None:
     RuleSet.objects.update(ends_on=scene.today + timedelta(days=3))
 

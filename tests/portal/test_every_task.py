@@ -219,6 +219,7 @@ CASES = {
     "rounds.help": Case("apps.rounds:replying", Step("do=confirm")),
     "rounds.pairing": Case("", Step("outcome="), then=partial(situations.plan_round, "pairing")),
     "rounds.reply": Case("apps.rounds:replying", Step("do=discard")),
+    "rounds.table": Case("", Step("do=close"), then=situations.keep_table_without_contacts),
     # The visitor presses the button `do=unchanged`. The form also has buttons named `call`, which telephone a resident
     # instead of saving; the empty list keeps them from being sent.
     "rounds.visit": Case(

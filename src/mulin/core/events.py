@@ -482,6 +482,20 @@ class PeopleMoved:
 
 
 @dataclass(frozen=True)
+class RollEdited:
+    """Event: residents' records or flats were written at some places, which are given by primary key.
+
+    `moves` has the keys of each resident who changed her home, of her former place and of her former household.
+    `changes_presence` says that somebody may have moved, left or come back.
+    """
+
+    places: frozenset[int]
+    moves: tuple[tuple[int, int, int | None], ...]
+    at: datetime
+    changes_presence: bool = True
+
+
+@dataclass(frozen=True)
 class ConsentWithdrawn:
     """Event: a person withdrew consent, for the item numbered `subject` or, if that is empty, for everything.
 

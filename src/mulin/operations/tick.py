@@ -11,6 +11,7 @@ from mulin.apps.collective.actions import resolutions
 from mulin.apps.culture.actions import lottery, participants, recording_uploads
 from mulin.apps.deliberation.actions import notifying
 from mulin.apps.press.actions import article_review
+from mulin.apps.rounds.actions import following
 from mulin.apps.sharing.actions import request_expiry
 from mulin.apps.surveys.actions import lifecycle as surveys
 from mulin.apps.timebank.actions import anchoring, claims
@@ -69,6 +70,7 @@ def _apply_time_triggered_changes(now: datetime) -> None:
     absence.end_expired_absences(now=now)
     pairing.begin_agreed_pairs(now=now)
     visits.cancel_lapsed_visits(now=now)
+    following.follow_due_tables(now=now)
     notifying.send_due_duty_reminders(now=now)
     resolutions.put_expiring_contracts_on_agenda(now=now)
     surveys.finalize_closed_surveys(now=now)

@@ -85,14 +85,14 @@ def get_all_tasks_tab_label(viewer: Viewer) -> str:
 def _list_claimable_tokens(viewer: Viewer, now: datetime, *, view: str, kind_name: str) -> list[str]:
     """Return the tokens of a view's tasks of one kind that are unclaimed and fell to their assignee by default."""
     view_items = filter_tasks_by_named_preset(list_task_items(viewer, now), view)
-    kind_items = [item for item in view_items if item.task.kind.name == kind_name]
+    kind_items = [item for item in view_items if kind_name in {item.task.kind.name, item.pile_name}]
     return [item.token for item in kind_items if item.is_unclaimed and item.hand.head]
 
 
 def _handle_task_claim_button(request: Request, now: datetime) -> HttpResponse:
     """Handle a row's buttons: claim or release one task, or claim a group's tasks that have no assignee.
 
-    The buttons `take` and `leave` send a task's token; `pile` sends the name of a kind of task.
+    The buttons `take` and `leave` send a task's token; `pile` sends the name of a kind of task, or of one pile.
     """
     viewer = request.viewer
     post = request.POST

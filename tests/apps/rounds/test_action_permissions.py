@@ -15,6 +15,7 @@ from mulin.apps.rounds.actions import (
     cell_undo,
     columns,
     corrections,
+    hand_outs,
     imports,
     matching,
     replies,
@@ -70,6 +71,14 @@ def test_planning(s: Scene) -> None:
     do(rounds.add_stop, target=build_target(s))
     do(rounds.set_round_closed, closed=True)
     do(rounds.delete_round)
+
+
+@who_may({hand_outs.hand_out_rows: WORKER, hand_outs.withdraw_hand_out: WORKER})
+def test_handing_out(s: Scene) -> None:
+    round_ = start_round(s, "visit")
+    do = partial(s.do, round_=round_, by=s.worker)
+    do(hand_outs.hand_out_rows, stop_ids=[round_.stops.get().pk], terms=hand_outs.HandOutTerms("call", s.today))
+    do(hand_outs.withdraw_hand_out, number=2)
 
 
 @who_may(

@@ -110,8 +110,8 @@ def test_an_assigned_door_changes_walks(street: NewStreet, name: str, kept: str,
     assert list_own_doors(street, "worker") == [kept]
 
 
-def test_the_calls_of_a_colleague_who_has_left_go_to_the_grids_worker(street: NewStreet) -> None:
-    start_round(street, "call", "段建军", handler=get_ref(street, "worker"))
+def test_the_visits_of_a_colleague_who_has_left_go_to_the_grids_worker(street: NewStreet) -> None:
+    start_round(street, "visit", "段建军", handler=get_ref(street, "worker"))
     answer_door(open_stop_door(street, "段建军", kind="welfare"), ALL_WELL | {"结果": "没见到"})
     assert list_walk(street, "colleague", "?grid=mine") == []
 

@@ -28,7 +28,7 @@ def test_round_and_reply(town):
 @access_table(
     Stop,
     """
-    visible: list read results paper | may: read
+    visible: list read results paper deleted | may: read
         any             STAFF
     visible: own
         of a resident   resident

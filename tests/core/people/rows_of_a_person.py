@@ -179,6 +179,7 @@ def create_help_rows(create, person, neighbour) -> None:
     create("care.Ban", person=person, reason=seal(f"{person.name}不愿意"))
     create("care.Ban", person=neighbour, helper=helper)
     create("care.Ask", person=person)
+    create("people.TimeAway", person=person)
     create("care.Emergency", person=person)
     create("care.Contact", name=person.name, phone=person.phone)
     create("nearby.HomeService", name=person.name, phone=person.phone)

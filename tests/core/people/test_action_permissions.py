@@ -17,6 +17,7 @@ import pytest
 
 from mulin.core.people import actions, guests
 from mulin.core.people.actions import (
+    absences,
     calls,
     dwellings,
     households,
@@ -266,6 +267,12 @@ def test_who_may_change_households_and_columns(s: Scene) -> None:
     do(dwellings.undo_dwelling_changes, changes=[change])
     do(dwellings.delete_imported_dwelling, dwelling=dwelling)
     do(households.move_household_members, people=[wang], to=door, joins=None, relations={})
+
+
+@who_may({absences.record_time_away: "care.work", absences.end_time_away: "care.work"})
+def test_who_may_record_and_end_an_absence(s: Scene) -> None:
+    s.do(absences.record_time_away, person=s.world.wang, ends_on=s.today, by=s.worker)
+    s.do(absences.end_time_away, person=s.world.wang, by=s.worker)
 
 
 @who_may({calls.record_call: "care.work", calls.delete_call: "care.work"})

@@ -32,6 +32,7 @@ from mulin.core.people.models import (
     Merge,
     Person,
     Proof,
+    TimeAway,
     Vacancy,
 )
 from mulin.core.people.models.residence import Dwelling, RecordReview
@@ -214,6 +215,17 @@ def test_vacancy(town):
         "an office": town.make(Vacancy, verb="people.edit"),
         "a work login": town.make(Vacancy, verb="access.manage"),
     }
+
+
+@access_table(
+    TimeAway,
+    """
+    visible: list read | may: read care.work
+        any     STAFF
+    """,
+)
+def test_time_away(town):
+    return {"absence": town.make(TimeAway, person=town.resident)}
 
 
 @access_table(

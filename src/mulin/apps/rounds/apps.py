@@ -12,8 +12,8 @@ class RoundsConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the policies, tasks, history, retention and the filling of forms' gaps."""
-        from mulin.apps.rounds import history, policies, tasks
-        from mulin.apps.rounds.actions import answers
+        from mulin.apps.rounds import history, policies, summary, tasks
+        from mulin.apps.rounds.actions import answers, following
         from mulin.apps.rounds.desk import doubts, form_rounds
         from mulin.core import events
 
@@ -21,5 +21,7 @@ class RoundsConfig(AppConfig):
         tasks.register_tasks()
         doubts.register_review_task()
         history.register_history()
+        summary.register_summary()
         form_rounds.register_gap_filler()
         events.subscribe(events.FaultReported, answers.on_fault_reported)
+        events.subscribe(events.RollEdited, following.on_roll_edited)

@@ -204,6 +204,9 @@ class Stop(models.Model):
         MERGED = "merged", _("已并入其他户")
         UNFIT = "unfit", _("不再符合条件")
 
+    # An empty row that a rule brought does not keep a mistaken record from being deleted (`records.references`).
+    derived_when = models.Q(matched_at__isnull=False, outcome="", replies=None)
+
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     round = models.ForeignKey(Round, on_delete=models.CASCADE, related_name="stops")
     person = models.ForeignKey("people.Person", on_delete=models.CASCADE, null=True, blank=True, related_name="+")

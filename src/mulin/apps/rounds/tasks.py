@@ -7,7 +7,7 @@ These options are ORM lookups or expressions on those rows: `text` (the subject)
 the deadline from `day`.
 
 The others are not lookups. `sensitive` is the name under which the access log records that the person was shown.
-`pile_url` returns the page on which many such tasks can be done. `covers` names the stored deadline field that the
+`subject_url` folds the tasks of one table into one row of 待办. `covers` names the stored deadline field that the
 type watches, for a test that checks that none is forgotten.
 """
 
@@ -107,6 +107,7 @@ _VISIT = TaskType(
     _select_due_stops,
     day="deadline",
     url=_build_door_url,
+    subject_url=lambda key, is_mine: f"{_build_round_url(key)}?state={'mine' if is_mine else 'waiting'}",
     covers=("rounds.Round.due_on", "rounds.HandOut.due_on"),
     icon="door-open",
     **STOP_COLUMNS | {"by": "handler"},
@@ -189,6 +190,7 @@ def register_tasks() -> None:
             text="title",
             key="uuid",
             url=_build_round_url,
+            subject_url=lambda key, _is_mine: _build_round_url(key),
             by="keeper",
         ),
         TaskType(
@@ -198,7 +200,7 @@ def register_tasks() -> None:
             lambda viewer, _now: select_open_stops(viewer).filter(round__kind=Round.Kind.PAIRING),
             day="round__due_on",
             url=_build_round_url,
-            pile_url=partial(reverse, "rounds:list", query={"kind": Round.Kind.PAIRING.value, "state": "running"}),
+            subject_url=lambda key, _is_mine: _build_round_url(key),
             icon="hand-heart",
             **STOP_COLUMNS,
         ),

@@ -5,6 +5,7 @@ from __future__ import annotations
 from django.urls import path
 
 from mulin.core.people.desk import (
+    absences,
     buildings,
     calls,
     consents,
@@ -33,6 +34,7 @@ urlpatterns = [
     path("desk/people/<uuid:uuid>/call/", resident_record.reveal_phone_number, name="call"),
     path("desk/people/<uuid:uuid>/called/", calls.submit_call_result, name="called"),
     path("desk/people/<uuid:uuid>/past-call/", calls.add_past_call, name="past_call"),
+    path("desk/people/<uuid:uuid>/away/", absences.edit_time_away, name="away"),
     path("desk/people/calls/<uuid:uuid>/", calls.undo_call_result, name="undo_call"),
     path("desk/people/<uuid:uuid>/edit/", editing.edit_resident, name="edit"),
     path("desk/people/<uuid:uuid>/particulars/", personal_details.edit_personal_details, name="particulars"),

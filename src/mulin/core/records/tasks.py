@@ -92,6 +92,9 @@ class TaskType:
         that person's record, and that is written to the access log under the field `sensitive`.
     pile_url
         Returns the address of the app's own list of these tasks, if it has one. A pile of them links to it.
+    subject_url
+        For keys of the form "subject/part", as of a table's rows: each subject has a pile of its own, named by `text`.
+        It returns the pile's address for a key, and for whether all of the pile's tasks are the viewer's.
     shortcuts
         For an urgent type, the buttons of its row on a phone: a label, and what is appended to the task's address.
     grid_first
@@ -127,6 +130,7 @@ class TaskType:
     shortcuts: tuple[tuple[str | Promise, str], ...] = ()
     hourly: bool = False
     grid_first: bool = False
+    subject_url: Callable[[str, bool], str] | None = None
 
 
 @dataclass(frozen=True)

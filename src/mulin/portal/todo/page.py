@@ -49,6 +49,8 @@ def _get_task_row_url(row: TaskRow, view: str) -> str:
     """Return a to-do row's URL: the task's own or, for several tasks, their app's list or a filtered list."""
     if not row.is_pile:
         return row.first.task.url
+    if row.kind.subject_url:
+        return row.kind.subject_url(row.first.task.key, row.is_mine)
     if not view and row.kind.pile_url:
         return row.kind.pile_url()
 

@@ -84,6 +84,12 @@ class TaskItem:
         return f"{self.task.kind.name} {self.task.key}"
 
     @property
+    def pile_name(self) -> str:
+        """Return the name of the row into which the task folds: its type's, with its subject if it has one."""
+        subject, _slash, _part = self.task.key.partition("/")
+        return f"{self.task.kind.name} {subject}" if self.task.kind.subject_url else self.task.kind.name
+
+    @property
     def community_path(self) -> str:
         """Return the path of the task's community, or "" if it has no place."""
         return get_community_path(self.task.place) if self.task.place else ""
@@ -341,10 +347,10 @@ def group_tasks_into_rows(items: Sequence[TaskItem]) -> list[TaskRow]:
         is_appointment_today = item.task.at and item.task.due == item.today
         if kind.urgent or is_appointment_today:
             rows.append(TaskRow([item]))
-        elif kind.name in piles:
-            piles[kind.name].items.append(item)
+        elif item.pile_name in piles:
+            piles[item.pile_name].items.append(item)
         else:
-            piles[kind.name] = TaskRow([item])
-            rows.append(piles[kind.name])
+            piles[item.pile_name] = TaskRow([item])
+            rows.append(piles[item.pile_name])
 
     return rows

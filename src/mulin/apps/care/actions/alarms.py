@@ -22,6 +22,7 @@ from mulin.core.events import ContactsChanged
 from mulin.core.gate import SYSTEM
 from mulin.core.people.changes.contacts import IN_PERSON, Channel, Finding
 from mulin.core.people.models import ContactRecord, Person
+from mulin.core.people.queries.absences import list_unexplained_misses
 
 Kind = FollowUp.Kind
 Result = FollowUp.Result
@@ -112,6 +113,7 @@ def _raise_search(
     misses = [contact for contact in findings if contact.finding == Finding.MISSED]
     if last_known_at:
         misses = [contact for contact in misses if contact.at > last_known_at]
+    misses = list_unexplained_misses(misses)
     if not misses:
         return
 

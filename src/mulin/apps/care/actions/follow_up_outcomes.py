@@ -12,9 +12,10 @@ from mulin.apps.care.actions.assessments import CARE_PERMISSION
 from mulin.apps.care.models import URGENT, Assessment, FollowUp, Pair, Visit
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
+from mulin.core.people.actions.absences import end_time_away, record_time_away
 from mulin.core.people.actions.moves import record_departure
 from mulin.core.people.changes.departures import has_died
-from mulin.core.people.models import Person
+from mulin.core.people.models import Person, TimeAway
 from mulin.core.places.permission import require_permission_at
 from mulin.core.refusals import require
 
@@ -60,11 +61,15 @@ def report_resident_missing(
 
 
 def report_resident_in_hospital(*, row: FollowUp, until: date, by: Viewer, now: datetime) -> None:
-    """Close a follow-up because the resident is in hospital, and pause the visits, if there still are any."""
+    """Close a follow-up because the resident is in hospital, note the stay, and pause any visits."""
     with transaction.atomic():
         person = _close_urgent_follow_up(row, Result.HOSPITAL, by, now).person
-        if person.left_on is None and Assessment.objects.filter(person=person, ended_at=None).exists():
+        if person.left_on:
+            return
+
+        if Assessment.objects.filter(person=person, ended_at=None).exists():
             pause_visits(person=person, until=until, by=by, now=now)
+        record_time_away(person=person, reason=TimeAway.Reason.HOSPITAL, ends_on=until, by=by, now=now)
 
 
 def report_resident_death(*, row: FollowUp, on: date, by: Viewer, now: datetime) -> None:
@@ -93,6 +98,7 @@ def pause_visits(*, person: Person, until: date, by: Viewer, now: datetime) -> N
         is_new_pause = assessment.paused_until is None
         assessment.paused_until = until
         assessment.save(update_fields=["paused_until"])
+        record_time_away(person=person, ends_on=until, by=by, now=now)
         if not is_new_pause:
             return
 
@@ -113,6 +119,7 @@ def resume_visits(*, person: Person, by: Viewer, now: datetime) -> None:
         require(assessment.paused_until, _("走访未暂停，可能已由同事恢复。"))
         assessment.paused_until = None
         assessment.save(update_fields=["paused_until"])
+        end_time_away(person=person, by=by, now=now)
 
         pairs = Pair.objects.filter(person=person, state=Pair.State.ACTIVE)
         due_in = min(VISIT_DUE_AFTER_PAUSE, timedelta(days=assessment.every))

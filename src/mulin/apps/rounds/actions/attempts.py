@@ -172,10 +172,10 @@ def _record_attempt(
 def _confirm_checked_marks(stops: Sequence[Stop], day: date, by: Viewer, now: datetime) -> None:
     """Renew the day on which people's marks (tags and custom columns) were last checked.
 
-    A CHECK round asks whether the roll is still right. Noting its stop as reached without any answer is labelled
+    A table with facts asks whether the roll is still right. Noting its stop as reached without any answer is labelled
     无变化 (no change), so it confirms the marks that the round asks about.
     """
-    checks = [stop for stop in stops if stop.round.kind == Round.Kind.CHECK]
+    checks = [stop for stop in stops if any(question.fact for question in stop.round.questions)]
     facts = get_asked_facts(question for stop in checks for question in stop.round.questions)
     confirm_marks(checks, [get_mark_code(fact) for fact in facts.values()], day, by, now)
 

@@ -13,7 +13,7 @@ from uuid import UUID
 
 from django.db.models import F
 
-from mulin.apps.rounds.models import Answer, Attempt, Channel, Round, Stop
+from mulin.apps.rounds.models import Answer, Attempt, Channel, Stop
 from mulin.apps.rounds.queries.stops import (
     RELATED,
     load_people_at_stops,
@@ -50,10 +50,18 @@ def refresh_stops(stop_ids: Iterable[int], now: datetime, visits: Collection[UUI
         stop.receipt_count = len(progress.receipts)
     _set_noted_places(stops)
     bulk_save_locked_rows(stops, _COMPUTED_FIELDS)
+    _count_answered_rows_again(stops)
     _mark_shown_answers(progress_by_stop.values())
 
     if visits:
         _update_contacts(visits, now)
+
+
+def _count_answered_rows_again(stops: Sequence[Stop]) -> None:
+    """Bring back the rows that stopped meeting the rule while their answers waited on a phone."""
+    answered = {Stop.Outcome.REACHED, Stop.Outcome.PARTIAL}
+    if stop_ids := [stop.pk for stop in stops if stop.change == Stop.Change.UNFIT and stop.outcome in answered]:
+        Stop.objects.filter(pk__in=stop_ids).update(change="", changed_at=None)
 
 
 def _mark_shown_answers(progresses: Collection[StopProgress]) -> None:
@@ -125,7 +133,7 @@ def _update_contacts(visits: Collection[UUID], now: datetime) -> None:
             person_ids += former_residents[attempt.visit, stop.noted_place_id]
         for position, person_id in enumerate(person_ids):
             contact = contacts.setdefault((attempt.visit, person_id), _build_contact(attempt, person_id, area))
-            contact.checks_safety |= stop.round.kind == Round.Kind.WELFARE
+            contact.checks_safety |= stop.round.checks_safety
 
             # A household that needs help raises one alarm, in the name of its eldest.
             is_eldest = position == 0

@@ -48,6 +48,7 @@ from mulin.core.people.desk.call_button import may_call_person, reveal_phone
 from mulin.core.people.desk.cells import describe_age
 from mulin.core.people.models import Person
 from mulin.core.people.queries import has_refused_calls
+from mulin.core.people.queries.absences import describe_absences
 from mulin.core.refusals import Refusal, catch_refusal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import INVALID_FORM_STATUS, refusal_as_message
@@ -187,10 +188,12 @@ class DoorPage:
         previous = parse_uuid(self.request.GET.get("previous", ""))
         people_with_phones = [person for person in self.people if person.phone and not person.left_on]
         refusing_calls = [person for person in people_with_phones if has_refused_calls(person, now=self.now)]
+        absences = describe_absences(self.people, self.viewer, self.now)
         context = {
             "door": self.stop.door_title,
             "opened_stop": self.stop,
             "people": [(person, describe_age(person, today)) for person in self.people],
+            "absences": [(person, absences[person.pk]) for person in self.people if person.pk in absences],
             "callable_people": [person for person in people_with_phones if person not in refusing_calls],
             "people_refusing_calls": refusing_calls,
             "sections": sections,

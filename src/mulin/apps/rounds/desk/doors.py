@@ -26,6 +26,7 @@ from mulin.apps.rounds.queries.doors import DONE, EVERYBODYS, MINE, MISSED, WAIT
 from mulin.apps.rounds.queries.stops import RELATED, load_people_at_stops, log_round_access
 from mulin.core import gate
 from mulin.core.dates import to_local_date
+from mulin.core.people.queries.absences import describe_absences
 from mulin.core.places.grids import build_grid_choices, list_grids
 from mulin.core.places.models import Kind, Place
 from mulin.core.web.pages import Request, declare_page_access
@@ -45,6 +46,7 @@ class DoorRow:
     url: str
     stop_uuid: str
     has_reply: bool
+    absences: Sequence[str]
 
 
 def _name_in_building(home: Place, building: Place) -> str:
@@ -67,6 +69,8 @@ def _build_door_rows(doors: Sequence[Door], walk: Walk) -> list[DoorRow]:
     people_by_stop = load_people_at_stops(list(stops.values()))
     replied_stop_ids = set(Reply.objects.filter(stop__in=shown_ids).values_list("stop", flat=True))
     parent_places = Place.objects.defer("shape").in_bulk({stop.home.parent_id for stop in stops.values()})
+    all_people = (person for people in people_by_stop.values() for person in people)
+    absences = describe_absences(all_people, walk.viewer, timezone.now())
 
     rows = []
     named_people = []
@@ -91,6 +95,7 @@ def _build_door_rows(doors: Sequence[Door], walk: Walk) -> list[DoorRow]:
                 rounds=list({stop.round: stop.due_on for stop in own_stops}.items()),
                 url=walk.build_door_url(door.first_stop.uuid),
                 stop_uuid=door.first_stop.uuid.hex,
+                absences=[absences[person.pk] for person in residents if person.pk in absences],
                 has_reply=any(stop.pk in replied_stop_ids for stop in own_stops),
             )
         )

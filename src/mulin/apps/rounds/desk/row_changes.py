@@ -12,11 +12,10 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.actions.rounds import MOST_STOPS
 from mulin.apps.rounds.models import Round, Stop
 from mulin.apps.rounds.policies import RESULTS
 from mulin.apps.rounds.queries.roll_values import describe_answers, get_asked_facts
-from mulin.apps.rounds.queries.stops import COUNTED, RELATED, STAYING, load_progress, log_round_access
+from mulin.apps.rounds.queries.stops import COUNTED, MOST_STOPS, RELATED, STAYING, load_progress, log_round_access
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer

@@ -20,7 +20,7 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.rounds.actions.answers import AnswerInput
 from mulin.apps.rounds.actions.attempts import DoorVisit, Outcome, StopInput, VisitTime
 from mulin.apps.rounds.forms.answers import ANSWERED_BY_OTHER, MET, AnswersForm, AnswerSheet
-from mulin.apps.rounds.models import Channel, Round, Stop
+from mulin.apps.rounds.models import Channel, Stop
 from mulin.apps.rounds.queries.roll_values import RollValues, compute_value_digest, get_asked_facts
 from mulin.apps.rounds.queries.stops import RELATED
 from mulin.apps.rounds.rules.progress import StopProgress
@@ -59,7 +59,7 @@ def _get_target(stop: Stop) -> tuple[int | None, int | None]:
 
 def _presumes_met(stop: Stop) -> bool:
     """Return whether a stop's page offers 联系上本人 ticked, because its questions ask the resident how she is."""
-    return stop.round.kind == Round.Kind.WELFARE and stop.person_id is not None
+    return stop.round.checks_safety and stop.person_id is not None
 
 
 def _choose_stops_asking_contact(stops: Sequence[Stop]) -> list[Stop]:
@@ -215,12 +215,12 @@ class SentDoor:
         """Return the outcome of each stop; a stop about which the page says nothing is left out."""
         answers = self._read_answers()
         stops = [section.stop for section in self.sections]
-        # Two rounds of one kind share the question who answered.
-        answered_kinds = {(_get_target(stop), stop.round.kind) for stop in stops if answers[stop.pk]}
+        # Two rounds that check safety share the question who answered.
+        answered_kinds = {(_get_target(stop), stop.round.checks_safety) for stop in stops if answers[stop.pk]}
         met_targets = set()
         for section in self.sections:
             target = _get_target(section.stop)
-            if self._states_contact(section, has_answers=(target, section.stop.round.kind) in answered_kinds):
+            if self._states_contact(section, has_answers=(target, section.stop.round.checks_safety) in answered_kinds):
                 met_targets.add(target)
 
         inputs = []

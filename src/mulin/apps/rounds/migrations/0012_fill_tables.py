@@ -4,6 +4,7 @@ import json
 import re
 
 from django.db import migrations
+from django.db.models import Exists, F, OuterRef, Q
 
 BATCH_SIZE = 500
 NUMBER_SCALE = 10_000
@@ -74,11 +75,25 @@ def fill_answers(answer_rows, round_, questions):
     answer_rows.bulk_update(answers, ["calls_for_help", "number", "shown_in"], batch_size=BATCH_SIZE)
 
 
+def mark_departed_rows(apps, database):
+    """Store what earlier versions computed: a row without a result does not count once its target has left."""
+    stops = apps.get_model("rounds", "Stop").objects.using(database).exclude(outcome__in=("reached", "partial", "skipped"))
+    residents = apps.get_model("people", "Person")._base_manager.using(database).filter(left_on=None, merged_into=None)
+    deaths = apps.get_model("people", "Departure").objects.using(database).filter(died=True)
+
+    lives_here = Q(person__place_path__startswith=F("round__place_path"))
+    stops.filter(person__isnull=False).exclude(lives_here, person__left_on=None).update(change="left")
+    stops.filter(lives_here, change="left", person__in=deaths.values("person")).update(change="died")
+    members = residents.filter(household=OuterRef("household"))
+    stops.filter(~Exists(members), household__isnull=False).update(change="left")
+
+
 def fill_tables(apps, schema_editor):
     database = schema_editor.connection.alias
     rounds = apps.get_model("rounds", "Round").objects.using(database)
     answer_rows = apps.get_model("rounds", "Answer").objects.using(database)
 
+    mark_departed_rows(apps, database)
     rounds.filter(kind="call").update(way="call")
     rounds.filter(kind="welfare").update(checks_safety=True)
     for round_ in rounds.order_by("pk"):

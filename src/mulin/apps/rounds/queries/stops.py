@@ -28,6 +28,7 @@ from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
 
 PURPOSE = gettext_noop("上门走访和日常服务")
+MOST_STOPS = 5000  # of one table
 SETTLED = (Stop.Outcome.REACHED, Stop.Outcome.SKIPPED)
 RELATED = ("round", "person__place", "place", "noted_place", "household", "hand_out")
 STAYING = ("", Stop.Change.JOINED, Stop.Change.MOVED)

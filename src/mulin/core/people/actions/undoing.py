@@ -9,10 +9,12 @@ from typing import Any
 from django.db import transaction
 from django.utils.translation import gettext as _
 
+from mulin.core.events import RollEdited
 from mulin.core.gate import Viewer
 from mulin.core.people import journal, search
 from mulin.core.people.changes import departures, reviews
 from mulin.core.people.changes.households import delete_unused_households, get_or_create_household
+from mulin.core.people.journal.announcing import announce_edit
 from mulin.core.people.models import Edit, Household, Person
 from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at
@@ -46,6 +48,7 @@ def delete_unused_people(
         Household.objects.filter(pk__in=household_ids, people=None).delete()
         # With no `reasons`, this only closes the reviews that have lapsed.
         reviews.review_households(household_ids, now, reasons=())
+        announce_edit(RollEdited(frozenset(person.place_id for person in unused), (), now))
     return referenced
 
 

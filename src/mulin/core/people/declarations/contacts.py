@@ -21,7 +21,7 @@ from mulin.core.people.changes.contacts import CALL_SOURCE, CONTACT_PERMISSION, 
 from mulin.core.people.data_sections import DataSection
 from mulin.core.people.entry_text import get_actor_names
 from mulin.core.people.history import HistoryItem
-from mulin.core.people.models import ContactRecord, Person
+from mulin.core.people.models import ContactRecord, Person, TimeAway
 from mulin.core.people.past.erased_counts import (
     Counted,
     Recount,
@@ -31,13 +31,15 @@ from mulin.core.people.past.erased_counts import (
     sum_erased_counts,
 )
 from mulin.core.people.personal_data import PersonalDataRow
-from mulin.core.people.personal_models import Link, PersonalModel, Retention
+from mulin.core.people.personal_models import DormantLink, Link, PersonalModel, Retention
+from mulin.core.people.queries.absences import describe_absence
 from mulin.core.places.models import Kind
 from mulin.core.places.queries import get_community_path
 from mulin.core.publications import work_summary
 from mulin.core.publications.work_summary import SummaryPart, SummaryScope, SummaryTopic, join_counted_clauses
 from mulin.core.records.day_corrections import mark_late_entry
 
+ONE_YEAR = 366
 TEN_YEARS = 3653
 _VISITS = "contacts.visits"
 _CALLS = "contacts.calls"
@@ -166,9 +168,30 @@ class ContactRecordData(PersonalModel[ContactRecord]):
         ContactRecord.objects.filter(actor=str(person.uuid)).update(actor="")
 
 
+@CONTACTS.declare
+class TimeAwayData(PersonalModel[TimeAway]):
+    model = TimeAway
+    links = (DormantLink("person", "it is shown only for current residents"),)
+    retention = (
+        Retention(
+            "people.absences",
+            gettext_lazy("外出和住院登记"),
+            ONE_YEAR,
+            gettext_lazy("处理目的实现后不再保存（个人信息保护法第十九条），具体天数由本地设定"),
+            since="ends_on",
+        ),
+    )
+
+    def describe(self, rows: QuerySet[TimeAway], person: Person) -> Iterator[PersonalDataRow]:
+        for absence in rows:
+            text = describe_absence(absence, absence.recorded_at)
+            yield PersonalDataRow(absence.recorded_at, _("不在家"), text, _("外出和住院登记"))
+
+
 def register_contact_record() -> None:
     """Register the contact record with everything in core that reads it."""
     gate.register(ContactRecord, ContactRecordPolicy())
+    gate.register(TimeAway, gate.PermissionPolicy(CONTACT_PERMISSION, "person__place_path"))
     profile.register_visit_source(
         "contacts",
         contacts.find_last_visits,

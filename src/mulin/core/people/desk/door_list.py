@@ -16,6 +16,7 @@ from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.people.desk.call_button import build_call_cell
 from mulin.core.people.desk.cell_editors import build_door_use_editor
 from mulin.core.people.desk.cells import get_home_url
+from mulin.core.people.journal.announcing import gather_edits
 from mulin.core.people.models.residence import Dwelling
 from mulin.core.people.queries import list_current_residents
 from mulin.core.people.queries.sensitive_reads import split_into_batches
@@ -65,6 +66,7 @@ def _build_use_condition(use: str) -> Q:
 
 
 @declare_page_access(verb="people.read", post=True)
+@gather_edits()
 def list_doors(request: Request) -> HttpResponse:
     """List the doors whose residents the viewer may read."""
     viewer = request.viewer

@@ -16,6 +16,7 @@ from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
 from mulin.core.people.changes.departures import annotate_deaths
 from mulin.core.people.desk.list_columns import ResidentColumns
+from mulin.core.people.journal.announcing import gather_edits
 from mulin.core.people.models import SENSITIVE
 from mulin.core.people.queries.list_query import ResidentQuery
 from mulin.core.people.table import build_resident_export_rows
@@ -137,6 +138,7 @@ def register_export() -> None:
 
 
 @declare_page_access(verb="people.read", post=True)
+@gather_edits()
 def list_residents(request: Request) -> HttpResponse:
     """List the residents, without telephone numbers; the call button (拨打) logs each view of one."""
     query = ResidentQuery(request, timezone.now())

@@ -33,6 +33,7 @@ from mulin.core.people.guests import list_resident_namesakes
 from mulin.core.people.history import Topic
 from mulin.core.people.models import Consent, Delegation, Merge, Person, Purpose
 from mulin.core.people.models.residence import Dwelling
+from mulin.core.people.queries.absences import describe_absences
 from mulin.core.people.rules import consent
 from mulin.core.people.rules.phone import mask_phone
 from mulin.core.places.models import Place
@@ -183,6 +184,9 @@ def _list_delegations(person: Person, viewer: Viewer, today: date) -> list[tuple
 
 def _list_visit_and_case_summaries(person: Person, viewer: Viewer, now: datetime) -> list[tuple[Any, Cell]]:
     glances = []
+    if absence := describe_absences([person], viewer, now).get(person.pk):
+        glances.append((_("不在家"), Cell(absence, href=reverse("people:away", args=[person.uuid]))))
+
     if profile.may_see_visits(viewer, person.place_path):
         visited_at = profile.find_last_visits([person], viewer, now).get(person.pk)
         glances.append((_("上次走访"), build_last_visit_cell(visited_at, to_local_date(now))))
@@ -321,6 +325,9 @@ def render_person_record(request: Request, person: Person, identity_number: str 
         links = [*_list_record_action_links(person), *list_personal_details_links(person, details_context)]
     if viewer.can(CONTACT_PERMISSION, person.place_path):
         links.append(Link(_("补记电话"), reverse("people:past_call", args=[person.uuid]), "phone", _("档案")))
+        if person.left_on is None:
+            away_url = reverse("people:away", args=[person.uuid])
+            links.append(Link(_("登记外出或住院"), away_url, "calendar-days", _("档案")))
     return render_record(request, record, links=[*links, *sections.links])
 
 

@@ -13,8 +13,10 @@ from django.db import transaction
 from django.utils.translation import gettext as _
 
 from mulin.core.dates import to_local_date
+from mulin.core.events import RollEdited
 from mulin.core.gate import Viewer
 from mulin.core.people.journal import dwellings, order
+from mulin.core.people.journal.announcing import announce_edit
 from mulin.core.people.journal.differences import RecordComparison, list_plain_columns, read_mark_id
 from mulin.core.people.journal.states import RecordState, lock_and_read_records
 from mulin.core.people.models import Change, DwellingChange, Edit, Household, Person
@@ -131,9 +133,13 @@ class EditRecorder:
             (change.person_id, field) for change in self._undone for field in order.list_fields_of_fact(change.field)
         }
         person_ids = list(self._states)
+        new_homes = {}
+        has_departures = False
         for start in range(0, len(person_ids), BATCH):
             changes = []
             for person_id, after in lock_and_read_records(person_ids[start : start + BATCH]).items():
+                new_homes[person_id] = _read_home(after)
+                has_departures |= any(state.columns["left_on"] for state in (self._states[person_id], after))
                 comparison = self._compare(self._states[person_id], after)
                 for change in comparison.list_changes(plain_columns):
                     if (person_id, change.field) in undone_facts:
@@ -145,6 +151,18 @@ class EditRecorder:
         undone_ids = [change.pk for change in self._undone]
         for start in range(0, len(undone_ids), BATCH):
             Change.objects.filter(pk__in=undone_ids[start : start + BATCH]).update(undone=self._edit)
+        self._announce(new_homes, has_departures=has_departures)
+
+    def _announce(self, new_homes: dict[int, tuple[int, int | None]], *, has_departures: bool) -> None:
+        place_ids = {*self._registrations.values(), *self._dwellings}
+        moves = []
+        for person_id, state in self._states.items():
+            old_home = _read_home(state)
+            new_home = new_homes.get(person_id, old_home)
+            place_ids.update(place_id for place_id, _household_id in (old_home, new_home))
+            if new_home != old_home:
+                moves.append((person_id, *old_home))
+        announce_edit(RollEdited(frozenset(place_ids), tuple(moves), self._now, has_departures or bool(moves)))
 
     def _compare(self, before: RecordState, after: RecordState) -> RecordComparison:
         return RecordComparison(before, after, self.day, by_hand=self.source != Edit.Source.IMPORT)
@@ -244,6 +262,10 @@ class EditRecorder:
         order.insert_before(change, reverse, successor)
         Person.records.filter(pk=change.person_id).update(**{change.field: before[change.field]})
         self.is_overtaken = True
+
+
+def _read_home(state: RecordState) -> tuple[int, int | None]:
+    return state.columns["place_id"], state.columns["household_id"]
 
 
 def _find_reversed_change(change: Change) -> Change | None:

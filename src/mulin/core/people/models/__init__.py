@@ -1,6 +1,6 @@
 """The models of people, households and what is recorded about them."""
 
-from mulin.core.people.models.contacts import ContactRecord
+from mulin.core.people.models.contacts import ContactRecord, TimeAway
 from mulin.core.people.models.erased_counts import ErasedCount
 from mulin.core.people.models.journal import Change, DwellingChange, Edit
 from mulin.core.people.models.residence import Dwelling, RecordReview
@@ -59,6 +59,7 @@ __all__ = [
     "RecordReview",
     "ResidentAndGuestManager",
     "ResidentManager",
+    "TimeAway",
     "Vacancy",
     "register_service_labels",
 ]

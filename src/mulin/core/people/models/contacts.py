@@ -1,4 +1,4 @@
-"""The model of the contact record."""
+"""The models of the contact record, and of the days on which nobody need expect a resident at home."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ import uuid
 
 from django.db import models
 from django.utils.translation import gettext_lazy as _
+from django.utils.translation import pgettext_lazy
 
 from mulin.core.db.choices import CurrentChoices
 
@@ -65,6 +66,27 @@ class ContactRecord(models.Model):
         if self.finding == self.Finding.REACHED and not self.is_in_person:
             return str(_("未确认联系上本人"))
         return self.get_finding_display()
+
+
+class TimeAway(models.Model):
+    """Days on which a resident is known not to be at home. It holds no words, so that no illness is recorded.
+
+    `ended_at` is when a worker said that she is back.
+    """
+
+    class Reason(models.TextChoices):
+        """Why a resident is not at home."""
+
+        HOSPITAL = "hospital", pgettext_lazy("time away", "住院")
+        AWAY = "away", pgettext_lazy("time away", "外出")
+
+    person = models.ForeignKey("people.Person", on_delete=models.CASCADE, related_name="+")
+    reason = models.CharField(max_length=8, choices=CurrentChoices(Reason))
+    starts_on = models.DateField()
+    ends_on = models.DateField()
+    ended_at = models.DateTimeField(null=True, blank=True)
+    recorded_at = models.DateTimeField()
+    recorded_by = models.CharField(max_length=60)
 
 
 # Only a contact by one of these ends an alarm or is the resident's own visit.

@@ -1,0 +1,73 @@
+"""Somebody who is known to be away raises no alarm.
+
+It is 28 December 2026. 高立群, 贺敏 and 段建军 live alone at 3幢101, 102 and 103, and are the rows of `table`.
+"""
+
+from __future__ import annotations
+
+from datetime import date, timedelta
+
+import pytest
+from django.utils import timezone
+
+from mulin.apps.care.actions.follow_up_outcomes import report_resident_in_hospital
+from mulin.apps.care.models import FollowUp
+from mulin.apps.rounds.actions.attempts import DoorVisit, StopInput, VisitTime, record_door_visit
+from mulin.apps.rounds.models import Round
+from mulin.core.people.actions.absences import end_time_away, record_time_away
+from tests.apps.rounds.running_tables import KEEPER, act_now, create_table
+from tests.contact_pages import mark_as_alone
+from tests.new_street import NewStreet, street
+from tests.roll_pages import get_person
+from tests.round_pages import get_stop, open_stop_door
+
+__all__ = ["street"]
+
+
+@pytest.fixture
+def table(street: NewStreet) -> Round:
+    mark_as_alone("高立群", "贺敏", "段建军")
+    return create_table()
+
+
+def knock(days_later: int = 0, *, is_met: bool = False) -> int:
+    """Knock at 高立群's door, and return the number of open alarms."""
+    now = timezone.now() + timedelta(days=days_later)
+    result = StopInput(get_stop("高立群").uuid, "reached" if is_met else "missed", met=is_met)
+    record_door_visit(visit=DoorVisit(time=VisitTime(now, now), stops=[result]), by=KEEPER, now=now)
+    return FollowUp.objects.filter(done_at=None).count()
+
+
+def test_a_stay_in_hospital_is_known_until_its_last_day(street: NewStreet, table: Round) -> None:
+    assert knock() == 1
+
+    report_resident_in_hospital(row=FollowUp.objects.get(), until=date(2026, 12, 30), **act_now())
+
+    assert "高立群 住院，至12月30日" in open_stop_door(street, "高立群").text
+    assert [knock(days_later=2), knock(days_later=3)] == [0, 1]
+
+
+def test_a_mistaken_absence_is_taken_back_and_the_alarm_raised(street: NewStreet, table: Round) -> None:
+    form = street.open(f"/desk/people/{get_person('高立群').uuid}/away/", "worker")
+    assert "须在今天起一年以内" in form.send(reason="away", ends_on="2062-12-31").text
+    record = form.submit(reason="away", ends_on="2026-12-31")
+    assert knock() == 0
+
+    record = record.follow("外出，至12月31日").follow("撤销外出或住院登记").submit()
+
+    assert "不在家" not in record.text
+    assert FollowUp.objects.get().done_at is None
+
+
+@pytest.mark.parametrize("is_return_recorded", [True, False])
+def test_who_is_home_early_is_missed_again(table: Round, *, is_return_recorded: bool) -> None:
+    person = get_person("高立群")
+    record_time_away(person=person, ends_on=date(2027, 1, 15), **act_now())
+    assert knock() == 0
+
+    if is_return_recorded:
+        end_time_away(person=person, **act_now())
+    else:
+        knock(days_later=1, is_met=True)
+
+    assert knock(days_later=2) == 1
