@@ -63,13 +63,17 @@ class NewStreet:
             granted_role = "worker" if role == "colleague" else role
             access.grant_role(self.logins[role], role=granted_role, place=place, **system)
 
-    def open(self, url: str, role: str = "secretary") -> Page:
-        """Open a page as one of the staff, or with an empty role as a passer-by."""
+    def get_client(self, role: str) -> Client:
+        """Return the browser of one of the staff, or for an empty role that of a passer-by."""
         if role not in self._clients:
             self._clients[role] = Client()
             if role:
                 sign_in(self._clients[role], self.logins[role])
-        return Page(self._clients[role], url)
+        return self._clients[role]
+
+    def open(self, url: str, role: str = "secretary") -> Page:
+        """Open a page as one of the staff, or with an empty role as a passer-by."""
+        return Page(self.get_client(role), url)
 
     def sign_everybody_out(self) -> None:
         """Forget the browsers, so that each signs in again after the clock has moved."""

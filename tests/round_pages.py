@@ -5,16 +5,51 @@ from __future__ import annotations
 import json
 from typing import Any
 
+from django.test import Client
+from django.utils import timezone
+
+from mulin.apps.rounds.desk.starting import build_initial_terms
 from mulin.apps.rounds.models import Stop
+from mulin.apps.rounds.rules.kinds import TEMPLATES
+from mulin.core.access.viewers import build_login_viewer
+from mulin.core.dates import to_local_date
 from tests.browsing import Page
 from tests.new_street import NewStreet
 from tests.roll_pages import get_person
 
 
+class UnopenedPage(Page):
+    """A page that is fetched when it is first read; most tests need only a new table's address, or nothing of it."""
+
+    def __init__(self, client: Client, url: str) -> None:
+        self.client = client
+        self.url = url
+
+    def __getattr__(self, name: str) -> Any:
+        if name not in {"response", "status", "tree", "main"}:
+            raise AttributeError(name)
+        super().__init__(self.client, self.url)
+        return getattr(self, name)
+
+
 def start_round(street: NewStreet, kind: str, *names: str, role: str = "worker", **typed: Any) -> Page:
-    """Start a round for these residents, or for the targets that it proposes, and return its table."""
+    """Start a round for these residents, or for the targets that it proposes, and return its table.
+
+    The form is opened only if more than its terms are typed.
+    """
     query = "&".join(f"id={get_person(name).uuid}" for name in names)
-    return street.open(f"/desk/rounds/new/{kind}/?{query}", role).submit(**typed)
+    url = f"/desk/rounds/new/{kind}/?{query}"
+    if role == "office" or typed.keys() - {"title", "purpose", "due_on", "handler", "targets", "areas"}:
+        return street.open(url, role).submit(**typed)
+
+    now = timezone.now()
+    viewer = build_login_viewer(street.logins[role], today=to_local_date(now))
+    proposed_terms = build_initial_terms(TEMPLATES[kind], viewer, [street.community.path], now)
+    client = street.get_client(role)
+    response = client.post(url, proposed_terms | typed)
+    assert response.status_code == 302, response.context["form"].errors
+    assert response["Location"].startswith("/desk/rounds/")
+    return UnopenedPage(client, response["Location"])
 
 
 def get_stop(name: str, kind: str = "") -> Stop:

@@ -223,4 +223,4 @@ def test_manually_added_route_is_kept(admin):
 
 
 def test_the_checklist_names_the_features_that_are_on_at_first(admin):
-    assert "默认仅启用诉求、居民档案、公告和上门任务等基本功能。" in admin.get("/desk/setup/").text
+    assert "默认仅启用诉求、居民档案、公告和登记表等基本功能。" in admin.get("/desk/setup/").text

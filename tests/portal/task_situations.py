@@ -258,6 +258,13 @@ def keep_table_without_contacts(scene: Scene) -> None:
     table.save()
 
 
+def let_table_run_for_a_year(scene: Scene) -> None:
+    round_ = start_round(scene, "table")
+    round_.due_on = None
+    round_.review_due_on = scene.today
+    round_.save()
+
+
 def let_hour_rules_expire(scene: Scene) -> None:
     RuleSet.objects.update(ends_on=scene.today + timedelta(days=3))
 

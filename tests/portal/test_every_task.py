@@ -218,6 +218,7 @@ CASES = {
     "rounds.conflict": Case("apps.rounds:answering", Step("keep=", keep=choose_first)),
     "rounds.help": Case("apps.rounds:replying", Step("do=confirm")),
     "rounds.pairing": Case("", Step("outcome="), then=partial(situations.plan_round, "pairing")),
+    "rounds.renewal": Case("", Step("do=renew"), then=situations.let_table_run_for_a_year),
     "rounds.reply": Case("apps.rounds:replying", Step("do=discard")),
     "rounds.table": Case("", Step("do=close"), then=situations.keep_table_without_contacts),
     # The visitor presses the button `do=unchanged`. The form also has buttons named `call`, which telephone a resident

@@ -36,8 +36,7 @@ def test_every_entry_has_its_page_and_counts_kinds_that_exist() -> None:
 def test_menu_shows_only_permitted_entries_and_no_empty_group() -> None:
     assert list_menu_titles(Viewer()) == {}
     assert list_menu_titles(build_viewer("care.work", "hours.keep", "rules.set")) == {
-        "工作台": ["待办"],  # any permission
-        "居民与网格": ["上门任务"],  # care.work
+        "工作台": ["待办", "登记表"],  # any permission, care.work
         "关爱帮扶": ["结对帮扶", "爱心储蓄卡", "强制报告"],  # care.work, hours.keep, care.work
         "设置": ["规则设置"],  # rules.set
     }

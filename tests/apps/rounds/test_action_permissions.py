@@ -21,6 +21,8 @@ from mulin.apps.rounds.actions import (
     replies,
     rounds,
     row_editing,
+    row_rules,
+    saved_templates,
 )
 from mulin.apps.rounds.actions.answers import AnswerInput
 from mulin.apps.rounds.actions.attempts import DoorVisit, StopInput, VisitTime
@@ -57,6 +59,10 @@ def start_round(s: Scene, kind: str) -> Round:
         rounds.update_round: WORKER,
         rounds.turn_calls_into_visits: WORKER,
         rounds.add_stop: WORKER,
+        row_rules.set_round_rule: WORKER,
+        saved_templates.save_template: WORKER,
+        saved_templates.update_template: WORKER,
+        saved_templates.delete_template: WORKER,
         rounds.set_round_closed: WORKER,
         rounds.delete_round: WORKER,
     }
@@ -69,6 +75,12 @@ def test_planning(s: Scene) -> None:
     do(rounds.update_round, terms=build_terms(s))
     do(rounds.turn_calls_into_visits, terms=build_terms(s))
     do(rounds.add_stop, target=build_target(s))
+    do(row_rules.set_round_rule, rule=None)
+
+    template = do(saved_templates.save_template, title="高温探访", is_shared=False)
+    s.do(saved_templates.update_template, template=template, title="高温探访", is_shared=True, by=s.worker)
+    s.do(saved_templates.delete_template, template=template, by=s.worker)
+
     do(rounds.set_round_closed, closed=True)
     do(rounds.delete_round)
 

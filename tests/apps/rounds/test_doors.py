@@ -59,23 +59,22 @@ def press_correction(door: Page, label: str) -> Page:
 
 
 def test_a_cold_wave_round_starts_in_three_presses(street: NewStreet) -> None:
-    """A new round is a welfare round for a cold wave by default, and its answers are kept for three months."""
     mark_as_alone("高立群", "钱美芳")
 
-    table = street.open("/desk/rounds/", "worker").follow("新建任务").press("创建任务")
+    table = street.open("/desk/rounds/", "worker").follow("寒潮叫应").press("创建登记表")
 
     assert read_heading(table) == "12月28日寒潮叫应"
     assert list(read_table(table)) == ["高立群", "钱美芳"]
     assert "用途：寒潮关爱。 名单和回答保存至 2027年3月28日" in table.text
 
 
-@pytest.mark.parametrize("kind", ["check", "welfare", "handout", "inspection"])
-def test_the_targets_on_offer_are_counted_without_repeating_a_query(street: NewStreet, kind: str) -> None:
+@pytest.mark.parametrize(("kind", "count"), [("welfare", "2 人"), ("handout", "0 人"), ("inspection", "11 户")])
+def test_the_proposed_rows_are_counted_without_repeating_a_query(street: NewStreet, kind: str, count: str) -> None:
     mark_as_alone("高立群", "钱美芳")
     rounds = street.open("/desk/rounds/", "worker")
 
     with no_query_per_row():
-        assert "独居（2 人）" in rounds.open(f"new/{kind}/").text
+        assert f"目前有 {count}符合" in rounds.open(f"new/{kind}/").text
 
 
 @pytest.mark.main_path("rounds")
@@ -275,7 +274,7 @@ def test_answer_is_kept_although_the_resident_died_or_the_round_was_closed(stree
     table = start_round(street, "welfare", "高立群", "贺敏", "段建军")
     doors = [open_stop_door(street, name) for name in ("高立群", "贺敏")]
     people.record_departure(person=get_person("高立群"), by=SYSTEM, now=timezone.now())
-    table.follow("提前结束").submit()
+    table.follow("结束本表").submit()
 
     for door in doors:
         answer_door(door, ALL_WELL)
@@ -308,9 +307,9 @@ def test_a_worker_of_another_community_cannot_answer(street: NewStreet) -> None:
 @pytest.mark.parametrize(
     ("form_values", "cause"),
     [
-        ({"label_new1": "信什么宗教？"}, "不得询问"),
-        ({"label_new1": "身体情况", "options_new1": "健康 / 精神分裂症"}, "不得询问"),
-        ({"title": "上访人员摸排"}, "不得询问"),
+        ({"label_new1": "信什么宗教？"}, "不得记录"),
+        ({"label_new1": "身体情况", "options_new1": "健康 / 精神分裂症"}, "不得记录"),
+        ({"title": "上访人员摸排"}, "不得记录"),
         ({"title": "回族居民走访"}, "不得按民族筛选"),
         ({"label_new1": "银行卡号"}, "银行账号必须加密保存"),
         ({"purpose": ""}, "用途"),
@@ -332,10 +331,21 @@ def test_a_new_question_reopens_the_doors_and_an_answered_one_stays(street: NewS
     table = start_round(street, "welfare", "高立群")
     answer_door(open_stop_door(street, "高立群"), ALL_WELL)
 
-    refusal_page = table.follow("编辑任务").send(ask_well="")
+    # The form of the earlier release had the questions too.
+    settings = table.follow("本表设置")
+    questions = {"has_questions": "True"}
+    for question in Round.objects.get().questions:
+        key = question.key
+        questions |= {
+            f"ask_{key}": "on",
+            f"label_{key}": question.label,
+            f"options_{key}": " / ".join(question.options),
+        }
+
+    refusal_page = settings.send(**questions | {"ask_well": ""})
     assert "已有回答，不能删除" in refusal_page.text
 
-    table.follow("编辑任务").submit(label_new1="要棉被吗？", options_new1="要、不要")
+    settings.submit(**questions, label_new1="要棉被吗？", options_new1="要、不要")
 
     assert "还缺 1 项" in read_table(table)["高立群"]
     answer_door(open_stop_door(street, "高立群"), {"要棉被": "要"})

@@ -9,7 +9,7 @@ STAFF are the community's worker and secretary, and the sub-district office. "re
 "housemate" lives in her household.
 """
 
-from mulin.apps.rounds.models import Reply, Round, Stop
+from mulin.apps.rounds.models import Reply, Round, SavedTemplate, Stop
 from tests.access.tables import access_table
 
 
@@ -40,3 +40,17 @@ def test_stop(town):
         "of a resident": town.make(Stop, person=town.resident),
         "of her door": town.make(Stop, place=town.resident.place),
     }
+
+
+@access_table(
+    SavedTemplate,
+    """
+    visible: list read | may: read
+        own     STAFF
+        shared  STAFF other_worker other_secretary
+    may: care.work
+        any     STAFF
+    """,
+)
+def test_saved_template(town):
+    return {"own": town.make(SavedTemplate), "shared": town.make(SavedTemplate, is_shared=True)}

@@ -107,7 +107,7 @@ def test_the_link_ends_with_the_round_or_when_it_is_switched_off(street: NewStre
     table = start_round(street, "welfare", "高立群")
     form = open_link(street, table)
 
-    table.follow("提前结束").submit()
+    table.follow("结束本表").submit()
     too_late = form.send(name="高立群", door="3-101", **pick_answers(form, ALL_WELL))
     assert "本次登记已结束" in too_late.text
 

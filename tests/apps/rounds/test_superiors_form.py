@@ -141,7 +141,7 @@ def test_the_same_form_next_month_has_the_answers_and_asks_only_the_rest(
 ) -> None:
     table = form.follow("上门补齐").submit()
     answer_door(open_stop_door(street, "周德明"), ANSWERS)
-    table.follow("提前结束").submit()
+    table.follow("结束本表").submit()
     time_machine.move_to(NOW + timedelta(days=31))
     street.sign_everybody_out()
 
@@ -185,7 +185,7 @@ def test_the_file_is_kept_for_31_days_after_an_extended_deadline(
 ) -> None:
     today = to_local_date(NOW)
     table = form.follow("上门补齐").submit(due_on=str(today + timedelta(days=5)))
-    table.follow("编辑任务").submit(due_on=str(today + timedelta(days=60)))
+    table.follow("本表设置").submit(due_on=str(today + timedelta(days=60)))
 
     time_machine.move_to(NOW + timedelta(days=59))
     street.sign_everybody_out()
@@ -202,7 +202,7 @@ def test_an_earlier_deadline_does_not_take_the_file_from_another_round(street: N
     second_table = second_start_page.submit(due_on=str(today + timedelta(days=5)))
     assert Fill.objects.get().kept_until == today + timedelta(days=91)
 
-    second_table.follow("编辑任务").submit(due_on=str(today + timedelta(days=6)))
+    second_table.follow("本表设置").submit(due_on=str(today + timedelta(days=6)))
     assert Fill.objects.get().kept_until == today + timedelta(days=91)
 
 

@@ -31,6 +31,7 @@ NOBODY = {
     "places.Grid": "a name, a public telephone and a reference to a login",
     "places.GridPlace": "which places belong to a grid",
     "rounds.HandOut": "a way, a worker and a day; whom it concerns is said by rounds.Stop",
+    "rounds.SavedTemplate": "a name, columns and a rule, without rows",
     "rounds.Round": "a name, a day and questions; who is in it is said by rounds.Stop",
     "places.Survey": "ways of a map",
     "places.WayEdit": "gates, paths and stairs; who set them is a reference to a login",

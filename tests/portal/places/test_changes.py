@@ -93,7 +93,7 @@ def test_an_ended_building_leaves_rounds_lists_and_counts_and_comes_back(street:
     assert "在住居民 11 门牌 11" in preview.text
     preview.submit(on="2026-12-20")
 
-    assert "3幢" not in start_round(street, "inspection", targets="楼栋").text
+    assert "3幢" not in start_round(street, "inspection", targets="buildings").text
     assert "3幢" not in street.open("/desk/buildings/").text
     assert (count_doors(11), count_doors(12)) == ({"BG/GH/3/": 11}, {})
     assert (

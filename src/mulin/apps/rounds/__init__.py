@@ -1,1 +1,1 @@
-"""Rounds (上门任务): going down a list of people or doors, asking questions, and acting on the answers."""
+"""Rounds (登记表): a community's own tables, which follow the roll and can be walked from door to door."""

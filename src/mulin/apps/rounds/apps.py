@@ -4,15 +4,15 @@ from django.apps import AppConfig
 
 
 class RoundsConfig(AppConfig):
-    """App configuration of rounds (上门任务)."""
+    """App configuration of rounds (登记表)."""
 
     name = "mulin.apps.rounds"
     label = "rounds"
-    verbose_name = "上门任务"
+    verbose_name = "登记表"
 
     def ready(self) -> None:
         """Register the policies, tasks, history, retention and the filling of forms' gaps."""
-        from mulin.apps.rounds import history, policies, summary, tasks
+        from mulin.apps.rounds import history, policies, retention, summary, tasks
         from mulin.apps.rounds.actions import answers, following
         from mulin.apps.rounds.desk import doubts, form_rounds
         from mulin.core import events
@@ -20,6 +20,7 @@ class RoundsConfig(AppConfig):
         policies.register_policies()
         tasks.register_tasks()
         doubts.register_review_task()
+        retention.register_renewal_task()
         history.register_history()
         summary.register_summary()
         form_rounds.register_gap_filler()

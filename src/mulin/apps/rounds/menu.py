@@ -7,9 +7,9 @@ from mulin.core.web.menu import MenuEntry, MenuGroup, register
 register(
     MenuEntry(
         "rounds:list",
-        pgettext_lazy("menu", "上门任务"),
-        MenuGroup.RESIDENTS,
-        27,
+        pgettext_lazy("menu", "登记表"),
+        MenuGroup.WORKBENCH,
+        18,
         verbs=("care.work",),
         tasks=("rounds.",),
     )

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from django.db.models import Exists, OuterRef, Q, QuerySet
 
-from mulin.apps.rounds.models import ROUND_PERMISSION, Reply, Round, Stop
+from mulin.apps.rounds.models import ROUND_PERMISSION, Reply, Round, SavedTemplate, Stop
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.queries import list_current_residents
@@ -54,7 +54,22 @@ class StopPolicy:
         return self.visible(Stop.objects.filter(pk=row.pk), viewer, "read").exists()
 
 
+class SavedTemplatePolicy:
+    """Access to saved templates: their community's workers change them, and all workers use the shared ones."""
+
+    def visible(self, rows: QuerySet[SavedTemplate], viewer: Viewer, purpose: str) -> QuerySet[SavedTemplate]:
+        if not viewer.can_somewhere(ROUND_PERMISSION):
+            return rows.none()
+        return rows.filter(viewer.build_scope_filter(ROUND_PERMISSION)) | rows.filter(is_shared=True)
+
+    def may(self, viewer: Viewer, verb: str, row: SavedTemplate) -> bool:
+        if verb == "read" and row.is_shared:
+            return viewer.can_somewhere(ROUND_PERMISSION)
+        return viewer.can(ROUND_PERMISSION, row.place_path)
+
+
 def register_policies() -> None:
+    gate.register(SavedTemplate, SavedTemplatePolicy())
     gate.register(Round, gate.PermissionPolicy(ROUND_PERMISSION))
     gate.register(Stop, StopPolicy())
     gate.register(Reply, gate.PermissionPolicy(ROUND_PERMISSION, "round__place_path"))

@@ -137,6 +137,7 @@ FOLLOWING = (
     Following("care.Visit"),
     Following("diary.DiaryEntry"),
     Following("reporting.Report", Q(closed_at=None)),
+    Following("rounds.SavedTemplate", ALL),
     Following("rounds.Round", Q(closed_at=None)),
     Following(
         "rounds.Stop",

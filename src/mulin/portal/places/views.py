@@ -46,7 +46,7 @@ def _build_end_action(place: Place, viewer: Viewer) -> Action:
         lambda form: actions.end_place(place=place, on=form.cleaned_data["on"], by=viewer, now=timezone.now()),
         DayForm,
         note=_(
-            "从变更当天起，不再列入新的上门任务、选项、地图和统计，此前的记录不变。"
+            "从变更当天起，不再列入新的登记表、选项、地图和统计，此前的记录不变。"
             "仍登记在此的居民保留在名册中，请按实际去向办理搬迁或迁出；在办事项继续办理。"
         ),
         button=_("确认停用"),

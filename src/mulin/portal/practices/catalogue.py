@@ -54,8 +54,8 @@ PRACTICES = (
     ),
     Practice(
         "rounds",
-        pgettext_lazy("menu", "上门任务"),
-        purpose=_("逐户上门或电话采集信息，结果直接写入居民档案和上报表格。"),
+        pgettext_lazy("menu", "登记表"),
+        purpose=_("自己建表登记各类事务，名单随居民档案更新，可上门或电话填写。"),
         needs=NEEDS_RESIDENT_LIST,
         names=("rounds",),
         lasting=("rounds.conflict", "rounds.doubt", "rounds.reply"),

@@ -16,10 +16,13 @@ from uuid import uuid4
 from django.db import transaction
 from django.utils.translation import gettext as _
 
+from mulin.apps.rounds.actions.doubts import flag_doubtful_wording
 from mulin.apps.rounds.actions.projection import refresh_stops
 from mulin.apps.rounds.models import ROUND_PERMISSION, Answer, Attempt, Round, Stop
+from mulin.apps.rounds.queries.stops import STAYING
 from mulin.apps.rounds.queries.targets import Target, TargetList, require_no_ethnic_group
 from mulin.apps.rounds.rules.kinds import PERIODS, TEMPLATES
+from mulin.apps.rounds.rules.progress import require_running
 from mulin.apps.rounds.rules.questions import RoundQuestion, dump_questions, validate_questions
 from mulin.core.access.grid_workers import list_grid_worker_candidates
 from mulin.core.dates import add_months, to_local_date
@@ -66,7 +69,7 @@ class RoundTerms:
 def require_permitted_wording(*texts: str) -> None:
     """Refuse a name or purpose with a subject that no table may have."""
     subject = find_forbidden_topic_in_text("。".join(texts))
-    require(not subject, _("登记表不得询问%(subject)s。") % {"subject": subject})
+    require(not subject, _("登记表不得记录%(subject)s。") % {"subject": subject})
     require_no_ethnic_group(*texts)
 
 
@@ -156,13 +159,22 @@ def _create_stops(round_: Round, targets: Sequence[Target]) -> None:
         community = Place.objects.only("pk").get(path=round_.place_path)
         for stop in placeless_stops:
             stop.place = community
+
+    if round_.selection is not None:
+        for stop in stops:
+            stop.matched_at = round_.made_at
     Stop.objects.bulk_create(stops)
+
+
+def _build_address_key(target: Target) -> tuple[Any, ...]:
+    is_unmatched = bool(target.typed_name or target.typed_door)
+    return is_unmatched, build_natural_sort_key(target.path), target.person_id or 0
 
 
 def _group_by_community(targets: TargetList, by: Viewer) -> dict[str, list[Target]]:
     ordered_targets = list(targets.targets)
     if not targets.keeps_order:
-        ordered_targets.sort(key=lambda target: (build_natural_sort_key(target.path), target.person_id or 0))
+        ordered_targets.sort(key=_build_address_key)
 
     by_community: dict[str, list[Target]] = {}
     for path in targets.communities:
@@ -228,6 +240,7 @@ def create_rounds(
                 **columns,
             )
             _create_stops(round_, own_targets)
+            flag_doubtful_wording(round_, by.ref, now)
             rounds.append(round_)
         idempotency.store_form_token_result(key, str(rounds[0].uuid))
     return rounds
@@ -238,12 +251,8 @@ def _lock_round(round_: Round, by: Viewer) -> Round:
     return lock_row_or_404(Round, pk=round_.pk)
 
 
-def _require_running(round_: Round) -> None:
-    require(round_.closed_at is None, _("本表已结束。如需修改，请先重新开启。"))
-
-
 def _replace_questions(round_: Round, questions: Sequence[RoundQuestion]) -> None:
-    _require_running(round_)
+    require_running(round_)
     _validate_columns(questions, round_.target)
 
     new_kinds = {question.key: question.kind for question in questions}
@@ -280,6 +289,7 @@ def update_round(*, round_: Round, terms: RoundTerms, by: Viewer, now: datetime)
             _replace_questions(locked_round, terms.questions)
         if changes_questions or terms.way not in {"", locked_round.way}:
             refresh_stops(locked_round.stops.exclude(outcome="").values_list("pk", flat=True), now)
+        flag_doubtful_wording(Round.objects.get(pk=round_.pk), by.ref, now)
 
         if locked_round.form_url and terms.due_on and terms.due_on > (locked_round.due_on or today):
             publish_event(FormRoundExtended(locked_round.form_url, terms.due_on + FILE_KEPT_AFTER_DEADLINE, now))
@@ -297,15 +307,19 @@ def add_stop(*, round_: Round, target: Target, by: Viewer) -> Stop:
     """Return a round's stop for a target, adding it if the round was made without it."""
     with transaction.atomic():
         locked_round = _lock_round(round_, by)
+        require_running(locked_round)
         require(target.path.startswith(locked_round.place_path), _("该对象不属于本社区。"))
 
         matching_stops = locked_round.stops.filter(
             person=target.person_id, place=target.place_id, household=target.household_id
         )
         if stop := matching_stops.first():
+            if stop.deleted_at or stop.change == Stop.Change.UNFIT:  # it comes back, whatever the rule says
+                matching_stops.update(deleted_at=None, change="", matched_at=None)
+                stop.refresh_from_db()
             return stop
 
-        require_room(locked_round.stops.count() + 1)
+        require_room(locked_round.stops.filter(deleted_at=None, change__in=STAYING).count() + 1)
         stop = build_stop(locked_round, target)
         require_not_departed(stop.person)
         stop.save()
@@ -323,7 +337,7 @@ def set_round_closed(*, round_: Round, closed: bool, by: Viewer, now: datetime) 
         # A round that is reopened after its deadline must not be deleted the next night.
         planned_end = max(locked_round.due_on, today) if locked_round.due_on else None
         period = _compute_period(today if closed else planned_end, locked_round.keep_months, today)
-        Round.objects.filter(pk=round_.pk).update(closed_at=now if closed else None, **period)
+        Round.objects.filter(pk=round_.pk).update(closed_at=now if closed else None, followed_at=None, **period)
 
 
 def set_round_link(*, round_: Round, enabled: bool, by: Viewer) -> None:
@@ -338,10 +352,19 @@ def set_round_link(*, round_: Round, enabled: bool, by: Viewer) -> None:
         locked_round.save(update_fields=["link_code"])
 
 
+def has_results(round_: Round) -> bool:
+    """Return whether anything was entered in a round, besides the cells that it was imported with."""
+    attempts = Attempt.objects.filter(stop__round=round_, stop__deleted_at=None)
+    return (
+        attempts.exclude(from_table=True, at=round_.made_at).exists()
+        or Answer.objects.filter(attempt__in=attempts).exclude(at=round_.made_at).exists()
+        or round_.replies.exists()
+    )
+
+
 def delete_round(*, round_: Round, by: Viewer) -> None:
     """Delete a round that was created by mistake; one with results can only be closed."""
     with transaction.atomic():
         locked_round = _lock_round(round_, by)
-        has_results = Attempt.objects.filter(stop__round=locked_round).exists() or locked_round.replies.exists()
-        require(not has_results, _("本表已有登记结果，不能删除，可以结束本表。"))
+        require(not has_results(locked_round), _("本表已有登记结果，不能删除，可以结束本表。"))
         locked_round.delete()

@@ -19,7 +19,8 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.rounds import FILE_KEPT_AFTER_DEADLINE, LONGEST_TITLE, create_rounds
 from mulin.apps.rounds.desk.starting import build_created_url, build_initial_terms, list_handlers
-from mulin.apps.rounds.forms.rounds import OfferedQuestion, RoundChoices, RoundForm
+from mulin.apps.rounds.forms.first_columns import OfferedQuestion
+from mulin.apps.rounds.forms.rounds import RoundChoices, RoundForm
 from mulin.apps.rounds.models import ROUND_PERMISSION, Round
 from mulin.apps.rounds.queries.stops import load_progress, select_stops
 from mulin.apps.rounds.queries.targets import Target, TargetList, require_no_ethnic_group, require_permitted_selection
@@ -80,7 +81,7 @@ class FormRoundStart:
             offers=[_offer_gap(number, gap, len(gapped_form.people)) for number, gap in enumerate(gapped_form.gaps, 1)],
             facts=list_facts(self.viewer, internal=True),
         )
-        initial = build_initial_terms(Round.Kind.FORM, self.viewer, community_paths, self.now)
+        initial = build_initial_terms(TEMPLATES[Round.Kind.FORM], self.viewer, community_paths, self.now)
         initial |= {
             "title": gapped_form.title[:LONGEST_TITLE],
             "file": {
@@ -91,7 +92,9 @@ class FormRoundStart:
                 "people": len(gapped_form.people),
             },
         }
-        return RoundForm(*form_data, choices=choices, initial=initial)
+        form = RoundForm(*form_data, choices=choices, initial=initial)
+        form.fields["due_on"].required = True  # the file is kept until then
+        return form
 
     def _list_targets(self, questions: Sequence[RoundQuestion]) -> list[Target]:
         """Return those on the form who lack an answer to at least one of the questions."""
@@ -112,7 +115,7 @@ class FormRoundStart:
         """Create the rounds, have the form's file kept for them, and return the address that shows them."""
         gapped_form = self.gapped_form
         terms = form.read_terms()
-        require(terms.questions, _("请至少保留一个问题。"))
+        require(terms.questions, _("请至少保留一列。"))
         require_permitted_selection(Selection.from_query(gapped_form.selection))
         require_no_ethnic_group(gapped_form.title)
 
@@ -126,7 +129,7 @@ class FormRoundStart:
                 now=self.now,
                 key=form.cleaned_data["key"],
             )
-            gapped_form.keep(terms.due_on + FILE_KEPT_AFTER_DEADLINE)
+            gapped_form.keep(form.cleaned_data["due_on"] + FILE_KEPT_AFTER_DEADLINE)
         return build_created_url(rounds)
 
 
@@ -141,8 +144,8 @@ def _build_action(request: Request, read_form: Callable[[], GappedForm]) -> Acti
         start.create,
         start.build_form,
         note=TEMPLATES[Round.Kind.FORM].note,
-        button=_("创建任务"),
-        success=_("任务已创建。"),
+        button=_("创建登记表"),
+        success=_("登记表已创建。"),
         icon="door-open",
         frequent=True,
         fields="rounds/round_fields.html",

@@ -1,4 +1,4 @@
-"""The page that starts a round: a kind brings its targets, questions, purpose and period."""
+"""The page that starts a table: blank, from a template, from a list of residents, or as a copy of another."""
 
 from __future__ import annotations
 
@@ -10,27 +10,40 @@ from typing import Any
 
 from django.contrib import messages
 from django.db.models import QuerySet
-from django.http import Http404, HttpResponse, QueryDict
-from django.shortcuts import redirect
+from django.http import Http404, HttpResponse
+from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.actions.rounds import create_rounds
-from mulin.apps.rounds.forms.rounds import OfferedQuestion, RoundChoices, RoundForm
-from mulin.apps.rounds.models import ROUND_PERMISSION, Round
+from mulin.apps.rounds.actions.rounds import LONGEST_TITLE, MAX_ROUND_DURATION, create_rounds
+from mulin.apps.rounds.desk.table_templates import TEMPLATE, list_tiles, serve_template_action
+from mulin.apps.rounds.forms.first_columns import OfferedQuestion
+from mulin.apps.rounds.forms.rounds import RoundChoices, RoundForm
+from mulin.apps.rounds.forms.row_rules import (
+    BY_HAND,
+    BY_RULE,
+    PASTED,
+    PREVIEW,
+    REPEATED,
+    SOURCES,
+    RowChoices,
+    RowFields,
+)
+from mulin.apps.rounds.models import ROUND_PERMISSION, Round, SavedTemplate
+from mulin.apps.rounds.queries.listed_rows import find_pasted_targets
 from mulin.apps.rounds.queries.stops import log_round_access
 from mulin.apps.rounds.queries.targets import (
     RowRule,
     TargetList,
-    count_targets,
     find_repeated_targets,
     find_targets,
     follow_places,
     list_person_targets,
     require_permitted_selection,
 )
-from mulin.apps.rounds.rules.kinds import TARGETS, TEMPLATES
+from mulin.apps.rounds.rules.kinds import FORMER_TARGETS, TEMPLATES, RoundTemplate, build_template
+from mulin.apps.rounds.rules.questions import RoundQuestion
 from mulin.core import gate, parsing
 from mulin.core.access.grid_workers import list_grid_worker_candidates
 from mulin.core.access.saved_lists import list_saved_resident_lists
@@ -41,22 +54,17 @@ from mulin.core.people.facts import list_facts
 from mulin.core.people.models import Person
 from mulin.core.people.queries.list_query import ResidentQuery
 from mulin.core.places.grids import list_grids
-from mulin.core.places.models import Kind, Place
-from mulin.core.places.normalization import build_natural_sort_key
-from mulin.core.places.queries import list_permitted_communities
-from mulin.core.practices.state import get_feature_switches
+from mulin.core.places.queries import get_community_path, list_permitted_communities
 from mulin.core.refusals import catch_refusal, require
 from mulin.core.web.pages import Request, declare_page_access
-from mulin.core.workbench import Action, ActionSubject, serve_action
-from mulin.core.workbench.action_pages import Text
+from mulin.core.web.submit import get_form_status_code
+from mulin.core.workbench import Action, Link
+from mulin.core.workbench.action_pages import build_action_form, get_requested_action, submit_action_form
 from mulin.core.workbench.list_request import ALL_PAGES, AS_SHOWN, FILL_COLUMN
 
 PREVIEW_COUNT = 12  # people beside the form
 _GRID_WORKERS = ""  # in place of a handler: each target goes to the worker of its grid (a part of a community)
-LISTED = "listed"  # the residents' list from which the page was opened
-REPEATED = "repeat"
-SAVED = "saved:"  # begins the choice of a saved list, and is followed by that list's query string
-TILES = (Round.Kind.CHECK, Round.Kind.WELFARE, Round.Kind.HANDOUT, Round.Kind.INSPECTION, Round.Kind.FORM)
+SAVED = "saved:"  # in the earlier form's `targets`, followed by the query string of a saved list
 
 
 def list_handlers(viewer: Viewer, community_paths: Sequence[str], now: datetime) -> dict[str, str]:
@@ -68,33 +76,35 @@ def list_handlers(viewer: Viewer, community_paths: Sequence[str], now: datetime)
     return handlers
 
 
-def build_initial_terms(kind: str, viewer: Viewer, community_paths: Sequence[str], now: datetime) -> dict[str, Any]:
-    """Return the values that the form proposes for a kind of round.
+def build_initial_terms(
+    template: RoundTemplate, viewer: Viewer, community_paths: Sequence[str], now: datetime
+) -> dict[str, Any]:
+    """Return the values that the form proposes for a template.
 
     Rounds in several communities are always proposed for the grids' workers. A round in one community is proposed
-    for the viewer if it consists of telephone calls, or if none of the viewer's grids has a worker.
+    for the viewer unless it consists of visits and one of the viewer's grids has a worker.
     """
-    template = TEMPLATES[kind]
     today = to_local_date(now)
     has_grid_workers = any(grid.worker for grid in list_grids(viewer, ROUND_PERMISSION))
     has_several_communities = len(community_paths) > 1
-    is_by_grid = has_several_communities or (has_grid_workers and kind != Round.Kind.CALL)
-    return {
-        "title": _("%(day)s%(kind)s") % {"day": format_short_date(today), "kind": Round.Kind(kind).label},
-        "due_on": today + timedelta(days=template.days),
+    is_by_grid = has_several_communities or (has_grid_workers and template.way == Round.Way.VISIT)
+    initial: dict[str, Any] = {
+        "title": str(template.name),
         "handler": _GRID_WORKERS if is_by_grid else viewer.ref,
         "purpose": template.purpose,
         "keep_months": template.keep_months,
+        "way": template.way,
+        "checks_safety": template.checks_safety,
     }
+    if template.days is not None:
+        initial["title"] = _("%(day)s%(kind)s") % {"day": format_short_date(today), "kind": template.name}
+        initial["due_on"] = today + timedelta(days=template.days)
+    return initial
 
 
 def build_created_url(rounds: Sequence[Round]) -> str:
     """Return the address of a new round, or of the list if each community got one."""
     return reverse("rounds:round", args=[rounds[0].uuid]) if len(rounds) == 1 else reverse("rounds:list")
-
-
-def _label_targets(label: Text, count: int, target: str) -> str:
-    return _("%(label)s（%(n)s %(unit)s）") % {"label": label, "n": count, "unit": Round.Target(target).label}
 
 
 class ListedResidents:
@@ -117,7 +127,7 @@ class ListedResidents:
         self.is_given = bool(self.ticked_uuids or self.is_searched or is_filtered or is_whole_list_selected)
 
         # The link back keeps the filters, but not the parameters for paging, bulk actions, exporting or cell editing.
-        for name in ("do", "page", ALL_PAGES, AS_SHOWN, FILL_COLUMN):
+        for name in ("do", "page", TEMPLATE, ALL_PAGES, AS_SHOWN, FILL_COLUMN):
             query.pop(name, None)
         self.url = reverse("people:list", query=query)
 
@@ -132,179 +142,194 @@ class ListedResidents:
     def find_targets(self) -> TargetList:
         """Return these residents as a round's targets, with the query string of their filters if there is one.
 
-        When the round is repeated, that query string is run again, so that newcomers join. With None in its place,
-        the repeated round takes the same people.
+        The round follows that query string, so that newcomers join. The residents of a named day stay as they are.
         """
         filters = self.list_query.selection
         require_permitted_selection(filters)
 
         # An `uncounted` list shows those whom the filters cannot judge, such as people of unknown age for "over 80".
-        is_chosen_by_filters_alone = not (self.ticked_uuids or self.is_searched or filters.uncounted)
+        is_chosen_by_filters_alone = not (self.ticked_uuids or self.is_searched or filters.uncounted or filters.day)
         query_string = filters.to_query().urlencode() if is_chosen_by_filters_alone else None
         return TargetList(Round.Target.PEOPLE, list_person_targets(self.people), selection=query_string)
 
 
 class StartPage:
-    """The form that starts a round of one kind, perhaps from a list of residents or as the repetition of a round."""
+    """The form that starts a table, and what the address says that it opens with."""
 
-    def __init__(self, request: Request, kind: str) -> None:
+    def __init__(self, request: Request, slug: str) -> None:
         self.request = request
         self.viewer = request.viewer
         self.now = timezone.now()
-        self.kind = kind
-        self.template = TEMPLATES[kind]
+        self.kind = slug if slug in Round.Kind.values and slug != Round.Kind.FORM else Round.Kind.TABLE
         self.listed_residents = ListedResidents(request, self.now)
         self.community_paths = [place.path for place in list_permitted_communities(self.viewer, ROUND_PERMISSION)]
+        self.facts = list_facts(self.viewer, internal=True)
 
-        self.repeated_round = None
-        if earlier_uuid := parsing.parse_uuid(request.GET.get(REPEATED, "")):
-            self.repeated_round = gate.get_visible_or_404(
-                Round.objects.filter(kind=kind), self.viewer, "read", uuid=earlier_uuid
-            )
-            self.community_paths = follow_places([self.repeated_round.place_path])
+        self.copied_round = None
+        self.saved_template = None
+        if uuid := parsing.parse_uuid(request.GET.get(REPEATED, "")):
+            self.copied_round = gate.get_visible_or_404(Round.objects.all(), self.viewer, "read", uuid=uuid)
+        elif uuid := parsing.parse_uuid(request.GET.get(TEMPLATE, "")):
+            self.saved_template = gate.get_visible_or_404(SavedTemplate.objects.all(), self.viewer, "read", uuid=uuid)
 
-    @cached_property
-    def target_choices(self) -> list[tuple[str, Text]]:
-        """The targets on offer, the proposed ones first."""
-        if self.repeated_round:
-            return [(REPEATED, _("沿用上一轮的条件"))]
-        if self.listed_residents.is_given:
-            return [(LISTED, _label_targets(_("所选居民"), self.listed_residents.people.count(), Round.Target.PEOPLE))]
+        original = self.copied_round or self.saved_template
+        self.template = build_template(original) if original else TEMPLATES[slug]
 
-        choices_with_targets: list[tuple[str, Text]] = []
-        empty_choices: list[tuple[str, Text]] = []
-        for name in self.template.targets:
-            label, target, selection = TARGETS[name]
-            with catch_refusal():  # a tag is not offered to a worker who may not read tags
-                count = count_targets(RowRule(target, selection), self.viewer, self.now)
-                choice = (name, _label_targets(label, count, target))
-                if count:
-                    choices_with_targets.append(choice)
-                else:
-                    empty_choices.append(choice)
+    def _build_row_choices(self) -> RowChoices:
+        template = self.template
+        sources = SOURCES
+        source = PASTED if template.selection is None else BY_RULE
+        areas = []
+        if self.copied_round:
+            areas = follow_places(self.copied_round.areas.split() or [self.copied_round.place_path])
+            if template.selection is None and template.target != Round.Target.FREE:
+                sources = {REPEATED: _("沿用原表名单"), **SOURCES}
+                source = REPEATED
 
-        saved_choices = [
-            (SAVED + query, _("我的名单：%(name)s") % {"name": name})
-            for query, name in list_saved_resident_lists(self.viewer)
-        ]
-        return [*choices_with_targets, *empty_choices, *saved_choices]
+        return RowChoices(
+            source=source,
+            sources=sources,
+            rule=RowRule(template.target, template.selection or "", areas, template.matches_any),
+            community_paths=self.community_paths,
+            facts=self.facts,
+            viewer=self.viewer,
+            now=self.now,
+        )
 
-    def _list_area_choices(self) -> list[tuple[str, Text]]:
-        """Return the communities, or the buildings of a single one."""
-        if self.repeated_round or self.listed_residents.is_given:
-            return []
+    def _offer_question(self, question: RoundQuestion) -> OfferedQuestion:
+        # A shared template may ask for a column that only its own community's roll has.
+        is_available = not question.fact or any(fact.key == question.fact for fact in self.facts)
+        refusal = "" if is_available else _("档案中无此项")
+        return OfferedQuestion(question, ticked=question in self.template.questions, refusal=refusal)
 
-        places = list(list_permitted_communities(self.viewer, ROUND_PERMISSION))
-        if len(places) == 1:
-            places = list(
-                Place.objects.standing().filter(kind=Kind.BUILDING, path__below=places[0].path).defer("shape")
-            )
-        names = {place.path: place.title for place in places}
-        return [(path, names[path]) for path in sorted(names, key=build_natural_sort_key)]
-
-    def _list_offers(self) -> list[OfferedQuestion] | None:
-        """Return the questions that the form proposes, or None if this kind of round cannot have any.
-
-        With an empty list the form still has blank rows for new questions; with None it has none. A pairing round
-        asks nothing, because its targets are done once they have a needs assessment in the care app.
-        """
-        if self.kind == Round.Kind.PAIRING:
-            return None
-        if self.repeated_round:
-            return [OfferedQuestion(question) for question in self.repeated_round.questions]
-
-        spare_offers = [OfferedQuestion(question, ticked=False) for question in self.template.spare_questions]
-        return [*map(OfferedQuestion, self.template.questions), *spare_offers]
-
-    def _find_targets(self, choice: str, areas: Sequence[str]) -> TargetList:
-        if self.repeated_round:
-            return find_repeated_targets(self.repeated_round, self.viewer, self.now)
-        if choice == LISTED:
-            return self.listed_residents.find_targets()
+    def _read_former_rule(self, choice: str, areas: Sequence[str]) -> RowRule:
         if choice.startswith(SAVED):
-            return find_targets(Round.Target.PEOPLE, choice.removeprefix(SAVED), areas, self.viewer, self.now)
+            return RowRule(Round.Target.PEOPLE, choice.removeprefix(SAVED), areas)
 
-        _label, target, selection = TARGETS[choice]
-        return find_targets(target, selection, areas, self.viewer, self.now)
+        require(choice in FORMER_TARGETS, _("请从列表中选择。"))
+        target, selection = FORMER_TARGETS[choice]
+        return RowRule(target, selection, areas)
+
+    def _find_rule_targets(self, rule: RowRule) -> TargetList:
+        return find_targets(
+            rule.target, rule.selection, rule.areas, self.viewer, self.now, matches_any=rule.matches_any
+        )
+
+    def _find_targets(self, rows: RowFields) -> TargetList:
+        values = rows.form.cleaned_data
+        if values["targets"] not in {"", REPEATED}:
+            return self._find_rule_targets(self._read_former_rule(values["targets"], values["areas"]))
+
+        target = values["target"]
+        source = BY_HAND if target == Round.Target.FREE else values["source"]
+        require(source == PASTED or not values["pasted"], _("已粘贴名单，但未选择“粘贴名单”。请改选，或清空名单。"))
+
+        ticked_paths = set(map(get_community_path, values["areas"] or self.community_paths))
+        community_paths = [path for path in self.community_paths if path in ticked_paths]
+        if source == BY_RULE:
+            targets = self._find_rule_targets(rows.read_rule())
+        elif source == PASTED:
+            require(len(community_paths) == 1, _("粘贴名单时请只勾选一个社区。下发到多个社区的，可由各社区自行新增。"))
+            require(values["pasted"], _("请粘贴名单，或选择“以后逐条新增”。"))
+            targets = find_pasted_targets(values["pasted"], target, community_paths[0], self.viewer, self.now)
+        elif source == REPEATED and self.copied_round:
+            require(target == self.copied_round.target, _("沿用原表名单时，不能更改“每行对应”。"))
+            targets = find_repeated_targets(self.copied_round, self.viewer, self.now)
+        else:
+            targets = TargetList(target, [])
+        return replace(targets, communities=community_paths)
 
     def create(self, form: RoundForm) -> str:
         """Create the rounds and return the address that shows them."""
         terms = form.read_terms()
-        require(terms.questions or not self.template.questions, _("请至少保留一个问题。"))
-        if self.kind == Round.Kind.CHECK:
-            # This kind of round verifies the residents' records. A question with a `fact` shows a recorded value, such
-            # as a telephone number, and needs an answer only if that is wrong. Any other question must be answered.
-            questions = [replace(question, optional=bool(question.fact)) for question in terms.questions]
-            terms = replace(terms, questions=questions)
+        require(terms.questions or not self.template.questions, _("请至少保留一列。"))
 
-        values = form.cleaned_data
-        targets = self._find_targets(values["targets"], values.get("areas", ()))
+        targets = self._find_targets(form.rows) if form.rows else self.listed_residents.find_targets()
         rounds = create_rounds(
-            kind=self.kind, terms=terms, targets=targets, by=self.viewer, now=self.now, key=values["key"]
+            kind=self.kind, terms=terms, targets=targets, by=self.viewer, now=self.now, key=form.cleaned_data["key"]
         )
         return build_created_url(rounds)
 
+    def _describe_start(self) -> str:
+        if self.copied_round:
+            return _("复制为新表")
+        return _("使用模板：%(name)s") % {"name": self.template.name} if self.template.name else _("新建空白表")
+
+    def _propose_copy_terms(self, original: Round) -> dict[str, Any]:
+        """Return a name that tells a copy from its original, and as many days as that one had."""
+        name_room = LONGEST_TITLE - len(_("%(name)s（副本）") % {"name": ""})
+        terms: dict[str, Any] = {
+            "title": _("%(name)s（副本）") % {"name": original.title[:name_room]},
+            "purpose": original.purpose or TEMPLATES[original.kind].purpose,
+        }
+        if original.due_on:
+            duration = max(original.due_on - to_local_date(original.made_at), timedelta())
+            terms["due_on"] = to_local_date(self.now) + min(duration, MAX_ROUND_DURATION)
+        return terms
+
     def build_action(self) -> Action:
         """Return the action of the page."""
-        initial = build_initial_terms(self.kind, self.viewer, self.community_paths, self.now)
-        default_targets, _label = self.target_choices[0]
-        initial["targets"] = default_targets
-        if self.repeated_round:
-            initial |= {
-                "purpose": self.repeated_round.purpose or self.template.purpose,
-                "keep_months": self.repeated_round.keep_months,
-            }
+        initial = build_initial_terms(self.template, self.viewer, self.community_paths, self.now)
+        handler_paths = self.community_paths
+        if self.copied_round:
+            initial |= self._propose_copy_terms(self.copied_round)
+            handler_paths = follow_places([self.copied_round.place_path])
 
+        # Candidates for pairing are asked nothing: they are done once they have a needs assessment in the care app.
+        is_pairing = self.kind == Round.Kind.PAIRING
+        questions = (*self.template.questions, *self.template.spare_questions)
         choices = RoundChoices(
-            handlers=list_handlers(self.viewer, self.community_paths, self.now),
-            offers=self._list_offers(),
-            facts=list_facts(self.viewer, internal=True),
-            targets=self.target_choices,
-            areas=self._list_area_choices(),
+            handlers=list_handlers(self.viewer, handler_paths, self.now),
+            offers=None if is_pairing else [self._offer_question(question) for question in questions],
+            facts=self.facts,
+            rows=None if self.listed_residents.is_given else self._build_row_choices(),
+            arranges_contact=not is_pairing,
         )
         return Action(
-            _("新建上门任务"),
+            self._describe_start(),
             self.create,
             partial(RoundForm, choices=choices, initial=initial),
-            note=self.template.note or _("任务将列入经办人的待办，每个对象登记结果后自动移除。居民不会收到通知。"),
-            button=_("创建任务") if initial["handler"] else _("分派给网格员"),
-            success=_("任务已创建。"),
-            intro="rounds/kinds.html",
-            fields="rounds/round_fields.html",
+            note=self.template.note or _("安排上门或电话的，会列入经办人的待办。居民不会收到通知。"),
+            success=_("登记表已创建。"),
         )
 
-    def _list_tiles(self) -> list[dict[str, Any]]:
-        query = QueryDict() if self.repeated_round else self.request.GET
-        tiles = []
-        for kind in TILES:
-            if kind == Round.Kind.FORM:  # a superior's form starts its round from its own page
-                url = reverse("sheets:forms", query={"do": "upload"})
-            else:
-                url = reverse("rounds:new", args=[kind.value], query=query)
-            if get_feature_switches().should_show_link(url, self.request):
-                tiles.append(
-                    {"label": kind.label, "template": TEMPLATES[kind], "url": url, "is_current": kind == self.kind}
-                )
-
-        return tiles
+    def _list_saved_lists(self) -> list[Link]:
+        template_query = f"&{TEMPLATE}={self.saved_template.uuid}" if self.saved_template else ""
+        saved_lists = [] if self.copied_round else list_saved_resident_lists(self.viewer)
+        return [
+            Link(_("我的名单：%(name)s") % {"name": name}, f"?{query}{template_query}") for query, name in saved_lists
+        ]
 
     def build_context(self) -> dict[str, object]:
-        """Return the kinds to choose from and, for a list of residents, the first of them."""
-        context: dict[str, object] = {"tiles": self._list_tiles()}
+        """Return what stands around the form; for a list of residents, the first of them."""
         residents = self.listed_residents
-        if residents.is_given:
-            people = list(residents.people.select_related("place").order_by("place_path", "pk")[:PREVIEW_COUNT])
-            log_round_access(people, self.viewer, self.now)
-            count = residents.people.count()
-            uncounted = 0 if residents.ticked_uuids else residents.list_query.count_with_missing_data()
-            context |= {"people": people, "count": count, "more": count > PREVIEW_COUNT, "uncounted": uncounted}
-        return context
+        if not residents.is_given:
+            is_own_template = self.saved_template and gate.has_permission(
+                self.viewer, ROUND_PERMISSION, self.saved_template
+            )
+            return {
+                "parent": Link(_("登记表"), reverse("rounds:list")),
+                "saved_lists": self._list_saved_lists(),
+                "own_template": self.saved_template if is_own_template else None,
+            }
+
+        people = list(residents.people.select_related("place").order_by("place_path", "pk")[:PREVIEW_COUNT])
+        log_round_access(people, self.viewer, self.now)
+        count = residents.people.count()
+        return {
+            "parent": Link(_("居民档案"), residents.url),
+            "tiles": list_tiles(self.request, self.request.GET),
+            "people": people,
+            "count": count,
+            "more": count > PREVIEW_COUNT,
+            "uncounted": 0 if residents.ticked_uuids else residents.list_query.count_with_missing_data(),
+        }
 
 
 @declare_page_access(verb=ROUND_PERMISSION, post=True)
 def start_round(request: Request, kind: str) -> HttpResponse:
-    """Start a round of a kind; a superior's form starts one from its own page."""
-    if kind not in Round.Kind.values or kind in {Round.Kind.FORM, Round.Kind.TABLE}:
+    """Start a table from the template with this slug; a superior's form starts one from its own page."""
+    if kind not in TEMPLATES or (kind == Round.Kind.FORM and REPEATED not in request.GET):
         raise Http404
 
     page = StartPage(request, kind)
@@ -316,10 +341,13 @@ def start_round(request: Request, kind: str) -> HttpResponse:
         if caught.refusal:
             messages.warning(request, caught.why)
             return redirect(listed_residents.url)
+    elif page.saved_template and (action_name := get_requested_action(request)):
+        return serve_template_action(request, page.saved_template, action_name)
 
-        subject = ActionSubject(
-            title=_("居民档案"), url=listed_residents.url, facts="rounds/listed_people.html", context=page.build_context
-        )
-    else:
-        subject = ActionSubject(title=_("上门任务"), url=reverse("rounds:list"), facts="", context=page.build_context)
-    return serve_action(request, subject, page.build_action())
+    action = page.build_action()
+    form = build_action_form(request, action)
+    if redirection := submit_action_form(request, action, form, reverse("rounds:list")):
+        return redirection
+
+    status = None if PREVIEW in request.POST else get_form_status_code(request)
+    return render(request, "rounds/start.html", {**page.build_context(), "action": action, "form": form}, status=status)

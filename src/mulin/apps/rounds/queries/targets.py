@@ -6,15 +6,18 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
+from functools import reduce
+from operator import or_
 from typing import Any, NamedTuple
 
 from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.models import ROUND_PERMISSION, Round
+from mulin.apps.rounds.models import ROUND_PERMISSION, Round, Stop
+from mulin.apps.rounds.queries.stops import STAYING
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.people.facts import Selection
+from mulin.core.people.facts import Selection, SelectionResult
 from mulin.core.people.facts.marks import PREFIX
 from mulin.core.people.models import Person
 from mulin.core.people.queries import list_current_residents
@@ -106,18 +109,30 @@ def _build_area_filter(viewer: Viewer, areas: Sequence[str], column: str) -> Q:
     return viewer.build_scope_filter(ROUND_PERMISSION, column) & within_areas
 
 
-def _select_people(rule: RowRule, viewer: Viewer, now: datetime, *, logged: bool) -> QuerySet[Person]:
+def _run_alternatives(rule: RowRule, viewer: Viewer, now: datetime) -> list[SelectionResult]:
+    """Evaluate the selections of which a resident must meet at least one."""
     conditions = Selection.from_query(rule.selection).conditions  # a day that the query names does not count
     require_permitted_selection(Selection(conditions))
     residents = list_current_residents().filter(_build_area_filter(viewer, rule.areas, "place_path"))
 
-    alternatives = [(condition,) for condition in conditions] if rule.matches_any else [conditions]
-    meets_rule = Q()
-    for alternative in alternatives:
-        result = Selection(alternative).run(viewer, now, among=residents)
-        people = result.people if logged else result.unlogged_people
-        meets_rule |= Q(pk__in=people.values("pk"))
-    return gate.filter_visible(residents.filter(meets_rule), viewer, "list")
+    alternatives = [(condition,) for condition in conditions] if rule.matches_any and conditions else [conditions]
+    return [Selection(alternative).run(viewer, now, among=residents) for alternative in alternatives]
+
+
+def _select_people(rule: RowRule, viewer: Viewer, now: datetime, *, logged: bool) -> QuerySet[Person]:
+    results = _run_alternatives(rule, viewer, now)
+    return reduce(or_, (result.people if logged else result.unlogged_people for result in results))
+
+
+def count_undecided_people(rule: RowRule, viewer: Viewer, now: datetime) -> int:
+    """Count those whom a rule leaves out only because their records lack something, such as a date of birth."""
+    if rule.target != Round.Target.PEOPLE:
+        return 0
+
+    results = _run_alternatives(rule, viewer, now)
+    chosen_people = reduce(or_, (result.unlogged_people for result in results))
+    undecided_people = reduce(or_, (result.unlogged_uncounted for result in results))
+    return undecided_people.exclude(pk__in=chosen_people.values("pk")).count()
 
 
 def _select_places(target: str, use: str, areas: Sequence[str], viewer: Viewer) -> QuerySet[Place]:
@@ -208,10 +223,20 @@ def follow_places(paths: Sequence[str]) -> list[str]:
 
 
 def find_repeated_targets(earlier: Round, viewer: Viewer, now: datetime) -> TargetList:
-    """Choose an earlier round's targets again, so that newcomers join; hand-picked residents stay the same."""
-    areas = follow_places(earlier.areas.split() or [earlier.place_path])
-    if earlier.selection is not None:
-        return find_targets(earlier.target, earlier.selection, areas, viewer, now)
+    """Return an earlier round's hand-picked targets as far as they are still here, and its unmatched lines."""
+    (community_path,) = follow_places([earlier.place_path])
+    stops = list(earlier.stops.filter(deleted_at=None, change__in=STAYING).order_by("pk"))
 
-    residents = list_current_residents().filter(_build_area_filter(viewer, areas, "place_path"))
-    return TargetList(earlier.target, list_person_targets(residents.filter(pk__in=earlier.stops.values("person"))))
+    # A household is the same one wherever it lives now.
+    def identify(row: Stop | Target) -> tuple[int | None, ...]:
+        return row.person_id, row.household_id, None if row.household_id else row.place_id
+
+    earlier_identities = set(map(identify, stops))
+    candidates = _list_targets(RowRule(earlier.target, "", [community_path]), viewer, now, logged=False)
+    targets = [target for target in candidates if identify(target) in earlier_identities]
+    unmatched_targets = [
+        Target(community_path, typed_name=stop.typed_name, typed_door=stop.typed_door)
+        for stop in stops
+        if stop.is_unmatched
+    ]
+    return TargetList(earlier.target, [*targets, *unmatched_targets])

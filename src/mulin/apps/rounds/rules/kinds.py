@@ -1,74 +1,280 @@
-"""The ready-made kinds of round, each with its targets, questions, purpose and period."""
+"""The ready-made tables. Each is only what the form that starts a table opens with, so a blank one can do the same."""
 
 from __future__ import annotations
 
-from dataclasses import dataclass
-from typing import Any
+from dataclasses import dataclass, replace
 
 from django.utils.translation import gettext_lazy as _
-from django.utils.translation import gettext_noop
+from django.utils.translation import gettext_noop, pgettext_lazy
 
-from mulin.apps.rounds.models import Round
-from mulin.apps.rounds.rules.questions import RoundQuestion
+from mulin.apps.rounds.models import Round, SavedTemplate
+from mulin.apps.rounds.rules.column_types import DATE, MONEY, PERSON, PHOTO, YES_NO
+from mulin.apps.rounds.rules.questions import RoundQuestion, load_questions
 from mulin.core.questions import NUMBER, ONE, TEXT
 from mulin.core.workbench.action_pages import Text
 
 PERIODS = {3: _("结束后 3 个月"), 12: _("结束后 1 年"), 24: _("结束后 2 年"), 60: _("结束后 5 年")}
+ROW_LABELS: dict[str, Text] = {
+    Round.Target.PEOPLE: _("居民"),
+    Round.Target.HOUSEHOLDS: pgettext_lazy("what a row is", "住户"),
+    Round.Target.DOORS: pgettext_lazy("what a row is", "房屋"),
+    Round.Target.SHOPS: pgettext_lazy("what a row is", "商铺"),
+    Round.Target.BUILDINGS: pgettext_lazy("what a row is", "楼栋"),
+    Round.Target.FREE: _("不对应档案"),
+}
 RECEIVED = gettext_noop("已领取")
 NEEDS_HELP = gettext_noop("需要帮助")
 IN_ORDER = gettext_noop("正常")
 FAULTY = gettext_noop("有隐患")
 
-# The targets that a round can start from: what a stop stands for, and the selection of residents or the doors' use.
-TARGETS = {
-    "alone": (_("独居"), Round.Target.PEOPLE, "mark=alone"),
-    "over80": (_("80 岁及以上"), Round.Target.PEOPLE, "age=80"),
-    "over60": (_("60 岁及以上"), Round.Target.PEOPLE, "age=60&age=70&age=80"),
-    "dibao": (_("低保"), Round.Target.PEOPLE, "mark=dibao"),
-    "disabled": (_("残疾"), Round.Target.PEOPLE, "mark=disabled"),
-    "people": (_("全部居民"), Round.Target.PEOPLE, ""),
-    "dibao_homes": (_("低保户"), Round.Target.HOUSEHOLDS, "mark=dibao"),
-    "homes": (_("全部住户"), Round.Target.HOUSEHOLDS, ""),
-    "doors": (_("全部房屋"), Round.Target.DOORS, ""),
-    "let": (_("出租房"), Round.Target.DOORS, "let"),
-    "shops": (_("商铺"), Round.Target.SHOPS, "shop"),
-    "buildings": (_("楼栋"), Round.Target.BUILDINGS, ""),
+# The values of the earlier form's field `targets`: what a stop stands for, and the selection or the doors' use.
+FORMER_TARGETS = {
+    "alone": (Round.Target.PEOPLE, "mark=alone"),
+    "over80": (Round.Target.PEOPLE, "age=80"),
+    "over60": (Round.Target.PEOPLE, "age=60&age=70&age=80"),
+    "dibao": (Round.Target.PEOPLE, "mark=dibao"),
+    "disabled": (Round.Target.PEOPLE, "mark=disabled"),
+    "people": (Round.Target.PEOPLE, ""),
+    "dibao_homes": (Round.Target.HOUSEHOLDS, "mark=dibao"),
+    "homes": (Round.Target.HOUSEHOLDS, ""),
+    "doors": (Round.Target.DOORS, ""),
+    "let": (Round.Target.DOORS, "let"),
+    "shops": (Round.Target.SHOPS, "shop"),
+    "buildings": (Round.Target.BUILDINGS, ""),
 }
-_RESIDENTS = ("alone", "over80", "over60", "dibao", "disabled", "people")
 
 
 @dataclass(frozen=True, kw_only=True)
 class RoundTemplate:
-    """What a kind of round starts with; `spare_questions` are offered unticked, and `days` lead to its deadline."""
+    """What a table starts with; `spare_questions` are offered unticked, and `days` lead to its deadline.
 
+    Without a `selection` its rows are pasted or added by hand. One without an `icon` is not among those to choose from.
+    """
+
+    name: Text
     purpose: str
-    days: int
+    days: int | None = None
     keep_months: int = 12
+    target: str = Round.Target.PEOPLE
+    selection: str | None = None
+    matches_any: bool = False
     way: str = Round.Way.VISIT
     checks_safety: bool = False
-    targets: tuple[str, ...] = _RESIDENTS
     questions: tuple[RoundQuestion, ...] = ()
     spare_questions: tuple[RoundQuestion, ...] = ()
-    hint: Text = ""
     icon: str = ""
     note: Text = ""
+
+
+def build_template(original: Round | SavedTemplate) -> RoundTemplate:
+    """Return what a table starts with that copies another, or a saved template."""
+    questions = load_questions(original.stored_questions)
+    return RoundTemplate(
+        name=original.title,
+        purpose=original.purpose,
+        keep_months=original.keep_months,
+        target=original.target,
+        selection=original.selection,
+        matches_any=original.matches_any,
+        way=original.way,
+        checks_safety=original.checks_safety,
+        questions=tuple(replace(question, column="", former_options=()) for question in questions),
+    )
 
 
 def _ask_fact(fact: str, label: str) -> RoundQuestion:
     return RoundQuestion(key=fact.removeprefix("mark."), kind=TEXT, label=label, fact=fact, optional=True)
 
 
-def _ask_choice(key: str, label: str, *options: str, **ticks: Any) -> RoundQuestion:
-    return RoundQuestion(key=key, kind=ONE, label=label, options=options, **ticks)
+def _ask_need(key: str, label: str, fine_option: str, urgent_option: str = NEEDS_HELP) -> RoundQuestion:
+    return RoundQuestion(key, ONE, label, (fine_option, urgent_option), urgent=(urgent_option,))
 
 
+def _ask_fault(key: str, label: str) -> RoundQuestion:
+    return RoundQuestion(key, ONE, label, (IN_ORDER, FAULTY), reported=(FAULTY,))
+
+
+def _ask_progress(key: str, label: str, finished: tuple[str, ...], unfinished: tuple[str, ...]) -> RoundQuestion:
+    return RoundQuestion(key, ONE, label, (*finished, *unfinished), unfinished=unfinished)
+
+
+_DAY = RoundQuestion("day", DATE, gettext_noop("日期"))
+_CLERK = RoundQuestion("clerk", PERSON, gettext_noop("经办人"))
+_REMARK = RoundQuestion("remarks", TEXT, gettext_noop("备注"), optional=True)
+
+# By the slug in the address. A table's `kind` is that slug if it is one of `Round.Kind`.
 TEMPLATES: dict[str, RoundTemplate] = {
+    "insurance": RoundTemplate(
+        name=_("医保催缴"),
+        icon="phone",
+        purpose=gettext_noop("提醒居民按时缴纳医保"),
+        days=30,
+        way=Round.Way.CALL,
+        questions=(
+            _ask_progress(
+                "paid",
+                gettext_noop("缴费情况"),
+                finished=(gettext_noop("已缴费"), gettext_noop("已在别处参保"), gettext_noop("不再参保")),
+                unfinished=(gettext_noop("承诺缴费"), gettext_noop("未缴费")),
+            ),
+            RoundQuestion("amount", MONEY, gettext_noop("缴费金额"), optional=True),
+            _REMARK,
+        ),
+    ),
+    "pension": RoundTemplate(
+        name=_("养老认证"),
+        icon="shield-check",
+        purpose=gettext_noop("协助老人完成养老待遇资格认证"),
+        days=30,
+        selection="age=60..",
+        way=Round.Way.NONE,
+        questions=(
+            RoundQuestion("certified", YES_NO, gettext_noop("是否已认证"), unfinished=("否",)),
+            RoundQuestion("day", DATE, gettext_noop("认证日期"), optional=True),
+            _REMARK,
+        ),
+    ),
+    "lift": RoundTemplate(
+        name=_("加装电梯意见"),
+        icon="building-2",
+        purpose=gettext_noop("征求业主对加装电梯的意见"),
+        days=21,
+        keep_months=60,
+        target=Round.Target.DOORS,
+        selection="",
+        questions=(
+            _ask_progress(
+                "opinion",
+                gettext_noop("业主意见"),
+                finished=(gettext_noop("同意"), gettext_noop("不同意"), gettext_noop("弃权")),
+                unfinished=(gettext_noop("还在考虑"),),
+            ),
+            RoundQuestion("area", NUMBER, gettext_noop("建筑面积（平方米）"), optional=True),
+            _REMARK,
+        ),
+        note=_("请在“限定范围”中勾选楼栋。每套房屋一行，空置和出租的也在内。"),
+    ),
+    "visit-log": RoundTemplate(
+        name=_("探访记录"),
+        icon="hand-heart",
+        purpose=gettext_noop("记录探访关爱情况"),
+        keep_months=24,
+        target=Round.Target.FREE,
+        way=Round.Way.NONE,
+        questions=(
+            _DAY,
+            RoundQuestion("resident", PERSON, gettext_noop("探访对象")),
+            RoundQuestion(
+                "manner",
+                ONE,
+                gettext_noop("探访方式"),
+                (gettext_noop("上门"), gettext_noop("电话"), gettext_noop("视频")),
+            ),
+            RoundQuestion("findings", TEXT, gettext_noop("探访情况")),
+            RoundQuestion("visitor", PERSON, gettext_noop("探访人")),
+        ),
+        spare_questions=(RoundQuestion("picture", PHOTO, gettext_noop("照片"), optional=True),),
+    ),
+    "errands": RoundTemplate(
+        name=_("代办登记"),
+        icon="handshake",
+        purpose=gettext_noop("记录为居民代办的事项"),
+        target=Round.Target.FREE,
+        way=Round.Way.NONE,
+        questions=(
+            _DAY,
+            RoundQuestion("resident", PERSON, gettext_noop("居民")),
+            RoundQuestion("errand", TEXT, gettext_noop("代办事项")),
+            _ask_progress(
+                "progress",
+                gettext_noop("办理情况"),
+                finished=(gettext_noop("已办好"), gettext_noop("无法办理")),
+                unfinished=(gettext_noop("办理中"),),
+            ),
+            _CLERK,
+        ),
+    ),
+    "duty": RoundTemplate(
+        name=_("值班表"),
+        icon="calendar-days",
+        purpose=gettext_noop("安排和记录值班"),
+        target=Round.Target.FREE,
+        way=Round.Way.NONE,
+        questions=(
+            _DAY,
+            RoundQuestion("shift", ONE, gettext_noop("班次"), (gettext_noop("白班"), gettext_noop("夜班"))),
+            RoundQuestion("clerk", PERSON, gettext_noop("值班人")),
+            _REMARK,
+        ),
+    ),
+    "seal": RoundTemplate(
+        name=_("用印登记"),
+        icon="file-text",
+        purpose=gettext_noop("记录公章使用情况"),
+        keep_months=60,
+        target=Round.Target.FREE,
+        way=Round.Way.NONE,
+        questions=(
+            _DAY,
+            RoundQuestion("reason", TEXT, gettext_noop("用印事由")),
+            RoundQuestion("applicant", PERSON, gettext_noop("申请人"), optional=True),
+            RoundQuestion("copies", NUMBER, gettext_noop("份数")),
+            RoundQuestion("approver", PERSON, gettext_noop("批准人"), optional=True),
+            _CLERK,
+        ),
+    ),
+    "stock": RoundTemplate(
+        name=_("物资出入库"),
+        icon="layers",
+        purpose=gettext_noop("记录物资入库和领用"),
+        keep_months=60,
+        target=Round.Target.FREE,
+        way=Round.Way.NONE,
+        questions=(
+            _DAY,
+            RoundQuestion("goods", TEXT, gettext_noop("物品")),
+            RoundQuestion("count", NUMBER, gettext_noop("数量（出库填负数）")),
+            _CLERK,
+            _REMARK,
+        ),
+        note=_("按物品筛选后，数量的合计就是库存。"),
+    ),
+    Round.Kind.WELFARE: RoundTemplate(
+        name=Round.Kind.WELFARE.label,
+        icon="megaphone",
+        purpose=gettext_noop("寒潮关爱"),
+        days=0,
+        keep_months=3,
+        selection="age=80&mark=alone",
+        matches_any=True,
+        checks_safety=True,
+        questions=(
+            _ask_need("well", gettext_noop("身体还好吗？"), gettext_noop("还好"), gettext_noop("不舒服")),
+            _ask_need("heating", gettext_noop("取暖、用水正常吗？"), IN_ORDER),
+        ),
+        spare_questions=(_ask_need("food", gettext_noop("食物和常用药够吗？"), gettext_noop("够")),),
+    ),
+    Round.Kind.INSPECTION: RoundTemplate(
+        name=Round.Kind.INSPECTION.label,
+        icon="wrench",
+        purpose=gettext_noop("排查安全隐患"),
+        days=14,
+        target=Round.Target.HOUSEHOLDS,
+        selection="",
+        questions=(
+            _ask_fault("gas", gettext_noop("燃气软管和阀门")),
+            _ask_fault("wiring", gettext_noop("电线和插座")),
+            _ask_fault("exits", gettext_noop("消防通道")),
+        ),
+        spare_questions=(_ask_fault("charging", gettext_noop("电动车充电")),),
+        note=_("发现的隐患会自动登记为诉求，可附照片。"),
+    ),
     Round.Kind.CHECK: RoundTemplate(
-        hint=_("核对、补全档案"),
+        name=Round.Kind.CHECK.label,
         icon="list-checks",
         purpose=gettext_noop("核对居民档案，有事能及时联系"),
         days=14,
-        targets=("over80", "alone", "over60", "dibao", "disabled", "people", "doors"),
+        selection="age=80",
         questions=(
             _ask_fact("phone", gettext_noop("电话")),
             _ask_fact("mark.alone", gettext_noop("独居")),
@@ -82,62 +288,70 @@ TEMPLATES: dict[str, RoundTemplate] = {
         ),
         note=_("回答将直接写入居民档案。如果档案在询问后被修改过，会同时保留两项内容，供您核实。"),
     ),
-    Round.Kind.WELFARE: RoundTemplate(
-        hint=_("确认老人平安"),
-        icon="phone",
-        purpose=gettext_noop("寒潮关爱"),
-        days=0,
-        keep_months=3,
-        checks_safety=True,
-        questions=(
-            _ask_choice(
-                "well", gettext_noop("身体还好吗？"), gettext_noop("还好"), gettext_noop("不舒服"), urgent=("不舒服",)
-            ),
-            _ask_choice("heating", gettext_noop("取暖、用水正常吗？"), IN_ORDER, NEEDS_HELP, urgent=(NEEDS_HELP,)),
-        ),
-        spare_questions=(
-            _ask_choice(
-                "food", gettext_noop("食物和常用药够吗？"), gettext_noop("够"), NEEDS_HELP, urgent=(NEEDS_HELP,)
-            ),
-        ),
-        note=_("可先电话联系。未联系上或需要帮助的居民，会列入网格员当天的待办。"),
-    ),
     Round.Kind.HANDOUT: RoundTemplate(
-        hint=_("登记领取、签收"),
-        icon="hand-heart",
+        name=Round.Kind.HANDOUT.label,
+        icon="ticket",
         purpose=gettext_noop("发放慰问物资"),
         days=7,
-        targets=("dibao", "dibao_homes", "over80", "alone", "disabled", "over60", "people", "homes"),
+        selection="mark=dibao",
         questions=(
-            _ask_choice("received", gettext_noop("领到了吗？"), RECEIVED, gettext_noop("不需要"), receipts=(RECEIVED,)),
+            RoundQuestion(
+                "received", ONE, gettext_noop("领到了吗？"), (RECEIVED, gettext_noop("不需要")), receipts=(RECEIVED,)
+            ),
             RoundQuestion("count", NUMBER, gettext_noop("数量"), optional=True),
             RoundQuestion("signer", TEXT, gettext_noop("签收人"), optional=True),
         ),
         note=_("如有人重复领取，会在表中标出。"),
     ),
-    Round.Kind.INSPECTION: RoundTemplate(
-        hint=_("燃气、用电、消防"),
-        icon="wrench",
-        purpose=gettext_noop("排查安全隐患"),
-        days=14,
-        targets=("homes", "let", "shops", "buildings", "doors", "alone", "over80"),
+    "newcomers": RoundTemplate(
+        name=_("流动人口登记"),
+        icon="users-round",
+        purpose=gettext_noop("为新居民办理居住登记、提供服务"),
+        selection="newcomer=yes",
+        way=Round.Way.NONE,
         questions=(
-            _ask_choice("gas", gettext_noop("燃气软管和阀门"), IN_ORDER, FAULTY, reported=(FAULTY,)),
-            _ask_choice("wiring", gettext_noop("电线和插座"), IN_ORDER, FAULTY, reported=(FAULTY,)),
-            _ask_choice("exits", gettext_noop("消防通道"), IN_ORDER, FAULTY, reported=(FAULTY,)),
+            _ask_fact("arrived", gettext_noop("迁入日期")),
+            RoundQuestion("registered", YES_NO, gettext_noop("是否已办居住登记"), unfinished=("否",)),
+            _REMARK,
         ),
-        spare_questions=(_ask_choice("charging", gettext_noop("电动车充电"), IN_ORDER, FAULTY, reported=(FAULTY,)),),
-        note=_("发现的隐患会自动登记为诉求，可附照片。"),
+    ),
+    "vehicles": RoundTemplate(
+        name=_("车辆登记"),
+        icon="route",
+        purpose=gettext_noop("需要挪车时联系车主"),
+        keep_months=3,
+        target=Round.Target.FREE,
+        way=Round.Way.NONE,
+        questions=(
+            RoundQuestion("plate", TEXT, gettext_noop("车牌号")),
+            RoundQuestion("owner", PERSON, gettext_noop("车主")),
+            RoundQuestion("space", TEXT, gettext_noop("车位"), optional=True),
+            _REMARK,
+        ),
     ),
     Round.Kind.FORM: RoundTemplate(
-        hint=_("补齐表格缺项"),
-        icon="upload",
+        name=Round.Kind.FORM.label,
         purpose=gettext_noop("按上级要求登记、报送居民情况"),
         days=7,
         note=_("只需走访有缺项的住户。回答将填入本表，并同步更新档案中的对应项目。"),
     ),
-    Round.Kind.TABLE: RoundTemplate(purpose="", days=0, way=Round.Way.NONE),
-    Round.Kind.VISIT: RoundTemplate(purpose=gettext_noop("上门看望"), days=7, keep_months=24),
-    Round.Kind.CALL: RoundTemplate(purpose=gettext_noop("电话问候"), days=2, way=Round.Way.CALL, keep_months=24),
-    Round.Kind.PAIRING: RoundTemplate(purpose=gettext_noop("了解是否需要结对帮扶"), days=30, keep_months=24),
+    Round.Kind.TABLE: RoundTemplate(name="", purpose="", selection="", way=Round.Way.NONE),
+    Round.Kind.VISIT: RoundTemplate(
+        name=Round.Kind.VISIT.label, purpose=gettext_noop("上门看望"), days=7, keep_months=24, selection="mark=alone"
+    ),
+    Round.Kind.CALL: RoundTemplate(
+        name=Round.Kind.CALL.label,
+        purpose=gettext_noop("电话问候"),
+        days=2,
+        keep_months=24,
+        selection="mark=alone",
+        way=Round.Way.CALL,
+    ),
+    Round.Kind.PAIRING: RoundTemplate(
+        name=Round.Kind.PAIRING.label,
+        purpose=gettext_noop("了解是否需要结对帮扶"),
+        days=30,
+        keep_months=24,
+        selection="mark=alone",
+    ),
 }

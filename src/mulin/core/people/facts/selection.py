@@ -247,6 +247,11 @@ class SelectionResult:
         """The people who meet every condition, for a count that is shown without them."""
         return self._people_meeting_conditions
 
+    @property
+    def unlogged_uncounted(self) -> QuerySet[Person]:
+        """The people who fail no condition but lack some data, for a count that is shown without them."""
+        return self._people_lacking_data
+
     @cached_property
     def uncounted(self) -> QuerySet[Person]:
         """The people who fail no condition but lack the data for at least one."""

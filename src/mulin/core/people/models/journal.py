@@ -26,7 +26,7 @@ class Edit(models.Model):
         DEPARTURE = "departure", pgettext_lazy("edit source", "迁出或去世登记")
         RETURN = "return", pgettext_lazy("edit source", "迁回登记")
         IMPORT = "import", pgettext_lazy("edit source", "导入")
-        ROUND = "round", pgettext_lazy("edit source", "上门任务")
+        ROUND = "round", pgettext_lazy("edit source", "登记表")
         REQUEST = "request", pgettext_lazy("edit source", "本人申请更正")
         MERGE = "merge", pgettext_lazy("edit source", "合并档案")
         UNDO = "undo", pgettext_lazy("edit source", "撤销")

@@ -1,0 +1,46 @@
+"""Changing the rule that chooses a table's rows."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from django.db import transaction
+from django.utils.translation import gettext as _
+
+from mulin.apps.rounds.actions.following import follow_roll
+from mulin.apps.rounds.actions.rounds import require_room
+from mulin.apps.rounds.models import ROUND_PERMISSION, Round
+from mulin.apps.rounds.queries.stops import STAYING
+from mulin.apps.rounds.queries.targets import RowRule, find_targets
+from mulin.apps.rounds.rules.progress import require_running
+from mulin.core.gate import Viewer
+from mulin.core.places.permission import require_permission_at
+from mulin.core.records.locking import lock_row_or_404
+from mulin.core.refusals import require
+
+
+def set_round_rule(*, round_: Round, rule: RowRule | None, by: Viewer, now: datetime) -> None:
+    """Give a round another rule and apply it; without one, its present rows stay and nobody joins."""
+    require_permission_at(by, ROUND_PERMISSION, round_.place_path)
+    with transaction.atomic():
+        locked_round = lock_row_or_404(Round, pk=round_.pk)
+        require_running(locked_round)
+        if rule is None:
+            Round.objects.filter(pk=round_.pk).update(selection=None, areas="", matches_any=False)
+            return
+
+        require(rule.target == locked_round.target != Round.Target.FREE, _("请从列表中选择。"))
+        areas = rule.areas or [locked_round.place_path]
+        require(all(area.startswith(locked_round.place_path) for area in areas), _("该对象不属于本社区。"))
+
+        targets = find_targets(rule.target, rule.selection, areas, by, now, matches_any=rule.matches_any).targets
+        picked_stops = locked_round.stops.filter(matched_at=None, deleted_at=None, change__in=STAYING)
+        picked_rows = list(picked_stops.values_list("person", "place", "household"))
+        chosen_rows = {(target.person_id, target.place_id, target.household_id) for target in targets}
+        require_room(len(picked_rows) + len(chosen_rows.difference(picked_rows)))
+
+        locked_round.selection = rule.selection
+        locked_round.areas = " ".join(areas)
+        locked_round.matches_any = rule.matches_any
+        locked_round.save(update_fields=["selection", "areas", "matches_any"])
+        follow_roll(locked_round, now)

@@ -1,0 +1,212 @@
+"""The fields with which a table's first columns are chosen, edited and added, before the table exists."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from typing import Any
+from uuid import uuid4
+
+from django import forms
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from mulin.apps.rounds.rules.column_types import TYPE_LABELS, YES_NO, YES_NO_OPTIONS
+from mulin.apps.rounds.rules.option_lists import split_options
+from mulin.apps.rounds.rules.questions import MOST_COLUMNS, RoundQuestion, translate_wording
+from mulin.core.people.changes.fact_editing import is_editable_fact
+from mulin.core.people.facts import Fact, find_fact_by_heading
+from mulin.core.places.normalization import collapse_whitespace
+from mulin.core.questions import LONGEST_LABEL, MANY, MOST_OPTIONS, ONE, TEXT
+from mulin.core.refusals import Refusal
+from mulin.core.workbench.action_pages import Text
+
+BLANK_ROWS = 3
+OPTION_SEPARATOR = " / "
+FROM_ROLL = "fact"  # in place of a type: the column is the fact of the roll that has its name
+# By the field of `RoundQuestion` that lists the ticked options: the tick's label and the tone of its tag.
+TICKS = {
+    "urgent": (gettext_lazy("紧急"), "urgent"),
+    "reported": (gettext_lazy("生成诉求"), "lake"),
+    "unfinished": (gettext_lazy("算未完成"), "gold"),
+    "receipts": (gettext_lazy("算已领取"), "brand"),
+}
+
+
+@dataclass(frozen=True)
+class OfferedQuestion:
+    """A question on the form; one with a `refusal` is only listed, and `remark` says what the roll has of it."""
+
+    question: RoundQuestion
+    ticked: bool = True
+    remark: str = ""
+    refusal: str = ""
+
+
+@dataclass(frozen=True)
+class OptionTick:
+    """The box that gives one option one consequence."""
+
+    name: str
+    value: str
+    label: Text
+    tone: str
+    is_ticked: bool
+
+
+@dataclass(frozen=True)
+class ColumnRow:
+    """A column as it is typed so far, for the template; a fact of the roll has no fields to edit."""
+
+    title: str
+    summary: str
+    fields: dict[str, forms.BoundField]
+    options: list[tuple[str, list[OptionTick]]]
+    is_open: bool
+
+
+class ColumnFields:
+    """Adds the fields about columns to a form, and reads them."""
+
+    def __init__(self, form: forms.Form, offers: Sequence[OfferedQuestion], facts: Sequence[Fact]) -> None:
+        self.form = form
+        self.offers = offers
+        self.facts = facts
+        # The forms of earlier releases lack the ticks, or every field about columns.
+        self.lacks_ticks = form.is_bound and "has_ticks" not in form.data
+        self.lacks_columns = form.is_bound and "has_questions" not in form.data
+
+        blanks = [RoundQuestion(f"new{number}", TEXT, "") for number in range(1, MOST_COLUMNS + 1)]
+        typed_count = max((number for number, blank in enumerate(blanks, 1) if self._is_typed(blank)), default=0)
+        self.blanks = blanks[: typed_count + (1 if offers else BLANK_ROWS)]
+
+        for offer in offers:
+            if not offer.refusal:
+                self._add_offer_fields(offer)
+        for blank in self.blanks:
+            self._add_edit_fields(blank, {**TYPE_LABELS, FROM_ROLL: _("档案中的同名项目")})
+
+    def _is_typed(self, blank: RoundQuestion) -> bool:
+        return any(self.form.data.get(f"{part}_{blank.key}", "").strip() for part in ("label", "options"))
+
+    def _add_offer_fields(self, offer: OfferedQuestion) -> None:
+        question = offer.question
+        self._add_field("ask", question, forms.BooleanField(label=question.title, initial=offer.ticked))
+        if not question.fact:
+            self._add_edit_fields(question, {**TYPE_LABELS})
+
+    def _add_field(self, part: str, question: RoundQuestion, field: forms.Field) -> None:
+        field.required = False
+        field.disabled = self.lacks_columns or (self.lacks_ticks and part in {"required", *TICKS})
+        self.form.fields[f"{part}_{question.key}"] = field
+
+    def _add_edit_fields(self, question: RoundQuestion, types: dict[str, Text]) -> None:
+        fields = {
+            "label": forms.CharField(label=_("列名"), max_length=LONGEST_LABEL, initial=question.label),
+            "kind": forms.ChoiceField(label=_("类型"), choices=list(types.items()), initial=question.kind),
+            "options": forms.CharField(
+                label=_("选项"),
+                max_length=MOST_OPTIONS * (LONGEST_LABEL + len(OPTION_SEPARATOR)),
+                initial=OPTION_SEPARATOR.join(question.options),
+                widget=forms.TextInput({"placeholder": _("已装 / 未装")}),
+            ),
+            "required": forms.BooleanField(label=_("必填"), initial=not question.optional),
+        }
+        for part, field in fields.items():
+            self._add_field(part, question, field)
+
+        # An option that is reworded must not lose its alarm unnoticed.
+        errors = {"invalid_choice": _("选项“%(value)s”已修改，请核对各选项的勾选后再次提交。")}
+        _kind, options = self._read_kind_and_options(question)
+        for part, (label, _tone) in TICKS.items():
+            ticks = forms.MultipleChoiceField(
+                label=label,
+                choices=[(option, option) for option in options],
+                initial=[option for option in getattr(question, part) if option in options],
+                error_messages=errors,
+            )
+            self._add_field(part, question, ticks)
+
+    def _read(self, part: str, question: RoundQuestion) -> Any:
+        return self.form[f"{part}_{question.key}"].value() or ""
+
+    def _read_kind_and_options(self, question: RoundQuestion) -> tuple[str, tuple[str, ...]]:
+        """Return a question's type and options, which may have been typed so that they contradict each other.
+
+        If the options were edited, they decide: typing options for a text makes it a single choice, and clearing them
+        makes a choice a text. If they were not, the type decides: changing a choice to a number drops its options.
+        """
+        kind = self._read("kind", question) or question.kind
+        typed_options = self._read("options", question).strip()
+        is_choice = kind in {ONE, MANY}
+
+        if typed_options != OPTION_SEPARATOR.join(question.options):
+            options = split_options(typed_options)
+        else:
+            options = question.options if is_choice else ()
+
+        if options:
+            return (kind if is_choice else ONE), options
+        if kind == YES_NO:
+            return kind, YES_NO_OPTIONS
+        return (TEXT if is_choice else kind), ()
+
+    def _read_question(self, question: RoundQuestion) -> RoundQuestion:
+        if f"label_{question.key}" not in self.form.fields:
+            return question
+
+        kind, options = self._read_kind_and_options(question)
+        ticks: dict[str, Any] = {part: tuple(self._read(part, question)) for part in TICKS}
+        label = collapse_whitespace(self._read("label", question))
+        is_required = self._read("required", question)
+        return replace(question, label=label, kind=kind, options=options, optional=not is_required, **ticks)
+
+    def _read_added_question(self, blank: RoundQuestion) -> RoundQuestion:
+        question = replace(self._read_question(blank), key=f"q{uuid4().hex[:6]}")
+        fact = find_fact_by_heading(question.label.rstrip("？?"), filter(is_editable_fact, self.facts))
+
+        # The earlier form had no such type, and went by the name alone.
+        is_from_roll = question.kind == FROM_ROLL or (self.lacks_ticks and fact and not question.options)
+        if not is_from_roll:
+            return question
+        if fact is None:
+            raise Refusal(_("档案中没有可填写的“%(name)s”，请更改列名或类型。") % {"name": question.label})
+        # The fact's own type decides which answers are valid, so the question is stored as a plain TEXT one.
+        return replace(question, kind=TEXT, fact=fact.key)
+
+    def read_questions(self) -> list[RoundQuestion]:
+        """Return the ticked and the added columns of a valid form."""
+        questions = [offer.question for offer in self.offers if not offer.refusal and self._read("ask", offer.question)]
+        typed_blanks = filter(self._is_typed, self.blanks)
+        return [*map(self._read_question, questions), *map(self._read_added_question, typed_blanks)]
+
+    def _build_row(self, offer: OfferedQuestion, *, is_open: bool = False) -> ColumnRow:
+        question = self._read_question(offer.question)
+        names = {part: f"{part}_{question.key}" for part in ("ask", "label", "kind", "options", "required", *TICKS)}
+        fields = {part: self.form[name] for part, name in names.items() if name in self.form.fields}
+
+        type_label = _("档案项目") if question.fact else TYPE_LABELS.get(question.kind, _("档案项目"))
+        remarks = (offer.remark, str(type_label), "" if question.optional else _("必填"))
+        summary = offer.refusal or " · ".join(filter(None, remarks))
+
+        options = []
+        for option in question.options[:MOST_OPTIONS]:
+            ticks = [
+                OptionTick(names[part], option, label, tone, is_ticked=option in getattr(question, part))
+                for part, (label, tone) in TICKS.items()
+            ]
+            options.append((translate_wording(option), ticks))
+
+        has_errors = any(name in self.form.errors for name in names.values())
+        has_new_options = question.options != offer.question.options
+        return ColumnRow(question.title, summary, fields, options, is_open or has_errors or has_new_options)
+
+    @property
+    def rows(self) -> list[ColumnRow]:
+        """The offered columns, and then those that can be typed; the next of these is open if she is adding some."""
+        is_adding = not self.offers or self._is_typed(self.blanks[0])
+        next_blank = next((blank for blank in self.blanks if not self._is_typed(blank)), None)
+        blank_rows = [
+            self._build_row(OfferedQuestion(blank), is_open=is_adding and blank is next_blank) for blank in self.blanks
+        ]
+        return [*map(self._build_row, self.offers), *blank_rows]
