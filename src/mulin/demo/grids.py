@@ -13,6 +13,8 @@ from mulin.core.places.models import Grid, Kind, Place
 from mulin.core.places.normalization import build_natural_sort_key
 from mulin.demo.context import DemoContext
 from mulin.demo.door_rounds import seed_door_rounds
+from mulin.demo.own_tables import seed_own_tables
+from mulin.demo.schedule import YEAR, get_demo_datetime
 
 GRIDS = 3
 HOME = "GH"
@@ -63,3 +65,4 @@ def seed_grids_and_saved_lists(stage: DemoContext, now: datetime) -> None:
             create_saved_view(name=name, path=reverse("people:list"), query=query, by=viewer)
 
     seed_door_rounds(stage, HOME)
+    seed_own_tables(stage.places.communities[HOME].path, worker, get_demo_datetime(stage.today, YEAR - 1, hour=16))
