@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from typing import Any
+from urllib.parse import urlencode
 
 from django.test import Client
 from django.utils import timezone
@@ -90,6 +91,16 @@ def type_cell(table: Page, name: str, column: str, value: str, was: str = "", *,
     data = {"do": "cells", "changes": json.dumps([[str(stop.uuid), column, value, was, token]])}
     response = table.client.post(table.url, data, headers={"Accept": "application/json"})
     return response.json()["results"][0]
+
+
+def press_table_action(table: Page, label: str, *ticked: str) -> Page:
+    """Tick the rows that have these texts, and press one of the four actions above the table."""
+    (button,) = table.main.xpath('.//button[@form="ticked"][normalize-space()=$label]', label=label)
+    (form,) = table.main.find_class("ticked")
+    values = [*form.form_values(), (button.get("name"), button.get("value"))]
+    for text in ticked:
+        values += [("id", key) for key in form.xpath(".//tbody/tr[contains(., $text)]//input/@value", text=text)]
+    return table.open(f"?{urlencode(values)}")
 
 
 def press_row_button(table: Page, name: str, label: str) -> Page:

@@ -43,6 +43,8 @@ PAGES_THAT_NAME_ACTORS = ("register",)  # it looks up names only for the kinds o
 @pytest.fixture
 def town(requests_inside: None, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("mulin.bench.pages.rounds.STOP_COUNT", 60)
+    monkeypatch.setattr("mulin.bench.pages.rounds.TABLE_ROWS", 8)
+    monkeypatch.setattr("mulin.bench.pages.rounds.SMALL_TABLE_ROWS", 2)
     build.seed_database(build.DemoOptions(TODAY, seed=SEED, residents=TINY.residents, communities=("GH",)))
 
 
@@ -72,6 +74,7 @@ def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) ->
 
     query_counts_before = {figure.name: figure.value for figure in figures if figure.name.endswith(".queries")}
     measured_pages = {name.partition(".")[0] for name in query_counts_before}
+    assert query_counts_before["table_open.queries"] == query_counts_before["table_50.queries"]
     assert measured_pages >= PAGES_THAT_MUST_BE_MEASURED
 
     # With twice as many matters, each page sends as many queries as before.

@@ -103,6 +103,8 @@ for _kind in ("welfare", "call", "pairing"):
 page("rounds:round", partial(name_round, "check"), query="?print=1", sign_in=as_worker)
 page("rounds:column", partial(name_round, "welfare"), query="?key=heating", sign_in=as_worker, desk=True)
 page("rounds:row", partial(name_round, "welfare"), sign_in=as_worker, desk=True)
+page("rounds:round", partial(name_round, "welfare"), query="?do=print", sign_in=as_worker)
+page("rounds:round", partial(name_round, "welfare"), query="?column=well", sign_in=as_worker, desk=True)
 page("rounds:list", sign_in=as_worker, desk=True)
 page("rounds:import", sign_in=as_worker, desk=True)
 page("rounds:doors", create_stops, sign_in=as_worker, desk=True)

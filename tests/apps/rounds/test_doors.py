@@ -65,7 +65,7 @@ def test_a_cold_wave_round_starts_in_three_presses(street: NewStreet) -> None:
 
     assert read_heading(table) == "12月28日寒潮叫应"
     assert list(read_table(table)) == ["高立群", "钱美芳"]
-    assert "用途：寒潮关爱。 名单和回答保存至 2027年3月28日" in table.text
+    assert "用途：寒潮关爱 · 12月28日截止 · 保存至 2027年3月28日" in table.text
 
 
 @pytest.mark.parametrize(("kind", "count"), [("welfare", "2 人"), ("handout", "0 人"), ("inspection", "11 户")])
@@ -175,7 +175,7 @@ def test_declining_finishes_the_door_and_has_no_consequence(street: NewStreet) -
     assert list_walk(street) == []
     assert list_urgent_tasks(street) == []
 
-    _headings, row, *_rest = read_csv(table.follow("CSV"))
+    _headings, row, *_rest = read_csv(table.follow("导出 CSV"))
     name, door, well_answer, heating_answer, *_other_cells = row
     assert (name, door) == ("高立群", "3幢101")
     assert (well_answer, heating_answer) == ("", "")
@@ -204,7 +204,7 @@ def test_a_building_is_inspected_and_the_round_repeated_with_a_new_one(street: N
     answer_door(table.follow("3幢"), NO_FAULT)
     add_place(parent=street.community, kind="building", code="4", name="4幢", by=SYSTEM, now=timezone.now())
 
-    repeated_round = table.follow("发起新一轮").submit()
+    repeated_round = table.follow("复制为新表").submit()
 
     assert list(read_table(repeated_round)) == ["3幢", "4幢"]
     assert "正常 正常 正常 已完成" in read_table(table)["3幢"]

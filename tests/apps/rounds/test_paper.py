@@ -124,9 +124,9 @@ def test_the_table_counts_each_grid_and_each_state(street: NewStreet) -> None:
     for name in ("段建军", "程嘉敏"):
         open_stop_door(street, name).press("无人")
 
-    text = table.open(table.url).text
+    text = table.follow("网格").text
 
     # The grid of the colleague, 李娜, has 高立群, who is done, and 贺敏. The other three are in no grid.
-    assert "第1网格 · 李娜 1 / 2 人 未划入网格 0 / 3 人" in text
-    # The two who were not reached (未联系上) are among the four still to do (待完成).
-    assert "全部 5 待完成 4 未联系上 2 已完成 1" in text
+    assert "第1网格 · 李娜 1 / 2 未划入网格 0 / 3" in text
+    # The two who were not reached (未联系上) are among the four still to do (未完成).
+    assert "共 5 人 20% 已完成 1 未完成 4 待联系 4 未联系上 2" in text

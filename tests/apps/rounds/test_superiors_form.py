@@ -111,7 +111,7 @@ def test_four_grid_workers_complete_the_offices_own_file(
 def test_the_main_button_leads_to_the_doors_until_all_are_done_and_then_to_the_file(street: NewStreet) -> None:
     import_roll(street)
     table = upload_form(street, "序号 姓名 住址 助餐需求").follow("上门补齐").submit()
-    assert table.follow_main_button().url == table.follow("开始上门").url
+    assert [button.text_content().strip() for button in table.main.find_class("button--primary")] == ["上门"]
 
     for name in ("周德明", "沈桂英", "蒋宝林", "顾秀珍"):
         answer_door(open_stop_door(street, name), {"助餐需求": "午餐"})

@@ -96,7 +96,7 @@ def test_answers_typed_five_weeks_late_give_the_same_figures(
     if is_typed_late:
         type_december()
 
-    assert "已完成 4 / 4" in street.open(check_url, "worker").text
+    assert "已完成 4 未完成 0" in street.open(check_url, "worker").text
     summary = street.open("/desk/worklog/summary/?period=last_year&place=BG/GH/", "office")
     assert set(re.findall(r"入户走访\d+户次", summary.text)) == {"入户走访3户次"}
     assert sorted(ContactRecord.objects.values_list("person__name", "place__code", "channel", "at__date")) == [
@@ -150,7 +150,7 @@ def test_a_repeated_round_follows_its_places(street: NewStreet) -> None:
     today = {"on": VISIT_DAY, "by": SYSTEM, "now": timezone.now()}
 
     def repeat(table: Page) -> tuple[str, set[int]]:
-        street.open(table.url, "office").follow("发起新一轮").submit()
+        street.open(table.url, "office").follow("复制为新表").submit()
         round_ = Round.objects.latest("pk")
         return round_.place_path, set(round_.stops.values_list("person", flat=True))
 

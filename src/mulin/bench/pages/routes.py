@@ -28,6 +28,7 @@ OFFICE = "office-1"
 ORDINARY_PAGE_RATIO = 4
 COMBINED_PAGE_RATIO = 10  # Today, search and the overview combine what many apps hold
 FILTER_RATIO = 2  # of a filtered list to the plain one
+TABLE_RATIO = 2  # of a table to the residents' list
 SAMPLED_MATTER_COUNT = 12  # different matters that are opened in turn
 
 
@@ -173,14 +174,32 @@ def _list_roll_pages_to_benchmark(community: Place, worker: Browser, office: Bro
 
 
 def _list_round_pages_to_benchmark(office: Browser) -> list[BenchmarkedPage]:
-    """Return the table of a round of 3,000, and one of its open doors."""
+    """Return the table of a round of 3,000, one of its open doors, and the full table of its community."""
     round_ = rounds.create_large_round()
     stop = round_.stops.filter(outcome="").earliest("pk")
     view = partial(rounds.list_baseline_stops, round_)
     return [
         _build_page_benchmark("round_table", office, reverse("rounds:round", args=[round_.uuid]), view),
         _build_page_benchmark("round_door", office, reverse("rounds:door", args=[stop.uuid]), view),
+        *_list_table_pages_to_benchmark(round_.place_path, office),
     ]
+
+
+def _list_table_pages_to_benchmark(community_path: str, office: Browser) -> list[BenchmarkedPage]:
+    """Return a full table opened, filtered and counted, and one of 50 rows whose queries it must not exceed."""
+    table = rounds.create_full_table(community_path, rounds.TABLE_ROWS)
+    small_table = rounds.create_full_table(community_path, rounds.SMALL_TABLE_ROWS)
+    unpaid = {"is.c1": rounds.OPTIONS[2]}
+    urls = {
+        "table_50": reverse("rounds:round", args=[small_table.uuid]),
+        "table_open": reverse("rounds:round", args=[table.uuid]),
+        "table_filter": reverse("rounds:round", args=[table.uuid], query={**unpaid, "sort": "-by_c2"}),
+        "table_count": reverse("rounds:round", args=[table.uuid], query={**unpaid, "by": "c7"}),
+    }
+
+    view = partial(rounds.list_baseline_stops, table)
+    pages = [_build_page_benchmark(name, office, url, view, TABLE_RATIO) for name, url in urls.items()]
+    return [replace(page, yardstick="residents") for page in pages]
 
 
 def _list_activity_pages_to_benchmark(resident: Browser) -> list[BenchmarkedPage]:

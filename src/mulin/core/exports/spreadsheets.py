@@ -42,13 +42,18 @@ def _format_cell(value: object) -> str:
     return "" if value is None else str(value)
 
 
+def _format_csv_cell(value: object) -> str:
+    """Return a cell's text; the sign of a negative number begins no formula."""
+    return str(value) if isinstance(value, int | Decimal) else escape_formula(_format_cell(value))
+
+
 def stream_csv(rows: Iterable[Iterable[object]]) -> Iterator[bytes]:
     """Yield rows as CSV lines, after a BOM so that Excel reads Chinese correctly."""
     yield BOM_UTF8
     buffer = io.StringIO(newline="")
     writer = csv.writer(buffer)
     for row in rows:
-        writer.writerow([escape_formula(_format_cell(cell)) for cell in row])
+        writer.writerow([_format_csv_cell(cell) for cell in row])
         yield buffer.getvalue().encode("utf-8", "replace")
         buffer.seek(0)
         buffer.truncate()

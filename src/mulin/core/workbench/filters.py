@@ -153,20 +153,25 @@ class DateFilter:
 
 @dataclass(frozen=True)
 class FieldsFilter:
-    """A menu of filter fields that the list's view applies itself; `word(values)` describes their setting."""
+    """A menu of filter fields; `word(values)` describes their setting.
+
+    Without `apply(rows, values)` the list's view applies them itself. `bounds` names the two fields of a range.
+    """
 
     label: Text
     fields: Callable[[], dict[str, forms.Field]]
     word: Callable[[dict[str, Any]], str]
+    apply: Callable[[Any, dict[str, Any]], Rows] | None = None
+    bounds: tuple[str, str] | None = None
     kind: ClassVar[str] = "dates"
 
     def build_fields(self) -> dict[str, forms.Field]:
         """Return the filter's form fields."""
         return self.fields()
 
-    def filter_rows(self, rows: Rows, _values: dict[str, Any]) -> Rows:
-        """Return the rows unchanged, because the view has already applied this filter."""
-        return rows
+    def filter_rows(self, rows: Rows, values: dict[str, Any]) -> Rows:
+        """Keep the rows that match, unless the view has already applied this filter."""
+        return self.apply(rows, values) if self.apply else rows
 
     def describe(self, values: dict[str, Any]) -> str:
         """Return the filter's setting in words, or "" if nothing is typed."""
@@ -190,17 +195,19 @@ class FilterForm(forms.Form):
             self.fields.update(fields)
 
     def clean(self) -> dict[str, Any]:
-        """Reject a date range that ends before it begins."""
-        values = self.cleaned_data
+        """Reject a range that ends before it begins."""
         for list_filter, _fields in self.filters:
-            if not isinstance(list_filter, DateFilter):
-                continue
+            if isinstance(list_filter, DateFilter):
+                self._check_range(list_filter.first, list_filter.last, _("结束日期不能早于开始日期。"))
+            elif isinstance(list_filter, FieldsFilter) and list_filter.bounds:
+                self._check_range(*list_filter.bounds, _("范围的终点不能小于起点。"))
+        return self.cleaned_data
 
-            first_day = values.get(list_filter.first)
-            last_day = values.get(list_filter.last)
-            if first_day and last_day and first_day > last_day:
-                self.add_error(list_filter.last, _("结束日期不能早于开始日期。"))
-        return values
+    def _check_range(self, low_name: str, high_name: str, message: str) -> None:
+        low = self.cleaned_data.get(low_name)
+        high = self.cleaned_data.get(high_name)
+        if low is not None and high is not None and low > high:
+            self.add_error(high_name, message)
 
     def filter_rows(self, rows: Rows, but: Filter | None = None) -> Rows:
         """Apply all filters except `but`.

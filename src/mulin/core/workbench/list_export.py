@@ -27,6 +27,7 @@ from mulin.core.workbench.listing import Export, Listing
 
 EXPORT_BATCH = 2000  # rows whose cells are held in memory at once
 EXPORT_TICKED = "ticked"  # the value of `save` that the bulk bar sends
+EXPORT_CHOSEN = "chosen"  # the ticked rows if there are any, and else the filtered ones
 LONG_LIST = 5000  # rows from which an XLSX file takes too long for a request
 JOB = "list.export"
 JOB_ACTION = "export"
@@ -156,8 +157,9 @@ def export_rows(list_request: ListRequest, export: Export) -> HttpResponse | Non
 
     request = list_request.request
     rows = select_export_rows(list_request, export)
-    only_ticked = request.GET["save"] == EXPORT_TICKED
-    if only_ticked:
+    scope = request.GET["save"]
+    has_ticks = list_request.listing.tick_name in request.GET
+    if scope == EXPORT_TICKED or (scope == EXPORT_CHOSEN and has_ticks):
         rows = list_request.filter_selected_rows(rows)
         if not rows:
             return redirect_for_empty_selection(request, list_request.listing.tick_name)
@@ -167,7 +169,7 @@ def export_rows(list_request: ListRequest, export: Export) -> HttpResponse | Non
         list_request.listing.title,
         lambda: build_export_table(list_request, export, rows),
         discloses=get_export_disclosure(export, rows),
-        form="xlsx" if only_ticked else "",
+        form="xlsx" if scope in {EXPORT_TICKED, EXPORT_CHOSEN} else "",
     )
 
 

@@ -6,20 +6,28 @@ residents) that it asks for. It is empty if the answers stay with the round.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection
-from datetime import datetime
-from functools import partial
+from collections.abc import Callable, Iterator
+from dataclasses import replace
+from datetime import date
+from decimal import Decimal
+from functools import cached_property, partial
+from itertools import chain
 from typing import NamedTuple
+from urllib.parse import quote
+from uuid import UUID
 
+from django.db.models import QuerySet
 from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
 from mulin.apps.rounds.actions.cell_undo import CellSnapshot, restore_cell, take_cell_snapshot
 from mulin.apps.rounds.actions.corrections import set_answer
-from mulin.apps.rounds.models import Attempt, Round, Stop
-from mulin.apps.rounds.queries.doors import read_day
-from mulin.apps.rounds.queries.roll_values import RollValues, get_asked_facts, load_roll_values
+from mulin.apps.rounds.desk.counts import choose_tone
+from mulin.apps.rounds.desk.table_query import CONTACT, DOOR, HANDLER, MENU, NAME, SUMMED_TYPES, TableQuery
+from mulin.apps.rounds.models import Answer, Attempt, Round, Stop
+from mulin.apps.rounds.queries.roll_values import RollValues, load_roll_values
+from mulin.apps.rounds.queries.row_cells import is_contact
 from mulin.apps.rounds.queries.stops import (
     RELATED,
     SETTLED,
@@ -29,18 +37,20 @@ from mulin.apps.rounds.queries.stops import (
     log_round_access,
 )
 from mulin.apps.rounds.rules.answer_parsing import LONGEST_ANSWER
+from mulin.apps.rounds.rules.column_types import DATE, HAS_PHOTO, PHOTO, YES_NO, compute_number, format_number
 from mulin.apps.rounds.rules.consequences import Consequence
 from mulin.apps.rounds.rules.progress import StopProgress
 from mulin.apps.rounds.rules.questions import DECLINED, UNSURE, RoundQuestion, translate_wording
+from mulin.apps.rounds.tasks import load_handler_names
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.dates import to_local_date
 from mulin.core.i18n.language import format_short_date
-from mulin.core.people.changes.fact_editing import list_fact_choices
+from mulin.core.people.changes.fact_editing import is_editable_fact, list_fact_choices
 from mulin.core.people.desk.call_button import build_call_cell
 from mulin.core.people.models import Person
+from mulin.core.people.queries.absences import describe_absences
 from mulin.core.questions import ONE
-from mulin.core.web.pages import Request
-from mulin.core.workbench import Cell, CellEditor, Column
+from mulin.core.workbench import Cell, CellEditor, Column, HeadMenu, Link
 from mulin.core.workbench.action_pages import Text
 
 Outcome = Attempt.Outcome
@@ -54,7 +64,7 @@ def name_outcomes(round_: Round) -> dict[str, Text]:
     """Return the results that can be noted without answers, in the words of a kind of round."""
     if round_.kind == Round.Kind.PAIRING:
         return {Outcome.SKIPPED: _("不需要")}
-    if round_.kind == Round.Kind.CALL:
+    if round_.way == Round.Way.CALL:
         outcomes = {Outcome.REACHED: _("已接通本人"), Outcome.MISSED: _("未接通"), Outcome.SKIPPED: _("无需致电")}
     elif round_.questions:
         outcomes = {Outcome.REACHED: _("无变化"), Outcome.MISSED: _("无人在家"), Outcome.SKIPPED: _("无需上门")}
@@ -69,6 +79,30 @@ def name_outcomes(round_: Round) -> dict[str, Text]:
     return {str(outcome): label for outcome, label in outcomes.items()}
 
 
+def iter_named_people(stops: QuerySet[Stop]) -> Iterator[UUID]:
+    """Yield the residents whom some rows are about, and those whom their cells name."""
+    for people in load_people_at_stops(list(stops)).values():
+        yield from (person.uuid for person in people)
+
+    answers = Answer.objects.filter(shown_in__in=stops.order_by().values("pk"), person__isnull=False)
+    yield from filter(None, answers.values_list("person__uuid", flat=True))
+
+
+def _to_exported_value(question: RoundQuestion, value: str) -> object:
+    """Return what an export has in place of a cell's text, or None for the text itself."""
+    if value == DECLINED:  # otherwise the file could be filtered for those who declined
+        return ""
+    number = compute_number(question, value)
+    if number is None:
+        return None
+    return date.fromordinal(number) if question.kind == DATE else Decimal(value)
+
+
+def _choose_style(question: RoundQuestion, value: str) -> str:
+    tone = choose_tone(question, value) if question.options else ""
+    return f"tag tag--{tone}" if tone else ""
+
+
 class StopRow(NamedTuple):
     """A row of the table."""
 
@@ -76,6 +110,31 @@ class StopRow(NamedTuple):
     people: list[Person]
     roll: RollValues
     noted_by: str
+    handler: str
+    absence: str
+
+    def get_value(self, question: RoundQuestion) -> str:
+        """Return the value of one of the row's cells."""
+        return self.roll.get_cell_value(self.stop, question, self.progress.latest_answers.get(question.key))
+
+    @property
+    def names(self) -> str:
+        """The first of the row's residents, or the name of an unmatched line."""
+        return _("、").join(person.name for person in self.people[:MOST_NAMES]) or self.stop.typed_name
+
+    @property
+    def tags(self) -> tuple[tuple[Text, str], ...]:
+        """What a worker must know about the row, each with its colour."""
+        tags: list[tuple[Text, str]] = []
+        if self.absence:
+            tags.append((self.absence, "lake"))
+        if self.stop.is_unmatched:
+            tags.append((_("未匹配"), ""))
+        if self.stop.receipt_count > 1:
+            tags.append((_("已领 %(n)s 次") % {"n": self.stop.receipt_count}, "urgent"))
+        if self.stop.has_conflict:
+            tags.append((_("待核实"), "urgent"))
+        return tuple(tags)
 
     @property
     def stop(self) -> Stop:
@@ -91,22 +150,24 @@ class StopRow(NamedTuple):
 class RoundColumns:
     """The builder of one round's rows and columns for a request."""
 
-    def __init__(self, request: Request, round_: Round, now: datetime, left_since: Collection[int]) -> None:
-        self.request = request
-        self.viewer = request.viewer
-        self.round = round_
-        self.now = now
-        self.day = read_day(request.GET)
-        self.left_since = left_since
-        self.outcomes = name_outcomes(round_)
-        self.facts = get_asked_facts(round_.questions)
-        passed_on = {name: request.GET[name] for name in ("grid", "day", "how") if request.GET.get(name)}
-        self.door_query = {"grid": "all", **passed_on, "round": str(round_.uuid)}
+    def __init__(self, table: TableQuery) -> None:
+        self.table = table
+        self.request = table.request
+        self.viewer = table.viewer
+        self.round = table.round
+        self.now = table.now
+        self.day = table.paper_day
+        self.left_since = table.left_since
+        self.facts = table.facts
+        self.outcomes = name_outcomes(self.round)
+        self.built_rows: list[StopRow] = []  # the latest, from which the page also makes its cards
+        passed_on = {name: self.request.GET[name] for name in ("grid", "day", "how") if self.request.GET.get(name)}
+        self.door_query = {"grid": "all", **passed_on}
 
     def build_rows(self, stops: list[Stop]) -> list[StopRow]:
         """Look up the answers, the roll's values and the residents of some stops at once."""
         for stop in stops:
-            stop.round = self.round
+            stop.round = self.table.rounds[stop.round_id]
         if self.day:
             # Somebody who has moved away is shown at the door of that day, never at her new address.
             untried_stops = [stop for stop in stops if stop.has_moved_away and not stop.noted_place_id]
@@ -117,37 +178,102 @@ class RoundColumns:
         people = load_people_at_stops(stops, self.day)
         roll = load_roll_values(stops, self.viewer, self.now)
         names = get_public_actor_names(stop.noted_by for stop in stops)
+        handlers = {}
+        if self._has_contacts:
+            handlers = load_handler_names(self.table.stops.filter(pk__in=progress), self.viewer, self.now)
+        absences = self._describe_absences(people)
 
-        log_round_access((person for stop_people in people.values() for person in stop_people), self.viewer, self.now)
-        return [StopRow(progress[stop.pk], people[stop.pk], roll, names.get(stop.noted_by, "")) for stop in stops]
+        self.built_rows = [
+            StopRow(
+                progress[stop.pk],
+                people[stop.pk],
+                roll,
+                names.get(stop.noted_by, ""),
+                handlers.get(stop.pk, ""),
+                absences.get(stop.pk, ""),
+            )
+            for stop in stops
+        ]
+        self._log_access(self.built_rows)
+        return self.built_rows
 
-    def _build_stop_url(self, stop: Stop) -> str:
+    def _describe_absences(self, people: dict[int, list[Person]]) -> dict[int, str]:
+        """Return why nobody is at home, for the stops whose people are all away; that stays out of files."""
+        if "save" in self.request.GET or self.round.closed_at:
+            return {}
+
+        absences = describe_absences(chain.from_iterable(people.values()), self.viewer, self.now)
+        return {
+            stop_id: absences[residents[0].pk]
+            for stop_id, residents in people.items()
+            if residents and all(person.pk in absences for person in residents)
+        }
+
+    def _log_access(self, rows: list[StopRow]) -> None:
+        named_ids = {answer.person_id for row in rows for answer in row.progress.latest_answers.values()} - {None}
+        people = [person for row in rows for person in row.people]
+        log_round_access([*people, *Person.objects.filter(pk__in=named_ids).only("uuid")], self.viewer, self.now)
+
+    @property
+    def _has_contacts(self) -> bool:
+        return not self.table.is_free and self.round.kind != Round.Kind.PAIRING
+
+    def _build_row_url(self, stop: Stop, **parameters: str) -> str:
+        return reverse("rounds:row", args=[stop.round.uuid], query={"row": stop.uuid, **parameters})
+
+    def build_stop_url(self, stop: Stop) -> str:
+        """Return the address to which a row's name leads, or "" if its person has gone."""
         if stop.has_moved_away or (stop.pk in self.left_since and stop.outcome not in SETTLED):
             return ""
+        if self.table.is_free:
+            return self._build_row_url(stop)
         if self.round.kind == Round.Kind.PAIRING and stop.person:
             return reverse("people:person", args=[stop.person.uuid])
-        return reverse("rounds:door", args=[stop.uuid], query=self.door_query)
+        return reverse("rounds:door", args=[stop.uuid], query={**self.door_query, "round": stop.round.uuid})
+
+    @cached_property
+    def _menu_url_start(self) -> str:
+        return self.table.build_url({MENU: ""})
+
+    def _build_column(self, key: str, build_cell: Callable[[StopRow], object]) -> Column:
+        """Return a column whose heading sorts and filters."""
+        facet = self.table.facets[key]
+        context = {"url": self._menu_url_start + quote(key)}
+        menu = HeadMenu("rounds/column_menu_link.html", context, self.table.is_filtered_by(facet))
+        return Column(facet.label, build_cell, sort=facet.sort, name=key, menu=menu, numeric=facet.kind in SUMMED_TYPES)
+
+    @cached_property
+    def _row_numbers(self) -> dict[int, int]:
+        stop_ids = Stop.objects.filter(round__in=self.table.rounds).order_by("pk").values_list("pk", flat=True)
+        return {stop_id: number for number, stop_id in enumerate(stop_ids, start=1)}
 
     def _list_target_columns(self) -> list[Column]:
-        if self.round.target == Round.Target.PEOPLE:
-            return [
-                Column(
-                    gettext_lazy("姓名"), lambda row: Cell(row.stop.person.name, href=self._build_stop_url(row.stop))
-                ),
-                Column(gettext_lazy("门牌"), "stop__home"),
-            ]
+        def link_row(read_title: Callable[[Stop], object]) -> Callable[[StopRow], Cell]:
+            return lambda row: Cell(read_title(row.stop), href=self.build_stop_url(row.stop))
 
-        place = Column(gettext_lazy("门牌"), lambda row: Cell(row.stop.home, href=self._build_stop_url(row.stop)))
-        if not self.round.visits_residents:
-            return [place]
-        residents = Column(gettext_lazy("住户"), lambda row: _("、").join(map(str, row.people[:MOST_NAMES])))
-        return [place, residents]
+        def read_door(stop: Stop) -> object:
+            return stop.typed_door if stop.is_unmatched else stop.home
+
+        if self.table.is_free:
+            return [Column(gettext_lazy("序号"), link_row(lambda stop: self._row_numbers[stop.pk]), name="row_number")]
+        if self.round.target == Round.Target.PEOPLE:
+            name = self._build_column(NAME, link_row(lambda stop: stop.title))
+            return [name, self._build_column(DOOR, lambda row: read_door(row.stop))]
+        if self.round.visits_residents:
+            door = self._build_column(DOOR, link_row(lambda stop: read_door(stop) or stop.typed_name))
+            return [door, self._build_column(NAME, lambda row: row.names)]
+        return [
+            self._build_column(DOOR, link_row(lambda stop: f"{stop.typed_door} {stop.typed_name}".strip() or stop.home))
+        ]
 
     def _read_cell(self, question: RoundQuestion, edited_stop: Stop) -> str:
         """Return a cell's stored value; the cell editor calls this before and after it writes the cell."""
+        answer = Answer.objects.filter(shown_in=edited_stop, question=question.key).only("value").first()
+        if question.fact not in self.facts:
+            return answer.value if answer else ""
+
         # The editor passes the stop without the related rows that the lookups below use.
         stop = Stop.objects.select_related(*RELATED).get(pk=edited_stop.pk)
-        answer = load_progress([stop])[stop.pk].latest_answers.get(question.key)
         return load_roll_values([stop], self.viewer, self.now, log=False).get_cell_value(stop, question, answer)
 
     def _write_cell(self, question: RoundQuestion, stop: Stop, value: str) -> str:
@@ -166,13 +292,14 @@ class RoundColumns:
             choices = list_fact_choices(self.facts[question.fact])
             other_answers = [UNSURE, DECLINED]
         else:
-            choices = [(option, translate_wording(option)) for option in question.options if question.kind == ONE]
-            other_answers = question.other_answers
+            options = question.options if question.kind in {ONE, YES_NO} else ()
+            choices = [(option, translate_wording(option)) for option in options]
+            other_answers = [] if self.table.is_free else question.other_answers  # nobody is asked for a free row
         if not choices:
             return []
         return [*choices, *((word, translate_wording(word)) for word in other_answers)]
 
-    def _build_question_column(self, question: RoundQuestion) -> Column:
+    def _build_editor(self, question: RoundQuestion) -> CellEditor:
         def get_editable_stop(stop: Stop) -> Stop | None:
             # In a round that fills the gaps of a spreadsheet, `prefilled` has the keys of the questions that the sheet
             # already answers for this stop. Their cells are locked, except for facts, which can still be corrected.
@@ -180,7 +307,7 @@ class RoundColumns:
             was_elsewhere = stop.has_moved_away and stop.pk not in self.left_since
             return None if is_prefilled or was_elsewhere else stop
 
-        editor = CellEditor(
+        return CellEditor(
             subject=get_editable_stop,
             read=partial(self._read_cell, question),
             write=partial(self._write_cell, question),
@@ -188,18 +315,38 @@ class RoundColumns:
             max_length=LONGEST_ANSWER,
             snapshot=lambda stop: take_cell_snapshot(stop, question),
             restore=partial(self._restore_cell, question),
+            styles={option: _choose_style(question, option) for option in question.options},
         )
+
+    def _build_sum_cell(self, question: RoundQuestion) -> Cell:
+        total = Decimal(format_number(question, self.table.sums.get(question.key, 0)))
+        return Cell(f"{total:,}", note=_("合计"))
+
+    def _build_question_column(self, question: RoundQuestion) -> Column:
+        editor = self._build_editor(question)
+        fact = self.facts.get(question.fact)
+        typed_question = replace(question, kind=self.table.facets[question.key].kind) if fact else question
 
         def build_cell(row: StopRow) -> Cell:
             if not question.fact and question.key in row.stop.prefilled.split():
                 return Cell(_("表中已有"), style="soft", value="")
-            value = row.roll.get_cell_value(row.stop, question, row.progress.latest_answers.get(question.key))
-            # A cell's `value` is exported in place of its text; with None the text itself is exported.
-            # A declined answer is exported as empty; otherwise the file could be filtered for those who declined.
-            exported_value = "" if value == DECLINED else None
-            return Cell(editor.describe(value), value=exported_value)
 
-        return Column(question.title, build_cell, name=question.key, editor=editor)
+            value = row.get_value(question)
+            if question.kind == PHOTO and value == HAS_PHOTO:
+                return Cell(translate_wording(value), href=self._build_row_url(row.stop, photo=question.key))
+            exported_value = _to_exported_value(typed_question, value)
+            return Cell(editor.describe(value), style=_choose_style(question, value), value=exported_value)
+
+        is_typed = is_editable_fact(fact) if fact else question.kind != PHOTO
+        # A page that was opened before the table ended still sends its edits, and is told why they are refused.
+        is_late_edit = self.request.method == "POST" and not self.table.is_joined
+        is_summed = question.kind in SUMMED_TYPES and not fact
+        return replace(
+            self._build_column(question.key, build_cell),
+            shown=not question.hidden,
+            editor=editor if is_typed and (self.table.is_editable or is_late_edit) else None,
+            footer=partial(self._build_sum_cell, question) if is_summed else None,
+        )
 
     def _build_note_cell(self, row: StopRow) -> Cell:
         answers = row.progress.latest_answers.values()
@@ -211,7 +358,9 @@ class RoundColumns:
         stop = row.stop
         if stop.outcome == Stop.Outcome.PARTIAL and row.is_open:
             count = len(row.progress.open_questions)
-            return ngettext("还缺 %(n)s 项", "还缺 %(n)s 项", count) % {"n": count}, "tag tag--gold"
+            label = ngettext("还缺 %(n)s 项", "还缺 %(n)s 项", count) % {"n": count}
+            # If nothing is missing, an option leaves the row open, and has the colour.
+            return (label, "tag tag--gold") if count else (_("未完成"), "soft")
         if stop.person and stop.person.left_on:
             return _("已迁出或去世"), "tag"
         if not stop.outcome and self.round.kind == Round.Kind.PAIRING:
@@ -227,17 +376,19 @@ class RoundColumns:
     def _build_state_cell(self, row: StopRow) -> Cell:
         stop = row.stop
         label, style = self._describe_state(row)
-        tags = []
-        if stop.receipt_count > 1:
-            tags.append((_("已领 %(n)s 次") % {"n": stop.receipt_count}, "urgent"))
-        if stop.has_conflict:
-            tags.append((_("待核实"), "urgent"))
 
         note = ""
-        if stop.noted_at:
+        if stop.noted_at and self._has_result_buttons:
             _unit_name, _separator, worker_name = row.noted_by.rpartition(" · ")  # "<unit> · <name>"
             note = f"{format_short_date(to_local_date(stop.noted_at))} {worker_name}"
-        return Cell(label, style=style, tags=tuple(tags), note=note)
+        return Cell(label, style=style, tags=row.tags, note=note)
+
+    def _build_last_contact_cell(self, row: StopRow) -> Cell:
+        attempt = next(filter(is_contact, reversed(row.progress.attempts)), None)
+        if attempt is None:
+            return Cell()
+        tags = ((_("未联系上"), ""),) if attempt.outcome == Outcome.MISSED else ()
+        return Cell(to_local_date(attempt.at), tags=tags, note=attempt.get_channel_display())
 
     def _build_button_cell(self, outcome: str, row: StopRow) -> Cell:
         """Return the button that notes an outcome; a finished row has only 撤回 (undo), in the first of these columns.
@@ -270,21 +421,35 @@ class RoundColumns:
 
     def _build_phone_cell(self, row: StopRow) -> Cell:
         person = row.stop.person
-        return build_call_cell(person, self.viewer) if person and person.phone else Cell(_("未留电话"))
+        return build_call_cell(person, self.viewer) if person and person.phone else Cell(_("未留电话"), style="soft")
+
+    def _build_edit_cell(self, row: StopRow) -> Cell:
+        if row.stop.is_unmatched:
+            return Cell(_("匹配"), href=self.table.build_url({"do": "match", "id": str(row.stop.uuid)}), style="button")
+        if not self.build_stop_url(row.stop):
+            return Cell()
+        return Cell(_("编辑"), href=self._build_row_url(row.stop), style="button")
+
+    @property
+    def _has_result_buttons(self) -> bool:
+        """Whether results are noted in the rows: where contacts are the table's work, or paper is being typed in."""
+        if self.round.kind == Round.Kind.PAIRING:
+            return True
+        return not self.table.is_free and (self.round.way != Round.Way.NONE or self.day is not None)
 
     def _list_button_columns(self) -> list[Column]:
         cells: list[tuple[Text, Callable[[StopRow], Cell]]] = []
         if self.round.kind == Round.Kind.PAIRING:
             cells.append((_("评估"), self._build_assessment_cell))
-        elif not self.round.questions:
+        elif self.round.target == Round.Target.PEOPLE:
             cells.append((_("电话"), self._build_phone_cell))
 
         # A table with questions has no button for SKIPPED. It is noted on the door's page or by the bulk action.
         for outcome, label in self.outcomes.items():
             is_skip_with_questions = outcome == Outcome.SKIPPED and self.round.questions
-            if not is_skip_with_questions:
+            if self._has_result_buttons and not is_skip_with_questions:
                 cells.append((label, partial(self._build_button_cell, outcome)))
-        if self.round.questions and self.round.visits_residents:
+        if self._has_result_buttons and self.round.questions and self.round.visits_residents:
             cells.append((self.round.met_label, self._build_contact_cell))
         return [Column(label, build_cell, exported=False) for label, build_cell in cells]
 
@@ -295,8 +460,26 @@ class RoundColumns:
         has_notes = bool(consequences & {Consequence.HELP, Consequence.FAULT})
 
         columns = self._list_target_columns()
-        columns += [self._build_question_column(question) for question in self.round.questions]
+        if self.table.is_joined:
+            titles = self.table.community_titles
+            community = Column(
+                gettext_lazy("社区"), lambda row: titles[row.stop.round.place_path], name="row_community"
+            )
+            columns.insert(1, replace(community, sort="round__place_path"))
+
+        columns += [self._build_question_column(question) for question in self.table.questions]
         if has_notes:
             columns.append(Column(gettext_lazy("说明"), self._build_note_cell))
-        columns.append(Column(gettext_lazy("结果"), self._build_state_cell))
-        return columns + self._list_button_columns()
+        if not self.table.is_free:
+            columns.append(Column(gettext_lazy("结果"), self._build_state_cell, sort="outcome"))
+        if self._has_contacts:
+            columns.append(self._build_column(HANDLER, lambda row: row.handler))
+            columns.append(self._build_column(CONTACT, self._build_last_contact_cell))
+        if not self.table.is_editable:
+            return columns
+
+        columns += self._list_button_columns()
+        if self.round.kind != Round.Kind.PAIRING:
+            new_column = Link(_("新增列"), reverse("rounds:column", args=[self.round.uuid]), "plus")
+            columns.append(Column(_("编辑"), self._build_edit_cell, exported=False, head_link=new_column))
+        return columns

@@ -23,6 +23,8 @@ from mulin.apps.rounds.models import Round, Stop
 from mulin.apps.rounds.queries.doors import group_stops_by_door
 from mulin.apps.rounds.queries.roll_values import load_roll_values
 from mulin.apps.rounds.queries.stops import RELATED, load_people_at_stops, load_progress
+from mulin.apps.rounds.rules.column_types import PHOTO
+from mulin.apps.rounds.rules.consequences import Consequence
 from mulin.apps.rounds.rules.progress import StopProgress
 from mulin.apps.rounds.rules.questions import DECLINED, UNCHANGED, RoundQuestion, translate_wording
 from mulin.core.exports.disclosure import Disclosure, render_printout
@@ -34,7 +36,6 @@ from mulin.core.places.queries import get_community_title
 from mulin.core.web.pages import Request
 
 PRINTED = gettext_noop("打印走访或电话名单")
-RUNG_KINDS = (Round.Kind.CALL, Round.Kind.WELFARE)  # the kinds of round in which residents are telephoned
 
 
 @dataclass(frozen=True)
@@ -78,7 +79,9 @@ def _list_printed_questions(answer_sheet: AnswerSheet, progress: StopProgress) -
         yield PrintedQuestion(label="", roll_text="", boxes=[_("联系上了"), _("无需上门")], has_line=False)
 
     for question in answer_sheet.questions:
-        if question.key in progress.latest_answers:
+        answer = progress.latest_answers.get(question.key)
+        is_settled = answer and Consequence.UNFINISHED not in question.list_consequences(answer.value)
+        if is_settled or question.kind == PHOTO:
             continue
 
         fact = answer_sheet.facts.get(question.fact)
@@ -95,26 +98,30 @@ def _list_printed_questions(answer_sheet: AnswerSheet, progress: StopProgress) -
         yield PrintedQuestion(question.title, roll_text, boxes, has_line=not options)
 
 
+def _may_be_rung(stop: Stop) -> bool:
+    return stop.way == Round.Way.CALL or stop.round.checks_safety
+
+
 def _build_printed_stops(
     stops: Sequence[Stop], people_by_stop: Mapping[int, Sequence[Person]], viewer: Viewer, now: datetime
 ) -> list[PrintedStop]:
     """Return the sheet's lines in walking order, with one line for all the stops that have the same target."""
     progress_by_stop = load_progress(stops)
     roll = load_roll_values(stops, viewer, now)
-    people_to_call = {stop.person for stop in stops if stop.person and stop.round.kind in RUNG_KINDS}
+    people_to_call = {stop.person for stop in stops if stop.person and _may_be_rung(stop)}
     facts_by_person = load_fact_values(people_to_call, [PHONE], viewer=viewer, now=now, purpose=PRINTED)
 
     lines_by_target: dict[object, PrintedStop] = {}
     for door_stops in group_stops_by_door(stops):
         for stop, answer_sheet in zip(door_stops, list_door_sheets(door_stops, roll), strict=True):
-            target = (stop.person_id, stop.place_id, stop.household_id)
+            target = (stop.person_id, stop.door_key, stop.household_id)
             if target not in lines_by_target:
                 stop_people = people_by_stop[stop.pk]
-                name = stop_people[0].name if stop_people else ""
+                name = stop_people[0].name if stop_people else stop.typed_name
                 person_facts = facts_by_person.get(stop.person_id, {}) if stop.person_id else {}
                 phone = str(person_facts.get(PHONE) or "")
                 met_label = stop.round.met_label if stop.round.questions and stop.round.visits_residents else ""
-                lines_by_target[target] = PrintedStop(stop.home.title, name, phone, met_label, questions=[])
+                lines_by_target[target] = PrintedStop(stop.door_title, name, phone, met_label, questions=[])
             lines_by_target[target].questions.extend(_list_printed_questions(answer_sheet, progress_by_stop[stop.pk]))
 
     return list(lines_by_target.values())
@@ -132,7 +139,7 @@ def render_sheet(request: Request, open_stops: QuerySet[Stop]) -> HttpResponse:
     context: dict[str, object] = {
         "lines": lines,
         "purposes": _("；").join(dict.fromkeys(round_.purpose_text for round_ in rounds)),
-        "due_on": min((round_.due_on for round_ in rounds), default=None),
+        "due_on": min((stop.due_on for stop in stops if stop.due_on), default=None),
     }
     if len({round_.place_path for round_ in rounds}) == 1:
         context["community"] = get_community_title(rounds[0].place_path)

@@ -1,113 +1,76 @@
-"""The page of one round: how far each grid has come, and the table in which answers are typed."""
+"""The page of one table (登记表): its rows, and what can be done with the table or with the chosen rows."""
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
-from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property, partial
-from typing import Any
+from typing import cast
 from uuid import UUID
 
 from django.contrib import messages
-from django.db.models import Count, Q, QuerySet, Value
+from django.db.models import QuerySet
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect
 from django.urls import reverse
 from django.utils import timezone
-from django.utils.http import urlencode
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
 from mulin.apps.rounds.actions.attempts import record_stop_met, record_stop_outcomes
 from mulin.apps.rounds.actions.corrections import withdraw_attempt
-from mulin.apps.rounds.desk.columns import MET, RoundColumns, name_outcomes
+from mulin.apps.rounds.actions.hand_outs import can_hand_out
+from mulin.apps.rounds.desk.cards import list_cards
+from mulin.apps.rounds.desk.column_menus import build_unhide_action, serve_column_menu
+from mulin.apps.rounds.desk.columns import MET, RoundColumns, iter_named_people, name_outcomes
+from mulin.apps.rounds.desk.counts import CountStrip
+from mulin.apps.rounds.desk.doubts import build_review_action
+from mulin.apps.rounds.desk.hand_outs import build_hand_back_action, build_hand_out_action, redirect_to_walk
+from mulin.apps.rounds.desk.matching import build_match_action
+from mulin.apps.rounds.desk.printed_list import render_printed_list
 from mulin.apps.rounds.desk.printing import render_sheet
 from mulin.apps.rounds.desk.round_actions import build_round_actions
 from mulin.apps.rounds.desk.rounds import TITLE
+from mulin.apps.rounds.desk.row_changes import describe_row_changes, list_row_changes
+from mulin.apps.rounds.desk.table_query import MENU, STATES, TableQuery
 from mulin.apps.rounds.forms.door import VisitForm
 from mulin.apps.rounds.forms.rounds import StopOutcomeForm
 from mulin.apps.rounds.models import ROUND_PERMISSION, Round, Stop
-from mulin.apps.rounds.policies import PAPER, RESULTS
 from mulin.apps.rounds.queries.doors import read_channel, read_day
-from mulin.apps.rounds.queries.stops import list_stops_left_since, load_people_at_stops, select_stops
+from mulin.apps.rounds.queries.targets import describe_rule
 from mulin.core import gate, parsing
-from mulin.core.access.grid_workers import get_grid_worker_names
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure
 from mulin.core.i18n.language import format_short_date
-from mulin.core.places.grid_filters import GridListing
-from mulin.core.places.grids import NO_GRID, get_grid_title
-from mulin.core.places.list_filters import build_door_search
+from mulin.core.people.journal.announcing import gather_edits
 from mulin.core.refusals import Refusal
-from mulin.core.web.charts import render_meter
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import (
     Action,
+    ActionSubject,
     BulkAction,
-    ChoiceFilter,
     Export,
     Link,
     Listing,
-    ListTab,
-    build_any_choice_filter,
+    redirect_for_empty_selection,
+    serve_action,
     serve_list,
 )
+from mulin.core.workbench.action_pages import Text, get_requested_action
+from mulin.core.workbench.cell_editing import SAVE_CELLS
+from mulin.core.workbench.columns import sort_rows
+from mulin.core.workbench.list_pages import MAX_ROWS_BESIDE_FORM
 from mulin.core.workbench.list_request import ListRequest
 
 EXPORTED = gettext_noop("导出走访或电话名单")
 HOMES = ["person__place", "place", "noted_place"]
-_ALL = ""  # in place of a state: all stops
-STATES = {
-    "open": Q(is_open=True),
-    "missed": Q(is_open=True, outcome__in=(Stop.Outcome.MISSED, Stop.Outcome.UNANSWERED)),
-    "done": Q(is_open=False),
-    "review": Q(has_conflict=True) | Q(receipt_count__gt=1),
-}
-
-
-@dataclass(frozen=True)
-class GridProgress:
-    """How far one grid has come. Grids stand in their own order, and are never ranked."""
-
-    title: str
-    done: int
-    total: int
-    url: str
-    is_current: bool
-
-    @property
-    def meter(self) -> str:
-        """The bar of the share that is done."""
-        return render_meter(100 * self.done // self.total, "meter--wide")
-
-
-def _list_states(*, is_open: bool, outcome: str, has_conflict: bool, receipt_count: int) -> list[str]:
-    """Return the states under which a stop is counted.
-
-    These are the keys of `STATES` whose filters match it, and `_ALL`, "tried" and "received" (a handout).
-    """
-    states = [_ALL, "open" if is_open else "done"]
-    # A stop without an outcome was never tried, so it has no answers and thus no conflict or receipt.
-    if not outcome:
-        return states
-
-    states.append("tried")
-    # A stop that was tried and is still open was either partly answered, or else MISSED or UNANSWERED.
-    if is_open and outcome != Stop.Outcome.PARTIAL:
-        states.append("missed")
-    if has_conflict or receipt_count > 1:
-        states.append("review")
-    if receipt_count > 0:
-        states.append("received")
-    return states
-
-
-def _list_exported_people(stops: QuerySet[Stop]) -> Iterator[UUID]:
-    for people in load_people_at_stops(list(stops)).values():
-        yield from (person.uuid for person in people)
+ROWS_PER_PAGE = 25
+TICK = "id"
+# These take the ticked rows, else the filtered ones, else all.
+AGAIN = "again"
+WALK = "walk"
+PRINT = "print"
+MATCH = "match"  # takes one ticked row, else all unmatched ones
 
 
 class RoundPage:
@@ -118,80 +81,28 @@ class RoundPage:
         self.viewer = request.viewer
         self.round = round_
         self.now = now
-        # The sheet of an earlier day also has those who have died or left since; a sheet to print does not.
-        paper_day = None if "print" in request.GET else read_day(request.GET)
-        self.left_since = list_stops_left_since(round_, paper_day) if paper_day else set[int]()
-        purpose = PAPER if self.left_since else RESULTS
-        self.stops = select_stops(self.viewer, purpose, left_since=self.left_since).filter(round=round_)
-        self.grids = GridListing(request, ROUND_PERMISSION, "path")
-        self.grids.grids = [grid for grid in self.grids.grids if grid.place_path == round_.place_path]
-        # The parameters that the page's own links pass on.
-        self.kept_query = {name: request.GET[name] for name in ("grid", "day", "how") if request.GET.get(name)}
+        self.table = TableQuery(request, round_, now)
+        self.stops = self.table.stops
+        self.columns = RoundColumns(self.table)
+        self.action_name = get_requested_action(request)
 
-    @cached_property
-    def _listed_grid_values(self) -> dict[int, str]:
-        return {grid.pk: str(grid.uuid) for grid in self.grids.grids}
+    def describe_terms(self) -> str:
+        """Return whom the table lists, what for, and until when."""
+        round_ = self.round
+        parts = []
+        if self.table.is_joined:
+            parts.append(_("各社区汇总，仅含各表共有的列"))
+        elif rule := describe_rule(round_, self.viewer, self.now):
+            parts.append(_("名单：%(rule)s") % {"rule": rule})
 
-    def _find_grid_value(self, path: str) -> str:
-        """Return the grid filter's value for a stop: its grid's uuid, or `NO_GRID` if it is in no listed grid."""
-        grid = self.grids.map.find_grid(path) if path else None
-        return self._listed_grid_values.get(grid.pk, NO_GRID) if grid else NO_GRID
-
-    @cached_property
-    def counts_by_grid(self) -> dict[str, Counter[str]]:
-        """The number of stops in each state, for each value of the grid filter."""
-        # The database counts the stops that agree in these columns. A stop's path is needed only to find its grid,
-        # so without grids a constant takes its place, and far fewer groups come back.
-        path_column = "path" if self.grids.grids else Value("")
-        columns: Any = (path_column, "is_open", "outcome", "has_conflict", "receipt_count")
-        stop_groups = self.stops.values_list(*columns).annotate(stop_count=Count("pk"))
-
-        counts = defaultdict[str, Counter[str]](Counter)
-        for path, is_open, outcome, has_conflict, receipt_count, stop_count in stop_groups:
-            grid_counts = counts[self._find_grid_value(path)]
-            states = _list_states(
-                is_open=is_open, outcome=outcome, has_conflict=has_conflict, receipt_count=receipt_count
-            )
-            for state in states:
-                grid_counts[state] += stop_count
-        return counts
-
-    def count_stops(self, grid_values: Sequence[str] = ()) -> Counter[str]:
-        """Return the number of stops in each state, in some grids or in all."""
-        total = Counter[str]()
-        for grid_value, grid_counts in self.counts_by_grid.items():
-            if not grid_values or grid_value in grid_values:
-                total += grid_counts
-        return total
-
-    def _build_url(self, **changes: str) -> str:
-        parameters = {name: value for name, value in (self.kept_query | changes).items() if value}
-        return f"?{urlencode(parameters)}"
-
-    def list_grid_progress(self) -> list[GridProgress]:
-        """Return the progress of each grid that has stops, unless there is only one."""
-        workers = get_grid_worker_names(self.grids.grids, to_local_date(self.now))
-        titles = {}
-        for grid in self.grids.grids:
-            title_parts = (get_grid_title(grid), workers.get(grid.pk))
-            titles[str(grid.uuid)] = " · ".join(part for part in title_parts if part)
-        titles[NO_GRID] = _("未划入网格")
-
-        progress = []
-        for grid_value, title in titles.items():
-            if grid_counts := self.counts_by_grid.get(grid_value):
-                is_current = self.request.GET.getlist("grid") == [grid_value]
-                url = self._build_url(grid="" if is_current else grid_value)  # the current one's link clears the filter
-                progress.append(GridProgress(title, grid_counts["done"], grid_counts[_ALL], url, is_current))
-        return progress if len(progress) > 1 else []
-
-    def _describe_progress(self) -> str:
-        counts = self.count_stops()
-        values = {"done": counts["done"], "total": counts[_ALL], "unit": self.round.get_target_display()}
-        parts = [self.round.get_kind_display(), _("已完成 %(done)s / %(total)s %(unit)s") % values]
-        if self.round.kind == Round.Kind.HANDOUT:
-            parts.append(_("已领取 %(n)s") % {"n": counts["received"]})
-        return " · ".join([*parts, _("%(day)s截止") % {"day": format_short_date(self.round.due_on)}])
+        parts.append(_("用途：%(purpose)s") % {"purpose": round_.purpose_text})
+        if round_.due_on:
+            parts.append(_("%(day)s截止") % {"day": format_short_date(round_.due_on)})
+        if round_.keep_until:
+            parts.append(_("保存至 %(day)s") % {"day": format_short_date(round_.keep_until)})
+        else:
+            parts.append(_("结束后保存 %(n)s 个月") % {"n": round_.keep_months})
+        return " · ".join(parts)
 
     def _build_bulk_action(self, stops: list[Stop]) -> Action:
         query = self.request.GET
@@ -208,79 +119,148 @@ class RoundPage:
             note=_("已完成的对象不受影响。"),
         )
 
-    def _list_next_steps(self) -> list[Link]:
-        """Return the links to what remains to be done, in the order of the work."""
-        if self.round.kind == Round.Kind.PAIRING:
-            return [Link(_("结对方案"), reverse("care:runs"), "hand-heart")]
+    def _build_actions(self) -> dict[str, Action]:
+        """Return the actions on the whole table; the script's requests for cells and rows need none."""
+        if self.table.is_joined or self.action_name in {SAVE_CELLS, "keys", "rows"}:
+            return {}
 
-        steps = []
-        if not self.round.closed_at and self.count_stops()["open"]:
-            doors_url = reverse("rounds:doors", query={**self.kept_query, "round": self.round.uuid})
-            steps.append(Link(_("开始上门"), doors_url, "door-open"))
-        if self.round.form_url:
-            steps.append(Link(_("导出上级表格"), self.round.form_url, "download"))
-        return steps
+        arguments = (self.round, self.viewer, self.now)
+        totals = self.table.totals
+        return {
+            "review": build_review_action(*arguments),
+            MATCH: build_match_action(*arguments),
+            "unhide": build_unhide_action(self.table),
+            "hand_back": build_hand_back_action(*arguments),
+            **build_round_actions(*arguments, waiting=totals["open"], tried=totals["tried"]),
+        }
 
-    def build_listing(self) -> Listing:
-        """Return the table."""
-        columns = RoundColumns(self.request, self.round, self.now, self.left_since)
-        total_counts = self.count_stops()
-        chosen_grids = [value for value in self.request.GET.getlist("grid") if value]
-        counts = self.count_stops(chosen_grids)
-        state_labels = {"open": _("待完成"), "missed": _("未联系上"), "done": _("已完成"), "review": _("待核实")}
-        tab_labels = {_ALL: _("全部"), **state_labels}
-        if not counts["review"]:
-            del tab_labels["review"]
-        tabs = [ListTab(label, self._build_url(state=state), counts[state]) for state, label in tab_labels.items()]
-
-        next_steps = self._list_next_steps()
-        stops = self.stops.select_related(*HOMES).defer(*(f"{home}__shape" for home in HOMES))
+    @cached_property
+    def listing(self) -> Listing:
+        """The table."""
+        table = self.table
+        takes_results = not table.is_joined and not table.is_free
+        offers_results = takes_results and (table.is_editable or self.request.method == "POST")
+        stops = table.order_stops().select_related(*HOMES).defer(*(f"{home}__shape" for home in HOMES))
         return Listing(
             title=self.round.title,
-            subtitle=self._describe_progress(),
             parent=Link(TITLE, reverse("rounds:list")),
-            rows=stops.order_by("pk"),
-            prepare=columns.build_rows,
-            views=tabs,
-            filters=[
-                build_door_search(_("姓名或门牌"), ["person__name"], doors=HOMES),
-                ChoiceFilter(
-                    "state", _("状态"), state_labels.items(), apply=build_any_choice_filter(lambda state: STATES[state])
-                ),
-                self.grids.build_filter(counts=False),
-            ],
-            columns=columns.list_columns(),
+            rows=stops,
+            prepare=self.columns.build_rows,
+            filters=table.filters,
+            columns=self.columns.list_columns(),
             key="uuid",
-            bulk={"note": BulkAction(_("登记结果"), self._build_bulk_action, icon="check")},
-            actions=build_round_actions(
-                self.round, self.viewer, self.now, waiting=total_counts["open"], tried=total_counts["tried"]
-            ),
-            primary=next_steps[0] if next_steps else "",
-            links=next_steps[1:],
-            export=Export(lambda stops: Disclosure(_list_exported_people(stops), "dealings", EXPORTED)),
-            empty=_("名单中的居民均已不在此居住。"),
+            bulk={"note": BulkAction(_("登记结果"), self._build_bulk_action, icon="check")} if offers_results else {},
+            actions=self._build_actions(),
+            export=Export(lambda stops: Disclosure(iter_named_people(stops), "dealings", EXPORTED)),
+            per_page=ROWS_PER_PAGE,
+            toolbar="rounds/table_tools.html",
         )
 
-    def build_context(self, listing: Listing) -> dict[str, object]:
-        """Return what stands above the table."""
-        round_ = self.round
-        menu = [(f"?do={name}", action.label) for name, action in listing.actions.items() if action.offered]
-        # Both links go right after the first action.
-        if round_.takes_replies or round_.link_code:
-            menu.insert(1, (reverse("rounds:link", args=[round_.uuid]), _("请居民自填")))
-        if round_.kind != Round.Kind.FORM:
-            menu.insert(1, (reverse("rounds:new", args=[round_.kind], query={"repeat": round_.uuid}), _("发起新一轮")))
+    @property
+    def takes_contacts(self) -> bool:
+        """Whether the rows can be visited or handed out again."""
+        return self.table.is_editable and can_hand_out(self.round)
 
-        replies = list(round_.replies.order_by("-needs_help", "pk").values_list("uuid", flat=True))
+    @cached_property
+    def next_step(self) -> str:
+        """The name of the page's one filled button."""
+        totals = self.table.totals
+        if self.table.is_free or not totals["all"]:
+            return "add"
+        if self.round.form_url and not totals["open"]:
+            return "form"
+        is_walking = self.round.way == Round.Way.VISIT and totals["waiting"]
+        return WALK if is_walking else AGAIN
+
+    @property
+    def add_url(self) -> str:
+        """The address of 新增一行, or "" if no row can be added."""
+        if not self.table.is_editable:
+            return ""
+        return reverse("rounds:row", args=[self.round.uuid]) if self.table.is_free else "?do=add"
+
+    def list_menu(self) -> list[tuple[str, Text]]:
+        """Return the entries of 更多操作, each after its address."""
+        round_ = self.round
+        table = self.table
+        menu: list[tuple[str, Text]] = [(table.build_url({"save": "csv", "as_shown": "1"}), _("导出 CSV"))]
+        if table.is_joined:
+            return menu
+
+        if table.is_editable and round_.kind != Round.Kind.PAIRING:
+            menu.append((reverse("rounds:column", args=[round_.uuid]), _("新增列")))
+            menu.append((reverse("rounds:import", query={"round": round_.uuid}), _("用 Excel 更新本表")))
+        if self.takes_contacts:
+            menu.append((table.build_url({"paper": "1"}), _("补录以往的上门单")))
+        if round_.takes_replies or round_.link_code:
+            menu.append((reverse("rounds:link", args=[round_.uuid]), _("请居民自填")))
+        if round_.kind != Round.Kind.FORM:
+            menu.append((reverse("rounds:new", args=[round_.kind], query={"repeat": round_.uuid}), _("复制为新表")))
+        if not table.is_free:
+            menu.append(("?changes=1", _("名单变动")))
+
+        actions = self.listing.actions
+        offered_names = [name for name, action in actions.items() if action.offered and name != "add"]
+        return menu + [(table.build_url({"do": name}), actions[name].label) for name in offered_names]
+
+    def build_context(self) -> dict[str, object]:
+        """Return what stands around the table; nothing is looked up until a template uses it."""
+        query = self.request.GET
+        is_typing_paper = self.takes_contacts and any(query.get(name) for name in ("paper", "day", "how"))
+        paper_values = {"day": self.table.paper_day, "how": read_channel(query)}
         return {
-            "round": round_,
-            "count": self.count_stops(),
-            "menu": menu,
-            "grids": self.list_grid_progress(),
-            "replies": replies,
-            "paper_day": read_day(self.request.GET),
-            "paper_form": VisitForm(initial={"day": read_day(self.request.GET), "how": read_channel(self.request.GET)}),
+            "round": self.round,
+            "round_page": self,
+            "table": self.table,
+            "strip": CountStrip(self.table),
+            "list_cards": partial(list_cards, self.columns),
+            "describe_changes": partial(describe_row_changes, self.round, self.viewer, self.now),
+            "replies": self.round.replies.order_by("-needs_help", "pk").values_list("uuid", flat=True),
+            "paper_form": VisitForm(initial=paper_values) if is_typing_paper else None,
         }
+
+    def _serve_rows_action(self, list_request: ListRequest, stops: QuerySet[Stop], action: Action) -> HttpResponse:
+        subject = ActionSubject(
+            title=self.round.title,
+            url=list_request.build_url(),
+            parent=self.listing.parent,
+            facts="workbench/ticked.html",
+            context=lambda: {
+                "table_rows": list_request.build_rows(stops[:MAX_ROWS_BESIDE_FORM]),
+                "ticked_count": stops.count(),
+            },
+        )
+        return serve_action(self.request, subject, action, self.action_name)
+
+    def serve_chosen_rows(self) -> HttpResponse:
+        """Print, walk, match or hand out the ticked rows, else the filtered ones, else all."""
+        request = self.request
+        list_request = ListRequest(request, self.listing)
+        has_ticks = TICK in request.GET
+        if has_ticks:  # a ticked row counts even if an edit has since taken it out of the filter
+            rows = list_request.filter_selected_rows(self.listing.rows)
+            rows = sort_rows(rows, list_request.order) if list_request.order else rows
+        else:
+            rows = list_request.select_rows(self.listing.rows)
+        stops = cast("QuerySet[Stop]", rows)
+
+        if PRINT in request.GET and not self.table.is_free:
+            return render_sheet(request, stops.filter(STATES["open"] | STATES["waiting"]))
+        if not stops.exists():
+            return redirect_for_empty_selection(request, TICK)
+        if self.action_name == PRINT:
+            return render_printed_list(self.table, list_request, stops)
+        if self.table.is_joined or self.table.is_free:
+            raise Http404
+
+        if self.action_name == WALK:
+            is_chosen = has_ticks or list_request.selects_all_pages or list_request.chips
+            return redirect_to_walk(request, self.round, stops if is_chosen else None)
+        if self.action_name == MATCH:
+            action = build_match_action(self.round, self.viewer, self.now, stops[0])
+        else:
+            action = build_hand_out_action(self.round, stops, self.viewer, self.now)
+        return self._serve_rows_action(list_request, stops, action)
 
     def submit_outcome(self) -> HttpResponse:
         """Note the result that a row's button names, or with an empty one take the row's last result back."""
@@ -296,9 +276,7 @@ class RoundPage:
         else:
             with refusal_as_message(request, messages.WARNING):
                 result = self._record_outcome(stop, outcome) if outcome else self._withdraw_last_attempt(stop)
-                messages.success(
-                    request, _("%(act)s：%(subject)s") % {"act": stop.person or stop.home, "subject": result}
-                )
+                messages.success(request, _("%(act)s：%(subject)s") % {"act": stop.title, "subject": result})
         return redirect(f"{request.path}?{query.urlencode()}".removesuffix("?"))
 
     def _withdraw_last_attempt(self, stop: Stop) -> str:
@@ -339,6 +317,7 @@ class RoundPage:
 
 
 @declare_page_access(verb=ROUND_PERMISSION, post=True)
+@gather_edits()
 def show_round(request: Request, uuid: UUID) -> HttpResponse:
     """Show a round's table or its sheet for printing, or serve one of its actions."""
     round_ = gate.get_visible_or_404(Round.objects.all(), request.viewer, "read", uuid=uuid)
@@ -347,9 +326,13 @@ def show_round(request: Request, uuid: UUID) -> HttpResponse:
         return page.submit_outcome()
     if "assess" in request.GET:
         return page.redirect_to_assessment()
+    if "changes" in request.GET:
+        return list_row_changes(request, round_)
+    if MENU in request.GET:
+        return serve_column_menu(page.table)
 
-    listing = page.build_listing()
-    if "print" in request.GET:
-        open_stops: Any = ListRequest(request, listing).select_rows(page.stops.filter(STATES["open"]))
-        return render_sheet(request, open_stops)
-    return serve_list(request, listing, "rounds/round.html", page.build_context(listing))
+    is_door_sheet = PRINT in request.GET and not page.table.is_free
+    is_match_of_row = page.action_name == MATCH and TICK in request.GET
+    if is_door_sheet or is_match_of_row or page.action_name in {AGAIN, WALK, PRINT}:
+        return page.serve_chosen_rows()
+    return serve_list(request, page.listing, "rounds/round.html", page.build_context())

@@ -12,6 +12,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.models import Answer, Round, Stop
 from mulin.apps.rounds.queries.stops import PURPOSE
+from mulin.apps.rounds.rules.column_types import PHOTO, YES_NO
 from mulin.apps.rounds.rules.option_lists import SEPARATOR
 from mulin.apps.rounds.rules.questions import DECLINED_OR_UNSURE, NOTHING, RoundQuestion, translate_wording
 from mulin.core.gate import Viewer
@@ -60,7 +61,7 @@ def describe_value(question: RoundQuestion, fact: Fact | None, value: str) -> st
     if question.kind == MANY:
         return SEPARATOR.join(map(translate_wording, value.split(SEPARATOR)))
     is_declined_or_unsure = value in DECLINED_OR_UNSURE
-    may_be_built_in_wording = question.kind == ONE or question.fact or is_declined_or_unsure
+    may_be_built_in_wording = question.kind in {ONE, YES_NO, PHOTO} or question.fact or is_declined_or_unsure
     return translate_wording(value) if may_be_built_in_wording else value
 
 
@@ -102,7 +103,7 @@ class RollValues:
         rather than the answer. It shows the answer only where the roll cannot hold it, or is now another community's.
         """
         value = answer.value if answer else ""
-        if question.fact not in self.facts or stop.has_moved_away:
+        if question.fact not in self.facts or stop.has_moved_away or stop.is_unmatched:
             return value
 
         is_declined_or_unsure = value in DECLINED_OR_UNSURE
@@ -160,13 +161,17 @@ def read_roll_text(stop: Stop, fact: Fact, viewer: Viewer, now: datetime) -> str
     return format_fact_text(values[stop.person.pk].get(fact.key))
 
 
-def load_roll_values(stops: Sequence[Stop], viewer: Viewer, now: datetime, *, log: bool = True) -> RollValues:
-    """Load the roll's values of the facts that these stops ask for.
+def load_roll_values(
+    stops: Sequence[Stop], viewer: Viewer, now: datetime, *, log: bool = True, questions: Iterable[RoundQuestion] = ()
+) -> RollValues:
+    """Load the roll's values of the facts that these stops ask for, or only those of some `questions`.
 
     Reading a sensitive fact is recorded in the person's access log, unless `log` is False.
     """
-    stops_with_facts = [stop for stop in stops if any(question.fact for question in stop.round.questions)]
-    facts = get_asked_facts(question for stop in stops_with_facts for question in stop.round.questions)
+    rounds = {stop.round for stop in stops}
+    rounds_with_facts = {round_ for round_ in rounds if any(question.fact for question in round_.questions)}
+    stops_with_facts = [stop for stop in stops if stop.round in rounds_with_facts]
+    facts = get_asked_facts(questions or (question for round_ in rounds for question in round_.questions))
 
     # A stop's target is either a person or a place, so no stop is in both dictionaries.
     person_texts = _load_person_texts(stops_with_facts, facts, viewer, now, log=log)

@@ -1,0 +1,177 @@
+"""A column as something to sort, filter and count by, and its parameters in the table's address."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field
+from datetime import date
+from decimal import Decimal
+from functools import cached_property
+from typing import Any
+from uuid import UUID
+
+from django import forms
+from django.db.models import Q, QuerySet
+from django.utils.translation import gettext as _
+
+from mulin.apps.rounds.models import Stop
+from mulin.apps.rounds.queries.cells import PERSON_MARK, RANGE_TYPES, Cells, ValueCounts
+from mulin.apps.rounds.rules.column_types import DATE, NUMBER_LIMIT, NUMBER_SCALE, PERSON
+from mulin.apps.rounds.rules.questions import DECLINED, DECLINED_OR_UNSURE, RoundQuestion, translate_wording
+from mulin.core import parsing
+from mulin.core.forms.fields import DayField
+from mulin.core.people.facts.criteria import describe_range
+from mulin.core.questions import MANY, TEXT
+from mulin.core.records.search import contains_all_search_words
+from mulin.core.workbench.action_pages import Text
+from mulin.core.workbench.filters import LONGEST_SEARCH, FieldsFilter
+
+# in an address, in place of a value
+BLANK = "(blank)"
+FILLED = "(filled)"
+
+
+class _ValuesField(forms.MultipleChoiceField):
+    """The values that a column is filtered by; a text column can hold any."""
+
+    def valid_value(self, value: str) -> bool:
+        """Accept every text that a cell could hold, except a declined answer."""
+        return value != DECLINED and "\x00" not in value
+
+
+def _to_number(bound: date | Decimal | int) -> int:
+    return bound.toordinal() if isinstance(bound, date) else int(bound * NUMBER_SCALE)
+
+
+@dataclass(frozen=True)
+class Facet:
+    """A column of one of the column types (`kind`). Its cells are built only if a request uses them.
+
+    Unless it `lists_values`, its count only tells filled cells from blank ones. `choices` has labels by value.
+    """
+
+    key: str
+    label: Text
+    build_cells: Callable[[], Cells]
+    kind: str = TEXT
+    choices: Mapping[str, Text] = field(default_factory=dict)
+    lists_values: bool = True
+    question: RoundQuestion | None = None
+
+    @cached_property
+    def cells(self) -> Cells:
+        """The column's cells."""
+        return self.build_cells()
+
+    @property
+    def sort(self) -> str:
+        """The name of the column's order, in the address and in the query."""
+        return "by_" + re.sub(r"[\W_]+", "_", self.key)
+
+    @property
+    def values_parameter(self) -> str:
+        """The parameter that holds the ticked values."""
+        return f"is.{self.key}"
+
+    @property
+    def parameters(self) -> list[str]:
+        """All parameters of the column's filter."""
+        return [f"{prefix}.{self.key}" for prefix in ("is", "has", "from", "to")]
+
+    def find_person_uuid(self, value: str) -> UUID | None:
+        """Return the resident whom a counted value names."""
+        return parsing.parse_uuid(value.rpartition(PERSON_MARK)[2]) if self.kind == PERSON else None
+
+    def describe_value(self, value: str) -> str:
+        """Return a counted value in the reader's language."""
+        labels = {BLANK: _("未填写"), FILLED: _("已填写"), **self.choices}
+        if value in labels:
+            return str(labels[value])
+        if self.find_person_uuid(value):
+            return value.rpartition(PERSON_MARK)[0]
+        return translate_wording(value) if value in DECLINED_OR_UNSURE else value
+
+    def _list_counted_values(self, value: str) -> Sequence[str]:
+        """Return the values under which a cell is counted."""
+        if not value:
+            return [BLANK]
+        if value in DECLINED_OR_UNSURE:
+            return [value]
+        if self.kind == MANY and self.question:
+            return self.question.list_chosen_options(value) or [value]
+        return [value if self.lists_values else FILLED]
+
+    def count_rows(self, stops: QuerySet[Stop]) -> ValueCounts:
+        """Count rows by round and value; one with several options counts under each."""
+        counts: ValueCounts = Counter()
+        for (round_id, value), row_count in self.cells.count_values(stops).items():
+            for counted_value in self._list_counted_values(value):
+                counts[round_id, counted_value] += row_count
+        return counts
+
+    def match_words(self, words: str) -> Q:
+        """Return a `Q` for the rows whose cell shows all these words."""
+        if not self.choices:
+            return self.cells.match_words(words)
+
+        values = [value for value, label in self.choices.items() if contains_all_search_words(words, [str(label)])]
+        return self.cells.match_values([value for value in values if value != DECLINED])
+
+    def _match_ticked(self, stops: QuerySet[Stop], ticked: list[str]) -> Q:
+        values = {"" if value == BLANK else value for value in ticked}
+        if self.kind == MANY:
+            stored_values = {value for _round_id, value in self.cells.count_values(stops)}
+            values = {value for value in stored_values if set(ticked) & set(self._list_counted_values(value))}
+
+        is_ticked = self.cells.match_values(values)
+        if FILLED in ticked:
+            is_ticked |= ~self.cells.match_values(["", *DECLINED_OR_UNSURE])
+        return is_ticked
+
+    def _build_bound_field(self, label: str) -> forms.Field:
+        if self.kind == DATE:
+            return DayField(label=label, required=False)
+        return forms.DecimalField(
+            label=label, required=False, min_value=-NUMBER_LIMIT, max_value=NUMBER_LIMIT, decimal_places=4
+        )
+
+    def _build_fields(self) -> dict[str, forms.Field]:
+        values_name, words_name, low_name, high_name = self.parameters
+        errors = {"invalid_choice": _("不能按此项筛选。")}
+        fields: dict[str, forms.Field] = {values_name: _ValuesField(required=False, error_messages=errors)}
+        if self.kind in RANGE_TYPES:
+            fields[low_name] = self._build_bound_field(_("从"))
+            fields[high_name] = self._build_bound_field(_("到"))
+        elif not self.choices:
+            fields[words_name] = forms.CharField(label=_("包含文字"), max_length=LONGEST_SEARCH, required=False)
+        return fields
+
+    def _filter_rows(self, stops: QuerySet[Stop], settings: dict[str, Any]) -> QuerySet[Stop]:
+        ticked, words, low, high = map(settings.get, self.parameters)
+        if ticked:
+            stops = stops.filter(self._match_ticked(stops, ticked))
+        if words:
+            stops = stops.filter(self.match_words(words))
+        if low is None and high is None:
+            return stops
+
+        lowest = _to_number(-NUMBER_LIMIT if low is None else low)
+        highest = _to_number(NUMBER_LIMIT if high is None else high)
+        return stops.filter(self.cells.match_range(lowest, highest))
+
+    def _describe_settings(self, settings: dict[str, Any]) -> str:
+        ticked, words, low, high = map(settings.get, self.parameters)
+        parts = [_("、").join(map(self.describe_value, ticked or ())), words]
+        if low is not None or high is not None:
+            parts.append(describe_range((low, high)))
+        return _("；").join(filter(None, parts))
+
+    @cached_property
+    def filter(self) -> FieldsFilter:
+        """The column's filter: by values, and by words or a range."""
+        *_others, low_name, high_name = self.parameters
+        return FieldsFilter(
+            self.label, self._build_fields, self._describe_settings, self._filter_rows, bounds=(low_name, high_name)
+        )

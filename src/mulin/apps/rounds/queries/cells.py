@@ -1,0 +1,153 @@
+"""Sorting, filtering and counting a table's rows by the cells of one column.
+
+A blank cell's value is "". Whoever declined to answer is counted, but no search or order singles her out.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Collection, Mapping
+from dataclasses import dataclass
+from functools import cached_property
+from typing import Any
+
+from django.db.models import Case, Count, Exists, OuterRef, Q, QuerySet, Subquery, Sum, TextField, Value, When
+from django.db.models.functions import Cast, Coalesce, Concat, NullIf, StrIndex
+from django.db.models.lookups import In, Range
+
+from mulin.apps.rounds.models import Answer, Stop
+from mulin.apps.rounds.rules.column_types import DATE, MONEY, PERSON, YES_NO
+from mulin.apps.rounds.rules.questions import DECLINED, RoundQuestion
+from mulin.core.db.natural_order import pad_numbers
+from mulin.core.questions import NUMBER, ONE
+from mulin.core.records.search import build_column_search_filter, contains_all_search_words
+
+NO_ROWS = Q(pk__in=[])
+RANGE_TYPES = (NUMBER, MONEY, DATE)
+PERSON_MARK = "#"  # between a name and the resident's uuid, which keeps namesakes apart in a count
+
+ValueCounts = Counter[tuple[int, str]]  # by the key of the round and the value
+
+
+def blank_if_null(expression: Any) -> Coalesce:
+    """Return an expression's text, with "" in place of NULL."""
+    return Coalesce(expression, Value(""), output_field=TextField())
+
+
+@dataclass(frozen=True)
+class StoredCells:
+    """Cells that the database can read: `value` and `order` are expressions on a stop.
+
+    The `order` of numbers, amounts and dates is their `Answer.number`.
+    """
+
+    value: Any
+    order: Any
+    match_words: Callable[[str], Q] = lambda _words: NO_ROWS
+
+    def match_values(self, values: Collection[str]) -> Q:
+        """Return a `Q` for the rows that hold one of these values."""
+        return Q(In(self.value, list(values))) if values else NO_ROWS
+
+    def match_range(self, low: int, high: int) -> Q:
+        """Return a `Q` for the rows whose number lies between two others, or is one of them."""
+        return Q(Range(self.order, (low, high)))
+
+    def count_values(self, stops: QuerySet[Stop]) -> ValueCounts:
+        """Count the rows that hold each value."""
+        groups = stops.order_by().values("round", counted=self.value).annotate(row_count=Count("pk"))
+        return Counter({(group["round"], group["counted"]): group["row_count"] for group in groups})
+
+
+@dataclass(frozen=True)
+class ComputedCells:
+    """Cells that are computed, decrypted or masked before they are shown; the database gets the keys of their rows.
+
+    `load` returns the whole table's values by stop, in a fixed number of queries.
+    """
+
+    load: Callable[[], Mapping[int, str]]
+    compute_number: Callable[[str], int | None] = lambda _value: None
+
+    @cached_property
+    def _values(self) -> Mapping[int, str]:
+        return self.load()
+
+    def _match(self, is_wanted: Callable[[str], bool]) -> Q:
+        wanted_values = set(filter(is_wanted, set(self._values.values())))
+        return Q(pk__in=[stop_id for stop_id, value in self._values.items() if value in wanted_values])
+
+    @property
+    def order(self) -> NullIf:
+        """A row's place in the text of all sorted keys, which is far cheaper than a `When` for each row."""
+        ranks = {
+            stop_id: (self.compute_number(value) or 0, pad_numbers(value), stop_id)
+            for stop_id, value in self._values.items()
+            if value not in {"", DECLINED}
+        }
+        sorted_keys = "".join(f"({stop_id})" for stop_id in sorted(ranks, key=ranks.__getitem__))
+        own_key = Concat(Value("("), Cast("pk", TextField()), Value(")"), output_field=TextField())
+        return NullIf(StrIndex(Value(sorted_keys), own_key), 0)
+
+    def match_words(self, words: str) -> Q:
+        """Return a `Q` for the rows whose value has all these words."""
+        return self._match(lambda value: value != DECLINED and contains_all_search_words(words, [value]))
+
+    def match_values(self, values: Collection[str]) -> Q:
+        """Return a `Q` for the rows that hold one of these values."""
+        return self._match(lambda value: value in values)
+
+    def match_range(self, low: int, high: int) -> Q:
+        """Return a `Q` for the rows whose number lies between two others, or is one of them."""
+
+        def is_in_range(value: str) -> bool:
+            number = self.compute_number(value)
+            return number is not None and low <= number <= high
+
+        return self._match(is_in_range)
+
+    def count_values(self, stops: QuerySet[Stop]) -> ValueCounts:
+        """Count the rows that hold each value."""
+        keys = stops.order_by().values_list("round", "pk")
+        return Counter((round_id, self._values.get(stop_id, "")) for round_id, stop_id in keys)
+
+
+Cells = StoredCells | ComputedCells
+
+
+def read_shown_answer(question: RoundQuestion, column: Any = "value") -> Subquery:
+    """Return an expression for a column of the answer that a row's cell shows."""
+    return Subquery(Answer.objects.filter(shown_in=OuterRef("pk"), question=question.key).values_list(column)[:1])
+
+
+def match_answer_words(keys: Collection[str], words: str) -> Q:
+    """Return a `Q` for the rows in which the answer to one of these questions has all the words."""
+    answers = Answer.objects.filter(shown_in=OuterRef("pk"), question__in=keys).exclude(value=DECLINED)
+    return Q(Exists(answers.filter(build_column_search_filter(words, ["value", "note"]))))
+
+
+def order_by_text(value: Any) -> NullIf:
+    """Return the order of a text, in which declined answers stand among the blanks."""
+    filled_value = NullIf(value, Value(""), output_field=TextField())
+    return NullIf(filled_value, Value(DECLINED), output_field=TextField())
+
+
+def build_answer_cells(question: RoundQuestion) -> StoredCells:
+    """Return the cells of a column whose values stay in the table."""
+    value = read_shown_answer(question)
+    order: Any = order_by_text(value)
+    if question.kind in RANGE_TYPES:
+        order = read_shown_answer(question, "number")
+    elif question.kind in {ONE, YES_NO}:
+        ranks = [When(value=option, then=rank) for rank, option in enumerate(question.options) if option != DECLINED]
+        order = read_shown_answer(question, Case(*ranks)) if ranks else order
+    elif question.kind == PERSON:
+        marked_name = Concat("value", Value(PERSON_MARK), Cast("person__uuid", TextField()), output_field=TextField())
+        value = read_shown_answer(question, Case(When(person=None, then="value"), default=marked_name))
+    return StoredCells(blank_if_null(value), order, lambda words: match_answer_words([question.key], words))
+
+
+def sum_answers(stops: QuerySet[Stop], keys: Collection[str]) -> dict[str, int]:
+    """Return the sum of `Answer.number` in some rows for each of these questions, in one query."""
+    answers = Answer.objects.filter(shown_in__in=stops.order_by().values("pk"), question__in=keys)
+    return {key: int(total or 0) for key, total in answers.values_list("question").annotate(total=Sum("number"))}
