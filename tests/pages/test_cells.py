@@ -1,86 +1,204 @@
-"""The residents' list is corrected with the keyboard, without a page load."""
+"""The residents' list edits like a spreadsheet: 130 rows, of which the page brings 25. Rows are counted from 1."""
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 
 import pytest
 from django.utils import timezone
-from playwright.sync_api import Page, expect
+from playwright.sync_api import Locator, Page, expect
 from pytest_django.live_server_helper import LiveServer
 
 from mulin.core.gate import SYSTEM
-from mulin.core.people.actions import add_person
 from mulin.core.people.actions.marks import set_resident_column
-from mulin.core.people.models import Mark, Person
-from tests.pages import samples
+from mulin.core.people.models import Dwelling, Mark, Person
+from mulin.core.places.models import Place
+from tests.browsers import signed_in
 from tests.pages.checks import list_page_faults
+from tests.pages.installations import town
+from tests.pages.test_matter_workflow import read_cookies
 
-pytestmark = pytest.mark.browser
-NAMES = [f"亓{character}生" for character in "一七三九二五八六十四"]  # in the list's order
+__all__ = ["town"]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+LIST = "/desk/people/?age=80&cols=relation&cols=mark.contact&cols=mark.remark"
 
 
 @pytest.fixture
-def table(server: LiveServer, windows: Callable[..., Page]) -> Page:
-    home = Person.objects.get(name="王桂芳").place
-    Person.objects.filter(name__in=NAMES).delete()
-    for name in NAMES:
-        add_person(name=name, place=home, by=SYSTEM, now=timezone.now())
+def table(town: LiveServer, windows: Callable[..., Page]) -> Iterator[Page]:
+    """The list of the men 亓001 to 亓130, who share a flat."""
+    neighbour = Person.objects.get(name="王桂芳")
+    Person.objects.update(birth_year=2000, birth_date=None, sex="")
+    shared_facts = {name: getattr(neighbour, name) for name in ("place", "place_path", "household", "added_at")}
+    Person.objects.bulk_create(
+        Person(name=f"亓{row:03}", name_key=f"亓{row:03}", birth_year=1930, sex="male", **shared_facts)
+        for row in range(1, 131)
+    )
 
-    sample = next(sample for sample in samples.PAGES if sample.name == "people:edit")
-    page = windows(server, "m", cookies=sample.cookies(), width=1280)  # "m" is the standard text size
-    page.goto(f"{server.url}/desk/people/?q=亓&cols=relation&cols=mark.contact&cols=mark.remark")
-    return page
+    client = signed_in("gh-worker", "worker", Place.objects.get(code="GH"))
+    page = windows(town, "m", cookies=read_cookies(client), width=1280)  # "m" is the standard text size
+    page.context.grant_permissions(["clipboard-read", "clipboard-write"])
+    page.goto(town.url + LIST)
+    yield page
+    page.goto("about:blank")  # it would fetch its changed rows during the next test
 
 
-def read_column(kind: str) -> list[str]:
-    marks = Mark.objects.filter(person__name__in=NAMES, kind=kind).order_by("person__pk")
-    return list(marks.values_list("value", flat=True))
+def read_column(kind: str) -> dict[int, str]:
+    marks = Mark.objects.filter(person__name__startswith="亓", kind=kind)
+    return {int(name[1:]): value for name, value in marks.values_list("person__name", "value")}
 
 
-def open_first_cell(page: Page, column: str) -> None:
-    page.locator(f'td[data-column="{column}"] a').first.focus()
-    page.keyboard.press("Enter")
+def write_as_colleague(row: int, remark: str) -> None:
+    person = Person.objects.get(name=f"亓{row:03}")
+    set_resident_column(person=person, kind="remark", value=remark, by=SYSTEM, now=timezone.now())
+
+
+def find_cell(page: Page, row: int, column: str) -> Locator:
+    return page.locator(f'tr[aria-rowindex="{row + 1}"] td[data-column="{column}"]')
+
+
+def press(page: Page, *keys: str) -> None:
+    for key in keys:
+        page.keyboard.press(key)
+
+
+def type_values(page: Page, *values: str, key: str = "Enter") -> None:
+    for value in values:
+        page.keyboard.insert_text(value)
+        page.keyboard.press(key)
+
+
+def paste(page: Page, text: str) -> None:
+    page.evaluate("(text) => navigator.clipboard.writeText(text)", text)
+    page.keyboard.press("Control+v")
+
+
+def wait_for_status(page: Page, text: str) -> None:
+    expect(page.locator("[data-cells]")).to_contain_text(text, timeout=60_000)
 
 
 def test_thirty_cells_are_corrected_without_the_mouse_or_a_page_load(table: Page) -> None:
     table.evaluate("window.isFirstLoad = true")
-    open_first_cell(table, "relation")
+    rows = range(21, 31)  # across the end of the first page
+    find_cell(table, 21, "relation").locator("a").focus()
+    press(table, "Enter")
 
-    for index in range(10):
-        table.keyboard.press("End")  # chooses the last relation, "not_kin"
-        table.keyboard.press("Tab")
-        table.keyboard.insert_text(f"联系人{index}")
-        table.keyboard.press("Tab")
-        table.keyboard.insert_text(f"备注{index}")
-        table.keyboard.press("Tab")
+    for row in rows:
+        type_values(table, "非亲", f"联系人{row}", f"备注{row}", key="Tab")
 
-    expect(table.locator("[data-cells] [role=status]")).to_contain_text("备注9", timeout=60_000)
-    assert read_column("contact") == [f"联系人{index}" for index in range(10)]
-    assert read_column("remark") == [f"备注{index}" for index in range(10)]
-    assert Person.objects.filter(name__in=NAMES, relation="not_kin").count() == 10
+    wait_for_status(table, "备注30")
+    assert read_column("contact") == {row: f"联系人{row}" for row in rows}
+    assert read_column("remark") == {row: f"备注{row}" for row in rows}
+    assert Person.objects.filter(relation="not_kin").count() == 10
     assert table.evaluate("window.isFirstLoad")
 
-    table.keyboard.press("Control+z")
-    expect(table.locator("[data-cells] [role=status]")).to_contain_text("已撤销")
+    press(table, "Control+z")
+    wait_for_status(table, "已撤销")
     assert len(read_column("remark")) == 9
+
+    press(table, "Escape", "Tab", "Tab")
+    expect(table.get_by_role("button", name="撤销")).to_be_focused()
+
+
+def test_the_last_row_takes_chinese_input_and_is_not_overwritten_by_the_next_values(table: Page) -> None:
+    table.get_by_label("选择 亓002").check()
+    find_cell(table, 1, "mark.contact").click()
+    press(table, "Control+ArrowDown")
+
+    input_method = table.context.new_cdp_session(table)
+    input_method.send("Input.imeSetComposition", {"text": "zhang", "selectionStart": 5, "selectionEnd": 5})
+    expect(find_cell(table, 130, "mark.contact")).to_be_in_viewport()  # the row arrives while she is composing
+    input_method.send("Input.dispatchKeyEvent", {"type": "rawKeyDown", "key": "Enter", "windowsVirtualKeyCode": 229})
+    type_values(table, "张")
+    type_values(table, "多出的联系人", "多出的备注", key="Tab")
+
+    wait_for_status(table, "→ 张")
+    expect(table.get_by_role("alert")).to_contain_text("已到表格尽头")
+    expect(table.get_by_role("columnheader", name="备注")).to_be_in_viewport()
+    assert (read_column("contact"), read_column("remark")) == ({130: "张"}, {})
+
+    # The ticked row has left the document, and 批量修改 still gets it.
+    expect(table.get_by_label("选择 亓002")).to_have_count(0)
+    table.get_by_label("要修改的列").select_option("mark.remark")
+    table.get_by_role("button", name="批量修改").click()
+    table.locator("[name=value]").fill("楼道长")
+    table.get_by_role("button", name="保存").click()
+    table.wait_for_url(lambda url: url.endswith(LIST))
+    assert read_column("remark") == {2: "楼道长"}
+
+    find_cell(table, 2, "mark.remark").click()
+    with table.expect_navigation():
+        press(table, "Control+z")
+    assert read_column("remark") == {}
+
+
+def test_a_block_is_pasted_copied_and_undone_whole_or_refused_whole(table: Page) -> None:
+    write_as_colleague(27, "下一行")
+    find_cell(table, 25, "mark.contact").click()
+    paste(table, '韩冬\t007\r\n方敏\t"=说""好""\n再来"\r\n')
+    wait_for_status(table, "已保存：4 格")
+    assert read_column("remark") == {25: "007", 26: '=说"好" 再来', 27: "下一行"}  # a remark has one line
+
+    press(table, "Control+c")
+    assert table.evaluate("navigator.clipboard.readText()") == '韩冬\t007\r\n方敏\t=说"好" 再来\r\n'
+    press(table, "Control+z")
+    wait_for_status(table, "已撤销：4 格")
+
+    press(table, "Home")
+    refusals = {
+        "亓025\t\t韩冬\n亓027\t\t方敏": "第 26 行 亓026 姓名：此格不可修改，且与粘贴的“亓027”不同",
+        "亓025\t\t韩冬\n亓026\t邻居": "没有“邻居”这个选项",
+        "亓025\t\t韩冬\n亓026\t\t\t有高血压": "本次全部未保存。 第 26 行 亓026 备注：居民档案不得登记疾病诊断。",
+        "亓025\t\t韩冬\n" * 107: "有 107 行，从所选位置起只有 106 行",
+        "亓025\t\t韩冬\n" * 501: "一次最多修改 1000 格，本次有 1002 格",
+        "亓025\t\t韩冬\t\t\t多": "有 6 列，从所选位置起只有 5 列",
+    }
+    for text, refusal in refusals.items():
+        paste(table, text)
+        wait_for_status(table, refusal)
+    assert (read_column("contact"), read_column("remark")) == ({}, {27: "下一行"})
+
+    awkward_block = [['"引号"', "两\n行", '5"', "制\t表"], ["", '"', "007", ""]]
+    assert table.evaluate("(block) => parseCellBlock(formatCellBlock(block))", awkward_block) == awkward_block
+    html = table.evaluate("formatCellBlockAsHtml([['=1<2', '4.50']], [{isNumeric: true}, {isNumeric: true}])")
+    assert """<td style='mso-number-format:"\\@"' sdnum="1033;0;@">=1&lt;2</td><td>4.50</td>""" in html
+
+
+def test_rows_keep_their_places_when_an_edit_takes_some_out_of_the_filter(table: Page, town: LiveServer) -> None:
+    table.goto(f"{town.url}/desk/people/?sex=male&cols=sex&cols=use&cols=mark.remark")
+    find_cell(table, 1, "sex").click()
+    press(table, "Shift+ArrowDown", "Shift+ArrowDown")
+    paste(table, "女\r\n")
+    wait_for_status(table, "已保存：3 格")
+    Person.objects.filter(name="亓060").update(sex="female")  # by a colleague, before the row was fetched
+
+    press(table, "Tab")
+    paste(table, "出租\n自住")
+    wait_for_status(table, "与“第 1 行 亓001 房屋使用”是同一项")
+    assert not Dwelling.objects.exists()
+
+    remarks = {2: "二", 26: "二十六", 60: "六十", 61: "六十一"}
+    press(table, "Tab")
+    paste(table, "\n".join(remarks.get(row, "") for row in range(1, 62)))
+    wait_for_status(table, "已保存：4 格")
+    assert read_column("remark") == remarks
 
 
 def test_conflicting_edit_stays_in_its_cell_until_the_worker_confirms_it(table: Page) -> None:
-    person = Person.objects.get(name=NAMES[0])
-    set_resident_column(person=person, kind="remark", value="同事写的", by=SYSTEM, now=timezone.now())
-    open_first_cell(table, "mark.remark")
+    write_as_colleague(1, "同事写的")
+    find_cell(table, 1, "mark.remark").click()
 
-    table.keyboard.insert_text("我写的")
-    table.keyboard.press("Enter")
+    type_values(table, "我写的")
     expect(table.get_by_role("alert")).to_contain_text("同事刚将此项改为“同事写的”，您填写的是“我写的”")
-    table.keyboard.press("Escape")
-    assert not list_page_faults(table, "m", desk=True)
-    assert read_column("remark") == ["同事写的"]
+    assert list_page_faults(table, "m", desk=True) == ["1 × styled"]  # the script places its text field
+    assert read_column("remark") == {1: "同事写的"}
 
-    # The cell still holds the refused "我写的". Saving it again, without typing, confirms it.
-    open_first_cell(table, "mark.remark")
-    table.keyboard.press("Enter")
-    expect(table.locator("[data-cells] [role=status]")).to_contain_text("我写的")
-    table.keyboard.press("Escape")
-    assert read_column("remark") == ["我写的"]
+    # The cell still holds the refused "我写的". Opening and saving it again, without typing, confirms it.
+    table.get_by_role("button", name="1 格未保存").click()
+    press(table, "Enter", "Enter")
+    wait_for_status(table, "我写的")
+    assert read_column("remark") == {1: "我写的"}
+
+    write_as_colleague(1, "同事又改了")
+    press(table, "Control+z")
+    wait_for_status(table, "未撤销")
+    expect(find_cell(table, 1, "mark.remark")).to_contain_text("同事又改了")

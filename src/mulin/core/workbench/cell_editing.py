@@ -1,4 +1,4 @@
-"""Editing the cells of a staff list: one at a time, one value for all selected rows, and taking that back.
+"""Editing the cells of a staff list: one cell, a pasted block, one value for all selected rows, and taking that back.
 
 Every change names the value that it replaces, so neither an edit nor its undo overwrites a colleague's.
 """
@@ -6,7 +6,7 @@ Every change names the value that it replaces, so neither an edit nor its undo o
 from __future__ import annotations
 
 import json
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Callable
 from functools import partial
 from typing import Any, NamedTuple
@@ -25,10 +25,11 @@ from mulin.core.refusals import Changed, Refusal, require
 from mulin.core.workbench.action_pages import Action
 from mulin.core.workbench.columns import CellEditor, Column
 from mulin.core.workbench.list_request import FILL_COLUMN, ListRequest
+from mulin.core.workbench.undo_offer import render_list_with_undo
 from mulin.core.workbench.undo_tokens import open_snapshots, seal_snapshots
 
 SAVE_CELLS = "cells"
-UNDO_SESSION_KEY = "list_undo"
+AS_BLOCK = "block"  # posted with changes of which all or none are to be saved
 MAX_CHANGES = 1000
 
 
@@ -43,6 +44,14 @@ class CellChange(NamedTuple):
     value: str
     was: str
     token: str = ""
+
+
+class CellTarget(NamedTuple):
+    """Where a change is stored."""
+
+    column: Column
+    editor: CellEditor
+    subject: Model
 
 
 class CellWrite(NamedTuple):
@@ -67,7 +76,9 @@ class CellConflict(Changed):
 
 def _build_value_field(column: Column, editor: CellEditor) -> forms.Field:
     if editor.choices:
-        return forms.ChoiceField(label=str(column.label), choices=[("", _("（空）")), *editor.choices], required=False)
+        return forms.ChoiceField(
+            label=str(column.label), choices=[("", editor.blank_label), *editor.choices], required=False
+        )
     return forms.CharField(label=str(column.label), max_length=editor.max_length, required=False)
 
 
@@ -127,7 +138,7 @@ def _parse_changes(text: str) -> list[CellChange]:
         raise BadRequest from error
 
     is_text = all(isinstance(part, str) for change in changes for part in change)
-    if not is_text or not 0 < len(changes) <= MAX_CHANGES:
+    if not is_text or not changes:
         raise BadRequest
     return changes
 
@@ -136,18 +147,25 @@ def _find_editable_column(list_request: ListRequest, name: str | None) -> Column
     return next((column for column in list_request.editable_columns if column.name == name), None)
 
 
-def _apply_change(list_request: ListRequest, row: Any, change: CellChange) -> dict[str, str]:
-    """Apply one change; return the cell's value and text as they now are, or an error."""
-    not_editable = {"error": _("该单元格当前不可修改，请刷新页面。")}
-    column = _find_editable_column(list_request, change.column)
+def _find_target(list_request: ListRequest, row: Any, column_name: str) -> CellTarget | None:
+    column = _find_editable_column(list_request, column_name)
     if column is None or column.editor is None or row is None:
-        return not_editable
+        return None
 
-    editor = column.editor
-    subject = editor.subject(row)
-    if subject is None:
-        return not_editable
+    subject = column.editor.subject(row)
+    return None if subject is None else CellTarget(column, column.editor, subject)
 
+
+def _describe_value(editor: CellEditor, value: str) -> dict[str, str]:
+    return {"value": value, "text": editor.describe(value)}
+
+
+def _apply_change(list_request: ListRequest, target: CellTarget | None, change: CellChange) -> dict[str, str]:
+    """Apply one change; return the cell's value and text as they now are, or an error."""
+    if target is None:
+        return {"error": _("该单元格当前不可修改，请刷新页面。")}
+
+    column, editor, subject = target
     try:
         storable_text = change.value.encode("utf-8", "replace").decode()  # JSON may hold lone surrogates
         if change.token:
@@ -159,11 +177,11 @@ def _apply_change(list_request: ListRequest, row: Any, change: CellChange) -> di
     except ValidationError as error:
         return {"error": " ".join(error.messages)}
     except CellConflict as conflict:
-        return {"error": str(conflict), "value": conflict.stored, "text": editor.describe(conflict.stored)}
+        return {"error": str(conflict), **_describe_value(editor, conflict.stored)}
     except Refusal as refusal:
         return {"error": str(refusal)}
 
-    result = {"value": write.stored, "text": editor.describe(write.stored)}
+    result = _describe_value(editor, write.stored)
     if write.remark:
         result["remark"] = write.remark
     if token := _build_undo_token(list_request, change.key, column, write):
@@ -171,10 +189,41 @@ def _apply_change(list_request: ListRequest, row: Any, change: CellChange) -> di
     return result
 
 
+def _lock_in_order(subjects: list[Model]) -> None:
+    """Lock a block's subjects in a fixed order, so that blocks pasted into differently sorted lists cannot deadlock."""
+    keys_by_model = defaultdict(set)
+    for subject in subjects:
+        keys_by_model[type(subject)].add(subject.pk)
+
+    for model in sorted(keys_by_model, key=lambda model: model.__name__):
+        rows = model._base_manager.select_for_update(no_key=True).filter(pk__in=keys_by_model[model])
+        list(rows.order_by("pk").values_list("pk"))
+
+
+def _apply_block(
+    list_request: ListRequest, changes: list[tuple[CellTarget | None, CellChange]]
+) -> list[dict[str, str]]:
+    """Apply all changes or none; if any is refused, the results of the others are empty."""
+    with transaction.atomic():
+        _lock_in_order([target.subject for target, _change in changes if target])
+        # A refusal does not end the loop, so that one attempt shows all of a colleague's changes.
+        results = [_apply_change(list_request, target, change) for target, change in changes]
+        if not any("error" in result for result in results):
+            return results
+        transaction.set_rollback(True)
+
+    for (target, _change), result in zip(changes, results, strict=True):
+        if "error" not in result:
+            result.clear()
+        elif target and "value" in result:  # the value in the way may have been the block's own, which is now gone
+            result.update(_describe_value(target.editor, target.editor.read(target.subject)))
+    return results
+
+
 def _report_undo(request: HttpRequest, results: list[dict[str, str]]) -> None:
     """Say how many cells were restored, and what was not and why."""
     failures = [result for result in results if "error" in result]
-    if undone_count := len(results) - len(failures):
+    if undone_count := sum("error" not in result for result in results if result):
         messages.success(request, _("已撤销 %(n)s 项修改。") % {"n": undone_count})
 
     # Only a conflict comes with the cell's value.
@@ -188,13 +237,23 @@ def _report_undo(request: HttpRequest, results: list[dict[str, str]]) -> None:
         messages.warning(request, remark)
 
 
+def _apply_changes(list_request: ListRequest, changes: list[CellChange]) -> list[dict[str, str]]:
+    if len(changes) > MAX_CHANGES:
+        return [{"error": _("一次最多修改 %(most)s 格，请分批操作。") % {"most": MAX_CHANGES}}] * len(changes)
+
+    rows_by_key = list_request.find_rows(change.key for change in changes)
+    targeted_changes = [
+        (_find_target(list_request, rows_by_key.get(change.key), change.column), change) for change in changes
+    ]
+    if list_request.request.POST.get(AS_BLOCK):
+        return _apply_block(list_request, targeted_changes)
+    return [_apply_change(list_request, target, change) for target, change in targeted_changes]
+
+
 def save_posted_cells(list_request: ListRequest) -> HttpResponse:
-    """Apply the posted `changes`, each by itself; the script gets the results, and the undo button a message."""
+    """Apply the posted `changes`; the script gets the results, and the undo button a message."""
     request = list_request.request
-    changes = _parse_changes(request.POST.get("changes", ""))
-    rows = list_request.filter_rows_by_key(list_request.listing.rows, [change.key for change in changes])
-    rows_by_key = {list_request.get_row_key(row): row for row in rows}
-    results = [_apply_change(list_request, rows_by_key.get(change.key), change) for change in changes]
+    results = _apply_changes(list_request, _parse_changes(request.POST.get("changes", "")))
 
     if not request.accepts("text/html"):
         return JsonResponse({"results": results})
@@ -205,14 +264,6 @@ def save_posted_cells(list_request: ListRequest) -> HttpResponse:
     back_path, _question_mark, _query = back.partition("?")
     is_this_list = back_path == request.path and back.isprintable()
     return redirect(back if is_this_list else list_request.build_url())
-
-
-def pop_undo_changes(list_request: ListRequest) -> str:
-    """Return, once, the changes that take back the list's last bulk edit, as JSON; "" if there are none."""
-    if not list_request.editable_columns:
-        return ""
-    path, changes = list_request.request.session.pop(UNDO_SESSION_KEY, ("", ""))
-    return str(changes) if path == list_request.request.path else ""
 
 
 def find_fill_builder(list_request: ListRequest) -> Callable[[list[Any]], Action] | None:
@@ -237,7 +288,7 @@ def _build_fill_action(list_request: ListRequest, column: Column, editor: CellEd
         form.fields["value"] = _build_value_field(column, editor)
         return form
 
-    def fill_cells(form: forms.Form) -> None:
+    def fill_cells(form: forms.Form) -> HttpResponse | None:
         require(key_by_subject, _("所选记录均不可修改此项。"))
         undo = []
         remarks: list[str] = []
@@ -257,8 +308,9 @@ def _build_fill_action(list_request: ListRequest, column: Column, editor: CellEd
             messages.warning(list_request.request, remark)
         if skipped := subjects.count(None):
             messages.warning(list_request.request, _("%(n)s 条记录不可修改此项，已跳过。") % {"n": skipped})
-        if undo:
-            list_request.request.session[UNDO_SESSION_KEY] = (list_request.request.path, json.dumps(undo))
+        if not undo:
+            return None
+        return render_list_with_undo(list_request.request, list_request.build_query().urlencode(), json.dumps(undo))
 
     return Action(
         _("修改%(column)s") % {"column": column.label},

@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta
+from functools import cached_property
 from typing import Any
 
 from django.db.models import Model, QuerySet
 from django.utils.functional import Promise
 from django.utils.translation import gettext as _
-from django.utils.translation import ngettext
+from django.utils.translation import gettext_lazy, ngettext
 
 from mulin.core.db.natural_order import NaturalOrder, pad_numbers
 from mulin.core.i18n.language import format_short_date
@@ -18,6 +19,7 @@ from mulin.core.workbench.action_pages import Link, Text
 
 Rows = QuerySet[Any] | Sequence[Any]
 SHORT_TEXT = 10  # characters
+BLANK = gettext_lazy("（空）")
 
 
 @dataclass(frozen=True)
@@ -98,7 +100,8 @@ class CellEditor:
     `subject` returns the database row that holds a list row's value, or None if the viewer cannot change it. `read`
     returns the subject's value as text, and `write` stores a text or raises `Refusal`; both get it locked and fresh.
     A text that `write` returns is shown to the user.
-    A cell shows its value, or with `choices` that value's label. `styles` has the `Cell.style` of some values.
+    A cell shows its value, or with `choices` that value's label. `styles` has the `Cell.style` of some values,
+    and `blank_label` names the choice that empties the cell.
 
     An undo writes the earlier value again. If that is not enough, because `write` stores more than `read` returns,
     `snapshot` returns the rest as JSON. `restore` is then called in place of `write`, with the snapshots from before
@@ -113,6 +116,11 @@ class CellEditor:
     snapshot: Callable[[Any], Any] = lambda _subject: None
     restore: Callable[[Any, str, Any, Any], object] | None = None
     styles: Mapping[str, str] = field(default_factory=dict)
+    blank_label: Text = BLANK
+
+    @cached_property
+    def _values_by_label(self) -> dict[str, str]:
+        return {str(label): value for value, label in reversed(self.choices)}
 
     def describe(self, value: str) -> str:
         """Return a value as its cell shows it."""
@@ -120,10 +128,7 @@ class CellEditor:
 
     def find_value(self, text: object) -> str:
         """Return the value for which a cell shows this text."""
-        for value, label in self.choices:
-            if str(label) == str(text):
-                return value
-        return str(text)
+        return self._values_by_label.get(str(text), str(text))
 
 
 @dataclass(frozen=True)

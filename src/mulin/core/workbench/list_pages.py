@@ -18,10 +18,19 @@ from mulin.core.workbench.action_pages import (
     get_requested_action,
     serve_action,
 )
-from mulin.core.workbench.cell_editing import SAVE_CELLS, find_fill_builder, pop_undo_changes, save_posted_cells
+from mulin.core.workbench.cell_editing import MAX_CHANGES, SAVE_CELLS, find_fill_builder, save_posted_cells
+from mulin.core.workbench.further_rows import (
+    LIST_KEYS,
+    MAX_FETCHED_ROWS,
+    MAX_SCROLLED_ROWS,
+    SHOW_ROWS,
+    list_row_keys,
+    show_rows,
+)
 from mulin.core.workbench.list_export import export_rows, find_export_job_action, list_export_links
 from mulin.core.workbench.list_request import FILL, ListRequest, redirect_for_empty_selection
 from mulin.core.workbench.listing import Listing
+from mulin.core.workbench.undo_offer import get_undo_changes
 
 MAX_BULK_ROWS = 1000
 MAX_ROWS_BESIDE_FORM = 50
@@ -40,6 +49,10 @@ def serve_list(
 
     if name == SAVE_CELLS and list_request.editable_columns and request.method == "POST":
         return save_posted_cells(list_request)
+    if name == LIST_KEYS and list_request.editable_columns:
+        return list_row_keys(list_request)
+    if name == SHOW_ROWS and list_request.editable_columns:
+        return show_rows(list_request)
     if name or request.method == "POST":
         return _serve_list_action(list_request, name, context)
     wants_export = "save" in request.GET
@@ -70,7 +83,8 @@ def render_list(request: HttpRequest, listing: Listing, template: str, context: 
         "table_rows": rows,
         "row_button_url": first_button_url,
         "export_links": list_export_links(list_request, page.paginator.count),
-        "undo_changes": pop_undo_changes(list_request),
+        "undo_changes": get_undo_changes(request),
+        "sheet_limits": {"cells": MAX_CHANGES, "rows": MAX_SCROLLED_ROWS, "fetched": MAX_FETCHED_ROWS},
     }
     return render(request, template, {**context, **list_context}, status=get_form_status_code(request))
 

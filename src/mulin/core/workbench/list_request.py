@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import Any, NamedTuple, cast
-from urllib.parse import parse_qsl, urlencode, urlsplit
+from urllib.parse import parse_qsl, quote, urlencode, urlsplit
 
 from django.contrib import messages
 from django.core.exceptions import ValidationError
@@ -95,6 +95,17 @@ class ListRequest:
         except (ValidationError, ValueError):
             return rows.none()
 
+    def find_rows(self, keys: Iterable[str]) -> dict[str, Any]:
+        """Return the rows with these keys, by key, whether or not they still pass the filters."""
+        wanted_keys = list(dict.fromkeys(keys))
+        rows_by_key = {self.get_row_key(row): row for row in self.filter_rows_by_key(self.listing.rows, wanted_keys)}
+
+        missing_keys = [key for key in wanted_keys if key not in rows_by_key]
+        if missing_keys and self.listing.unfiltered_rows:
+            other_rows = self.filter_rows_by_key(self.listing.unfiltered_rows(), missing_keys)
+            rows_by_key |= {self.get_row_key(row): row for row in other_rows}
+        return rows_by_key
+
     def build_query(self, *without: str) -> QueryDict:
         """Return the query parameters of the current list view, without the given ones."""
         return build_list_query(self.request, self.listing.tick_name, *without)
@@ -119,17 +130,18 @@ class ListRequest:
         table_rows = []
         for source_row, prepared_row, row_cells in zip(source_rows, prepared_rows, cells, strict=True):
             column_cells = list(zip(self.columns, row_cells, strict=True))
+            key = self.get_row_key(source_row)
             table_rows.append(
                 TableRow(
-                    key=self.get_row_key(source_row),
+                    key=key,
                     cells=column_cells,
                     urgent=bool(listing.urgent and listing.urgent(prepared_row)),
-                    edits=[self._build_cell_edit(source_row, column, cell) for column, cell in column_cells],
+                    edits=[self._build_cell_edit(source_row, key, column, cell) for column, cell in column_cells],
                 )
             )
         return table_rows
 
-    def _build_cell_edit(self, row: Any, column: Column, cell: Cell) -> CellEdit | None:
+    def _build_cell_edit(self, row: Any, key: str, column: Column, cell: Cell) -> CellEdit | None:
         if column.editor is None:
             return None
 
@@ -137,14 +149,17 @@ class ListRequest:
         if subject is None:
             return None
 
-        query = {PARAMETER: FILL, FILL_COLUMN: column.name, self.listing.tick_name: self.get_row_key(row)}
-        url = f"{self._fill_url_start}{urlencode(query)}"
-        return CellEdit(str(getattr(subject, "uuid", "")), column.editor.find_value(cell.text), url)
+        url = self._fill_url_starts[column.name] + quote(key)
+        return CellEdit(str(getattr(subject, "uuid", key)), column.editor.find_value(cell.text), url)
 
     @cached_property
-    def _fill_url_start(self) -> str:
-        query = self.build_query().urlencode()
-        return f"{self.request.path}?{query}&" if query else f"{self.request.path}?"
+    def _fill_url_starts(self) -> dict[str, str]:
+        """Return for each editable column the URL of its form, to which a row's key is appended."""
+        action_url = self.build_url(**{PARAMETER: FILL})
+        return {
+            column.name: f"{action_url}&{urlencode({FILL_COLUMN: column.name, self.listing.tick_name: ''})}"
+            for column in self.editable_columns
+        }
 
     def get_row_key(self, row: Any) -> str:
         """Return the key by which an address names a row."""
@@ -204,7 +219,12 @@ class ListRequest:
         """Return the parameters that the menu of columns preserves."""
         return parse_qsl(self.build_query(COLUMNS).urlencode())
 
-    @property
+    @cached_property
+    def is_sheet(self) -> bool:
+        """Return whether the list looks like a spreadsheet, with one line a row and a fixed head."""
+        return any(column.editor or column.menu for column in self.listing.columns)
+
+    @cached_property
     def editable_columns(self) -> list[Column]:
         """Return the columns that can be edited, shown or not."""
         return [column for column in self.listing.columns if column.editor]

@@ -67,12 +67,16 @@ class Listing:
     `actions` belong to the list as a whole, such as adding a row; `primary` names the filled one, or is a link.
     `more_views` go into a menu beside the tabs, and `more_filters` into a fold unless they are set. `column_links`
     stand at the foot of the menu of columns. `toolbar` is the template above the table, inside its panel.
+
+    An editable list whose `rows` are narrowed by the request needs `unfiltered_rows`, in which a row is still found
+    after an edit has taken it out of the filter.
     """
 
     title: Text
     rows: Rows
     columns: Sequence[Column]
     export: Export | None
+    unfiltered_rows: Callable[[], Rows] | None = None
     subtitle: Text = ""
     parent: Link | None = None
     filters: Sequence[Filter] = ()

@@ -2,16 +2,19 @@
 
 from __future__ import annotations
 
+import json
 from datetime import datetime
 
 from django import template
 from django.db.models import Model
+from django.utils.html import format_html
 
 from mulin.core.access import actor_names
 from mulin.core.access.actions.saved_views import list_saved_views
 from mulin.core.access.models import SavedView
 from mulin.core.records import day_corrections
-from mulin.core.workbench.list_request import ListRequest
+from mulin.core.workbench import Cell, Column
+from mulin.core.workbench.list_request import CellEdit, ListRequest, TableRow
 from mulin.portal.first_steps.offer import FirstStepHint, get_empty_page_hint_once
 
 register = template.Library()
@@ -24,6 +27,46 @@ def saved_views(context: template.Context, list_request: ListRequest) -> list[tu
         return []
     request = context["request"]
     return [(view, list_request.is_current_tab(view.url)) for view in list_saved_views(request.viewer, request.path)]
+
+
+@register.simple_tag
+def editable_cell(row: TableRow, column: Column, cell: Cell, edit: CellEdit, edit_word: str) -> str:
+    """Render a cell that links to its form; a wide table has too many of them for a template."""
+    _first_column, name_cell = row.cells[0]
+    classes = ["editable"]
+    if column.numeric:
+        classes.append("num")
+    if not edit.value:
+        classes.append("editable--blank")
+
+    styles = column.editor.styles if column.editor else {}
+    return format_html(
+        '<td class="{}" data-label="{}" data-column="{}" data-subject="{}" data-value="{}">'
+        '<a href="{}"><span class="{}">{}</span><span class="visually-hidden"> {}</span></a></td>',
+        " ".join(classes),
+        column.label,
+        column.name,
+        edit.subject,
+        edit.value,
+        edit.url,
+        styles.get(edit.value, cell.style),
+        cell.text,
+        f"{edit_word} {name_cell.text} {column.label}",
+    )
+
+
+@register.filter
+def script_columns(columns: list[Column]) -> str:
+    """Return what cells.js needs to know of the shown columns, as JSON."""
+    descriptions = []
+    for column in columns:
+        description: dict[str, object] = {"label": column.label, "isNumeric": column.numeric, "choices": []}
+        if editor := column.editor:
+            description |= {"name": column.name, "styles": dict(editor.styles)}
+            if editor.choices:
+                description["choices"] = [*editor.choices, ("", editor.blank_label)]
+        descriptions.append(description)
+    return json.dumps(descriptions, ensure_ascii=False, default=str)
 
 
 @register.filter

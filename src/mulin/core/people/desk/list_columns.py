@@ -172,13 +172,17 @@ class ResidentColumns:
         # Kinds with a value come before yes-or-no kinds; within each, the built-in ones come first.
         for kind in sorted(self.kinds, key=lambda kind: (kind.is_flag, not kind.is_shipped)):
             is_editable = self.may_edit and kind.type != MarkKind.Type.PHONE  # a list never shows a number
+            editor = build_mark_editor(kind, self.viewer)
+            if kind.is_flag:  # a column of 是 and 否 can then be pasted
+                editor = replace(editor, blank_label=_("否"))
+
             column = Column(
                 kind.title,
                 partial(_build_mark_cell, kind),
                 name=f"mark.{kind.code}",
                 group=HOME if kind.code in CONTACT_KINDS else OWN,
                 shown=kind.code in DEFAULT_KINDS and not self.is_lookup,
-                editor=build_mark_editor(kind, self.viewer) if is_editable else None,
+                editor=editor if is_editable else None,
             )
             columns.append(column)
         return columns

@@ -5,6 +5,7 @@ from __future__ import annotations
 from functools import partial
 from typing import Any
 
+from django.db.models import QuerySet
 from django.http import HttpResponse
 from django.urls import reverse
 from django.utils import timezone
@@ -16,8 +17,9 @@ from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
 from mulin.core.people.changes.departures import annotate_deaths
 from mulin.core.people.desk.list_columns import ResidentColumns
+from mulin.core.people.facts import Selection
 from mulin.core.people.journal.announcing import gather_edits
-from mulin.core.people.models import SENSITIVE
+from mulin.core.people.models import SENSITIVE, Person
 from mulin.core.people.queries.list_query import ResidentQuery
 from mulin.core.people.table import build_resident_export_rows
 from mulin.core.practices.state import get_feature_switches
@@ -92,6 +94,10 @@ def _list_column_links(request: Request) -> list[Link]:
     return [Link(_("新增列"), reverse("people:add_column"), "plus")]
 
 
+def _add_related(people: QuerySet[Person]) -> QuerySet[Person]:
+    return annotate_deaths(people).select_related("place", "household")
+
+
 def _build_listing(query: ResidentQuery) -> Listing:
     request = query.request
     viewer = request.viewer
@@ -115,7 +121,8 @@ def _build_listing(query: ResidentQuery) -> Listing:
 
     return Listing(
         title=gettext_lazy("居民档案"),
-        rows=annotate_deaths(query.rows).select_related("place", "household").order_by(*order, "pk"),
+        rows=_add_related(query.rows).order_by(*order, "pk"),
+        unfiltered_rows=lambda: _add_related(Selection().run(viewer, query.now).people),
         views=list_resident_tabs(viewer),
         more_views=list_more_resident_views(viewer),
         filters=main_filters,

@@ -1,162 +1,454 @@
-// Editing a list's cells in place; see core/workbench/cell_editing.py. Without this script each cell links to a form.
-// Enter saves and goes down, Tab right, Esc cancels, Ctrl+Z undoes. Changes are sent one after another, so she need not wait.
-// What could not be saved stays in its cell with the reason, until she saves it again or presses Esc.
+// Editing a list like a spreadsheet: the selection, the keys, the mouse and the clipboard. docs/workbench.md names the
+// other parts. Without these scripts the list has pages, and each cell links to a form.
 "use strict";
 (() => {
+  // After 批量修改 the list is the answer to a form, which a reload must not send again.
+  const undoForm = document.querySelector("[data-undo-form]");
+  if (undoForm) history.replaceState(null, "", undoForm.elements.back.value);
+
   const bar = document.querySelector("[data-cells]");
-  if (!bar || !document.querySelector("td.editable")) return;
-  const words = bar.dataset, status = bar.querySelector("[role=status]"), undoButton = bar.querySelector("[data-undo]");
-  const table = document.querySelector("td.editable").closest("table");
-  const saved = [], unsaved = new Map(); // what can be undone, and by cell what is typed but not stored
-  let queue = Promise.resolve(), editing = null;
-  bar.hidden = false;
+  if (!bar) return;
 
-  const linkOf = (cell) => cell.querySelector("a");
-  const cellsOf = (root, column) => [...root.querySelectorAll("td.editable")].filter((cell) => !column || cell.dataset.column === column);
-  const describe = (cell) => `${cell.parentElement.querySelector("th").textContent.trim()} ${cell.dataset.label}`;
+  const MAX_TICKS = 80; // their keys must fit into an address
+  const MAX_COPIED_ROWS = 1000;
+  const ARROWS = { ArrowUp: [-1, 0], ArrowDown: [1, 0], ArrowLeft: [0, -1], ArrowRight: [0, 1] };
+  const settings = bar.dataset;
+  const columns = JSON.parse(settings.columns);
+  const form = bar.closest("form");
+  const table = form.querySelector("table");
+  const status = bar.querySelector("[role=status]");
+  const warning = bar.querySelector(".cells__warning");
+  const undoButton = bar.querySelector("[data-undo]");
+  const refusedButton = bar.querySelector("[data-refused]");
+  const rows = new CellRows(table, settings, { onDraw: paint, onFailure: () => say(settings.notLoaded, true) });
+  const saver = new CellSaver(rows, columns, settings, { say, onChange: () => rows.draw() });
+  const input = new CellInput(rows.box);
+  const { field } = input;
+  const tickedBoxes = new Set();
 
-  function showText(cell, text) {
-    linkOf(cell).firstElementChild.textContent = text;
-    cell.classList.toggle("editable--blank", !text);
+  let active = null; // the position that takes what she types
+  let corner = null; // the opposite corner of the selected block
+  let returnColumn = null; // where a run of Tab began, to which Enter returns
+  let isPastEnd = false; // she has tried to go on from the last cell, so her next value is not meant for it
+  let mayTabOut = false;
+  let isDragging = false;
+  let isComposing = false;
+
+  const isSame = (position, other) => Boolean(other) && position.row === other.row && position.column === other.column;
+  const clamp = (index, length) => Math.max(0, Math.min(index, length - 1));
+  const listSpan = (from, to) => Array.from({ length: Math.abs(to - from) + 1 }, (_item, index) => Math.min(from, to) + index);
+
+  function say(text, isWarning = false) {
+    status.textContent = text;
+    status.classList.toggle("cells__warning", isWarning);
   }
 
-  function showError(cell, message) {
-    const old = cell.querySelector("small");
-    if (old) old.remove();
-    cell.classList.toggle("editable--wrong", Boolean(message));
-    if (!message) return;
-    const line = Object.assign(document.createElement("small"), { textContent: message });
-    line.setAttribute("role", "alert");
-    cell.append(line);
+  function findRefused(position) {
+    const entry = position && saver.findUnsaved(position);
+    return entry && entry.error ? entry : null;
   }
 
-  function takeStoredValue(cell, result) {
-    // The residents of one flat share its cell.
-    for (const twin of cellsOf(table, cell.dataset.column).filter((other) => other.dataset.subject === cell.dataset.subject)) {
-      const isOpenUnchanged = editing && editing.cell === twin && editing.control.value === twin.dataset.value;
-      twin.dataset.value = result.value;
-      twin.dataset.text = result.text;
-      if (!unsaved.has(twin)) showText(twin, result.text);
-      if (isOpenUnchanged) editing.control.value = result.value;
+  // Drawing
+
+  function paintSelection(firstDrawn, lastDrawn) {
+    for (const cell of table.querySelectorAll(".is-selected")) cell.classList.remove("is-selected", "is-active");
+    if (!active || isPastEnd) return;
+
+    const lastRow = Math.min(lastDrawn, Math.max(active.row, corner.row));
+    for (let row = Math.max(firstDrawn, Math.min(active.row, corner.row)); row <= lastRow; row += 1) {
+      for (const column of listSpan(active.column, corner.column)) {
+        const cell = rows.findCell({ row, column });
+        if (!cell) continue;
+        cell.classList.add("is-selected");
+        cell.classList.toggle("is-active", isSame({ row, column }, active));
+      }
     }
   }
 
-  async function post(cell, value, was, token = "") {
-    const changes = JSON.stringify([[cell.parentElement.dataset.key, cell.dataset.column, value, was, token]]);
-    try {
-      const cookie = document.cookie.match(/(?:^|; )(?:__Host-)?csrf=([^;]+)/); // newer than the page's if she has signed in again
-      const headers = { "X-CSRFToken": cookie ? cookie[1] : words.token, Accept: "application/json" };
-      const answer = await fetch(words.cells, { method: "POST", headers, body: new URLSearchParams({ do: "cells", changes }) });
-      return (await answer.json()).results[0];
-    } catch { return { error: words.failed }; }
+  function paintInput() {
+    if (!input.isOpen) {
+      const { name, choices } = columns[active.column];
+      const entry = saver.findUnsaved(active);
+      const isEditable = rows.elements[active.row] ? rows.isEditable(active) : Boolean(name); // she may type ahead of the rows
+      input.show({
+        text: entry ? entry.text : rows.readText(active),
+        label: saver.describe(active),
+        labels: choices.map(([, label]) => label),
+        isLocked: isPastEnd || !isEditable,
+      });
+    }
+    input.place(rows.measureCell(active));
   }
 
-  function save(cell, value, text) {
-    unsaved.set(cell, value);
-    showText(cell, text);
-    showError(cell, "");
-    queue = queue.then(async () => {
-      const was = cell.dataset.value, result = await post(cell, value, was);
-      if (!result.error && unsaved.get(cell) === value) unsaved.delete(cell);
-      if ("value" in result) takeStoredValue(cell, result);
-      showError(cell, result.error);
-      for (const other of cellsOf(table)) other.classList.toggle("editable--saved", other === cell && !result.error);
-      if (result.error) return;
-      saved.push({ cell, was, value: result.value, token: result.token });
-      status.textContent = `${words.saved}${describe(cell)} → ${result.text || words.blank} ${result.remark || ""}`.trim();
-      undoButton.hidden = false;
+  function paintBar() {
+    const refusedEntries = saver.unsaved.filter((entry) => entry.error);
+    const shownEntry = findRefused(active) || refusedEntries[refusedEntries.length - 1];
+    const sentences = saver.blockRefusal ? [saver.blockRefusal] : [];
+    if (isPastEnd) sentences.push(rows.hasLaterPages && active.row ? settings.pageEnd : settings.end);
+    if (shownEntry) sentences.push(saver.describeRefusal(shownEntry, shownEntry.error));
+    if (warning.textContent !== sentences.join(" ")) warning.textContent = sentences.join(" ");
+
+    const refusedText = saver.format("unsaved", { n: refusedEntries.length });
+    if (refusedButton.textContent !== refusedText) refusedButton.textContent = refusedText;
+    refusedButton.hidden = !shownEntry;
+    undoButton.hidden = !saver.history.length;
+    form.classList.toggle("ticked--whole", !rows.offset && !rows.hasLaterPages);
+  }
+
+  // A ticked row that has left the document must still be sent and counted.
+  function paintAbsentTicks() {
+    const standIns = [...tickedBoxes].filter((box) => !box.isConnected).map(({ name, value }) => {
+      const standIn = document.createElement("i");
+      standIn.append(Object.assign(document.createElement("input"), { type: "hidden", name, value }));
+      return standIn;
     });
+    bar.querySelector(".cells__ticks").replaceChildren(...standIns);
+  }
+
+  function paint(firstDrawn, lastDrawn) {
+    paintSelection(firstDrawn, lastDrawn);
+    paintBar();
+    paintAbsentTicks();
+    if (active) paintInput();
+  }
+
+  // Selecting and typing
+
+  // A refused value is sent again only if she confirms it with Enter.
+  function finishTyping({ isConfirmed = false } = {}) {
+    if (isComposing) field.blur(); // makes the input method hand over its text
+    if (!input.isOpen) return;
+
+    if (input.isChanged || (isConfirmed && findRefused(active))) saver.saveTyped({ ...active, text: input.text });
+    input.close();
+  }
+
+  function select({ row, column }, { extend = false } = {}) {
+    finishTyping();
+    corner = { row: clamp(row, rows.length), column: clamp(column, columns.length) };
+    if (!extend || !active) active = corner;
+    returnColumn = null;
+    isPastEnd = false;
+    mayTabOut = false;
+    rows.reveal(corner);
+    input.focus();
+  }
+
+  function advanceTo(position) {
+    const exists = isSame(position, { row: clamp(position.row, rows.length), column: clamp(position.column, columns.length) });
+    if (exists) {
+      select(position);
+    } else {
+      finishTyping();
+      isPastEnd = true;
+      rows.draw();
+    }
+  }
+
+  function openCell() {
+    select(active);
+    if (!rows.isEditable(active)) return;
+    input.open({ isTypedOver: false });
+    paintInput();
+  }
+
+  function revealTyping() {
+    if (input.isOpen) return;
+    input.open({ isTypedOver: true });
+    corner = active;
+    mayTabOut = false;
+    rows.reveal(active);
+  }
+
+  function pressEnter(step) {
+    if (!input.isOpen && !isPastEnd && findRefused(active)) {
+      openCell();
+      return;
+    }
+    finishTyping({ isConfirmed: true });
+    advanceTo({ row: active.row + step, column: returnColumn === null ? active.column : returnColumn });
+  }
+
+  function pressTab(step) {
+    const editableColumns = [...columns.keys()].filter((column) => columns[column].name);
+    if (step < 0) editableColumns.reverse();
+    const nextColumn = editableColumns.find((column) => (column - active.column) * step > 0);
+    if (nextColumn === undefined) {
+      advanceTo({ row: active.row + step, column: editableColumns[0] || 0 });
+      return;
+    }
+
+    const startColumn = returnColumn === null ? active.column : returnColumn;
+    select({ row: active.row, column: nextColumn });
+    returnColumn = startColumn;
+  }
+
+  function pressEscape() {
+    if (!input.isOpen) {
+      mayTabOut = true;
+      saver.blockRefusal = "";
+      saver.discard(findRefused(active));
+    }
+    input.close();
+    rows.draw();
   }
 
   function undo() {
-    queue = queue.then(async () => {
-      const last = saved.pop();
-      if (!last) return;
-      const result = await post(last.cell, last.was, last.value, last.token);
-      if ("value" in result) takeStoredValue(last.cell, result);
-      if (result.error === words.failed) saved.push(last);
-      last.cell.classList.remove("editable--saved");
-      status.textContent = result.error || `${words.undone}${describe(last.cell)} → ${result.text || words.blank} ${result.remark || ""}`.trim();
-      if (!saved.length && document.activeElement === undoButton) linkOf(last.cell).focus();
-      undoButton.hidden = !saved.length;
+    const refusedEntry = findRefused(active);
+    input.close();
+    if (refusedEntry) saver.discard(refusedEntry);
+    else if (undoForm && !saver.history.length && !saver.waitingCount) undoForm.querySelector("button").click();
+    else saver.undo();
+    rows.draw();
+  }
+
+  // Returns the position to which a key leads, if it is one that moves.
+  function findDestination(key, { row, column }, toEdge) {
+    if (key in ARROWS) {
+      const distance = toEdge ? rows.length + columns.length : 1;
+      const [down, right] = ARROWS[key];
+      return { row: row + down * distance, column: column + right * distance };
+    }
+
+    const screenful = Math.max(1, Math.floor(rows.box.clientHeight / rows.measureRowHeight()) - 2);
+    return {
+      PageUp: { row: row - screenful, column },
+      PageDown: { row: row + screenful, column },
+      Home: { row: toEdge ? 0 : row, column: 0 },
+      End: { row: toEdge ? rows.length : row, column: columns.length },
+    }[key];
+  }
+
+  // Each of the three handlers returns whether it has used the key.
+  function handleOpenCellKey({ key, shiftKey }) {
+    const hasChoices = input.labels.length > 0;
+    if (key === "Delete" && hasChoices && !input.isTypedOver) {
+      input.close();
+      fillSelection("");
+      return true;
+    }
+    if (!(key in ARROWS)) return false;
+
+    const [down] = ARROWS[key];
+    if (hasChoices && shiftKey) select(findDestination(key, corner), { extend: true });
+    else if (hasChoices && down) input.markNextOption(down);
+    else if (hasChoices || (input.isTypedOver && !shiftKey)) advanceTo(findDestination(key, active));
+    else return false;
+    return true;
+  }
+
+  function handleSelectionKey({ key, shiftKey, altKey }, withControl) {
+    const destination = !altKey && findDestination(key, shiftKey ? corner : active, withControl);
+    const opensChoices = input.labels.length && (key === " " || (altKey && key === "ArrowDown"));
+    if (key === "F2" || opensChoices) {
+      openCell();
+    } else if (destination) {
+      if (isPastEnd && key in ARROWS && !withControl) advanceTo(destination);
+      else select(destination, { extend: shiftKey });
+    } else if (key === "Delete" || key === "Backspace") {
+      fillSelection("");
+    } else if (withControl && key.toLowerCase() === "a") {
+      select({ row: 0, column: 0 });
+      corner = { row: rows.length - 1, column: columns.length - 1 };
+      rows.draw();
+    } else if (field.readOnly && key.length === 1 && !withControl) {
+      if (!isPastEnd) say(saver.describeRefusal(active, settings.locked), true);
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  function handleKey(event) {
+    const { key, shiftKey } = event;
+    const withControl = event.ctrlKey || event.metaKey;
+    const step = shiftKey ? -1 : 1;
+    if (key === "Tab" && mayTabOut) (shiftKey ? rows.box : bar).focus();
+    else if (key === "Tab" && isPastEnd) return true; // the next row's values would land in this one
+    else if (key === "Tab") pressTab(step);
+    else if (key === "Enter") pressEnter(step);
+    else if (key === "Escape") pressEscape();
+    else if (withControl && !shiftKey && key.toLowerCase() === "z" && !input.isChanged) undo();
+    else return input.isOpen ? handleOpenCellKey(event) : handleSelectionKey(event, withControl);
+    return true;
+  }
+
+  field.addEventListener("keydown", (event) => {
+    if (event.isComposing || event.keyCode === 229) return; // Enter that chooses a Chinese word is not Enter
+    if (handleKey(event)) event.preventDefault();
+  });
+  field.addEventListener("compositionstart", () => {
+    isComposing = true;
+    if (!field.readOnly) revealTyping();
+  });
+  field.addEventListener("compositionend", () => { isComposing = false; });
+  field.addEventListener("input", (event) => {
+    // The browser's own undo would bring back what was typed for another cell.
+    const isOtherCellsText = !input.isOpen && /^history/.test(event.inputType);
+    if (!isOtherCellsText && !field.readOnly) {
+      revealTyping();
+      input.filterChoices();
+    }
+    paintInput();
+  });
+  field.addEventListener("blur", () => {
+    isComposing = false;
+    // The window also loses the focus when she looks something up elsewhere; then the cell stays open.
+    if (!document.hasFocus()) return;
+    finishTyping();
+    paintInput();
+  });
+  field.addEventListener("focus", paintInput);
+  addEventListener("scroll", () => { if (input.isOpen) paintInput(); });
+
+  // Blocks
+
+  function mapSelection(read) {
+    const selectedColumns = listSpan(active.column, corner.column);
+    return listSpan(active.row, corner.row).map((row) => selectedColumns.map((column) => read({ row, column })));
+  }
+
+  function fillSelection(text) {
+    if (isPastEnd) return;
+    if (isSame(active, corner) && !field.readOnly) saver.saveTyped({ ...active, text });
+    else saver.saveBlock(mapSelection((position) => ({ ...position, text })).flat(), { isFill: true });
+    rows.draw();
+  }
+
+  function pasteBlock(block) {
+    const top = Math.min(active.row, corner.row);
+    const left = Math.min(active.column, corner.column);
+    const width = block.reduce((widest, line) => Math.max(widest, line.length), 0);
+    if (left + width > columns.length) {
+      saver.enqueue(() => saver.refuseBlock(saver.format("tooWide", { n: width, room: columns.length - left })));
+      return;
+    }
+
+    const entries = block.flatMap((line, down) => (
+      line.map((text, right) => ({ row: top + down, column: left + right, text: text.trim() }))
+    ));
+    saver.saveBlock(entries, { isFill: false });
+    active = { row: top, column: left };
+    corner = { row: clamp(top + block.length - 1, rows.length), column: left + width - 1 };
+    rows.draw();
+  }
+
+  // Returns whether the selection is on the clipboard. A browser does not wait for rows to arrive.
+  function copySelection(clipboard) {
+    const selectedRows = listSpan(active.row, corner.row);
+    if (selectedRows.length > MAX_COPIED_ROWS) {
+      say(saver.format("tooManyCopied", { most: MAX_COPIED_ROWS }), true);
+      return false;
+    }
+
+    const span = [selectedRows[0], selectedRows[selectedRows.length - 1]];
+    if (rows.listMissing(...span).length) {
+      say(settings.loading, true);
+      rows.load(...span).then(() => say(settings.copyAgain, true), () => say(settings.notLoaded, true));
+      return false;
+    }
+
+    const block = mapSelection((position) => rows.readText(position));
+    clipboard.setData("text/plain", formatCellBlock(block));
+    clipboard.setData("text/html", formatCellBlockAsHtml(block, columns.slice(Math.min(active.column, corner.column))));
+    say(saver.format("copied", { rows: block.length, columns: block[0].length }));
+    return true;
+  }
+
+  // In an open text cell the clipboard works on its text.
+  function listenToClipboard(type, handle) {
+    field.addEventListener(type, (event) => {
+      if (input.isOpen && !input.labels.length) return;
+      event.preventDefault();
+      input.close();
+      if (!isPastEnd) handle(event.clipboardData);
+      paintInput();
     });
   }
 
-  function open(cell) {
-    const template = [...bar.querySelectorAll("template")].find((one) => one.dataset.editor === cell.dataset.column);
-    const control = template.content.firstElementChild.cloneNode(true);
-    if (!("text" in cell.dataset)) cell.dataset.text = linkOf(cell).firstElementChild.textContent;
-    control.value = unsaved.has(cell) ? unsaved.get(cell) : cell.dataset.value;
-    control.setAttribute("aria-label", describe(cell));
-    editing = { cell, control, opened: control.value };
-    cell.classList.add("editable--open");
-    cell.prepend(control);
-    control.focus();
-    if (control.select) control.select();
-  }
+  listenToClipboard("copy", copySelection);
+  listenToClipboard("cut", (clipboard) => { if (copySelection(clipboard)) fillSelection(""); });
+  listenToClipboard("paste", (clipboard) => {
+    const text = clipboard.getData("text/plain");
+    if (!text) return;
 
-  // `how` is "save", "leave" (which does not send a refused value again) or "cancel".
-  function close(how) {
-    const { cell, control, opened } = editing, value = control.value.trim();
-    const text = control.options && value ? control.selectedOptions[0].textContent : value;
-    const isRefused = cell.classList.contains("editable--wrong");
-    editing = null;
-    cell.classList.remove("editable--open");
-    if (document.activeElement === control) linkOf(cell).focus();
-    control.remove();
-    if (how === "cancel" && isRefused) {
-      unsaved.delete(cell);
-      showText(cell, cell.dataset.text);
-      showError(cell, "");
-    } else if (how !== "cancel" && (isRefused ? how === "save" || value !== opened : value !== (unsaved.has(cell) ? unsaved.get(cell) : cell.dataset.value))) {
-      save(cell, value, text);
-    }
-  }
-
-  function findNeighbour(cell, isVertical, step) {
-    const cells = cellsOf(table, isVertical ? cell.dataset.column : "");
-    return cells[cells.indexOf(cell) + step];
-  }
-
-  function onEditorKey(event) {
-    const { cell, control } = editing;
-    const isArrow = !control.options && (event.key === "ArrowDown" || event.key === "ArrowUp");
-    if (event.key === "Escape") { close("cancel"); return; }
-    if (event.key !== "Enter" && event.key !== "Tab" && !isArrow) return;
-    const next = findNeighbour(cell, event.key !== "Tab", event.shiftKey || event.key === "ArrowUp" ? -1 : 1);
-    event.preventDefault(); // Enter would send the form of the ticked rows
-    close(event.key === "Enter" ? "save" : "leave");
-    if (next) open(next);
-  }
-
-  table.addEventListener("keydown", (event) => {
-    const cell = event.target.closest("td.editable");
-    if (!cell || event.isComposing || event.keyCode === 229) return; // Enter that chooses a Chinese word is not Enter
-    const isTyping = editing && editing.control.value !== editing.opened;
-    if ((event.ctrlKey || event.metaKey) && event.key === "z" && !isTyping) {
-      event.preventDefault();
-      undo();
-    } else if (editing) {
-      onEditorKey(event);
-    } else if (event.key.startsWith("Arrow")) {
-      const next = findNeighbour(cell, /Up|Down/.test(event.key), /Up|Left/.test(event.key) ? -1 : 1);
-      event.preventDefault();
-      if (next) linkOf(next).focus();
-    }
+    const block = parseCellBlock(text);
+    if (block.length === 1 && block[0].length === 1) fillSelection(block[0][0].trim());
+    else pasteBlock(block);
   });
-  table.addEventListener("click", (event) => {
-    const cell = event.target.closest("td.editable");
-    if (!cell || (editing && editing.cell === cell)) return;
+
+  // The mouse, and the links and ticks in the rows
+
+  rows.body.addEventListener("mousedown", (event) => {
+    const position = rows.findPosition(event.target);
+    if (!position || event.button) return;
+    const isOwnControl = event.target.closest("a, button") && !event.shiftKey;
+    if (!rows.isEditable(position) && (isOwnControl || rows.isPaged)) return;
+
+    event.preventDefault(); // the field keeps the focus
+    const wasSelected = isSame(position, active) && isSame(position, corner) && !isPastEnd && document.activeElement === field;
+    select(position, { extend: event.shiftKey });
+    isDragging = !rows.isPaged;
+    if (!event.shiftKey && (wasSelected || rows.isPaged)) openCell();
+  });
+  rows.body.addEventListener("mousemove", (event) => {
+    const position = isDragging && event.buttons === 1 && rows.findPosition(event.target);
+    if (position && !isSame(position, corner)) select(position, { extend: true });
+  });
+  addEventListener("mouseup", () => { isDragging = false; });
+  rows.body.addEventListener("click", (event) => {
+    const position = rows.findPosition(event.target);
+    if (!position || !(rows.isEditable(position) || event.shiftKey)) return;
+
     event.preventDefault();
-    if (editing) close("leave");
-    open(cell);
+    const isByKeyboard = !event.detail;
+    if (isByKeyboard) select(position);
+    if (!event.shiftKey && (isByKeyboard || input.labels.length)) openCell();
   });
-  table.addEventListener("focusout", (event) => {
-    // The window also loses the focus when she looks something up elsewhere; then the cell stays open.
-    if (editing && event.target === editing.control && document.hasFocus()) close("leave");
+  rows.body.addEventListener("keydown", (event) => {
+    const position = rows.findPosition(event.target);
+    if (event.key === "Escape") bar.focus(); // Tab alone would go through every row
+    if (!position || !(event.key in ARROWS) || event.altKey) return;
+    event.preventDefault();
+    select(findDestination(event.key, position));
   });
-  undoButton.addEventListener("click", undo);
+  input.list.addEventListener("mousedown", (event) => event.preventDefault());
+  input.list.addEventListener("click", (event) => {
+    const option = event.target.closest("li");
+    if (!option) return;
+    input.markOption(option);
+    finishTyping({ isConfirmed: true });
+    select(active);
+  });
+
+  rows.body.addEventListener("change", ({ target: box }) => {
+    if (box.checked && tickedBoxes.size >= MAX_TICKS) {
+      box.checked = false;
+      say(saver.format("tooManyTicks", { most: MAX_TICKS }), true);
+    }
+    if (box.checked) tickedBoxes.add(box);
+    else tickedBoxes.delete(box);
+  });
+  // Going back to the list, the browser restores ticks without an event.
+  addEventListener("pageshow", () => {
+    for (const box of rows.body.querySelectorAll("input:checked:enabled")) tickedBoxes.add(box);
+  });
+
+  // Where no page ends, the box above the ticks means all rows.
+  const tickAllLink = form.querySelector("[data-tick-all]");
+  if (tickAllLink) {
+    const headBox = form.querySelector("[data-tick-page]");
+    headBox.setAttribute("aria-label", tickAllLink.textContent);
+    headBox.addEventListener("click", (event) => { event.preventDefault(); location.assign(tickAllLink.href); });
+  }
+
+  undoButton.addEventListener("click", () => { saver.undo(); input.focus(); });
+  refusedButton.addEventListener("click", () => select(saver.unsaved.find((entry) => entry.error) || active));
   addEventListener("beforeunload", (event) => {
-    if (unsaved.size || (editing && editing.control.value !== editing.opened)) { event.preventDefault(); event.returnValue = ""; }
+    if (saver.unsaved.length || saver.waitingCount || input.isChanged) { event.preventDefault(); event.returnValue = ""; }
   });
+
+  warning.setAttribute("role", "alert");
+  bar.hidden = false;
+  rows.draw();
 })();

@@ -1,0 +1,272 @@
+// Saving and undoing the changes made with cells.js; see core/workbench/cell_editing.py.
+// They are sent one after another, so she need not wait. An entry is a position with the `text` typed or pasted for it.
+"use strict";
+class CellSaver {
+  constructor(rows, columns, settings, { say, onChange }) {
+    this.rows = rows;
+    this.columns = columns;
+    this.settings = settings;
+    this.say = say;
+    this.onChange = onChange;
+    this.unsaved = []; // typed entries; a refused one stays, with its `error`, until she saves or discards it
+    this.history = []; // for each saved step, the changes that take it back
+    this.blockRefusal = ""; // stays until the next block or Esc, as cells typed meanwhile would push it off the status line
+    this.queue = Promise.resolve();
+    this.waitingCount = 0;
+    this.changedRows = new Set();
+    this.refreshTimer = 0;
+  }
+
+  // Fills the {names} in one of the page's sentences.
+  format(name, values) {
+    return this.settings[name].replace(/\{(\w+)\}/g, (_match, key) => values[key]);
+  }
+
+  describe({ row, column }) {
+    const name = this.rows.readText({ row, column: 0 });
+    return this.format("position", { row: this.rows.offset + row + 1, name, column: this.columns[column].label });
+  }
+
+  describeRefusal(position, reason) {
+    return this.format("refusal", { cell: this.describe(position), reason });
+  }
+
+  findUnsaved({ row, column }) {
+    return this.unsaved.find((entry) => entry.row === row && entry.column === column);
+  }
+
+  discard(entry) {
+    if (!this.unsaved.includes(entry)) return;
+    this.unsaved = this.unsaved.filter((other) => other !== entry);
+    this.showCell(entry);
+  }
+
+  // Shows what is typed for a cell, or else what is stored.
+  showCell(position) {
+    if (!this.rows.isEditable(position)) return;
+
+    const cell = this.rows.findCell(position);
+    const entry = this.findUnsaved(position);
+    const { choices, styles } = this.columns[position.column];
+    const { value } = cell.dataset;
+    const text = entry ? entry.text : value && (new Map(choices).get(value) || value);
+    const className = (!entry && new Map(Object.entries(styles)).get(value)) || "";
+    Object.assign(cell.querySelector("span"), { textContent: text, className });
+    cell.classList.toggle("editable--blank", !text && !entry);
+    cell.classList.toggle("editable--wrong", Boolean(entry && entry.error));
+  }
+
+  enqueue(work) {
+    this.waitingCount += 1;
+    clearTimeout(this.refreshTimer);
+    this.queue = this.queue.then(work).catch(() => {
+      this.blockRefusal = this.settings.failed;
+      this.say("");
+    }).then(() => {
+      this.waitingCount -= 1;
+      if (!this.waitingCount && this.changedRows.size) this.refreshTimer = setTimeout(() => this.refreshPage(), 1500);
+      this.onChange();
+    });
+  }
+
+  // Returns an entry with its `value` and the one that it replaces, or with an `error`.
+  buildChange({ row, column, text }) {
+    const position = { row, column };
+    const cell = this.rows.findCell(position);
+    const { name, choices } = this.columns[column];
+    if (!this.rows.isEditable(position)) return { row, column, error: this.settings.locked };
+    // A colleague has added or moved a column between the page and this row.
+    if (cell.dataset.column !== name) return { row, column, error: this.settings.outdated };
+
+    const was = cell.dataset.value;
+    const choice = choices.find(([, label]) => label === text) || choices.find(([value]) => value === text);
+    if (choices.length && !choice && text !== was) {
+      const labels = choices.map(([, label]) => label).join(" / ");
+      return { row, column, error: this.format("noChoice", { text, labels }) };
+    }
+    return { row, column, was, value: choice ? choice[0] : text };
+  }
+
+  // The residents of one flat share its cell, and so this key.
+  getSubjectKey(position) {
+    return `${position.column} ${this.rows.findCell(position).dataset.subject}`;
+  }
+
+  async post(changes, { asBlock }) {
+    const lines = changes.map(({ row, column, value, was, token }) => (
+      [this.rows.keys[row], this.columns[column].name, value, was, token || ""]
+    ));
+    const cookie = document.cookie.match(/(?:^|; )(?:__Host-)?csrf=([^;]+)/); // newer than the page's if she has signed in again
+    const headers = { "X-CSRFToken": cookie ? cookie[1] : this.settings.token, Accept: "application/json" };
+    const body = new URLSearchParams({ do: "cells", changes: JSON.stringify(lines), block: asBlock ? "1" : "" });
+
+    const response = await fetch(this.settings.cells, { method: "POST", headers, body });
+    const { results } = await response.json();
+    this.takeStoredValues(changes, results);
+    return results;
+  }
+
+  takeStoredValues(changes, results) {
+    const valuesBySubject = new Map();
+    results.forEach((result, index) => {
+      if ("value" in result) valuesBySubject.set(this.getSubjectKey(changes[index]), result.value);
+    });
+
+    for (const column of new Set(changes.map((change) => change.column))) {
+      this.rows.elements.forEach((_element, row) => {
+        const position = { row, column };
+        if (!this.rows.isEditable(position) || !valuesBySubject.has(this.getSubjectKey(position))) return;
+        this.rows.findCell(position).dataset.value = valuesBySubject.get(this.getSubjectKey(position));
+        this.showCell(position);
+        this.changedRows.add(row);
+      });
+    }
+  }
+
+  describeResults(changes, results) {
+    const remarks = new Set(results.map((result) => result.remark).filter(Boolean));
+    const summary = changes.length === 1
+      ? `${this.describe(changes[0])} → ${results[0].text || this.settings.blank}`
+      : this.format("cellCount", { n: changes.length });
+    return [summary, ...remarks].join(" ");
+  }
+
+  listRefusals(changes, results) {
+    return results.map(({ error }, index) => ({ ...changes[index], error })).filter((change) => change.error);
+  }
+
+  // Saves all changes or none, and returns those that were refused.
+  async saveChanges(allChanges) {
+    const invalidChanges = allChanges.filter((change) => change.error);
+    if (invalidChanges.length) return invalidChanges;
+
+    const changesBySubject = new Map();
+    for (const change of allChanges) {
+      const twin = changesBySubject.get(this.getSubjectKey(change));
+      if (!twin) changesBySubject.set(this.getSubjectKey(change), change);
+      else if (twin.value !== change.value) return [{ ...change, error: this.format("shared", { cell: this.describe(twin) }) }];
+    }
+
+    const changes = [...changesBySubject.values()].filter((change) => change.value !== change.was);
+    if (!changes.length) {
+      this.say(this.settings.noChange);
+      return [];
+    }
+
+    const results = await this.post(changes, { asBlock: changes.length > 1 });
+    const refusals = this.listRefusals(changes, results);
+    if (refusals.length) return refusals;
+
+    const undoChanges = changes.map((change, index) => (
+      { ...change, value: change.was, was: results[index].value, token: results[index].token }
+    ));
+    this.history.push(undoChanges.reverse());
+    this.say(this.settings.saved + this.describeResults(changes, results));
+    return [];
+  }
+
+  saveTyped(entry) {
+    this.discard(this.findUnsaved(entry));
+    this.unsaved.push(entry);
+    this.showCell(entry);
+
+    this.enqueue(async () => {
+      try {
+        await this.rows.load(entry.row, entry.row);
+        const [refusal] = await this.saveChanges([this.buildChange(entry)]);
+        if (refusal) entry.error = refusal.error;
+        else this.discard(entry);
+      } catch {
+        entry.error = this.settings.failed;
+      }
+      this.showCell(entry);
+    });
+  }
+
+  refuseBlock(reason) {
+    this.blockRefusal = `${this.settings.nothingSaved} ${reason}`;
+    this.say("");
+  }
+
+  // A pasted block may cover cells that cannot be edited, such as the names, if it agrees with them; that shows rows
+  // which are out of step. One value for a whole selection (`isFill`) passes them by.
+  saveBlock(entries, { isFill }) {
+    const { rows, settings } = this;
+    const firstRow = entries[0].row;
+    const lastRow = entries[entries.length - 1].row;
+    const editedCount = entries.filter((entry) => this.columns[entry.column].name).length;
+    const typedEarlier = [...this.unsaved];
+    this.blockRefusal = "";
+
+    this.enqueue(async () => {
+      if (!editedCount) return this.refuseBlock(settings.locked);
+      if (editedCount > settings.maxCells) return this.refuseBlock(this.format("tooMany", { most: settings.maxCells, n: editedCount }));
+
+      await rows.loadKeys();
+      if (lastRow >= rows.length) {
+        return this.refuseBlock(this.format("tooLong", { n: lastRow - firstRow + 1, room: rows.length - firstRow }));
+      }
+
+      this.say(settings.saving);
+      await rows.load(firstRow, lastRow);
+      const misfit = !isFill && entries.find((entry) => !rows.isEditable(entry) && rows.readText(entry) !== entry.text);
+      if (misfit) return this.refuseBlock(this.describeRefusal(misfit, this.format("misfit", misfit)));
+
+      const changes = entries.filter((entry) => rows.isEditable(entry)).map((entry) => this.buildChange(entry));
+      const refusals = await this.saveChanges(changes);
+      if (refusals.length) return this.refuseBlock(this.describeRefusals(refusals));
+
+      const replacedEntries = changes.map((change) => this.findUnsaved(change)).filter((entry) => typedEarlier.includes(entry));
+      for (const entry of replacedEntries) this.discard(entry);
+    });
+  }
+
+  describeRefusals(refusals) {
+    const NAMED = 3;
+    const sentences = refusals.slice(0, NAMED).map((refusal) => this.describeRefusal(refusal, refusal.error));
+    if (refusals.length > NAMED) sentences.push(this.format("moreRefused", { n: refusals.length - NAMED }));
+    return sentences.join(" ");
+  }
+
+  // A cell that a colleague has changed since keeps that value, and the rest of the step is taken back.
+  undo() {
+    this.enqueue(async () => {
+      const changes = this.history[this.history.length - 1];
+      if (!changes) return;
+
+      this.blockRefusal = "";
+      this.say(this.settings.saving);
+      const results = await this.post(changes, { asBlock: false });
+      this.history.pop();
+
+      for (const result of results) if (result.error && "value" in result) result.error = this.settings.changedSince;
+      const refusals = this.listRefusals(changes, results);
+      const isUndone = (_item, index) => !results[index].error;
+      const sentences = [];
+      if (changes.some(isUndone)) sentences.push(this.settings.undone + this.describeResults(changes.filter(isUndone), results.filter(isUndone)));
+      if (refusals.length) sentences.push(this.settings.notUndone, this.describeRefusals(refusals));
+      this.say(sentences.join(" "), refusals.length > 0);
+    });
+  }
+
+  // When she pauses, what follows from her changes is fetched: the rows' other cells, and the page's counts and sums.
+  async refreshPage() {
+    for (const row of this.changedRows) this.rows.stale.add(row);
+    this.changedRows.clear();
+    this.rows.draw();
+    if (!document.querySelector("[data-refreshed]")) return;
+
+    try {
+      const response = await fetch(location.href, { cache: "no-store", redirect: "error" });
+      if (!response.ok) throw new Error(response.statusText);
+      const freshPage = new DOMParser().parseFromString(await response.text(), "text/html");
+      for (const part of document.querySelectorAll("[data-refreshed]")) {
+        const freshPart = freshPage.querySelector(`[data-refreshed="${part.dataset.refreshed}"]`);
+        if (!freshPart) part.hidden = true; // such as the sums, once no row passes the filter
+        else if (!part.contains(document.activeElement)) part.replaceWith(freshPart);
+      }
+    } catch {
+      this.say(this.settings.notLoaded, true);
+    }
+  }
+}
