@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from datetime import date
 from typing import Any
 
 import pytest
@@ -19,6 +20,7 @@ from mulin.apps.rounds.rules.questions import RoundQuestion, dump_questions
 from mulin.apps.voice.models import Voice
 from mulin.core.access.viewers import build_login_viewer
 from mulin.core.gate import SYSTEM
+from mulin.core.people.actions import record_departure
 from mulin.core.people.actions.merging import merge_people
 from mulin.core.people.changes.erasure import erase_person
 from mulin.core.people.models import ContactRecord, Person
@@ -119,6 +121,21 @@ def test_a_resident_is_added_once_and_a_stranger_as_a_line(street: NewStreet) ->
     assert list(rows) == [("高立群", "", "", None), ("贺敏", "", "", "2"), (None, "欧阳远", "3-909", "3")]
 
 
+def test_a_dead_resident_is_named_only_by_choice_and_a_colleague_stays_a_text(
+    street: NewStreet, worker: dict[str, Any]
+) -> None:
+    table = create_table(WHO, replace(WHO, key="signer", label="批准人"), target="free")
+    dead = get_person("贺敏")
+    record_departure(person=dead, on=date(2026, 12, 20), died=True, **worker)
+
+    asked = street.open(f"/desk/rounds/{table.uuid}/row/", "worker").send(cell_who="贺敏", cell_signer="桂明月")
+    assert "已去世" in asked.text
+    saved = asked.press("保存并继续新增", **asked.choose("贺敏 · "))
+
+    assert "未关联" not in saved.text
+    assert dict(Answer.objects.values_list("value", "person")) == {"贺敏": dead.pk, "桂明月": None}
+
+
 def test_a_used_option_asks_where_its_rows_go(street: NewStreet, worker: dict[str, Any]) -> None:
     table = create_table(REMARK, GAS)
     record_visit(worker, build_answers(gas="未装报警器"))
@@ -204,6 +221,8 @@ def test_a_refused_subject_holds_up_neither_a_call_for_help_nor_a_danger(worker:
     table = create_table(REMARK, GAS)
     with pytest.raises(Refusal, match="不得记录"):
         record_visit(worker, {"gas": AnswerInput("软管老化", "刑满释放")})
+    with pytest.raises(Refusal, match="不得记录"):
+        update_row(stop=get_stop("高立群"), answers=build_answers(remark="信基督教，老上访户"), **worker)
 
     answers = build_answers(remark="精神分裂症，没人做饭", gas="要人来")
     receive_reply(round_=table, name="高立群", door="3-101", answers=answers, now=NOW)

@@ -129,7 +129,7 @@ class Round(models.Model):
     @property
     def takes_replies(self) -> bool:
         """Whether residents can answer by themselves; they cannot confirm their own hand-outs."""
-        is_about_residents = self.kind != self.Kind.HANDOUT and self.target != self.Target.BUILDINGS
+        is_about_residents = not self.hands_out and self.target not in {self.Target.BUILDINGS, self.Target.FREE}
         return self.closed_at is None and is_about_residents and bool(self.questions)
 
 

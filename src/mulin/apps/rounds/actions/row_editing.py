@@ -12,6 +12,7 @@ from mulin.apps.rounds.actions.answers import AnswerInput, mark_emergency
 from mulin.apps.rounds.actions.corrections import describe_kept_reports, lock_stop, set_answer
 from mulin.apps.rounds.actions.rounds import MOST_STOPS, add_stop
 from mulin.apps.rounds.models import ROUND_PERMISSION, Round, Stop
+from mulin.apps.rounds.queries.stops import STAYING
 from mulin.apps.rounds.queries.targets import Target
 from mulin.apps.rounds.rules.answer_parsing import parse_free_text
 from mulin.apps.rounds.rules.progress import require_running
@@ -24,7 +25,7 @@ from mulin.core.refusals import require
 
 
 def _require_room_for_row(round_: Round) -> None:
-    row_count = round_.stops.filter(deleted_at=None).count()
+    row_count = round_.stops.filter(deleted_at=None, change__in=STAYING).count()
     require(row_count < MOST_STOPS, _("本表已有 %(n)s 行，不能再增加。请另建一张登记表。") % {"n": MOST_STOPS})
 
 
@@ -33,8 +34,8 @@ def _create_stop(round_: Round, target: Target, by: Viewer) -> Stop:
     if target.person_id or target.place_id:
         same_rows = round_.stops.filter(person=target.person_id, place=target.place_id, household=target.household_id)
         # Its cells would be overwritten unseen.
-        require(not same_rows.filter(deleted_at=None).exists(), _("表中已有该对象，请直接修改那一行。"))
-        same_rows.update(deleted_at=None)
+        is_listed = same_rows.filter(deleted_at=None).exclude(change=Stop.Change.UNFIT).exists()
+        require(not is_listed, _("表中已有该对象，请直接修改那一行。"))
         return add_stop(round_=round_, target=target, by=by)
 
     return Stop.objects.create(

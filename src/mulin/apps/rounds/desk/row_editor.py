@@ -17,6 +17,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.answers import AnswerInput, AnswerRefusal
 from mulin.apps.rounds.actions.row_editing import add_row, set_row_deleted, update_row
+from mulin.apps.rounds.desk.matching import build_match_action
 from mulin.apps.rounds.forms.answers import is_read_only
 from mulin.apps.rounds.forms.row import RowCells, RowForm, format_cell_name
 from mulin.apps.rounds.models import ROUND_PERMISSION, Answer, Photo, Round, Stop
@@ -162,6 +163,10 @@ class _RowPage:
         return serve_action(self.request, subject, self._build_form_action(None, RowCells(questions, self.facts)))
 
     def serve_edit(self, stop: Stop) -> HttpResponse:
+        match_action = build_match_action(self.round, self.viewer, self.now, stop)
+        if get_requested_action(self.request) == "match" and not stop.is_free:
+            return serve_action(self.request, replace(self.subject, number=stop.title), match_action, "match")
+
         questions = [question for question in stop.asked_questions if question in self.questions]
         if stop.is_unmatched:
             questions = [question for question in questions if not question.fact]
@@ -178,7 +183,7 @@ class _RowPage:
             self.subject,
             number=_describe_row(self.round, stop),
             facts="rounds/row_photos.html" if photos else "",
-            context=lambda: {"stop": stop, "photo_columns": photos},
+            context=lambda: {"stop": stop, "photo_columns": photos, "match_action": match_action},
         )
         action = replace(self._build_form_action(stop, cells), alternatives="rounds/row_links.html")
         return serve_action(self.request, subject, action)

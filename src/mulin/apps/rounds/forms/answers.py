@@ -131,8 +131,8 @@ class AnswerSheet:
     presumes_met: bool = False
 
     def is_asked(self, question: RoundQuestion) -> bool:
-        """Return whether the form has a column; a resident sends no photo and confirms no hand-out."""
-        is_for_staff = question.hidden or question.kind == PHOTO or bool(question.receipts)
+        """Return whether the form has a column; a resident sees no hidden one and sends no photo."""
+        is_for_staff = question.hidden or question.kind == PHOTO
         return not is_read_only(question, self.facts) and not (self.by_resident and is_for_staff)
 
 

@@ -10,7 +10,7 @@ from uuid import uuid4
 
 from django import forms
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
+from django.utils.translation import gettext_lazy, pgettext, pgettext_lazy
 
 from mulin.apps.rounds.actions.columns import ColumnChange
 from mulin.apps.rounds.forms.answers import TypedAnswerField
@@ -49,7 +49,7 @@ class OptionLine:
 class ColumnForm(forms.Form):
     """A new or stored column. A line's number is its option's place in the stored column, wherever it is moved."""
 
-    required = forms.BooleanField(label=gettext_lazy("必填"), required=False)
+    required = forms.BooleanField(label=pgettext_lazy("one column", "必填"), required=False)
     many = forms.BooleanField(label=gettext_lazy("可多选"), required=False)
     hidden = forms.BooleanField(label=gettext_lazy("隐藏此列"), required=False)
     reports_filled_rows = forms.BooleanField(
@@ -111,7 +111,7 @@ class ColumnForm(forms.Form):
             kinds.append((FACT, _("档案信息")))
         positions = [_("最前"), *(_("在“%(column)s”之后") % {"column": other.title} for other in other_columns)]
 
-        self.fields["label"] = TypedAnswerField(_("列名"))
+        self.fields["label"] = TypedAnswerField(pgettext("one column", "列名"))
         self.fields["kind"] = forms.ChoiceField(label=_("类型"), choices=kinds, widget=forms.RadioSelect)
         self.fields["fact"] = forms.ChoiceField(
             label=_("档案信息"), choices=[("", ""), *self.fact_labels.items()], required=False

@@ -103,12 +103,14 @@ class RowForm(TokenForm):
             widget = forms.RadioSelect(choices=[*choices.items(), *blank_choices])
         return forms.CharField(label=question.title, required=False, max_length=LONGEST_ANSWER, widget=widget)
 
-    def get_context(self) -> dict[str, Any]:
-        """Label only the optional columns so. A row is saved without the others too, and stays incomplete."""
-        context = super().get_context()  # by now the form has been validated
+    def list_shown_fields(self) -> list[forms.BoundField]:
+        """Return the visible fields, of which only the optional columns are labelled so; call it after validation.
+
+        A row is saved without its required columns too, and stays incomplete.
+        """
         for question in self.cells.questions:
             self.fields[format_cell_name(question.key)].required = not question.optional
-        return context
+        return self.visible_fields()
 
     def _read_changed_cell(self, question: RoundQuestion) -> AnswerInput | None:
         name = format_cell_name(question.key)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from django.db.models import Count
+from django.db.models import Count, Q
 
 from mulin.apps.rounds.models import Answer, Round
 from mulin.apps.rounds.rules.questions import RoundQuestion
@@ -18,11 +18,11 @@ def find_column(round_: Round, key: str) -> RoundQuestion | None:
 
 
 def list_tables_sharing_column(round_: Round, key: str) -> list[Round]:
-    """Return a table, and those given out with it that have the same column."""
+    """Return a table, and the running ones given out with it that have the same column."""
     if round_.series is None:
         return [round_]
 
-    tables = Round.objects.filter(series=round_.series).order_by("pk")
+    tables = Round.objects.filter(Q(closed_at=None) | Q(pk=round_.pk), series=round_.series).order_by("pk")
     return [table for table in tables if table.pk == round_.pk or find_column(table, key)]
 
 

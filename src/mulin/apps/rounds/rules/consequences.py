@@ -4,10 +4,6 @@ from __future__ import annotations
 
 from enum import StrEnum
 
-from django.utils.translation import gettext_noop
-
-RECEIVED = gettext_noop("已领取")
-
 
 class Consequence(StrEnum):
     """What follows from choosing an option."""
