@@ -8,20 +8,22 @@ from datetime import date
 
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
+from django.urls import reverse
 from django.utils import timezone
-from openpyxl import Workbook
+from openpyxl import Workbook, load_workbook
 
-from mulin.apps.rounds.models import Answer, Round, Stop
+from mulin.apps.rounds.models import Answer, Doubt, Round, Stop
 from mulin.apps.rounds.rules.questions import dump_questions
 from mulin.core.people.models import ContactRecord, Edit, Person
 from tests.browsing import Page
 from tests.new_street import NewStreet, street
+from tests.roll_pages import import_list
 
 __all__ = ["street"]
 
 MEALS = """老年助餐登记
 序号,姓名,身份证号码,家庭住址,联系电话,就餐方式,每餐补贴,开始时间,银行卡号,负责社工,备注
-1,段建军,99010119350308012X,3-103,13800000001,堂食,3.00,2026/3/5,6222020000000000001,王芳,=少盐
+1,段建军,990101193503080124,3-103,13800000001,堂食,3.00,2026/3/5,6222020000000000001,王芳,=少盐
 2,贺敏,,3幢102室,13800000002,堂食,5.00,国庆后,,李娜,基督教徒
 3,王建国,,,,自取,3.00,2026.4.1,,王芳,
 4,邱凤仙,,住女儿家,,堂食,3.00,2026.4.2,,王芳,儿子 99010119350308012X
@@ -46,6 +48,10 @@ def paste(street: NewStreet, text: str) -> Page:
 
 def create(preview: Page, **choices: object) -> Page:
     return preview.press("创建登记表", title="老年助餐", purpose="安排助餐", **choices)
+
+
+def export(table: Page) -> Workbook:
+    return load_workbook(io.BytesIO(table.open("?save=chosen").content))
 
 
 def read_rows() -> list[str]:
@@ -109,9 +115,13 @@ def test_her_file_becomes_a_table_once_and_changes_no_record(street: NewStreet) 
         ("物品\t数量\n大米\t20\n大米\t-3", "free", ["桂花社区|大米|20", "桂花社区|大米|-3"]),
     ],
 )
-def test_pasted_text_loses_no_line(street: NewStreet, text: str, target: str, rows: list[str]) -> None:
-    create(paste(street, text))
-    assert (Round.objects.get().target, read_rows()) == (target, rows)
+def test_pasted_text_loses_no_line_and_its_export_is_recognised(
+    street: NewStreet, text: str, target: str, rows: list[str]
+) -> None:
+    page = create(paste(street, text))
+    table = Round.objects.get()
+    assert (table.target, read_rows()) == (target, rows)
+    assert "将修改 0 格，新增 0 行" in upload(street, export(page), table).text
 
 
 def test_a_person_who_occurs_twice_loses_no_row(street: NewStreet) -> None:
@@ -189,3 +199,45 @@ def test_an_update_is_shown_first_and_sets_off_nothing(street: NewStreet) -> Non
     ]
     assert set(Answer.objects.values_list("calls_for_help", "report_number")) == {(False, "")}
     assert not ContactRecord.objects.exists()
+
+
+def test_an_edited_export_updates_matched_and_unmatched_rows(street: NewStreet) -> None:
+    workbook = export(create(upload(street, MEALS)))
+    for row in workbook.active.iter_rows():
+        for cell in row:
+            if cell.value == 3:
+                cell.value = 4.5
+
+    preview = upload(street, workbook, Round.objects.get())
+    assert "将修改 3 格，新增 0 行" in preview.text
+    preview.press("确认更新")
+    assert [row.split("|")[4] for row in read_rows()] == ["4.50", "5.00", "4.50", "4.50"]
+
+
+def test_a_row_is_matched_later_and_mistakes_are_taken_back(street: NewStreet) -> None:
+    table = create(paste(street, "姓名\t份数\n贺敏\t1\n王建国\t2"))
+    questions = table.open("?do=match")
+    questions.submit(**questions.choose("王建国 · 3幢401"))
+    assert read_rows() == ["贺敏3幢102|1", "王建国3幢401|2"]
+
+    row_url = reverse("rounds:row", args=[Round.objects.get().uuid], query={"row": Stop.objects.latest("pk").uuid})
+    correction = table.open(f"{row_url}&do=match")
+    assert "已有一行" in correction.send(target="贺敏").text
+    correction.submit(target="王建国 3-402")
+    assert read_rows() == ["贺敏3幢102|1", "王建国3幢402|2"]
+
+    table.open("?do=remove").submit()
+    assert not Answer.objects.exists()
+
+
+def test_an_identity_number_decides_among_namesakes(street: NewStreet) -> None:
+    import_list(street, "姓名,门牌,身份证号\n王建国,3-401,990101195003080119")
+    preview = paste(street, "姓名\t身份证号\n王建国\t990101195003080119\n贺敏\t990101193503080124")
+    assert "1 行仅姓名一致" in preview.text
+    create(preview, trusts_names="on")
+    assert read_rows() == ["王建国3幢401", "贺敏3幢102"]
+
+
+def test_doubtful_words_go_to_a_second_person(street: NewStreet) -> None:
+    assert "另一位同事复核" in create(paste(street, "姓名\t备注\n贺敏\t陪同看病\n段建军\t少盐")).text
+    assert Doubt.objects.get().answer.value == "陪同看病"

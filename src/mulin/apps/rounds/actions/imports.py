@@ -5,7 +5,7 @@ An import is no visit: it writes no contact and nothing to the roll, and its opt
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
 from typing import Any
@@ -14,6 +14,7 @@ from uuid import uuid4
 from django.db import connection, transaction
 from django.utils.translation import gettext as _
 
+from mulin.apps.rounds.actions.corrections import delete_emptied_table_attempts
 from mulin.apps.rounds.actions.doubts import flag_doubtful_answers, flag_doubtful_wording
 from mulin.apps.rounds.actions.projection import refresh_stops
 from mulin.apps.rounds.actions.rounds import RoundTerms, build_stop, create_rounds, require_room
@@ -35,8 +36,8 @@ _BATCH_ROWS = 500
 _CELL_COLUMNS = ("uuid", "attempt_id", "shown_in_id", "question", "value", "number", "person_id")
 
 
-def _insert_answers(attempts: Sequence[Attempt], rows: Sequence[RowChange], now: datetime) -> None:
-    """Insert the rows' cells. `bulk_create` would keep SQLite's other writers waiting several times as long."""
+def _insert_answers(rows_by_attempt: Mapping[Attempt, RowChange], keys: set[str], now: datetime) -> None:
+    """Insert some columns' cells. `bulk_create` would keep SQLite's other writers waiting several times as long."""
     blank_answer = Answer(at=now)
     common_values = {
         field.column: field.get_db_prep_save(getattr(blank_answer, field.attname), connection)
@@ -45,9 +46,9 @@ def _insert_answers(attempts: Sequence[Attempt], rows: Sequence[RowChange], now:
     }
 
     def iter_values() -> Iterator[tuple[Any, ...]]:
-        for attempt, row in zip(attempts, rows, strict=True):
+        for attempt, row in rows_by_attempt.items():
             for question, value, person_id, _was in row.cells:
-                if value:
+                if value and question.key in keys:
                     cell_values = (question.key, value, compute_number(question, value), person_id)
                     yield (uuid4().hex, attempt.pk, attempt.stop_id, *cell_values, *common_values.values())
 
@@ -93,8 +94,17 @@ def _write_batch(round_: Round, rows: Sequence[RowChange], by: Viewer, now: date
         )
         for stop_id in filled_rows
     )
-    _insert_answers(attempts, list(filled_rows.values()), now)
+    for row in rows:
+        if row.stop_id and row.stop_id not in filled_rows:
+            delete_emptied_table_attempts(Stop(pk=row.stop_id))
+
+    # Most cells have no say in a row's state. They go in afterwards, so that the projection need not load them.
+    keys = {question.key for question in round_.questions}
+    deciding_keys = {question.key for question in round_.questions if question.consequences or not question.optional}
+    rows_by_attempt = dict(zip(attempts, filled_rows.values(), strict=True))
+    _insert_answers(rows_by_attempt, deciding_keys, now)
     refresh_stops(stop_ids, now)
+    _insert_answers(rows_by_attempt, keys - deciding_keys, now)
     return attempts
 
 

@@ -8,6 +8,7 @@ from typing import Any
 
 from django.forms import BoundField
 from django.utils.translation import gettext as _
+from django.utils.translation import pgettext
 
 from mulin.apps.rounds.forms.imports import PreviewFields
 from mulin.apps.rounds.models import Round
@@ -50,7 +51,7 @@ def _describe_phones(column: KeptColumn | None) -> str:
     if column is None:
         return _("显示档案中的电话")
     count = sum(map(bool, column.content.values))
-    return _("%(n)s 行与档案不一致，另存一列供核对，不修改档案") % {"n": count}
+    return _("%(n)s 行与档案不一致，另存一列供核对") % {"n": count}
 
 
 def _build_column_preview(plan: ImportPlan, column: FileColumn, fields: PreviewFields) -> ColumnPreview:
@@ -59,7 +60,7 @@ def _build_column_preview(plan: ImportPlan, column: FileColumn, fields: PreviewF
     if column.role == roles.IDENTITY:
         preview.text = _("仅用于匹配，不保存")
     elif column.refusal:
-        preview.warnings.append((_("不导入"), column.refusal))
+        preview.warnings.append((pgettext("column", "不导入"), column.refusal))
     elif plan.shows_roll_phone(column):
         preview.text = _describe_phones(kept_column)
     elif kept_column is None:

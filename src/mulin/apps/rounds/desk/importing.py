@@ -75,7 +75,7 @@ class ImportPreview:
         today = to_local_date(self.now)
         if self.round:
             return UpdatePlan(sheet, self.round, self.request.viewer, today, choices)
-        return ImportPlan(sheet, self.community, scope, today, choices)
+        return ImportPlan(sheet, self.community, self.request.viewer, today, choices)
 
     def _build_form(self) -> TokenForm:
         form_class = TokenForm if self.round else TermsForm

@@ -9,11 +9,12 @@ from django import forms
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.rounds.models import Round, Stop
+from mulin.apps.rounds.models import Stop
 from mulin.apps.rounds.queries.import_plan import ImportPlan
-from mulin.apps.rounds.queries.import_sources import FIRST_LINE, NO_HEADINGS, ImportSource
+from mulin.apps.rounds.queries.import_sources import HEADING_LINES, NO_HEADINGS, ImportSource
 from mulin.apps.rounds.queries.listed_rows import ListedRow
 from mulin.apps.rounds.queries.targets import Target
+from mulin.apps.rounds.rules.kinds import ROW_LABELS
 from mulin.core import spreadsheet
 from mulin.core.places.models import Place
 from mulin.core.refusals import Refusal, require
@@ -55,20 +56,18 @@ def _build_who_field(label: str, row: ListedRow) -> forms.ChoiceField:
     )
 
 
+def _list_heading_choices() -> list[tuple[str, str]]:
+    lines = [(number, _("第 %(line)s 行") % {"line": number}) for number in HEADING_LINES]
+    return [("", _("自动识别")), *lines, (NO_HEADINGS, _("没有列名"))]
+
+
 class PreviewFields(forms.Form):
     """The controls of a preview, set as its plan has them. The plan reads their values itself."""
 
     use_required_attribute = False
 
-    target = forms.ChoiceField(label=gettext_lazy("每行对应"), choices=Round.Target.choices)
-    headings = forms.ChoiceField(
-        label=gettext_lazy("列名所在行"),
-        choices=[
-            ("", gettext_lazy("自动识别")),
-            (FIRST_LINE, gettext_lazy("第一行")),
-            (NO_HEADINGS, gettext_lazy("没有列名")),
-        ],
-    )
+    target = forms.ChoiceField(label=gettext_lazy("每行对应"), choices=list(ROW_LABELS.items()))
+    headings = forms.ChoiceField(label=gettext_lazy("列名所在行"), choices=_list_heading_choices)
 
     def __init__(
         self, plan: ImportPlan, sheet_names: Sequence[str], communities: Sequence[Place], reading: Mapping[str, str]

@@ -10,17 +10,20 @@ from functools import cached_property
 from typing import Any, NamedTuple
 
 from django.utils.translation import gettext as _
+from django.utils.translation import pgettext
 
 from mulin.apps.rounds.models import Round
 from mulin.apps.rounds.queries import import_roles as roles
 from mulin.apps.rounds.queries.import_roles import FileColumn
 from mulin.apps.rounds.queries.listed_rows import PLACE_TARGETS, ListedRow, match_listed_rows
+from mulin.apps.rounds.queries.named_people import find_named_people
 from mulin.apps.rounds.queries.targets import Target
 from mulin.apps.rounds.rules.answer_parsing import LONGEST_ANSWER
 from mulin.apps.rounds.rules.column_types import PERSON, PHOTO, TYPE_LABELS
 from mulin.apps.rounds.rules.imported_cells import ColumnValues, explain_refused_text, list_options, read_column
 from mulin.apps.rounds.rules.questions import MOST_COLUMNS, RoundQuestion
 from mulin.core.access.grid_workers import list_grid_worker_candidates
+from mulin.core.gate import Viewer
 from mulin.core.parsing.phones import extract_phone_digits
 from mulin.core.people.matching.mention import Mention
 from mulin.core.people.matching.resolver import Scope
@@ -80,19 +83,19 @@ def _join_address(parts: Sequence[str]) -> str:
 class ImportPlan:
     """A sheet as a new table. `choices` holds the fields of the preview; what it lacks is proposed."""
 
-    def __init__(self, sheet: Sheet, community: Place, scope: Scope, day: date, choices: Mapping[str, Any]) -> None:
+    def __init__(self, sheet: Sheet, community: Place, viewer: Viewer, day: date, choices: Mapping[str, Any]) -> None:
         self.sheet = sheet
         self.community = community
-        self.scope = scope
+        self.viewer = viewer
+        self.scope = Scope(viewer, community.path)
         self.day = day
         self.choices = choices
         self.line_numbers = [line.number for line in sheet.lines]
-        self._staff_names = set(list_grid_worker_candidates([community.path], day)[community.path].values())
         self._matches_by_kind: dict[str, list[ListedRow]] = {}
 
     def list_roles(self, column: FileColumn) -> dict[str, object]:
         """Return the roles that a column may be given, with their labels."""
-        labels: dict[str, object] = {roles.SKIP: _("不导入")}
+        labels: dict[str, object] = {roles.SKIP: pgettext("column", "不导入")}
         if not column.refusal:
             labels |= {kind: label for kind, label in TYPE_LABELS.items() if kind != PHOTO}
             labels |= {roles.NAME: _("档案：姓名"), roles.DOOR: _("档案：门牌"), roles.PHONE: _("档案：电话")}
@@ -104,7 +107,8 @@ class ImportPlan:
     @cached_property
     def columns(self) -> list[FileColumn]:
         """The sheet's columns with their chosen roles."""
-        columns = roles.propose_columns(self.sheet, self.scope, self._staff_names)
+        staff = list_grid_worker_candidates([self.community.path], self.day)[self.community.path]
+        columns = roles.propose_columns(self.sheet, self.scope, set(staff.values()))
         for column in columns:
             chosen_role = self.choices.get(f"column-{column.index}", "")
             column.role = chosen_role if chosen_role in self.list_roles(column) else self._propose_role(column)
@@ -229,14 +233,15 @@ class ImportPlan:
 
     def _link_residents(self, column: FileColumn, content: ColumnValues) -> dict[int, int | None]:
         if column.role == roles.NAME and self.target == Round.Target.FREE:
-            rows = self._answered_rows
-        else:
-            # A colleague's name must not lead to the record of a resident who shares it.
-            mentions = [Mention("" if name in self._staff_names else name) for name in content.values]
-            rows = match_listed_rows(mentions, Round.Target.PEOPLE, self.scope, self.day)
-            if lines := [line for line, row in zip(self.line_numbers, rows, strict=True) if row.candidates]:
-                content.warnings[_("无法确定是哪位居民，只保留姓名。")] = lines
-        return {position: row.match.target.person_id for position, row in enumerate(rows) if row.match}
+            rows = enumerate(self._answered_rows)
+            return {position: row.match.target.person_id for position, row in rows if row.match}
+
+        planned_round = Round(place_path=self.community.path)
+        people_by_text = find_named_people(planned_round, content.values, self.viewer, self.day)
+        cells = [people_by_text[text] for text in content.values]
+        if lines := [line for line, cell in zip(self.line_numbers, cells, strict=True) if cell.is_doubtful]:
+            content.warnings[_("无法确定是哪位居民，只保留姓名。")] = lines
+        return {position: cell.person.pk for position, cell in enumerate(cells) if cell.person}
 
     @cached_property
     def kept_columns(self) -> dict[int, KeptColumn]:

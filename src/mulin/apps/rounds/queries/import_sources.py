@@ -27,7 +27,7 @@ from mulin.core.spreadsheet.table import NoHeadings, TooManyRows
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 
 # Where the headings are, if the reader is not to find them.
-FIRST_LINE = "first"
+HEADING_LINES = ("1", "2", "3", "4", "5", "6")
 NO_HEADINGS = "none"
 MOST_FILE_COLUMNS = 100  # more than a table has, so that she can leave some out
 _MEGABYTE = 1024 * 1024
@@ -69,9 +69,11 @@ class ImportSource:
             raise Refusal(str(error)) from error
 
 
-def _build_sheet(heading_lines: Sequence[SheetRow], lines: Sequence[SheetRow]) -> Sheet:
+def _build_sheet(all_lines: Sequence[SheetRow], heading_number: int) -> Sheet:
+    heading_lines = [line for line in all_lines if line.number == heading_number]
+    lines = [line for line in all_lines if line.number > heading_number]
     used_columns = {column for line in lines for column in list_filled_columns(line)}
-    head = build_column_names(heading_lines, used_columns, hidden=()) if lines else []
+    head = build_column_names(heading_lines, used_columns, hidden=()) if used_columns or heading_lines else []
     padding = (EMPTY,) * len(head)
     return Sheet(tuple(head), tuple(SheetRow(line.number, (*line.cells, *padding)[: len(head)]) for line in lines))
 
@@ -140,9 +142,8 @@ def _read_sheet(source: ImportSource, sheet_name: str, headings: str, scope: Sco
         if sheet := _read_headed_sheet(source, sheet_name, scope):
             return sheet
 
-    lines = read_sheet_rows(source.data, sheet=sheet_name, most_rows=MOST_ROWS + 2)  # a heading, and one too many
-    heading_count = 1 if headings == FIRST_LINE else 0
-    sheet = _build_sheet(lines[:heading_count], lines[heading_count:])
+    lines = read_sheet_rows(source.data, sheet=sheet_name, most_rows=MOST_ROWS + len(HEADING_LINES) + 1)
+    sheet = _build_sheet(lines, int(headings) if headings in HEADING_LINES else 0)
     notices = [_("所有行均按原样读取，包括合计行和隐藏的行、列。")]
     if not headings:
         notices.insert(0, _("未找到列名，第一行已作为内容读取。"))

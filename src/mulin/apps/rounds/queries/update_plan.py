@@ -50,7 +50,9 @@ class UpdatePlan(ImportPlan):
     """A sheet as changes to a table. Rows and columns that the sheet lacks stay as they are."""
 
     def __init__(self, sheet: Sheet, round_: Round, viewer: Viewer, day: date, choices: Mapping[str, Any]) -> None:
+        super().__init__(sheet, Place.objects.get(path=round_.place_path), viewer, day, choices)
         self.round = round_
+
         # Deleted and hidden rows are paired too, so that their lines do not come back as new rows.
         stops = round_.stops.select_related("person__place", "place", "noted_place").order_by("pk")
         self.stops = {stop.pk: stop for stop in stops}
@@ -68,8 +70,7 @@ class UpdatePlan(ImportPlan):
         }
 
         listed_people = [stop.person for stop in stops if stop.person and stop.pk in self._writable_ids]
-        scope = Scope(viewer, round_.place_path, preferred=listed_people)
-        super().__init__(sheet, Place.objects.get(path=round_.place_path), scope, day, choices)
+        self.scope = Scope(viewer, round_.place_path, preferred=listed_people)
 
     def _choose_target(self) -> str:
         return self.round.target
@@ -169,22 +170,23 @@ class UpdatePlan(ImportPlan):
         stored_rows = {stop_id: build_row(values) for stop_id, values in self._stop_values.items()}
         return self._pair_rows([build_row(values) for values in self._line_values], stored_rows)
 
-    def _build_label_key(self, name: str, door: str) -> Hashable:
-        if self.target == Round.Target.PEOPLE:
-            return (name, door) if name or door else (_("未填写姓名"), "")
-        return door or name or _("未填写姓名")
-
     def _list_stop_keys(self, stop: Stop) -> Sequence[Hashable]:
-        """Return a stop's target, and the name and door under which it is exported."""
+        """Return what was typed for a stop, or else its target and the name and door under which it is exported."""
         if stop.is_unmatched:
-            return [self._build_label_key(stop.typed_name, stop.typed_door)]
+            return [f"{stop.typed_door} {stop.typed_name}".strip()]
         if stop.has_moved_away and not stop.noted_place_id:  # her present door is not this community's business
             return [get_target_key(stop)]
-        return [get_target_key(stop), self._build_label_key(stop.person.name if stop.person else "", stop.home.name)]
+        return [get_target_key(stop), (stop.person.name if stop.person else "", stop.home.name)]
 
     def _list_line_keys(self, row: ListedRow) -> Sequence[Hashable]:
-        label_key = self._build_label_key(row.name, row.door)
-        return [get_target_key(row.match.target), label_key] if row.match else [label_key]
+        is_person = self.target == Round.Target.PEOPLE
+        keys: list[Hashable] = [f"{row.door} {row.name}".strip() or _("未填写姓名")]
+        if not is_person:  # an export has such a row's typed name in the door's cell
+            keys.append(row.door)
+
+        if row.match:
+            return [*keys, get_target_key(row.match.target)]
+        return [*keys, (row.name if is_person else "", row.door)]
 
     @cached_property
     def pairs(self) -> dict[int, int]:

@@ -27,6 +27,9 @@ _SAMPLE_SIZE = 100  # cells from which a type is proposed
 _MOST_PROPOSED_OPTIONS = 10
 _LONGEST_PROPOSED_OPTION = 12
 _CODE = re.compile(r"0\d+|\d{8,}")  # as a number it would lose its zeros, or be summed although it is a telephone
+_YEAR_AND_MONTH = re.compile(r"(?:19|20)\d\d\.(?:0?[1-9]|1[0-2])")
+_DOTTED_DAY = re.compile(r"(?:[1-9]|1[0-2])\.[1-3]?\d")
+_CONTROL_CHARACTER = re.compile(r"[\x00-\x1f\x7f]")
 _TWO_DECIMALS = re.compile(r".*\.\d\d")
 _YUAN = re.compile("[¥￥]|(?<![单万千亿])元")
 _TIME_OF_DAY = re.compile(r"(?<![\d:])(?!0?0:00)\d\d?[:：]\d\d|[午晚点]")
@@ -48,7 +51,7 @@ def explain_refused_text(text: str) -> str:
 
 def clean_cell_text(text: str) -> str:
     """Return a cell's text on one line, with identity and card numbers masked."""
-    return mask_secret_numbers(collapse_whitespace(text))
+    return mask_secret_numbers(collapse_whitespace(_CONTROL_CHARACTER.sub(" ", text)))
 
 
 def clean_row_label(text: str) -> str:
@@ -93,6 +96,13 @@ def _fits_type(texts: Sequence[str], kind: str) -> bool:
     return is_true_of_most(texts, lambda text: any(map(str.isdecimal, text)) and _parse_fitting_value(question, text))
 
 
+def _may_be_dotted_dates(texts: Sequence[str]) -> bool:
+    """Return whether figures may be months such as 1950.10 or days such as 3.20, whose last zero a number drops."""
+    are_days = is_true_of_most(texts, _DOTTED_DAY.fullmatch)
+    has_round_day = any(text.endswith((".10", ".20", ".30")) for text in texts)
+    return (are_days and has_round_day) or is_true_of_most(texts, _YEAR_AND_MONTH.fullmatch)
+
+
 def propose_type(heading: str, cells: Sequence[SheetCell]) -> str:
     """Return the type that a column's values suggest; it is text where another type would lose something."""
     texts = sample_texts(cells)
@@ -109,7 +119,7 @@ def propose_type(heading: str, cells: Sequence[SheetCell]) -> str:
     if (names_yuan or has_cents) and _fits_type(texts, MONEY):
         return MONEY
     if _fits_type(texts, NUMBER):
-        return NUMBER
+        return TEXT if _may_be_dotted_dates(texts) else NUMBER
 
     filled_count = sum(bool(cell.text) for cell in cells)
     are_few = 0 < len(distinct_texts) <= min(_MOST_PROPOSED_OPTIONS, filled_count * 2 // 3)
