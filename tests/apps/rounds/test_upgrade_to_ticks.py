@@ -80,7 +80,7 @@ def test_what_is_not_denied_has_its_consequence(option: str, consequence: str) -
 @pytest.mark.both_databases
 def test_an_earlier_round_gets_its_ticks_cells_and_way() -> None:
     questions = [
-        {"key": "state", "kind": "many", "label": "情况", "options": ["无隐患", "有隐患", "需要帮助"]},
+        {"key": "state", "kind": "many", "label": "情况", "options": ["无隐患", "有隐患", "需要帮助", "燃气泄漏"]},
         {"key": "rice", "kind": "one", "label": "大米", "options": ["已领取", "不需要"]},
         {"key": "count", "kind": "number", "label": "数量", "options": []},
     ]
@@ -102,6 +102,6 @@ def test_an_earlier_round_gets_its_ticks_cells_and_way() -> None:
 
     assert list(Round.objects.order_by("pk").values_list("way", "checks_safety")) == [("visit", True), ("call", False)]
     state, rice, _count = Round.objects.get(kind="call").questions
-    assert (state.urgent, state.reported, rice.receipts) == (("需要帮助",), ("有隐患",), ("已领取",))
+    assert (state.urgent, state.reported, rice.receipts) == (("需要帮助",), ("有隐患", "燃气泄漏"), ("已领取",))
     cells = Answer.objects.filter(shown_in=stop).order_by("pk").values_list("value", "number", "calls_for_help")
     assert list(cells) == [("有隐患、需要帮助", None, True), ("已领取", None, False), ("3", 30_000, False)]

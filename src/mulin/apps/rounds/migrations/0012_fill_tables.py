@@ -42,6 +42,7 @@ def tick_options(question):
     options = [] if question.get("fact") else question["options"]
     for tick in ("urgent", "reported", "receipts"):
         question.setdefault(tick, [option for option in options if find_tick(option) == tick])
+    question["lacks_danger_ticks"] = bool(options)  # `load_questions` adds them
 
 
 def is_call_for_help(question, value):

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
@@ -13,6 +13,7 @@ from django.utils.translation import gettext_noop
 from mulin.apps.rounds.rules.column_types import CHOICE_TYPES, PHOTO, TYPE_LABELS, YES_NO, YES_NO_OPTIONS
 from mulin.apps.rounds.rules.consequences import TICK_FIELDS, Consequence
 from mulin.apps.rounds.rules.option_lists import list_stored_options
+from mulin.core.danger.work_reports import read_danger_in_work_report
 from mulin.core.people.rules.marks import find_forbidden_topic_in_text
 from mulin.core.questions import LONGEST_LABEL, MANY, MOST_OPTIONS, NUMBER, TEXT, Question
 from mulin.core.refusals import Refusal, require
@@ -108,8 +109,23 @@ def load_questions(text: str) -> list[RoundQuestion]:
     for fields in json.loads(text):
         fields |= {name: tuple(fields.get(name, ())) for name in _OPTION_FIELDS}
         fields["former_options"] = tuple(map(tuple, fields.get("former_options", ())))
-        questions.append(RoundQuestion(**fields))
+        lacks_danger_ticks = fields.pop("lacks_danger_ticks", False)
+        question = RoundQuestion(**fields)
+        questions.append(_tick_dangers(question) if lacks_danger_ticks else question)
     return questions
+
+
+def _tick_dangers(question: RoundQuestion) -> RoundQuestion:
+    """Tick the options of an upgraded round that name a sure danger, since earlier versions reported these.
+
+    A migration cannot call the reader of dangers. The ticks are stored when the columns are next saved.
+    """
+    reported_options = []
+    for option in question.options:
+        sign = read_danger_in_work_report(option)
+        if option in question.reported or (sign and sign.is_sure):
+            reported_options.append(option)
+    return replace(question, reported=tuple(reported_options))
 
 
 def explain_refused_subject(question: RoundQuestion) -> str:
