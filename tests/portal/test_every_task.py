@@ -216,6 +216,7 @@ CASES = {
         ends_by="the last day of the posting",
     ),
     "rounds.conflict": Case("apps.rounds:answering", Step("keep=", keep=choose_first)),
+    "rounds.doubt": Case("apps.rounds:reviewing", Step(verdict="keep")),
     "rounds.help": Case("apps.rounds:replying", Step("do=confirm")),
     "rounds.pairing": Case("", Step("outcome="), then=partial(situations.plan_round, "pairing")),
     "rounds.renewal": Case("", Step("do=renew"), then=situations.let_table_run_for_a_year),

@@ -15,6 +15,7 @@ from mulin.apps.rounds.actions import (
     cell_undo,
     columns,
     corrections,
+    doubts,
     hand_outs,
     imports,
     matching,
@@ -51,6 +52,15 @@ def start_round(s: Scene, kind: str) -> Round:
     targets = TargetList(Round.Target.PEOPLE, [build_target(s)])
     (round_,) = rounds.create_rounds(kind=kind, terms=terms, targets=targets, by=s.worker, now=s.now)
     return round_
+
+
+@who_may({doubts.settle_doubts: WORKER})
+def test_reviewing(s: Scene) -> None:
+    terms = build_terms(s, [RoundQuestion("escort", "text", "陪同看病")])
+    targets = TargetList(Round.Target.PEOPLE, [build_target(s)])
+    (round_,) = rounds.create_rounds(kind="table", terms=terms, targets=targets, by=s.worker, now=s.now)
+
+    s.do(doubts.settle_doubts, round_=round_, passed=[round_.doubts.get().uuid], refused=[], by=s.colleague)
 
 
 @who_may(

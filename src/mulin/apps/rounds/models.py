@@ -384,7 +384,7 @@ class Answer(models.Model):
 
 
 class Doubt(models.Model):
-    """Words that may touch a forbidden topic, which a second person must read: an `answer`, or the table's `wording`."""
+    """Words that may touch a forbidden topic, for a second person to read: an `answer`, or the table's `wording`."""
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     round = models.ForeignKey(Round, models.CASCADE, related_name="doubts", verbose_name=_("登记表"))

@@ -13,6 +13,7 @@ from mulin.apps.rounds.models import Doubt, Round
 
 KEEP = "keep"
 DELETE = "delete"
+_PREFIX = "verdict-"
 
 
 class DoubtsForm(forms.Form):
@@ -32,7 +33,7 @@ class DoubtsForm(forms.Form):
                 label = doubt.wording
                 help_text = _("这是本表的名称、用途、列名或选项。如不应登记，请在表中修改或删除。")
 
-            self.fields[str(doubt.uuid)] = forms.ChoiceField(
+            self.fields[f"{_PREFIX}{doubt.uuid.hex}"] = forms.ChoiceField(
                 label=label, help_text=help_text, choices=choices, required=False, widget=forms.RadioSelect
             )
 
@@ -42,4 +43,4 @@ class DoubtsForm(forms.Form):
 
     def list_doubts(self, verdict: str) -> list[UUID]:
         """Return the doubts that got this verdict."""
-        return [UUID(name) for name, chosen in self.cleaned_data.items() if chosen == verdict]
+        return [UUID(name.removeprefix(_PREFIX)) for name, chosen in self.cleaned_data.items() if chosen == verdict]
