@@ -89,6 +89,8 @@ def test_the_list_of_rounds_names_the_stand_in(street: NewStreet) -> None:
     row_text = street.open("/desk/rounds/", "secretary").main.xpath(row)
     assert "李娜" in row_text
     assert "王芳" not in row_text
+    assert "电话问候" in street.open("/desk/rounds/?state=mine", "colleague").text
+    assert "电话问候" not in street.open("/desk/rounds/?state=mine", "secretary").text
 
 
 def test_a_stand_in_without_a_grid_has_only_the_absent_workers_doors(street: NewStreet) -> None:

@@ -99,7 +99,7 @@ def test_a_rule_is_put_together_counted_and_changed_later(street: NewStreet, wor
 def test_a_blank_table_gets_the_ticks_of_a_ready_made_one(street: NewStreet) -> None:
     form = street.open(BLANK, "worker").press("确定此列", label_new1="空调", options_new1="正常 / 坏了", **TERMS)
 
-    reworded = form.send(urgent_new1="坏了", options_new1="正常 / 不制冷", way="call", checks_safety="on")
+    reworded = form.press("确定此列", urgent_new1="坏了", options_new1="正常 / 不制冷", way="call", checks_safety="on")
     assert "选项“坏了”已修改" in reworded.text
     reworded.submit(urgent_new1="不制冷", label_new2="电话", kind_new2="fact", label_new4="备注", required_new4="")
 

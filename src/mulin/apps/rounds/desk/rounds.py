@@ -19,10 +19,10 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.rounds.desk.table_templates import list_tiles
 from mulin.apps.rounds.models import ROUND_PERMISSION, Answer, Round, Stop
 from mulin.apps.rounds.policies import RESULTS
-from mulin.apps.rounds.queries.stops import select_stops
+from mulin.apps.rounds.queries.stops import WAITING, select_stops
 from mulin.apps.rounds.rules.column_types import YES_NO
 from mulin.apps.rounds.rules.questions import RoundQuestion, translate_wording
-from mulin.apps.rounds.tasks import list_handler_names
+from mulin.apps.rounds.tasks import list_handler_names, list_own_stop_ids
 from mulin.core import gate
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.dates import to_local_date
@@ -158,11 +158,20 @@ def _build_state_filters(viewer: Viewer, today: date) -> dict[str, Q]:
     }
 
 
+def _list_rounds_with_own_share(viewer: Viewer) -> set[int]:
+    """Return the keys of the rounds in which the viewer still has somebody to contact, such as in her grid."""
+    waiting_stops = select_stops(viewer).filter(WAITING)
+    own_ids = set(list_own_stop_ids(waiting_stops, viewer, timezone.now()))
+    return {round_id for pk, round_id in waiting_stops.values_list("pk", "round") if pk in own_ids}
+
+
 @declare_page_access(verb=ROUND_PERMISSION)
 def list_rounds(request: Request) -> HttpResponse:
     """List the tables in use, the latest first; a search also finds those that have ended."""
     viewer = request.viewer
     states = _build_state_filters(viewer, to_local_date(timezone.now()))
+    if "mine" in request.GET.getlist("state"):
+        states["mine"] |= Q(pk__in=_list_rounds_with_own_share(viewer))
     state_labels = {"used": _("使用中"), "mine": _("我负责的"), "running": _("未完成"), "over": _("已结束")}
     community_filter = replace(build_community_filter(viewer, ROUND_PERMISSION), name="place")
 

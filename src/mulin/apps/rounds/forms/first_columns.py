@@ -21,7 +21,6 @@ from mulin.core.questions import LONGEST_LABEL, MANY, MOST_OPTIONS, ONE, TEXT
 from mulin.core.refusals import Refusal
 from mulin.core.workbench.action_pages import Text
 
-BLANK_ROWS = 3
 OPTION_SEPARATOR = " / "
 FROM_ROLL = "fact"  # in place of a type: the column is the fact of the roll that has its name
 # By the field of `RoundQuestion` that lists the ticked options: the tick's label and the tone of its tag.
@@ -59,6 +58,7 @@ class ColumnRow:
     """A column as it is typed so far, for the template; a fact of the roll has no fields to edit."""
 
     title: str
+    kind: str
     summary: str
     fields: dict[str, forms.BoundField]
     options: list[tuple[str, list[OptionTick]]]
@@ -78,7 +78,7 @@ class ColumnFields:
 
         blanks = [RoundQuestion(f"new{number}", TEXT, "") for number in range(1, MOST_COLUMNS + 1)]
         typed_count = max((number for number, blank in enumerate(blanks, 1) if self._is_typed(blank)), default=0)
-        self.blanks = blanks[: typed_count + (1 if offers else BLANK_ROWS)]
+        self.blanks = blanks[: typed_count + 1]
 
         for offer in offers:
             if not offer.refusal:
@@ -199,7 +199,9 @@ class ColumnFields:
 
         has_errors = any(name in self.form.errors for name in names.values())
         has_new_options = question.options != offer.question.options
-        return ColumnRow(question.title, summary, fields, options, is_open or has_errors or has_new_options)
+        return ColumnRow(
+            question.title, question.kind, summary, fields, options, is_open or has_errors or has_new_options
+        )
 
     @property
     def rows(self) -> list[ColumnRow]:

@@ -15,6 +15,7 @@ from mulin.apps.rounds.forms.first_columns import ColumnFields, OfferedQuestion
 from mulin.apps.rounds.forms.row_rules import PreviewedForm, RowChoices, RowFields
 from mulin.apps.rounds.forms.terms import TermsForm
 from mulin.apps.rounds.models import Round
+from mulin.apps.rounds.rules.questions import translate_wording
 from mulin.core.forms.fields import DayField, TokenForm
 from mulin.core.people.facts import Fact
 from mulin.core.people.forms.person_field import PersonField
@@ -50,6 +51,10 @@ class RoundForm(PreviewedForm, TermsForm):
 
     def __init__(self, data: Any = None, files: Any = None, *, choices: RoundChoices, initial: dict[str, Any]) -> None:
         super().__init__(data, files, initial=dict(initial))
+        # A ready-made purpose is shown in the worker's language, and stored so that residents read it in theirs.
+        self.stored_purpose: str = initial["purpose"]
+        self.initial["purpose"] = translate_wording(self.stored_purpose)
+
         handlers = [("", _("各网格的网格员")), *choices.handlers.items()]
         cast("forms.ChoiceField", self.fields["handler"]).choices = handlers
 
@@ -61,6 +66,10 @@ class RoundForm(PreviewedForm, TermsForm):
 
         self.rows = RowFields(self, choices.rows) if choices.rows else None
         self.columns = None if choices.offers is None else ColumnFields(self, choices.offers, choices.facts)
+
+    def clean_purpose(self) -> str:
+        purpose: str = self.cleaned_data["purpose"]
+        return self.stored_purpose if purpose == self.initial["purpose"] else purpose
 
     def read_terms(self) -> RoundTerms:
         """Return the terms of a valid form."""

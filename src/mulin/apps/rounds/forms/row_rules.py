@@ -41,10 +41,13 @@ class PreviewedForm(forms.Form):
 
     def is_valid(self) -> bool:
         """Return False after such a button, and complain of nothing that is still to be typed."""
-        if PREVIEW in self.data:
-            self.errors.clear()
-            return False
-        return super().is_valid()
+        if PREVIEW not in self.data:
+            return super().is_valid()
+
+        for name in list(self.errors):
+            if self.has_error(name, "required"):
+                del self.errors[name]
+        return False
 
 
 @dataclass(frozen=True, kw_only=True)

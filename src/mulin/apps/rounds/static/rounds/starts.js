@@ -5,14 +5,22 @@
 
   function setUpFile(input) {
     const box = input.parentNode;
-    box.classList.add("starts__file--drop");
+    const send = () => { if (input.files.length) input.form.submit(); };
+
+    input.hidden = true;
     box.querySelector("small").hidden = false;
     box.querySelector("button").addEventListener("click", (event) => {
       event.preventDefault();
       input.click();
     });
-    input.tabIndex = -1;
-    input.addEventListener("change", () => { if (input.files.length) input.form.submit(); });
+    input.addEventListener("change", send);
+
+    box.addEventListener("dragover", (event) => event.preventDefault());
+    box.addEventListener("drop", (event) => {
+      event.preventDefault();
+      input.files = event.dataTransfer.files;
+      send();
+    });
     // After going back, choosing the same file again must be a change.
     addEventListener("pageshow", () => { input.value = ""; });
   }
