@@ -92,7 +92,9 @@ def test_a_rule_is_put_together_counted_and_changed_later(street: NewStreet, wor
     assert list_rows(worker) == ["贺敏"]
     assert "请在条件后填写" in rule.send(bound_1="").text
 
-    rule.submit(condition_1="迁入日期：不早于", bound_1="2026-12-01")
+    outdated = rule.send(condition_1="迁入日期：不早于", bound_1="2026-12-01")
+    assert "现有条件：年龄：80 岁及以上 且 独居：未登记" in outdated.text
+    outdated.submit()
     assert sorted(list_rows(worker)) == ["孙国平", "钱美芳", "高立群"]
 
 

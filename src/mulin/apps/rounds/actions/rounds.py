@@ -19,7 +19,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.rounds.actions.doubts import flag_doubtful_wording
 from mulin.apps.rounds.actions.projection import refresh_stops
 from mulin.apps.rounds.models import ROUND_PERMISSION, Answer, Attempt, Round, Stop
-from mulin.apps.rounds.queries.stops import STAYING
+from mulin.apps.rounds.queries.stops import MOST_STOPS, STAYING
 from mulin.apps.rounds.queries.targets import Target, TargetList, require_no_ethnic_group
 from mulin.apps.rounds.rules.kinds import PERIODS, TEMPLATES
 from mulin.apps.rounds.rules.progress import require_running
@@ -42,7 +42,6 @@ from mulin.core.refusals import require
 
 LONGEST_TITLE = 40
 LONGEST_PURPOSE = 60
-MOST_STOPS = 5000  # of one community
 MAX_ROUND_DURATION = timedelta(days=366)
 FILE_KEPT_AFTER_DEADLINE = timedelta(days=31)  # of a round that fills a form
 REVIEW_MONTHS = 12  # after which the staff are asked whether a table without a deadline is still needed
@@ -253,6 +252,7 @@ def _lock_round(round_: Round, by: Viewer) -> Round:
 
 def _replace_questions(round_: Round, questions: Sequence[RoundQuestion]) -> None:
     require_running(round_)
+    require(round_.series is None, _("页面已过期，请刷新后重试。"))  # its columns change in all its tables at once
     _validate_columns(questions, round_.target)
 
     new_kinds = {question.key: question.kind for question in questions}

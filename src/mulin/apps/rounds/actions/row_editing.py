@@ -10,9 +10,9 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.answers import AnswerInput, mark_emergency
 from mulin.apps.rounds.actions.corrections import describe_kept_reports, lock_stop, set_answer
-from mulin.apps.rounds.actions.rounds import MOST_STOPS, add_stop
+from mulin.apps.rounds.actions.rounds import add_stop
 from mulin.apps.rounds.models import ROUND_PERMISSION, Round, Stop
-from mulin.apps.rounds.queries.stops import STAYING
+from mulin.apps.rounds.queries.stops import MOST_STOPS, STAYING
 from mulin.apps.rounds.queries.targets import Target
 from mulin.apps.rounds.rules.answer_parsing import parse_free_text
 from mulin.apps.rounds.rules.progress import require_running

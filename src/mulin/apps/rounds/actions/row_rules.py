@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import datetime
+from hashlib import sha256
 
 from django.db import transaction
 from django.utils.translation import gettext as _
@@ -11,20 +12,29 @@ from mulin.apps.rounds.actions.following import follow_roll
 from mulin.apps.rounds.actions.rounds import require_room
 from mulin.apps.rounds.models import ROUND_PERMISSION, Round
 from mulin.apps.rounds.queries.stops import STAYING
-from mulin.apps.rounds.queries.targets import RowRule, find_targets
+from mulin.apps.rounds.queries.targets import RowRule, describe_rule, find_targets
 from mulin.apps.rounds.rules.progress import require_running
 from mulin.core.gate import Viewer
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records.locking import lock_row_or_404
-from mulin.core.refusals import require
+from mulin.core.refusals import Changed, require
 
 
-def set_round_rule(*, round_: Round, rule: RowRule | None, by: Viewer, now: datetime) -> None:
+def compute_rule_version(round_: Round) -> str:
+    """Return a short text that changes whenever a round's rule does."""
+    return sha256(repr((round_.selection, round_.areas, round_.matches_any)).encode()).hexdigest()
+
+
+def set_round_rule(*, round_: Round, rule: RowRule | None, by: Viewer, now: datetime, based_on: str = "") -> None:
     """Give a round another rule and apply it; without one, its present rows stay and nobody joins."""
     require_permission_at(by, ROUND_PERMISSION, round_.place_path)
     with transaction.atomic():
         locked_round = lock_row_or_404(Round, pk=round_.pk)
         require_running(locked_round)
+        if based_on not in {"", compute_rule_version(locked_round)}:
+            message = _("同事刚修改了名单条件或范围（现有条件：%(rule)s）。再次保存将以您填写的为准。")
+            raise Changed(message % {"rule": describe_rule(locked_round, by, now) or _("（空）")})
+
         if rule is None:
             Round.objects.filter(pk=round_.pk).update(selection=None, areas="", matches_any=False)
             return

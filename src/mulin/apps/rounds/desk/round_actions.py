@@ -16,7 +16,7 @@ from django.utils import translation
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions import rounds as actions
-from mulin.apps.rounds.actions.row_rules import set_round_rule
+from mulin.apps.rounds.actions.row_rules import compute_rule_version, set_round_rule
 from mulin.apps.rounds.actions.saved_templates import save_template
 from mulin.apps.rounds.forms.first_columns import OfferedQuestion
 from mulin.apps.rounds.forms.rounds import RoundChoices, RoundForm, TargetForm, TemplateForm
@@ -104,7 +104,7 @@ def _build_rule_form(round_: Round, viewer: Viewer, now: datetime, *form_data: A
         viewer=viewer,
         now=now,
     )
-    return RuleForm(*form_data, choices=choices)
+    return RuleForm(*form_data, choices=choices, version=compute_rule_version(round_))
 
 
 def _build_editing_actions(round_: Round, viewer: Viewer, now: datetime, waiting: int) -> dict[str, Action]:
@@ -113,7 +113,7 @@ def _build_editing_actions(round_: Round, viewer: Viewer, now: datetime, waiting
 
     def change_rule(form: RuleForm) -> None:
         rule = form.rows.read_rule() if form.cleaned_data["source"] == BY_RULE else None
-        set_round_rule(rule=rule, now=now, **action_kwargs)
+        set_round_rule(rule=rule, based_on=form.cleaned_data["based_on"], now=now, **action_kwargs)
 
     edit = Action(
         _("本表设置"),
@@ -130,7 +130,7 @@ def _build_editing_actions(round_: Round, viewer: Viewer, now: datetime, waiting
             change_rule,
             partial(_build_rule_form, round_, viewer, now),
             offered=takes_targets,
-            note=_("不再符合条件的行不计入统计，已填内容保留；改回条件即可恢复。手动添加的行不受影响。"),
+            note=_("不再符合条件且尚未登记的行将移出名单，改回条件即可恢复。已有登记的行保留。"),
             button=_("保存"),
             fields="rounds/rule_form.html",
         ),

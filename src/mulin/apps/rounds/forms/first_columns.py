@@ -71,7 +71,7 @@ class ColumnFields:
     def __init__(self, form: forms.Form, offers: Sequence[OfferedQuestion], facts: Sequence[Fact]) -> None:
         self.form = form
         self.offers = offers
-        self.facts = facts
+        self.facts = [fact for fact in facts if fact.key != "ethnicity"]  # every column can be filtered
         # The forms of earlier releases lack the ticks, or every field about columns.
         self.lacks_ticks = form.is_bound and "has_ticks" not in form.data
         self.lacks_columns = form.is_bound and "has_questions" not in form.data

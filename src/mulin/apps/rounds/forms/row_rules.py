@@ -183,7 +183,10 @@ class RowFields:
 class RuleForm(PreviewedForm):
     """The rule of a table that exists; what its rows stand for cannot change."""
 
-    def __init__(self, *form_data: Any, choices: RowChoices) -> None:
+    based_on = forms.CharField(required=False, max_length=64, widget=forms.HiddenInput)
+
+    def __init__(self, *form_data: Any, choices: RowChoices, version: str) -> None:
         super().__init__(*form_data)
+        self.initial = {"based_on": version}
         self.rows = RowFields(self, choices)
         self.fields["target"].disabled = True
