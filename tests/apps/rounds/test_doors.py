@@ -307,9 +307,9 @@ def test_a_worker_of_another_community_cannot_answer(street: NewStreet) -> None:
 @pytest.mark.parametrize(
     ("form_values", "cause"),
     [
-        ({"label_new1": "信什么宗教？"}, "不得记录"),
-        ({"label_new1": "身体情况", "options_new1": "健康 / 精神分裂症"}, "不得记录"),
-        ({"title": "上访人员摸排"}, "不得记录"),
+        ({"label_new1": "信什么宗教？"}, "不得询问"),
+        ({"label_new1": "身体情况", "options_new1": "健康 / 精神分裂症"}, "不得询问"),
+        ({"title": "上访人员摸排"}, "不得询问"),
         ({"title": "回族居民走访"}, "不得按民族筛选"),
         ({"label_new1": "银行卡号"}, "银行账号必须加密保存"),
         ({"purpose": ""}, "用途"),

@@ -68,7 +68,7 @@ class RoundTerms:
 def require_permitted_wording(*texts: str) -> None:
     """Refuse a name or purpose with a subject that no table may have."""
     subject = find_forbidden_topic_in_text("。".join(texts))
-    require(not subject, _("登记表不得记录%(subject)s。") % {"subject": subject})
+    require(not subject, _("登记表不得询问%(subject)s。") % {"subject": subject})
     require_no_ethnic_group(*texts)
 
 

@@ -59,6 +59,7 @@ class ColumnRow:
 
     title: str
     kind: str
+    is_required: bool
     summary: str
     fields: dict[str, forms.BoundField]
     options: list[tuple[str, list[OptionTick]]]
@@ -158,7 +159,8 @@ class ColumnFields:
         kind, options = self._read_kind_and_options(question)
         ticks: dict[str, Any] = {part: tuple(self._read(part, question)) for part in TICKS}
         label = collapse_whitespace(self._read("label", question))
-        is_required = self._read("required", question)
+        was_on_page = f"label_{question.key}" in self.form.data  # else its box is missing, not unticked
+        is_required = self._read("required", question) if was_on_page else not question.optional
         return replace(question, label=label, kind=kind, options=options, optional=not is_required, **ticks)
 
     def _read_added_question(self, blank: RoundQuestion) -> RoundQuestion:
@@ -200,7 +202,13 @@ class ColumnFields:
         has_errors = any(name in self.form.errors for name in names.values())
         has_new_options = question.options != offer.question.options
         return ColumnRow(
-            question.title, question.kind, summary, fields, options, is_open or has_errors or has_new_options
+            question.title,
+            question.kind,
+            not question.optional,
+            summary,
+            fields,
+            options,
+            is_open or has_errors or has_new_options,
         )
 
     @property
