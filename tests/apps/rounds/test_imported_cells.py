@@ -60,3 +60,8 @@ def test_equal_rows_are_paired_first_and_rivals_not_at_all() -> None:
 
     stored_rows = dict(enumerate(build_rows("a1 a2 b1 b2 c1"), start=10))
     assert pair_rows(build_rows("a9 a1 b9 c8 c9 d1"), stored_rows) == {0: 11, 1: 10}
+
+
+def test_a_line_goes_to_the_row_that_was_typed_like_it_before_a_namesake() -> None:
+    stored_rows = {10: PairedRow(["namesake"], ("1",)), 11: PairedRow(["typed"], ("2",))}
+    assert pair_rows([PairedRow(["typed", "namesake"], ("9",))], stored_rows) == {0: 11}

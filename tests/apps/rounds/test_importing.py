@@ -102,6 +102,11 @@ def test_her_file_becomes_a_table_once_and_changes_no_record(street: NewStreet) 
     ]
     assert [Answer.objects.get(value=value).number for value in ("5.00", "国庆后")] == [50_000, None]
     assert (Edit.objects.count(), ContactRecord.objects.count()) == (edit_count, 0)
+
+    # The same file brings nobody back who has left or moved since.
+    Person.objects.filter(name="贺敏").update(left_on=date(2026, 12, 27))
+    door = street.people["孙国平"].place
+    Person.objects.filter(name="段建军").update(place=door, place_path=door.path)
     assert "将修改 0 格，新增 0 行" in upload(street, MEALS, Round.objects.get()).text
 
 
@@ -179,13 +184,13 @@ def test_an_update_is_shown_first_and_sets_off_nothing(street: NewStreet) -> Non
     Stop.objects.filter(person__name="孙国平").update(deleted_at=timezone.now())
 
     preview = upload(street, "姓名,取暖,备注,棉被\n贺敏,否,,2\n段建军,是,,\n陆文华,否,,\n孙国平,否,,", table)
-    for words in ("将修改 1 格，新增 1 行、0 列", "贺敏 取暖 是 否", "本表有 1 行不在文件中", "第 5 行 已从本表删除"):
+    for words in ("将修改 1 格，新增 1 行、0 列", "“贺敏” 取暖 是 否", "本表有 1 行不在文件中", "第 5 行 已从本表删除"):
         assert words in preview.text
 
     upload(street, "姓名,取暖\n段建军,否", table).press("确认更新")  # by a colleague, meanwhile
     second_preview = preview.send(do="store")
     assert "预览内容有变化" in second_preview.text
-    assert "段建军 取暖 否 是" in second_preview.text
+    assert "“段建军” 取暖 否 是" in second_preview.text
 
     last_preview = second_preview.press("更新预览", clears="on", **{"column-3": "新增列：数字"})
     last_preview.press("确认更新")

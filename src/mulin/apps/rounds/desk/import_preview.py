@@ -82,8 +82,7 @@ def _build_changes_context(plan: UpdatePlan) -> dict[str, Any]:
     blank = _("（空）")
     rows = [
         (
-            plan.line_numbers[position],
-            plan.describe_row(position),
+            _("第 %(line)s 行“%(text)s”") % {"line": plan.line_numbers[position], "text": plan.describe_row(position)},
             cell.question.title,
             cell.was or blank,
             cell.value or blank,
@@ -93,7 +92,7 @@ def _build_changes_context(plan: UpdatePlan) -> dict[str, Any]:
     added_lines = [(plan.line_numbers[position], plan.describe_row(position)) for position in plan.new_rows]
     return {
         "change_count": len(changes),
-        "change_columns": [_("行号"), _("对象"), _("列名"), _("原内容"), _("新内容")],
+        "change_columns": [_("所在行"), _("所在列"), _("原内容"), _("新内容")],
         "change_rows": rows,
         "added_lines": added_lines,
         "locked_lines": describe_lines(plan.locked_lines) if plan.locked_lines else "",

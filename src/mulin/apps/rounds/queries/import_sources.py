@@ -92,7 +92,10 @@ def _read_list_of_names(text: str, within: str) -> Sheet:
     typed_lines = read_lines(written_lines, within)
 
     rows = []
+    nameless_lines = []
     for number, (written_line, line) in enumerate(zip(written_lines, typed_lines, strict=True), start=1):
+        if not line.mentions:
+            nameless_lines.append(str(number))
         for mention in line.mentions:
             # A doubt arises from the whole line, so it must be read whole again when its row is matched.
             name = written_line if mention.doubt or mention.is_unregistered else mention.name or mention.card
@@ -101,8 +104,10 @@ def _read_list_of_names(text: str, within: str) -> Sheet:
 
     used_columns = {column for row in rows for column in list_filled_columns(row)}
     head = tuple(heading if column in used_columns else "" for column, heading in enumerate(_LIST_HEADINGS))
-    notice = describe_remarks(list_line_remarks(typed_lines))
-    return Sheet(head, tuple(rows), told=(notice,) if notice else ())
+    notices = [describe_remarks(list_line_remarks(typed_lines))]
+    if nameless_lines:
+        notices.append(_("第 %(line)s 行没有姓名或门牌，已跳过。") % {"line": _("、").join(nameless_lines)})
+    return Sheet(head, tuple(rows), told=tuple(filter(None, notices)))
 
 
 def _read_headed_sheet(source: ImportSource, sheet_name: str, scope: Scope) -> Sheet | None:

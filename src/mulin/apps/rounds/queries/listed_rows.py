@@ -54,13 +54,23 @@ class ListedRow:
     match: Candidate | None = None
     candidates: tuple[Candidate, ...] = ()
     question: str = ""
-    is_number_unchecked: bool = False  # one resident has the name, but no identity number to compare
+    why: MatchDoubt | None = None
     is_repeated: bool = False  # an earlier line has taken its match
 
     @property
     def label(self) -> str:
         """The name with the door."""
         return f"{self.name} {self.door}".strip()
+
+    @property
+    def is_number_unchecked(self) -> bool:
+        """Whether one resident has the name, but no identity number to compare."""
+        return self.why is MatchDoubt.UNCHECKED and len(self.candidates) == 1
+
+    @property
+    def has_other_number(self) -> bool:
+        """Whether the line's identity number speaks against its name."""
+        return self.why in {MatchDoubt.OTHER_NUMBER, MatchDoubt.OTHER_NAME}
 
     def find_candidate(self, answer: str) -> Candidate | None:
         """Return the candidate whom a form's value chooses."""
@@ -104,10 +114,10 @@ def _list_candidates(people: Sequence[Person], target_kind: str, within: str) ->
 def _build_resolved_row(mention: Mention, resolution: Resolution, target_kind: str, within: str) -> ListedRow:
     candidates = _list_candidates(resolution.candidates, target_kind, within)
     row = _build_row(mention, candidates, resolution.question)
-    return replace(row, is_number_unchecked=resolution.why is MatchDoubt.UNCHECKED and len(candidates) == 1)
+    return replace(row, why=resolution.why)
 
 
-def _find_places(mentions: Sequence[Mention], kind: str, within: str) -> dict[str, list[Place]]:
+def find_written_places(mentions: Sequence[Mention], kind: str, within: str) -> dict[str, list[Place]]:
     """Return the places of one kind that each written address may mean."""
     addresses = {mention.address for mention in mentions} - {""}
     gazetteer = load_gazetteer(within)
@@ -117,7 +127,7 @@ def _find_places(mentions: Sequence[Mention], kind: str, within: str) -> dict[st
 
 def _match_places(mentions: Sequence[Mention], target_kind: str, within: str) -> list[ListedRow]:
     kind = Kind.BUILDING if target_kind == Round.Target.BUILDINGS else Kind.DOOR
-    places_by_address = _find_places(mentions, kind, within)
+    places_by_address = find_written_places(mentions, kind, within)
 
     rows = []
     for mention in mentions:
@@ -127,7 +137,7 @@ def _match_places(mentions: Sequence[Mention], target_kind: str, within: str) ->
 
 
 def _match_households_by_door(mentions: Sequence[Mention], scope: Scope) -> dict[Mention, ListedRow]:
-    doors_by_address = _find_places(mentions, Kind.DOOR, scope.within)
+    doors_by_address = find_written_places(mentions, Kind.DOOR, scope.within)
     door_ids = {door.pk for doors in doors_by_address.values() for door in doors}
     residents = scope.select_people().filter(place__in=door_ids, left_on=None, merged_into=None)
     residents_by_door = defaultdict(list)

@@ -17,15 +17,16 @@ from mulin.apps.rounds.policies import RESULTS
 from mulin.apps.rounds.queries import import_roles as roles
 from mulin.apps.rounds.queries.import_plan import CellChange, ImportPlan, RowChange
 from mulin.apps.rounds.queries.import_roles import FileColumn
-from mulin.apps.rounds.queries.listed_rows import ListedRow
+from mulin.apps.rounds.queries.listed_rows import ListedRow, find_written_places
 from mulin.apps.rounds.queries.targets import Target
 from mulin.apps.rounds.rules.column_types import PHOTO, TYPE_LABELS
 from mulin.apps.rounds.rules.questions import DECLINED, RoundQuestion
 from mulin.apps.rounds.rules.row_pairing import PairedRow, pair_rows
 from mulin.core import gate
 from mulin.core.gate import Viewer
+from mulin.core.people.matching.mention import Mention
 from mulin.core.people.matching.resolver import Scope
-from mulin.core.places.models import Place
+from mulin.core.places.models import Kind, Place
 from mulin.core.spreadsheet import Sheet
 
 _EXISTING = "into:"  # with a question's key, the role of a column that the table has already
@@ -171,12 +172,23 @@ class UpdatePlan(ImportPlan):
         return self._pair_rows([build_row(values) for values in self._line_values], stored_rows)
 
     def _list_stop_keys(self, stop: Stop) -> Sequence[Hashable]:
-        """Return what was typed for a stop, or else its target and the name and door under which it is exported."""
+        """Return what was typed for a stop, or else its target and each name and door by which a list may know it."""
         if stop.is_unmatched:
             return [f"{stop.typed_door} {stop.typed_name}".strip()]
-        if stop.has_moved_away and not stop.noted_place_id:  # her present door is not this community's business
-            return [get_target_key(stop)]
-        return [get_target_key(stop), (stop.person.name if stop.person else "", stop.home.name)]
+        if stop.person is None:
+            return [get_target_key(stop), ("", stop.home.name)]
+
+        # An old list still has those who have died or moved, whom the resolver no longer takes for certain.
+        homes = [stop.noted_place] if stop.has_moved_away else [stop.noted_place, stop.person.place]
+        doors = {"", *(home.name for home in homes if home)}
+        return [get_target_key(stop), *((stop.person.name, door) for door in doors)]
+
+    @cached_property
+    def _door_names(self) -> dict[str, str]:
+        """The registered names of the doors that unmatched lines give."""
+        mentions = [Mention(address=row.door) for row in self._answered_rows if not row.match]
+        doors_by_address = find_written_places(mentions, Kind.DOOR, self.round.place_path)
+        return {address: doors[0].name for address, doors in doors_by_address.items() if len(doors) == 1}
 
     def _list_line_keys(self, row: ListedRow) -> Sequence[Hashable]:
         is_person = self.target == Round.Target.PEOPLE
@@ -186,7 +198,9 @@ class UpdatePlan(ImportPlan):
 
         if row.match:
             return [*keys, get_target_key(row.match.target)]
-        return [*keys, (row.name if is_person else "", row.door)]
+        if row.has_other_number:
+            return keys
+        return [*keys, (row.name if is_person else "", self._door_names.get(row.door, row.door))]
 
     @cached_property
     def pairs(self) -> dict[int, int]:

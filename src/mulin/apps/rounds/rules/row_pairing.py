@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 
 class PairedRow(NamedTuple):
-    """A row's `values`, and the `keys` of which its partner must share one."""
+    """A row's `values`, and the `keys` of which its partner must share one, the most exact first."""
 
     keys: Sequence[Hashable]
     values: tuple[str, ...]
@@ -47,7 +47,7 @@ def pair_rows(lines: Sequence[PairedRow], stored_rows: Mapping[int, PairedRow]) 
 
     positions_by_id = defaultdict(list)
     for position, line in enumerate(lines):
-        possible_ids = {row_id for key in line.keys for row_id in ids_by_key[key][:2]}  # a second is one too many
+        possible_ids = next((ids_by_key[key] for key in line.keys if key in ids_by_key), [])
         if position not in pairs and len(possible_ids) == 1:
-            positions_by_id[possible_ids.pop()].append(position)
+            positions_by_id[possible_ids[0]].append(position)
     return pairs | {positions[0]: row_id for row_id, positions in positions_by_id.items() if len(positions) == 1}
