@@ -6,8 +6,10 @@ It is 28 December 2026. 高立群, 贺敏 and 段建军 live alone at 3幢101, 1
 from __future__ import annotations
 
 from datetime import date, timedelta
+from importlib import import_module
 
 import pytest
+from django.apps import apps
 from django.utils import timezone
 
 from mulin.apps.rounds.actions import following
@@ -48,6 +50,7 @@ def move_out(street: NewStreet, name: str) -> None:
     move_person(person=get_person(name), to=add_neighbouring_community(street), by=SYSTEM, now=timezone.now())
 
 
+@pytest.mark.both_databases
 def test_newcomers_join_and_who_has_left_is_kept_apart(street: NewStreet, table: Round) -> None:
     type_payment(get_stop("贺敏"), "已缴费")
 
@@ -174,3 +177,17 @@ def test_a_full_table_takes_nobody_in(table: Round, monkeypatch: pytest.MonkeyPa
     mark_as_alone("程嘉敏", "陆文华")
 
     assert list_counted_rows(table)[3:] == ["程嘉敏"]
+
+
+@pytest.mark.both_databases
+def test_who_left_an_earlier_round_untried_stays_out_of_its_counts(table: Round) -> None:
+    households = create_table("households")
+    type_payment(get_stop("高立群"), "已缴费")
+    Round.objects.update(closed_at=NOW)
+    for name in ("高立群", "贺敏"):
+        record_departure(person=get_person(name), died=True, **act_now())
+
+    import_module("mulin.apps.rounds.migrations.0012_fill_tables").mark_departed_rows(apps, "default")
+
+    assert [stop.change for stop in table.stops.order_by("pk")] == ["", "died", ""]
+    assert list_counted_rows(households) == ["3幢103"]

@@ -48,6 +48,7 @@ def hand_out(table: Round, way: str, *names: str, handler: str = "") -> None:
     hand_out_rows(round_=table, stop_ids=[get_stop(name).pk for name in names], terms=terms, **act_now())
 
 
+@pytest.mark.both_databases
 def test_who_has_not_paid_is_rung_in_a_second_round(street: NewStreet, table: Round) -> None:
     answer_door(open_stop_door(street, "高立群"), {"缴费情况": "未缴费"})
     type_payment(get_stop("贺敏"), "未缴费")

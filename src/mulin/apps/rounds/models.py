@@ -271,6 +271,12 @@ class Stop(models.Model):
         return self.person.name if self.person else self.typed_name or self.door_title
 
     @property
+    def needs_only_contact(self) -> bool:
+        """Whether reaching the person is a result without any new answer, as when she is reminded of an earlier one."""
+        is_asked_again = self.outcome == self.Outcome.PARTIAL or self.hand_out_id is not None
+        return is_asked_again and not self.round.checks_safety
+
+    @property
     def has_household_moved(self) -> bool:
         """Whether the stop has followed its household to another door."""
         return self.person_id is None and self.noted_place_id is not None

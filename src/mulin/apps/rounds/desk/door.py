@@ -168,9 +168,8 @@ class DoorPage:
 
     def _build_visit_form(self, data: QueryDict | None) -> VisitForm:
         query = self.request.GET
-        is_call = self.stop.way == Round.Way.CALL and self.walk.chosen is None
         day = read_day(query)
-        channel = Channel.CALL if is_call else read_channel(query)
+        channel = Channel.CALL if self.walk.is_call(self.stop) else read_channel(query)
         return VisitForm(data, initial={"day": day, "how": channel})
 
     def render(
@@ -194,6 +193,8 @@ class DoorPage:
             "opened_stop": self.stop,
             "people": [(person, describe_age(person, today)) for person in self.people],
             "absences": [(person, absences[person.pk]) for person in self.people if person.pk in absences],
+            "people_at_home": [person for person in self.people if not person.left_on and person.pk not in absences],
+            "is_call": self.walk.is_call(self.stop),
             "callable_people": [person for person in people_with_phones if person not in refusing_calls],
             "people_refusing_calls": refusing_calls,
             "sections": sections,

@@ -70,12 +70,24 @@ class _SectionTemplates:
 
     def add(self, stop: Stop, sheet: AnswerSheet) -> int:
         """Return the number of a stop's section, rendering it if none like it was."""
-        section_key = (stop.round_id, tuple(sheet.questions), tuple(sheet.roll_texts), sheet.one_press, sheet.met_label)
+        section_key = (
+            stop.round_id,
+            tuple(sheet.questions),
+            tuple(sheet.roll_texts),
+            sheet.one_press,
+            sheet.met_label,
+            stop.needs_only_contact,
+        )
         if section_key not in self._numbers:
             sheet_without_values = replace(
                 sheet, roll_texts=dict.fromkeys(sheet.roll_texts, _("联网后显示")), roll_digests={}
             )
-            context = {"round": stop.round, "title": stop.round.get_kind_display(), "stop_key": STOP_PLACEHOLDER}
+            context = {
+                "round": stop.round,
+                "title": stop.round.get_kind_display(),
+                "stop_key": STOP_PLACEHOLDER,
+                "needs_only_contact": stop.needs_only_contact,
+            }
             form = AnswersForm(sheet=sheet_without_values, prefix=STOP_PLACEHOLDER)
             self._numbers[section_key] = len(self.html)
             self.html.append(render_to_string("rounds/section.html", {**context, "form": form}))

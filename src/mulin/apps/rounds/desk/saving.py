@@ -15,7 +15,6 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.attempts import record_door_visit
 from mulin.apps.rounds.forms.door import SentDoor
-from mulin.apps.rounds.models import Round
 from mulin.apps.rounds.queries.doors import Walk
 from mulin.core.web.pages import Request
 
@@ -36,9 +35,8 @@ def save_door_and_continue(
     messages.success(request, _("已保存：%(door)s") % {"door": stop.door_title})
 
     # A call is made from its table, and leads back there.
-    called_stops = [section.stop for section in sent_door.sections if section.stop.way == Round.Way.CALL]
-    if called_stops and walk.chosen is None:
-        return reverse("rounds:round", args=[called_stops[0].round.uuid], query={"state": "waiting"})
+    if all(walk.is_call(section.stop) for section in sent_door.sections):
+        return reverse("rounds:round", args=[stop.round.uuid], query={"state": "waiting"})
 
     next_door = walk.find_next_door(stop)
     if next_door:

@@ -229,8 +229,7 @@ class SentDoor:
             result = section.form.read_text("result")
             met = _get_target(stop) in met_targets
             # Meeting the person, which may be stated in another round, is enough where nothing new has to be said.
-            is_asked_again = stop.outcome == Stop.Outcome.PARTIAL or stop.hand_out is not None
-            is_reached_without_answers = met and (is_asked_again or not stop.round.questions)
+            is_reached_without_answers = met and (stop.needs_only_contact or not stop.round.questions)
 
             if answers[stop.pk]:
                 inputs.append(StopInput(stop.uuid, Outcome.REACHED, answers[stop.pk], met=met))

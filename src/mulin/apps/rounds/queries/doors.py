@@ -182,9 +182,13 @@ class Walk:
             return self._everybodys_open_stops.filter(pk__in=self._own_open_stop_ids)
         return self._filter_by_grid(self._everybodys_open_stops)
 
+    def is_call(self, stop: Stop) -> bool:
+        """Return whether a stop's page is for a call, and thus no part of the walk."""
+        return stop.way == Round.Way.CALL and self.chosen is None
+
     def _build_asked_filter(self, way: str) -> Q:
         """Match the stops to ask about at a door: this walk's, and all others that wait to be contacted in a way."""
-        is_waiting = RUNNING & UNREACHED & Q(planned_way__in={way, Round.Way.VISIT} - {Round.Way.NONE})
+        is_waiting = RUNNING & UNREACHED & Q(planned_way=way)
         if self.chosen or self.round_uuid:
             return is_waiting | (self._is_on_walk & self._is_open)
         return is_waiting
@@ -197,7 +201,7 @@ class Walk:
         """Return this stop and those of all running tables at its door, annotated with `is_asked`."""
         is_this_stop = Q(pk=stop.pk)
         stops = self._visible_stops.filter((build_door_filter(stop) & Q(round__closed_at=None)) | is_this_stop)
-        is_asked = self._build_asked_filter(stop.way)
+        is_asked = self._build_asked_filter(Round.Way.CALL if self.is_call(stop) else Round.Way.VISIT)
         if stop.round.closed_at is None:  # the stop that was opened is asked again even if it is done
             is_asked |= is_this_stop
         return sort_stops_at_door(stops.annotate(is_asked=_to_flag(is_asked)).select_related(*RELATED))

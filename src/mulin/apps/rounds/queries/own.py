@@ -13,7 +13,7 @@ from django.db.models import QuerySet
 from mulin.apps.rounds.models import Attempt, Reply, Stop
 from mulin.apps.rounds.policies import OWN
 from mulin.apps.rounds.queries.roll_values import describe_answers, get_asked_facts
-from mulin.apps.rounds.queries.stops import SETTLED, load_progress
+from mulin.apps.rounds.queries.stops import SETTLED, STAYING, WAITING, load_progress
 from mulin.core import gate
 from mulin.core.gate import Viewer
 
@@ -29,7 +29,7 @@ class OwnStop:
     @property
     def can_answer(self) -> bool:
         """Whether the resident's own answers would save a visit."""
-        return self.stop.round.takes_replies and self.stop.outcome not in SETTLED
+        return self.stop.round.takes_replies and self.stop.outcome not in SETTLED and self.stop.change in STAYING
 
 
 def _select_own_stops(viewer: Viewer) -> QuerySet[Stop]:
@@ -55,6 +55,6 @@ def list_own_stops(viewer: Viewer) -> list[OwnStop]:
 
 
 def find_stop_to_answer(viewer: Viewer) -> Stop | None:
-    """Return a stop whose questions the viewer could answer now, and for which no reply of either kind is waiting."""
-    waiting_stops = _select_own_stops(viewer).filter(round__closed_at=None, replies=None).exclude(outcome__in=SETTLED)
+    """Return a stop at which the viewer's answers would save a visit or call, and for which no reply is waiting."""
+    waiting_stops = _select_own_stops(viewer).filter(WAITING, replies=None).exclude(outcome__in=SETTLED)
     return next((stop for stop in waiting_stops if stop.round.takes_replies), None)

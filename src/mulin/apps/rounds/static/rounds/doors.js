@@ -120,7 +120,8 @@
     const formData = new FormData(form), token = formData.get("csrfmiddlewaretoken");
     const isAnswered = [...form.querySelectorAll("section :checked, section [type=text]")]
       .some((input) => input.value.trim() && !input.closest("[data-answered-by]"));
-    if (pressed === "save" && !isAnswered) { complain(form, words.blank); return; }
+    const isMetAgain = form.querySelector("[data-suffices] [value=met]:checked");
+    if (pressed === "save" && !isAnswered && !isMetAgain) { complain(form, words.blank); return; }
     formData.set("do", pressed);
 
     let answer;
