@@ -273,6 +273,11 @@ class TaskRow:
         return len(self.items) > 1
 
     @property
+    def is_pile_of_one_subject(self) -> bool:
+        """Return whether the row stands for several parts of one thing, whose name it then bears."""
+        return self.is_pile and self.kind.subject_url is not None
+
+    @property
     def icon(self) -> str:
         """Return the icon for the row's task type or app."""
         if self.kind.urgent:

@@ -39,7 +39,7 @@ def _build_followed_filter(now: datetime) -> Q:
     unfinished_stops = Stop.objects.filter(
         may_count, is_unfinished, round=OuterRef("pk"), deleted_at=None, person__merged_into=None
     )
-    has_work = ~Q(kind=Round.Kind.PAIRING) & Exists(unfinished_stops)
+    has_work = ~Q(kind=Round.Kind.PAIRING) & Q(Exists(unfinished_stops))
     return Q(due_on=None) | Q(due_on__gte=to_local_date(now)) | has_work
 
 

@@ -86,8 +86,8 @@ def hand_out_rows(
 
         stops = locked_round.stops.filter(pk__in=stop_ids, change__in=STAYING)
         stop_ids_by_previous = defaultdict[int | None, list[int]](list)
-        for pk, previous_id in stops.order_by("pk").select_for_update().values_list("pk", "hand_out"):
-            stop_ids_by_previous[previous_id].append(pk)
+        for pk, hand_out_id in stops.order_by("pk").select_for_update().values_list("pk", "hand_out"):
+            stop_ids_by_previous[hand_out_id].append(pk)
         require(stop_ids_by_previous, _("所选范围内没有对象，请重新选择。"))
 
         number = compute_next_hand_out_number(locked_round)

@@ -11,18 +11,24 @@ from django.http import HttpResponse
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
 
-from mulin.apps.rounds.models import Round, Stop
+from mulin.apps.rounds.desk.columns import iter_named_people
+from mulin.apps.rounds.models import Answer, Round, Stop
 from mulin.apps.rounds.policies import RESULTS
 from mulin.apps.rounds.queries.roll_values import describe_answers, get_asked_facts
 from mulin.apps.rounds.queries.stops import COUNTED, MOST_STOPS, RELATED, STAYING, load_progress, log_round_access
+from mulin.apps.rounds.rules.progress import StopProgress
+from mulin.apps.rounds.rules.questions import DECLINED
 from mulin.core import gate
 from mulin.core.dates import to_local_date
+from mulin.core.exports.disclosure import Disclosure
 from mulin.core.gate import Viewer
 from mulin.core.web.pages import Request
-from mulin.core.workbench import Column, Link, Listing, serve_list
+from mulin.core.workbench import Column, Export, Link, Listing, serve_list
 
 RECENT = timedelta(days=7)
+_EXPORTED = gettext_noop("导出走访或电话名单")
 
 
 class ChangedRow(NamedTuple):
@@ -73,6 +79,11 @@ def describe_row_changes(round_: Round, viewer: Viewer, now: datetime) -> str:
     return " ".join(sentences)
 
 
+def _list_given_answers(progress: StopProgress) -> list[Answer]:
+    """Return a row's cells without 不愿回答, which no export may single out."""
+    return [answer for answer in progress.latest_answers.values() if answer.value != DECLINED]
+
+
 def _build_changed_rows(round_: Round, viewer: Viewer, stops: list[Stop]) -> list[ChangedRow]:
     log_round_access((stop.person for stop in stops if stop.person), viewer, timezone.now())
     facts = get_asked_facts(round_.questions)
@@ -82,7 +93,7 @@ def _build_changed_rows(round_: Round, viewer: Viewer, stops: list[Stop]) -> lis
         ChangedRow(
             stop,
             _name_effect(stop.change, is_counted=stop.pk in counted_ids),
-            describe_answers(round_, progress[stop.pk].latest_answers.values(), facts),
+            describe_answers(round_, _list_given_answers(progress[stop.pk]), facts),
         )
         for stop in stops
     ]
@@ -107,6 +118,7 @@ def list_row_changes(request: Request, round_: Round) -> HttpResponse:
         rows=stops.order_by("-changed_at", "pk"),
         prepare=partial(_build_changed_rows, round_, request.viewer),
         columns=columns,
+        export=Export(lambda rows: Disclosure(iter_named_people(rows), "dealings", _EXPORTED)),
         empty=_("名单暂无变动"),
     )
     return serve_list(request, listing)
