@@ -239,7 +239,9 @@ def test_a_home_is_found_by_its_residents_and_by_its_use(street: NewStreet) -> N
     assert read_names(street.open(f"{url}?q=出租&by=use")) == "3幢102"
 
 
-def test_the_office_sees_a_series_joined_and_a_worker_only_her_part(street: NewStreet) -> None:
+def test_the_office_sees_a_series_joined_and_a_worker_only_her_part(
+    street: NewStreet, monkeypatch: pytest.MonkeyPatch
+) -> None:
     now = timezone.now()
     add_neighbouring_community(street)
     add_person(name="白露", place=street.street.children.get(code="YX"), by=SYSTEM, now=now)
@@ -260,3 +262,6 @@ def test_the_office_sees_a_series_joined_and_a_worker_only_her_part(street: NewS
     ]
     assert "应缴金额" not in joined.text  # the same key means something else in the other table
     assert read_names(street.open(joined.url, "worker")) == "高立群 贺敏"
+
+    monkeypatch.setattr("mulin.apps.rounds.queries.cells.MOST_COMPUTED_ROWS", 2)
+    assert "汇总超过 2 行时" in joined.follow("经办人").text

@@ -82,4 +82,4 @@ def build_unhide_action(table: TableQuery) -> Action:
             for key in form.cleaned_data["columns"]:
                 set_column_hidden(round_=table.round, key=key, hidden=False, by=table.viewer)
 
-    return Action(_("显示隐藏的列"), show_columns, build_form, offered=bool(titles))
+    return Action(_("显示隐藏的列"), show_columns, build_form, offered=bool(titles) and table.is_editable)

@@ -160,6 +160,7 @@ class RoundColumns:
         self.left_since = table.left_since
         self.facts = table.facts
         self.outcomes = name_outcomes(self.round)
+        self._is_export = "save" in self.request.GET
         self.built_rows: list[StopRow] = []  # the latest, from which the page also makes its cards
         passed_on = {name: self.request.GET[name] for name in ("grid", "day", "how") if self.request.GET.get(name)}
         self.door_query = {"grid": "all", **passed_on}
@@ -199,7 +200,7 @@ class RoundColumns:
 
     def _describe_absences(self, people: dict[int, list[Person]]) -> dict[int, str]:
         """Return why nobody is at home, for the stops whose people are all away; that stays out of files."""
-        if "save" in self.request.GET or self.round.closed_at:
+        if self._is_export or self.round.closed_at:
             return {}
 
         absences = describe_absences(chain.from_iterable(people.values()), self.viewer, self.now)
@@ -378,7 +379,8 @@ class RoundColumns:
         label, style = self._describe_state(row)
 
         note = ""
-        if stop.noted_at and self._has_result_buttons:
+        has_room_for_note = not self._has_contacts or self._is_export  # on the page, 最近联系 has the day
+        if stop.noted_at and has_room_for_note:
             _unit_name, _separator, worker_name = row.noted_by.rpartition(" · ")  # "<unit> · <name>"
             note = f"{format_short_date(to_local_date(stop.noted_at))} {worker_name}"
         return Cell(label, style=style, tags=row.tags, note=note)
@@ -421,7 +423,9 @@ class RoundColumns:
 
     def _build_phone_cell(self, row: StopRow) -> Cell:
         person = row.stop.person
-        return build_call_cell(person, self.viewer) if person and person.phone else Cell(_("未留电话"), style="soft")
+        if person and person.phone:
+            return build_call_cell(person, self.viewer)
+        return Cell() if self.round.questions else Cell(_("未留电话"))
 
     def _build_edit_cell(self, row: StopRow) -> Cell:
         if row.stop.is_unmatched:

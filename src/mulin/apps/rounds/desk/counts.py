@@ -169,8 +169,17 @@ class CountStrip:
         if self.table.is_free and not numbers["open"] and self.key != BY_STATE:  # a log has no progress
             return []
 
-        states = [state for state in STATE_LABELS if state in {"done", "open"} or numbers.get(state)]
-        return [_build_count(self.table, "state", state, STATE_LABELS[state], numbers[state]) for state in states]
+        # These numbers disregard the counted column's filter, so their links drop it.
+        facet = self.table.facets.get(self.key)
+        dropped: dict[str, list[str]] = {name: [] for name in facet.parameters} if facet else {}
+        ticked = self.table.request.GET.getlist("state")
+
+        counts = []
+        for state, label in STATE_LABELS.items():
+            if state in {"done", "open"} or numbers.get(state):
+                url = self.table.build_url({**dropped, "state": [] if state in ticked else [state]})
+                counts.append(RowCount(state, label, numbers[state], url, is_ticked=state in ticked))
+        return counts
 
     @cached_property
     def values(self) -> list[RowCount]:

@@ -31,10 +31,11 @@ from mulin.apps.rounds.desk.printing import render_sheet
 from mulin.apps.rounds.desk.round_actions import build_round_actions
 from mulin.apps.rounds.desk.rounds import TITLE
 from mulin.apps.rounds.desk.row_changes import describe_row_changes, list_row_changes
-from mulin.apps.rounds.desk.table_query import MENU, STATES, TableQuery
+from mulin.apps.rounds.desk.table_query import JOINED, MENU, STATES, TableQuery
 from mulin.apps.rounds.forms.door import VisitForm
 from mulin.apps.rounds.forms.rounds import StopOutcomeForm
 from mulin.apps.rounds.models import ROUND_PERMISSION, Round, Stop
+from mulin.apps.rounds.queries.cells import TooManyRows
 from mulin.apps.rounds.queries.doors import read_channel, read_day
 from mulin.apps.rounds.queries.targets import describe_rule
 from mulin.core import gate, parsing
@@ -59,6 +60,7 @@ from mulin.core.workbench import (
 from mulin.core.workbench.action_pages import Text, get_requested_action
 from mulin.core.workbench.cell_editing import SAVE_CELLS
 from mulin.core.workbench.columns import sort_rows
+from mulin.core.workbench.further_rows import LIST_KEYS, SHOW_ROWS
 from mulin.core.workbench.list_pages import MAX_ROWS_BESIDE_FORM
 from mulin.core.workbench.list_request import ListRequest
 
@@ -121,7 +123,7 @@ class RoundPage:
 
     def _build_actions(self) -> dict[str, Action]:
         """Return the actions on the whole table; the script's requests for cells and rows need none."""
-        if self.table.is_joined or self.action_name in {SAVE_CELLS, "keys", "rows"}:
+        if self.table.is_joined or self.action_name in {SAVE_CELLS, LIST_KEYS, SHOW_ROWS}:
             return {}
 
         arguments = (self.round, self.viewer, self.now)
@@ -262,6 +264,18 @@ class RoundPage:
             action = build_hand_out_action(self.round, stops, self.viewer, self.now)
         return self._serve_rows_action(list_request, stops, action)
 
+    def serve_table(self) -> HttpResponse:
+        """Show the table or a column's menu, or serve an action."""
+        query = self.request.GET
+        if MENU in query:
+            return serve_column_menu(self.table)
+
+        is_door_sheet = PRINT in query and not self.table.is_free
+        is_match_of_row = self.action_name == MATCH and TICK in query
+        if is_door_sheet or is_match_of_row or self.action_name in {AGAIN, WALK, PRINT}:
+            return self.serve_chosen_rows()
+        return serve_list(self.request, self.listing, "rounds/round.html", self.build_context())
+
     def submit_outcome(self) -> HttpResponse:
         """Note the result that a row's button names, or with an empty one take the row's last result back."""
         request = self.request
@@ -328,11 +342,9 @@ def show_round(request: Request, uuid: UUID) -> HttpResponse:
         return page.redirect_to_assessment()
     if "changes" in request.GET:
         return list_row_changes(request, round_)
-    if MENU in request.GET:
-        return serve_column_menu(page.table)
 
-    is_door_sheet = PRINT in request.GET and not page.table.is_free
-    is_match_of_row = page.action_name == MATCH and TICK in request.GET
-    if is_door_sheet or is_match_of_row or page.action_name in {AGAIN, WALK, PRINT}:
-        return page.serve_chosen_rows()
-    return serve_list(request, page.listing, "rounds/round.html", page.build_context())
+    try:
+        return page.serve_table()
+    except TooManyRows as refusal:
+        messages.warning(request, str(refusal))
+        return redirect(f"{request.path}?{JOINED}=1")

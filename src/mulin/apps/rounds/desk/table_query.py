@@ -21,6 +21,7 @@ from mulin.apps.rounds.queries.cells import (
     ComputedCells,
     build_answer_cells,
     match_answer_words,
+    require_computable,
     sum_answers,
 )
 from mulin.apps.rounds.queries.doors import read_day
@@ -158,6 +159,7 @@ class TableQuery:
         yield Facet(DOOR, gettext_lazy("门牌"), build_door_cells, lists_values=False)
 
     def _load_handlers(self) -> dict[int, str]:
+        require_computable(self.stops)
         blanks = dict.fromkeys(self.stops.values_list("pk", flat=True), "")
         return blanks | load_handler_names(self.stops, self.viewer, self.now)
 
@@ -218,6 +220,12 @@ class TableQuery:
     def is_filtered_by(self, facet: Facet) -> bool:
         """Return whether the address sets a column's filter."""
         return any(any(self.request.GET.getlist(name)) for name in facet.parameters)
+
+    @property
+    def is_storable(self) -> bool:
+        """Whether the filters may be saved as a view; typed words may name somebody."""
+        filtered_facets = filter(self.is_filtered_by, self.facets.values())
+        return all(facet.choices or facet.kind in RANGE_TYPES for facet in filtered_facets)
 
     @cached_property
     def filters(self) -> list[Filter]:

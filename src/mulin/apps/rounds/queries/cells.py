@@ -14,6 +14,7 @@ from typing import Any
 from django.db.models import Case, Count, Exists, OuterRef, Q, QuerySet, Subquery, Sum, TextField, Value, When
 from django.db.models.functions import Cast, Coalesce, Concat, NullIf, StrIndex
 from django.db.models.lookups import In, Range
+from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.models import Answer, Stop
 from mulin.apps.rounds.rules.column_types import DATE, MONEY, PERSON, YES_NO
@@ -21,12 +22,25 @@ from mulin.apps.rounds.rules.questions import DECLINED, RoundQuestion
 from mulin.core.db.natural_order import pad_numbers
 from mulin.core.questions import NUMBER, ONE
 from mulin.core.records.search import build_column_search_filter, contains_all_search_words
+from mulin.core.refusals import Refusal
 
 NO_ROWS = Q(pk__in=[])
 RANGE_TYPES = (NUMBER, MONEY, DATE)
+MOST_COMPUTED_ROWS = 10_000  # only joined tables have more; SQLite limits the keys in a query
 PERSON_MARK = "#"  # between a name and the resident's uuid, which keeps namesakes apart in a count
 
 ValueCounts = Counter[tuple[int, str]]  # by the key of the round and the value
+
+
+class TooManyRows(Refusal):
+    """Raised when a column's cells would have to be computed for more than `MOST_COMPUTED_ROWS`."""
+
+
+def require_computable(stops: QuerySet[Stop]) -> None:
+    """Refuse to compute a column for too many rows."""
+    if stops.count() > MOST_COMPUTED_ROWS:
+        message = _("汇总超过 %(n)s 行时，不能按年龄、电话、经办人等列查找、排序或统计。请打开各社区的表。")
+        raise TooManyRows(message % {"n": MOST_COMPUTED_ROWS})
 
 
 def blank_if_null(expression: Any) -> Coalesce:
@@ -75,7 +89,9 @@ class ComputedCells:
 
     def _match(self, is_wanted: Callable[[str], bool]) -> Q:
         wanted_values = set(filter(is_wanted, set(self._values.values())))
-        return Q(pk__in=[stop_id for stop_id, value in self._values.items() if value in wanted_values])
+        wanted_ids = {stop_id for stop_id, value in self._values.items() if value in wanted_values}
+        other_ids = self._values.keys() - wanted_ids
+        return Q(pk__in=sorted(wanted_ids)) if len(wanted_ids) <= len(other_ids) else ~Q(pk__in=sorted(other_ids))
 
     @property
     def order(self) -> NullIf:

@@ -19,6 +19,7 @@ from mulin.apps.rounds.queries.cells import (
     blank_if_null,
     order_by_text,
     read_shown_answer,
+    require_computable,
 )
 from mulin.apps.rounds.queries.roll_values import load_roll_values
 from mulin.apps.rounds.rules.column_types import DATE, compute_number
@@ -90,6 +91,7 @@ class FactReader:
 
     @cached_property
     def _loaded_stops(self) -> list[Stop]:
+        require_computable(self.stops)
         stops = list(self.stops.select_related("person"))
         for stop in stops:
             stop.round = self.rounds[stop.round_id]
