@@ -64,7 +64,7 @@ def create_large_round() -> Round:
 
     now = timezone.now()
     check = TEMPLATES[Round.Kind.CHECK]
-    due_on = to_local_date(now) + timedelta(days=check.days)
+    due_on = to_local_date(now) + timedelta(days=check.days or 0)
     terms = RoundTerms(title=TITLE, due_on=due_on, purpose=check.purpose, questions=check.questions)
     with transaction.atomic():
         community = _add_community()
