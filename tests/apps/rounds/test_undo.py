@@ -127,7 +127,7 @@ def test_an_ended_tag_comes_back_with_its_days_and_the_undo_can_be_undone(table:
     assert not Change.objects.standing().filter(edit__source="round").exists()
 
 
-def test_what_the_journal_does_not_hold_has_a_way_back_too(street: NewStreet, table: Page) -> None:
+def test_a_doors_use_and_an_identity_number_have_a_way_back(street: NewStreet, table: Page) -> None:
     worker = build_login_viewer(street.logins["worker"], today=date(2026, 12, 28))
     for fact_key, texts in (
         ("door_use", ("let", "empty")),

@@ -29,8 +29,8 @@ def _map_former_doors() -> dict[int, int]:
     present_ids = {}
     for door_id in successors:
         present_id = door_id
-        while present_id in successors:
-            present_id = successors[present_id]
+        while successor_id := successors.get(present_id):
+            present_id = successor_id
         present_ids[door_id] = present_id
     return present_ids
 
