@@ -35,6 +35,7 @@ from mulin.apps.voice.queries.matters import (
     list_visible_matters,
 )
 from mulin.apps.voice.queries.pagination import slice_by_primary_keys
+from mulin.apps.voice.queries.past_places import match_matters_of_place
 from mulin.apps.voice.rules.matter import Outcome
 from mulin.core.dates import to_local_date
 from mulin.core.gate import ANONYMOUS
@@ -215,15 +216,14 @@ def _render_common_home_page_sections(place: CommunitySummary | None, now: datet
     # The site's front page also lists the sub-district's own meetings when it is narrowed to a resident's community.
     with_subdistrict_meetings = not own_page
     within = place.path if place else ""
-    figures = count_matters_by_state(
-        Q(place_path__below=within), "solved", "unsolved", "judging", "running", "late", now=now
-    )
+    is_local = match_matters_of_place(within)
+    figures = count_matters_by_state(is_local, "solved", "unsolved", "judging", "running", "late", now=now)
     context = {
         "place": place,
         "filter": urlencode({"place": within}) if within else "",
         "stories": list_success_stories(within, now=now),
         "figures": figures,
-        "unjudged": count_closed_matters_by_outcome(Q(place_path__below=within)).get(Outcome.UNJUDGED, 0),
+        "unjudged": count_closed_matters_by_outcome(is_local).get(Outcome.UNJUDGED, 0),
         "recent": count_recent_matter_ratings(within, now=now),
         "happenings": list_upcoming_events(now, within=within, above=with_subdistrict_meetings),
         "latest": list_latest_publications(now, within=within)[:MAX_SECTION_ROWS],

@@ -9,6 +9,8 @@ from django.db.models import Count, Exists, OuterRef, Q, QuerySet
 from django.db.models.functions import Coalesce
 
 from mulin.apps.voice.models import Evaluation, Matter, Voice
+from mulin.apps.voice.queries.act_days import match_done_after
+from mulin.apps.voice.queries.past_places import match_matters_of_place
 from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
 from mulin.apps.voice.rules.matter import Outcome, Phase
 from mulin.core import gate
@@ -59,7 +61,7 @@ def _build_solved_matter_story(matter: Matter, quote: str, photos: list[Attachme
 def list_success_stories(within: str, *, now: datetime) -> list[SuccessStory]:
     """List a place's latest solved matters, preferring those with a quote and before-and-after photos."""
     solved_matters = Matter.objects.filter(
-        phase=Phase.CLOSED, outcome=Outcome.SOLVED, closed_at__gte=now - MAX_STORY_AGE, place_path__below=within
+        match_matters_of_place(within), phase=Phase.CLOSED, outcome=Outcome.SOLVED, closed_at__gte=now - MAX_STORY_AGE
     )
     has_quote = Exists(
         _list_voices_with_public_text().filter(links__matter=OuterRef("pk"), links__undone_at__isnull=True)
@@ -91,13 +93,13 @@ def count_recent_matter_ratings(within: str, *, now: datetime) -> dict[str, int]
     """
     since = now - RECENT
     rated_unsolved = Exists(Evaluation.objects.filter(matter=OuterRef("pk"), solved=False, at__gte=since))
-    reopenings = Entry.objects.filter(thread=OuterRef("thread"), verb="reopened", at__gte=since)
+    reopenings = Entry.objects.filter(match_done_after(since), thread=OuterRef("thread"), verb="reopened")
     reopened = Exists(exclude_undone_verdicts(reopenings))
     unsolved = ~Q(outcome=Outcome.SOLVED) & (Q(outcome=Outcome.EXPLAINED) | Q(rated_unsolved) | Q(reopened))
 
     open_phases = [phase for phase in Phase if phase not in {Phase.CLOSED, Phase.MERGED}]
     matters = Matter.objects.filter(Q(phase=Phase.CLOSED, closed_at__gte=since) | Q(phase__in=open_phases))
-    return matters.filter(place_path__below=within).aggregate(
+    return matters.filter(match_matters_of_place(within)).aggregate(
         solved=Count("pk", filter=Q(outcome=Outcome.SOLVED)),
         unsolved=Count("pk", filter=unsolved),
         unjudged=Count("pk", filter=Q(outcome=Outcome.UNJUDGED) & ~unsolved),

@@ -27,11 +27,14 @@ from mulin.apps.voice.actions.evaluations import reopen_closed_matter
 from mulin.apps.voice.actions.intake import record_voice
 from mulin.apps.voice.actions.verdicts import close_evaluation_windows
 from mulin.apps.voice.models import Commitment, Escalation, Matter, Voice, VoiceLink
+from mulin.apps.voice.news import build_voice_news
 from mulin.apps.voice.queries.as_of import match_voices_waiting_at
 from mulin.apps.voice.queries.tickets import build_ticket_replies
 from mulin.core.dates import ZONE, start_of_day
+from mulin.core.gate import SYSTEM
 from mulin.core.notifications.models import Notification
 from mulin.core.places.models import Place
+from mulin.core.publications.news import NewsPeriod
 from mulin.core.records.indicator_definitions import MonthRange
 from mulin.core.records.models import Entry
 from mulin.core.worklog.periods import MONTH, get_period_of_day
@@ -187,6 +190,12 @@ def read_brief(desk: Desk) -> list[object]:
     return [evidence.figures, evidence.rates, evidence.categories, evidence.months, events]
 
 
+def list_told_matters(place: Place, *, since: date) -> list[str]:
+    """Return the titles of the matters that a newspaper made up now would tell of."""
+    stories = build_voice_news(NewsPeriod(place.path, start_of_day(since), timezone.now()))
+    return [Matter.objects.get(thread__number=story.number).title for story in stories if story.number]
+
+
 def read_every_report(desk: Desk) -> dict[str, Any]:
     """Return March in each report."""
     month = desk.open(f"{MARCH}month.json", "office-1").response.json()
@@ -198,6 +207,7 @@ def read_every_report(desk: Desk) -> dict[str, Any]:
         "april": desk.read_month("2026-04"),
         "escalations": sorted(Escalation.objects.values_list("matter__title", "step", "at")),
         "brief": read_brief(desk),
+        "newspaper": list_told_matters(desk.world.gh, since=march(10)),
         "summary": compose_work_summary(
             get_period_of_day(march(1), MONTH), desk.world.gh, desk.world.worker, timezone.now(), own_work=False
         ),
@@ -384,6 +394,22 @@ def test_a_call_back_made_in_time_can_be_entered_after_the_matter_closed(desk: D
     assert list_verify_findings() == []
 
 
+def test_the_day_of_a_missed_call_can_be_corrected(desk: Desk) -> None:
+    number = open_bench_matter(desk)
+    desk.go_to(march(12))
+    desk.finish("长凳", march(10))
+    page = desk.open(f"/desk/judge/{number}/", "gh-colleague")
+    page.press("未接通")
+    form = page.open(page.url).follow("更正日期")
+
+    assert "不能早于反映日期" in form.send(called_on=march(1)).text
+    corrected = form.submit(called_on=march(11))
+
+    assert "3月11日 未接通" in corrected.text
+    assert "3月12日补记" in corrected.text
+    assert "原为 2026年3月12日，更正为 2026年3月11日" in corrected.text
+
+
 def test_a_unit_is_not_asked_for_a_day_and_cannot_send_one(desk: Desk) -> None:
     number = open_bench_matter(desk)
     desk.go_to(march(25))
@@ -474,9 +500,27 @@ def test_the_past_of_a_matter_stays_with_the_community_that_it_left(desk: Desk) 
         assert world.gh.name in desk.open(f"{MARCH}rows/{figure}/", "office-1").text
     assert world.yx.name in desk.open(f"/office/rows/solved/?place={world.yx.path}", "office-1").text
 
+    assert f"受理时属{world.gh.name}" in Page(Client(), "/matters/").text
+    assert list_told_matters(world.gh, since=march(10)) == list_told_matters(world.yx, since=march(11)) == ["长凳"]
+    assert list_told_matters(world.gh, since=march(11)) == list_told_matters(world.yx, since=date(2026, 4, 7)) == []
+
     undo_place_change(change=change, by=admin, now=timezone.now())
 
     assert (read_community(world.gh.path, "2026-03"), read_community(world.gh.path, "2026-04")) == (in_march, in_april)
+
+
+@pytest.mark.both_databases
+def test_a_matter_is_shown_where_it_was_closed_even_if_that_is_typed_after_a_merger(desk: Desk) -> None:
+    world = desk.world
+    number = open_bench_matter(desk)
+    desk.go_to(march(12))
+    merge_communities(place=world.gh, into=world.yx, on=march(12), by=SYSTEM, now=timezone.now())
+    desk.finish("长凳", march(10))
+    desk.open(f"/desk/judge/{number}/", "office-1").press("保存回访", solved="yes", how="phone", on=march(11))
+
+    assert f"地点 {world.gh.name}" in Page(Client(), f"/t/{number}/").text
+    assert f"{world.gh.name} {number}" in Page(Client(), f"/matters/?place={world.gh.path}").text
+    assert number not in Page(Client(), f"/matters/?place={world.yx.path}").text
 
 
 def test_a_split_an_unlinking_and_an_undone_merge_can_be_put_on_their_days(desk: Desk) -> None:

@@ -11,6 +11,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.people.actions import add_person
 from mulin.core.people.actions.marks import add_resident_mark
 from mulin.core.people.changes.erasure import erase_person
+from mulin.portal.places.actions import merge_communities
 from tests.apps.sheets.form_filling import build_sheet, read_rows
 from tests.prebuilt import prebuilt
 from tests.sample_month import TYPED, type_june
@@ -38,6 +39,14 @@ def test_the_office_counts_a_move_for_both_communities_and_not_in_the_total(offi
         "河埠头 1 0 1 0 0 2 _",
         "合计 11 1 2 1 1 12 5",
     ]
+
+
+def test_a_community_that_was_merged_since_keeps_its_row(world, office):
+    merge_communities(place=world.gh, into=world.yx, on=date(2026, 7, 1), by=SYSTEM, now=TYPED)
+
+    office.upload(build_sheet("2026年6月人口变动情况统计表", HEADS))
+
+    assert "桂花新村社区 10 1 2 1 2 10 5" in read_rows(office.download())
 
 
 def test_group_heads_and_sexes_narrow_the_figures(worker):

@@ -7,24 +7,36 @@ from typing import Any
 
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
+from django.urls import reverse
 from django.utils import timezone
 from time_machine import TimeMachineFixture
 
 from mulin.apps.diary.actions.entries import DiaryInput, save_diary_entry
 from mulin.apps.diary.models import DiaryEntry
+from mulin.apps.governance.models import Demand
 from mulin.apps.mediation.models import Case
+from mulin.apps.reporting.models import Report
 from mulin.apps.voice.actions.matters import open_matter
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries.past_places import select_place_at
 from mulin.core.access.viewers import build_login_viewer
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.actions import create_group
+from mulin.core.meetings.models import Meeting
+from mulin.core.people.actions import add_person
+from mulin.core.people.matching.cells import resolve_cells
+from mulin.core.people.matching.lines import resolve_lines
+from mulin.core.people.matching.mention import Mention
+from mulin.core.people.matching.scope import Scope
 from mulin.core.places.actions import add_place, rename_place
 from mulin.core.places.models import Place
+from mulin.core.places.past_addresses import PastAddresses
+from mulin.core.places.queries import clear_community_cache
 from mulin.portal.places.actions import end_place, merge_communities, move_place, undo_place_change
 from tests.browsing import Page
 from tests.new_street import NOW, NewStreet, finish_import, list_verify_findings
 from tests.new_street import street as street  # noqa: PLC0414 - a fixture
+from tests.prebuilt import prebuilt
 from tests.roll_pages import get_person, preview_list
 
 
@@ -172,3 +184,98 @@ def test_a_late_diary_entry_is_filed_at_no_renumbered_door_until_its_writer_says
 
     question.submit(door="4幢102")
     assert DiaryEntry.objects.get().place.path == "BG/GH/3/102/"
+
+
+def test_names_are_read_by_the_numbers_of_their_day_and_of_today(rebuilt: NewStreet) -> None:
+    def list_homes(name: str, door: str, day: int) -> list[str]:
+        scope = Scope(None)
+        [line] = resolve_lines([f"{name} {door}"], scope, on=date(2026, 12, day))
+        [row] = resolve_cells([Mention(name, address=door)], scope, on=date(2026, 12, day))
+        assert line.resolutions[0].person == row.person
+        return [row.person.place_path] if row.person else ["?", *sorted(person.place_path for person in row.candidates)]
+
+    add_person(name="贺敏", place=get_place("BG/GH/2/102/"), **as_system())
+
+    for door in ("3幢401", "3401", "4-401"):
+        assert list_homes("王建国", door, 10) == ["BG/GH/3/401/"]
+    assert list_homes("王建国", "3幢401", 28) == ["?", "BG/GH/3/401/", "BG/GH/3/402/"]
+    assert list_homes("贺敏", "3幢102", 10) == ["?", "BG/GH/2/102/", "BG/GH/3/102/"]
+    assert list_homes("贺敏", "3幢102", 28) == ["BG/GH/2/102/"]
+
+
+def test_a_renaming_holds_from_its_day_and_a_wrong_day_is_taken_back(street: NewStreet) -> None:
+    def count_numberings(day: int) -> int:
+        return 1 + len(PastAddresses().load_former_gazetteers("BG/GH/", date(2026, 12, day)))
+
+    form = street.open("/desk/buildings/").follow("3幢").follow("编辑楼栋")
+    changes = form.submit(name="4幢", on="2026-12-15").follow("变更登记")
+    assert "12月28日补记" in changes.text
+    assert (count_numberings(14), count_numberings(16)) == (2, 1)
+    assert "不能早于上次更名的日期（2026-12-15）" in form.open(form.url).send(name="5幢", on="2026-12-05").text
+
+    changes.follow("撤销变更").submit()
+    form.open(form.url).submit(name="4幢", on="2026-12-05")
+
+    assert (count_numberings(4), count_numberings(14)) == (2, 1)
+
+
+@prebuilt
+def _merge_on_the_20th() -> None:
+    other = add("BG/", "community", "HT", "荷塘社区")
+    create_group(key="HT:committee", kind="committee", name="荷塘社区居委会", place=other, **as_system())
+    add_person(name="何莲", place=other, **as_system())
+    merge_communities(place=get_place("BG/GH/"), into=other, on=date(2026, 12, 20), **as_system())
+
+
+@pytest.fixture
+def merged(street: NewStreet) -> NewStreet:
+    """桂花社区 went into 荷塘社区, where only 何莲 lived, on 20 December."""
+    _merge_on_the_20th()
+    clear_community_cache()
+    return street
+
+
+@pytest.mark.both_databases
+def test_a_proposal_from_before_a_merger_is_counted_by_the_roll_of_its_community(merged: NewStreet) -> None:
+    page = merged.open("/governance/HT/demand/", "office").submit(who="高立群", topic="加装电梯", on="2026-12-01")
+    sheet = page.follow("登记签名")
+    assert "不在本次会议范围内" in sheet.send(names="何莲", on="2026-12-05").text
+    sheet.submit(names="王建国 3-401", on="2026-12-05")
+
+    demand = Demand.objects.get()
+    assert (demand.place.path, demand.state) == ("BG/GH/", "reached")
+    assert [(count.signed, count.total) for count in demand.support] == [(2, 11), (2, 11)]
+    assert "加装电梯" in merged.open("/governance/?list=demands", "office").text
+
+
+def test_a_merged_communitys_appraisal_is_entered_with_its_own_residents(merged: NewStreet) -> None:
+    form = merged.open(reverse("meetings:new"))
+    form = form.submit(way="yearly_appraisal", title="年度评议", place="桂花社区（合并前）")
+    form.submit(starts_at="2026-12-10T14:00", room="礼堂")
+
+    meeting = Meeting.objects.get()
+    roll = merged.open(reverse("meetings:roll", args=[meeting.thread.number]))
+    roll.follow("新增人员").submit(names="王建国 3-401", capacity="representative")
+
+    assert (meeting.place_path, meeting.convenor.key) == ("BG/GH/", "GH:committee")
+    assert meeting.roll.get().person.place_path == "BG/HT/3/401/"
+
+
+def test_a_mandatory_report_belongs_to_the_community_of_its_day(merged: NewStreet) -> None:
+    for place, name, day in (("HT", "贺敏", 19), ("HT", "何莲", 19), ("GH", "", 19), ("GH", "贺敏", 20)):
+        form = merged.open(reverse("reporting:new"), "office")
+        form.submit(kind="hardship", place=f"BG/{place}/", name=name, text="断粮", on=f"2026-12-{day}")
+
+    reports = Report.objects.order_by("pk").values_list("place__code", "person__name")
+    assert list(reports) == [("GH", "贺敏"), ("HT", "何莲"), ("GH", None), ("HT", "贺敏")]
+
+
+def test_the_office_says_for_which_of_two_merged_communities_a_request_was(merged: NewStreet) -> None:
+    form = merged.open("/desk/say/", "office")
+    form = form.press("保存", community="桂花社区（合并前）", words="路灯不亮", heard_on="2026-12-19")
+    form = form.press("保存", words="井盖松动")
+    form = form.press("保存", words="水管漏", name="贺敏", door="3-102")
+    form.press("保存", words="树枝挡路", heard_on="2026-12-20")
+
+    assert list_places_when_heard() == ["BG/GH/", "BG/GH/", "BG/GH/", "BG/HT/"]
+    assert Voice.objects.exclude(speaker=None).get().speaker == merged.people["贺敏"]

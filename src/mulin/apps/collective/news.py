@@ -12,6 +12,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.collective import board_text, queries
 from mulin.apps.collective.models import OPENING, RETURNED, Statement
+from mulin.core.dates import to_local_date
 from mulin.core.publications import news
 from mulin.core.records import figures
 from mulin.core.records.models import Money
@@ -21,7 +22,7 @@ def _list_news_on_posted_accounts(span: news.NewsPeriod) -> Iterator[news.Story]
     """Yield a story on the latest accounts that each group posted in a time span."""
     statements = Statement.objects.filter(
         kind=Statement.Kind.ACCOUNT,
-        posted_on__isnull=False,
+        posted_on__gte=to_local_date(span.since),
         books__place_path__startswith=span.path,
         thread__changed_at__gt=span.since,
         thread__changed_at__lte=span.until,

@@ -3,14 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from datetime import date
 
 from django.urls import reverse
 
 from mulin.apps.election.models import Election
 from mulin.apps.election.queries import count, schedule
 from mulin.apps.election.queries.election_file import ElectionFile, list_visible_elections, load_election_with_state
+from mulin.core.dates import to_local_date
 from mulin.core.gate import ANONYMOUS
 from mulin.core.publications import news
+from mulin.core.records.act_days import read_day_fact
+from mulin.core.records.writing import load_thread_entries
 
 
 def _list_winner_descriptions(file: ElectionFile) -> list[str]:
@@ -25,6 +29,11 @@ def _list_winner_descriptions(file: ElectionFile) -> list[str]:
     return winners
 
 
+def _get_day_of_taking_office(election: Election) -> date:
+    entry = next(entry for entry in reversed(load_thread_entries(election.thread)) if entry.verb == "offices_begun")
+    return read_day_fact(entry.payload) or to_local_date(entry.at)
+
+
 def _list_election_stories(span: news.NewsPeriod) -> Iterator[news.Story]:
     finished_elections = list_visible_elections(ANONYMOUS).filter(
         place__path__startswith=span.path,
@@ -34,6 +43,9 @@ def _list_election_stories(span: news.NewsPeriod) -> Iterator[news.Story]:
         thread__entries__at__lte=span.until,
     )
     for file in map(load_election_with_state, finished_elections.distinct()):
+        if _get_day_of_taking_office(file.row) < to_local_date(span.since):
+            continue
+
         first_vote = file.state.decided_votes[0]
         day = file.state.day
         winners = _list_winner_descriptions(file)

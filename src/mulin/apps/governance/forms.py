@@ -40,14 +40,14 @@ class SignatureSheetForm(SignForm):
 class ResidentLookupForm(forms.Form):
     """The form for who withdrew a signature, and when."""
 
-    who = PersonField(label=_("姓名、门牌或卡号"))
+    who = PersonField(label=_("姓名、门牌或卡号"), day="on")
     on = ActDayField(label=_("撤回日期"))
 
 
 class DemandForm(SignForm, TokenForm):
     """The form for a new demand for a meeting; a worker also names the initiator."""
 
-    who = PersonField(label=_("发起人"), help_text=_("姓名、门牌或卡号"))
+    who = PersonField(label=_("发起人"), day="on", help_text=_("姓名、门牌或卡号"))
     topic = PublicTextField(label=_("提议的议题"), max_length=120, help_text=_("议题会公开，请勿填写他人姓名"))
     body = forms.ChoiceField(
         label=_("会议类别"), choices=Demand.Body.choices, initial="assembly", widget=forms.RadioSelect

@@ -15,7 +15,7 @@ from mulin.core.groups.models import GroupKind
 from mulin.core.groups.office_holders import ServingMember, list_serving_members
 from mulin.core.meetings.models import Capacity, Listed, Meeting
 from mulin.core.meetings.queries import HELD_STATES
-from mulin.core.meetings.queries.electorate import count_electorate
+from mulin.core.meetings.queries.electorate import count_electorate, find_day_of_homes
 from mulin.core.meetings.queries.procedures import (
     apply_community_rule_overrides,
     get_procedure_in_force,
@@ -24,6 +24,7 @@ from mulin.core.meetings.queries.procedures import (
 )
 from mulin.core.meetings.rules import Procedure
 from mulin.core.people.models import Person
+from mulin.core.people.queries.act_places import Act, locate_acts
 from mulin.core.people.rules.presence import build_presence_filter
 from mulin.core.places.models import Kind, Place
 from mulin.core.practices.state import get_feature_switches
@@ -44,9 +45,11 @@ def list_demand_signers(demand: Demand) -> QuerySet[Person]:
     return Person.objects.filter(pk__in=demand.signatures.values("person")).select_related("place").order_by("pk")
 
 
-def count_valid_demand_signatures(demand: Demand, day: date) -> Iterator[rules.DemandSupport]:
-    """Count a demand's signatures by every method that the procedure allows, ignoring people who have left."""
-    procedure = get_procedure_in_force(demand.procedure, day, demand.place.path)
+def count_valid_demand_signatures(
+    demand: Demand, day: date, *, today: date | None = None
+) -> Iterator[rules.DemandSupport]:
+    """Count a demand's signatures by the roll of a day, in every way that the procedure allows then, or `today`."""
+    procedure = get_procedure_in_force(demand.procedure, today or day, demand.place.path)
     signers = list(list_demand_signers(demand).filter(build_presence_filter(day)))
 
     resident_share = procedure.demand_share
@@ -70,7 +73,9 @@ def _count_signers_by_method(
 ) -> dict[str, tuple[int, int]]:
     """Return, for each way of counting residents, how many have signed and how many there are."""
     electorate = count_electorate(demand.area.path, day)
-    homes = {signer.place for signer in signers if signer.place_path.startswith(demand.area.path)}
+    day_of_homes = find_day_of_homes(demand.area.path, day)
+    homes_of_day = locate_acts([Act(signer.pk, day_of_homes) for signer in signers]).values()
+    homes = {home for home in homes_of_day if home.path.startswith(demand.area.path)}
     signed_households = sum(home.kind == Kind.DOOR for home in homes)
     household_counts = (signed_households, electorate["households"])
 

@@ -13,7 +13,7 @@ from mulin.apps.mediation.rules import ANSWERS
 from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import DayField, TokenForm, WholeNumberField
 from mulin.core.people.forms.person_field import PersonField
-from mulin.core.places.form_mixins import limit_place_choices
+from mulin.core.places.form_mixins import describe_community_choice, limit_place_choices
 from mulin.core.places.models import Place
 
 PARTY_HELP_TEXT = _("填写姓名、门牌或卡号。如为单位或辖区外人员，请在名称后加上电话，没有电话则加“不在册”")
@@ -32,15 +32,16 @@ def _build_parties_field(label: Any) -> forms.Field:
 class CaseForm(TokenForm):
     """A form to register a new dispute."""
 
-    first = PersonField(label=_("一方当事人"), help_text=PARTY_HELP_TEXT)
-    second = PersonField(label=_("另一方当事人"))
+    first = PersonField(label=_("一方当事人"), day="on", help_text=PARTY_HELP_TEXT)
+    second = PersonField(label=_("另一方当事人"), day="on")
     text = _build_textarea_field(_("主要事实和争议"), _("各方均可查看，并将打印在协议书上"))
     mediator = forms.CharField(label=_("调解员"), max_length=40)
     on = ActDayField(label=_("受理日期"))
 
     def __init__(self, *args: Any, places: QuerySet[Place], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        only_place = places[0] if len(places) == 1 else None
+        standing_places = [place for place in places if not place.ended_on]
+        only_place = standing_places[0] if len(standing_places) == 1 else None
         self.fields["place"] = forms.ModelChoiceField(
             places,
             label=_("社区"),
@@ -48,6 +49,7 @@ class CaseForm(TokenForm):
             empty_label=_("请选择"),
             initial=only_place,
         )
+        self.fields["place"].label_from_instance = describe_community_choice  # type: ignore[attr-defined]
         limit_place_choices(self.fields["place"], places)
         self.fields["on"] = self.fields.pop("on")  # the folded day comes last
 
@@ -87,7 +89,7 @@ class PartyAnswerForm(PartyConsentForm):
 class PartyForm(StepForm):
     """A form to add a party to a mediation case."""
 
-    who = PersonField(label=_("当事人"), help_text=PARTY_HELP_TEXT)
+    who = PersonField(label=_("当事人"), day="on", help_text=PARTY_HELP_TEXT)
     on = ActDayField(label=_("追加日期"))
 
 

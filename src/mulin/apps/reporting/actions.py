@@ -17,12 +17,15 @@ from mulin.apps.reporting.models import Report, ReportKind
 from mulin.apps.reporting.policies import CARE_WORK_PERMISSION
 from mulin.apps.reporting.rules import AUTHORITIES
 from mulin.core import gate
+from mulin.core.access.past_places import find_home_community, locate_place_on
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.matching.cells import resolve_cells
 from mulin.core.people.matching.mention import Mention
 from mulin.core.people.matching.resolver import Scope
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
+from mulin.core.places.queries import find_successor_on, get_current_community_path
 from mulin.core.records import idempotency
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.sealed_texts import store_sealed_text
@@ -52,6 +55,7 @@ def create_mandatory_report(
             return gate.get_visible_or_404(Report.objects.all(), by, "read", uuid=earlier_uuid)
 
         person = _find_only_resident_named(name, place) if name else None
+        place = _locate_incident(place, person, on or to_local_date(now), by)
         words, _entry_reference = store_sealed_text(f"{name}\n{text}".strip())
         report = Report.objects.create(
             kind=kind, place=place, person=person, words=words, noted_by=by.ref, noted_at=now, seen_on=on
@@ -61,9 +65,21 @@ def create_mandatory_report(
     return report
 
 
+def _locate_incident(named_place: Place, person: Person | None, day: date, by: Viewer) -> Place:
+    """Return the community of an incident's day. A merged one was chosen on purpose; any other may be the default."""
+    place = find_successor_on(named_place, day)
+    if place.ended_on:
+        return place
+
+    # To a helper, the community would tell that the name is on the roll.
+    known_person = person if by.can(CARE_WORK_PERMISSION, place.path) else None
+    return find_home_community(known_person, place, day) or locate_place_on(place, day, CARE_WORK_PERMISSION, by)
+
+
 def _find_only_resident_named(name: str, place: Place) -> Person | None:
     # A report may be about somebody who has died or moved away.
-    [resolution] = resolve_cells([Mention(name)], Scope(viewer=None, within=place.path), on=date.min)
+    scope = Scope(viewer=None, within=get_current_community_path(place.path))
+    [resolution] = resolve_cells([Mention(name)], scope, on=date.min)
     return resolution.person
 
 

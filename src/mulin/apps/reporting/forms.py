@@ -12,7 +12,7 @@ from mulin.apps.reporting.models import ReportKind
 from mulin.apps.reporting.rules import AUTHORITIES
 from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import MomentField, TokenField
-from mulin.core.places.form_mixins import limit_place_choices
+from mulin.core.places.form_mixins import offer_communities_of_any_day
 from mulin.core.places.queries import list_communities
 
 
@@ -28,7 +28,7 @@ class MandatoryReportForm(forms.Form):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        limit_place_choices(self.fields["place"], list_communities())
+        offer_communities_of_any_day(self.fields["place"], list_communities(ended=True))
 
 
 class ReportMadeForm(forms.Form):

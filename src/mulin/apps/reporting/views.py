@@ -21,6 +21,7 @@ from mulin.apps.reporting.rules import PROVISIONS
 from mulin.core import gate
 from mulin.core.access.actions import log_access
 from mulin.core.access.actor_names import get_actor_names_for_data_subject
+from mulin.core.places.queries import get_current_community_path
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 from mulin.core.workbench import Action, ActionSubject, serve_action
@@ -33,7 +34,7 @@ def submit_mandatory_report(request: Request) -> HttpResponse:
     """Show the form for recording an incident to report, for workers and for helpers who sign in with a card."""
     viewer = request.viewer
     own_place_path = next((grant.path for grant in viewer.grants), "")
-    build_form = partial(MandatoryReportForm, initial={"place": own_place_path})
+    build_form = partial(MandatoryReportForm, initial={"place": get_current_community_path(own_place_path)})
     context = {"provisions": PROVISIONS, "rows": list_visible_reports(viewer).filter(noted_by=viewer.ref)[:ROWS]}
 
     def save_report(form: MandatoryReportForm) -> str:

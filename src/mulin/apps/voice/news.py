@@ -7,7 +7,7 @@ What is known only of the present, such as which matters are overdue, is then le
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from datetime import date, datetime
 from typing import NamedTuple
 
@@ -15,6 +15,13 @@ from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.urls import reverse
 
 from mulin.apps.voice.models import Commitment, Matter
+from mulin.apps.voice.queries.act_days import match_done_after, select_given_day
+from mulin.apps.voice.queries.past_places import (
+    annotate_opening_place,
+    annotate_step_place,
+    select_commitment_place,
+    select_due_commitment_place,
+)
 from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
 from mulin.apps.voice.rules import news_text
 from mulin.apps.voice.rules.corrections import MATTER_CORRECTED, list_steps
@@ -23,6 +30,7 @@ from mulin.core.dates import to_deadline_day, to_local_date
 from mulin.core.publications import news
 from mulin.core.publications.news import DEEDS, NewsPeriod, Story, StoryTable, format_chinese_count, format_chinese_date
 from mulin.core.records.models import Attachment, Entry
+from mulin.core.records.search.indexing import iter_batches
 from mulin.core.records.writing import EntryData, apply_date_corrections, parse_entry_rows
 
 NEWSWORTHY_EVENT_TYPES = (
@@ -45,26 +53,44 @@ def _is_listed_as_overdue(matter: Matter, span: NewsPeriod) -> bool:
     return not span.past and matter.phase in LIVE and matter.due_at is not None and matter.due_at <= span.until
 
 
-def _list_matters_with_news(span: NewsPeriod) -> list[Matter]:
-    """Return the public matters with a newsworthy entry in the period, the most recently changed first."""
-    newsworthy = Entry.objects.filter(
+class _LatestNews(NamedTuple):
+    day: date
+    place_path: str
+
+
+def _map_latest_news(span: NewsPeriod) -> dict[int, _LatestNews]:
+    """Return, by thread, the last newsworthy step that happened to each public matter in the period and its place."""
+    entries = Entry.objects.filter(
+        match_done_after(span.since),
+        at__lte=span.until,
         thread__kind="matter",
         thread__public=True,
-        thread__place_path__below=span.path,
         verb__in=NEWSWORTHY_EVENT_TYPES,
-        at__gt=span.since,
-        at__lte=span.until,
     )
     # A verdict is a closing or a reopening. It is undone if the resident takes back the evaluation that caused it.
-    with_news = Matter.objects.filter(thread__in=exclude_undone_verdicts(newsworthy).values("thread")).exclude(
-        phase=Phase.MERGED
-    )
-    return list(with_news.select_related("thread").order_by("-thread__changed_at", "-pk")[:MAX_STORIES])
+    steps = annotate_step_place(exclude_undone_verdicts(entries)).filter(counted_in__below=span.path)
+
+    latest_news: dict[int, _LatestNews] = {}
+    for thread_id, typed_at, given_day, path in steps.values_list("thread", "at", select_given_day(), "counted_in"):
+        step = _LatestNews(min(to_local_date(typed_at), date.fromisoformat(given_day)), path)
+        latest_news[thread_id] = max(step, latest_news.get(thread_id, step))
+    return latest_news
+
+
+def _list_matters_with_news(latest_news: Mapping[int, _LatestNews]) -> list[Matter]:
+    """Return the matters to tell of, those with the latest news first."""
+    matters: list[Matter] = []
+    for thread_ids in iter_batches(latest_news):
+        matters += Matter.objects.filter(thread__in=thread_ids).exclude(phase=Phase.MERGED).select_related("thread")
+
+    matters.sort(key=lambda matter: (latest_news[matter.thread_id].day, matter.pk), reverse=True)
+    return matters[:MAX_STORIES]
 
 
 def _build_matter_stories(span: NewsPeriod) -> Iterator[Story]:
     """Yield a story, told from the beginning, for each matter with news in the period."""
-    matters = _list_matters_with_news(span)
+    latest_news = _map_latest_news(span)
+    matters = _list_matters_with_news(latest_news)
     threads = [matter.thread_id for matter in matters]
 
     entries_by_thread: dict[int, list[Entry]] = defaultdict(list)
@@ -82,7 +108,8 @@ def _build_matter_stories(span: NewsPeriod) -> Iterator[Story]:
         # If the matter's only news was a result that has been taken back, nothing is left to tell.
         has_news_to_tell = any(entry.verb in NEWSWORTHY_EVENT_TYPES for entry in _list_lines_to_retell(history))
         if has_news_to_tell:
-            yield _build_matter_story(matter, history, photos[matter.thread_id], span)
+            place_path = latest_news[matter.thread_id].place_path
+            yield _build_matter_story(matter, history, photos[matter.thread_id], place_path, span)
 
 
 def _list_lines_to_retell(history: Sequence[EntryData]) -> list[EntryData]:
@@ -110,7 +137,7 @@ def _list_lines_to_retell(history: Sequence[EntryData]) -> list[EntryData]:
 
 
 def _build_matter_story(
-    matter: Matter, history: Sequence[EntryData], photos: dict[str, Attachment], span: NewsPeriod
+    matter: Matter, history: Sequence[EntryData], photos: dict[str, Attachment], place_path: str, span: NewsPeriod
 ) -> Story:
     """Build a matter's story; `history` has its entries up to the end of the period, plus any later corrections."""
     number = matter.thread.number
@@ -143,7 +170,7 @@ def _build_matter_story(
         deck=story_text.deck,
         text=story_text.text,
         weight=min(_MAX_STORY_WEIGHT, weight),
-        place_path=matter.place_path,
+        place_path=place_path,
         number=number,
         link=reverse("voice:thread", args=[number]),
         photo=str(story_photos[-1].uuid) if story_photos else "",
@@ -155,8 +182,10 @@ def _list_commitments_in_period(span: NewsPeriod) -> QuerySet[Commitment]:
     """Return the commitments that were made or fell due in the period."""
     first = to_local_date(span.since)
     last = to_local_date(span.until)
-    in_period = Q(promised_at__gt=span.since, promised_at__lte=span.until) | Q(due_on__gt=first, due_on__lte=last)
-    commitments = Commitment.objects.filter(in_period, matter__place_path__below=span.path, dropped_at=None)
+    was_made_here = Q(promised_at__gt=span.since, promised_at__lte=span.until, promised_in__below=span.path)
+    fell_due_here = Q(due_on__gt=first, due_on__lte=last, due_in__below=span.path)
+    places = {"promised_in": select_commitment_place("promised_at"), "due_in": select_due_commitment_place()}
+    commitments = Commitment.objects.alias(**places).filter(was_made_here | fell_due_here, dropped_at=None)
     # A merge ends what a unit still owed in the absorbed matter. What it had delivered by then still counts.
     ended_by_merge = Q(matter__phase=Phase.MERGED, delivered_at=None)
     return commitments.exclude(ended_by_merge).select_related("matter__thread", "owner").order_by("due_on", "pk")
@@ -283,7 +312,8 @@ def _build_new_matters_article(span: NewsPeriod) -> Iterator[Story]:
     today = to_local_date(span.until)
     has_story = Exists(Entry.objects.filter(thread=OuterRef("thread"), verb__in=NEWSWORTHY_EVENT_TYPES))
     new_matters = (
-        _list_running_matters(span)
+        annotate_opening_place(Matter.objects.select_related("holder", "thread"))
+        .filter(counted_in__below=span.path)
         .filter(
             phase__in=[Phase.OPEN, Phase.ASKED, Phase.ACCEPTED], opened_at__gt=span.since, opened_at__lte=span.until
         )

@@ -15,7 +15,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.actions import link_days, step_days
 from mulin.apps.voice.actions.intake import clean_voice_received_time
-from mulin.apps.voice.models import Matter, Petition, Voice
+from mulin.apps.voice.models import Matter, Petition, Voice, VoiceLink
 from mulin.apps.voice.queries.petitions import HANDLE_PERMISSION
 from mulin.apps.voice.rules import act_times, petition
 from mulin.core import gate
@@ -93,6 +93,31 @@ def _sync_petition_dates(petition_record: Petition, old_dates: Mapping[str, Any]
     petition_record.save(update_fields=["due_on"])
 
 
+def _list_last_call_day(link: VoiceLink) -> list[CorrectableDate]:
+    if link.rung_at is None:
+        return []
+    typed_at = link.rung_recorded_at or link.rung_at
+    return [CorrectableDate("called_on", _("拨打日期"), to_local_date(link.rung_at), typed_at=typed_at)]
+
+
+def _save_last_call_day(link: Any, _was: Mapping[str, Any], _writer: RegisterWriter) -> None:
+    """Save the corrected day, which the correction has set as `called_on`."""
+    typed_at = link.rung_recorded_at or link.rung_at
+    link.rung_at = act_times.date_step_on_voice(link.called_on, heard_at=link.voice.heard_at, now=typed_at) or typed_at
+    link.rung_recorded_at = typed_at
+    if link.declined_at:
+        link.declined_at = link.rung_at
+    link.save(update_fields=["rung_at", "rung_recorded_at", "declined_at"])
+
+
+register(
+    VoiceLink,
+    CorrectableDateSource(
+        may_correct=lambda link, by: gate.has_permission(by, "voice.judge", link.voice),
+        list_days=_list_last_call_day,
+        follow=_save_last_call_day,
+    ),
+)
 register(
     Voice,
     CorrectableDateSource(

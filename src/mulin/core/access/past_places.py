@@ -12,8 +12,11 @@ from django.utils import timezone
 from mulin.core.access.models import RoleGrant
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
+from mulin.core.people.models import Person
+from mulin.core.people.queries.act_places import locate_act
 from mulin.core.places.models import Place, PlaceChange
-from mulin.core.places.paths import list_path_prefixes
+from mulin.core.places.paths import get_community_path, list_path_prefixes
+from mulin.core.places.queries import find_community_of_path, get_current_community_path, map_merged_communities
 
 
 class Predecessor(NamedTuple):
@@ -76,3 +79,13 @@ def locate_place_on(place: Place, day: date, verb: str, by: Viewer) -> Place:
         place = place.successor
         candidates.append(place)
     return next((candidate for candidate in reversed(candidates) if by.can(verb, candidate.path)), candidates[0])
+
+
+def find_home_community(person: Person | None, community: Place, day: date) -> Place | None:
+    """Return in which part of a merged community a resident lived on a day; None if in none, or it has no parts."""
+    current_path = get_current_community_path(community.path)
+    if person is None or current_path not in map_merged_communities().values():
+        return None
+
+    home_path = get_community_path(locate_act(person, day).path)
+    return find_community_of_path(home_path) if get_current_community_path(home_path) == current_path else None

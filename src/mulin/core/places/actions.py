@@ -27,7 +27,7 @@ from mulin.core.places.optimistic_locking import compute_row_fingerprint
 from mulin.core.places.past_addresses import match_past_address, require_same_home
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records.writing import write_to_register
-from mulin.core.refusals import Changed, Refusal
+from mulin.core.refusals import Changed, Refusal, require
 
 NUMBERING_CODE = re.compile(r"[A-Z]{2,8}")  # streets and communities: their code begins register numbers
 CODE = re.compile(r"[0-9A-Z]+(?:-[0-9A-Z]+)*")
@@ -290,12 +290,15 @@ def rename_place(
     phone: str | None = None,
     estate: str | None = None,
     former_names: Sequence[str] | None = None,
+    on: date | None = None,
+    undoes: PlaceChange | None = None,
     based_on: str = "",
 ) -> Place:
     """Rename or renumber a place, and update the other given fields.
 
     The code stays, because register numbers begin with it. The old name joins the former names, and a building's doors
     are renamed with it. `estate` is a compound's type of housing, such as "old"; it is ignored for other places.
+    The new name holds from the day `on`, by default today. `undoes` is the mistaken renaming that this takes back.
     """
     require_permission_at(by, "places.edit", place.path)
     clean_name = clean_place_name(name)
@@ -311,7 +314,9 @@ def rename_place(
         if former_names is not None:
             locked_place.former_names = "\n".join(dict.fromkeys(map(clean_place_name, former_names)))
         if clean_name != locked_place.name:
-            _record_renaming(locked_place, clean_name, by, now)
+            _keep_former_name(locked_place, clean_name)
+            change = _void_renaming(undoes, now) if undoes else _create_renaming(locked_place, clean_name, on, now)
+            log_place_change(change, by, now)
 
         locked_place.name = clean_name
         locked_place.name_key = build_name_key(clean_name, LONGEST_NAME)
@@ -354,18 +359,35 @@ def _renumber_door(door: Place, building: Place, typed_name: str) -> str:
     return name
 
 
-def _record_renaming(place: Place, name: str, by: Viewer, now: datetime) -> None:
-    """Log a place's new name, and add the old one to its former names, unsaved."""
+def _keep_former_name(place: Place, name: str) -> None:
+    """Add a place's name to its former names, unsaved, before it gets a new one."""
     former_names = place.list_former_names()
     takes_back_last_renaming = former_names[-1:] == [name]
     if not takes_back_last_renaming:
         former_names.append(place.name)
     place.former_names = "\n".join(former for former in dict.fromkeys(former_names) if former != name)
 
-    change = PlaceChange.objects.create(
-        kind=PlaceChange.Kind.RENAMED, place=place, on=to_local_date(now), before=place.name, after=name, at=now
-    )
-    log_place_change(change, by, now)
+
+def _create_renaming(place: Place, name: str, on: date | None, now: datetime) -> PlaceChange:
+    today = to_local_date(now)
+    day = on or today
+    require(day <= today, _("日期不能晚于今天。"))
+
+    renamings = place.changes.filter(kind=PlaceChange.Kind.RENAMED, undone_at=None)
+    if day < today and (later_renaming := renamings.filter(on__gt=day).last()):
+        message = _("日期不能早于上次更名的日期（%(day)s）。如该日期有误，请先在“变更登记”中撤销上次更名。")
+        raise Refusal(message % {"day": later_renaming.on.isoformat()})
+
+    return place.changes.create(kind=PlaceChange.Kind.RENAMED, on=day, before=place.name, after=name, at=now)
+
+
+def _void_renaming(change: PlaceChange, now: datetime) -> PlaceChange:
+    change.refresh_from_db(fields=["undone_at"])
+    require(change.undone_at is None, _("该变更已撤销。"))
+
+    change.undone_at = now
+    change.save(update_fields=["undone_at"])
+    return change
 
 
 def _is_whole_site(place: Place) -> bool:

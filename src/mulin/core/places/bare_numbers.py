@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Sequence
 from datetime import date
 
 from mulin.core.places.address import Address
@@ -19,6 +19,25 @@ def _list_readings(digits: str) -> Iterator[Address]:
             yield Address(digits[:building_end], unit=digits[building_end:door_start], door=digits[door_start:])
 
 
+def _is_number_of_home(digits: str, path: str, gazetteer: Gazetteer) -> bool:
+    if place := gazetteer.places_by_path.get(path):  # no door is registered
+        return place in gazetteer.list_numbered_buildings(digits)
+
+    building = gazetteer.places_by_path.get(get_parent_path(path))
+    if building is None:
+        return False
+
+    for reading in _list_readings(digits):
+        if reading.building and building not in gazetteer.list_numbered_buildings(reading.building):
+            continue
+
+        doors = gazetteer.match_in_building(building, reading).doors
+        # Where doors have no entrance, the 3 of 3201 can only be a building.
+        if any(door.path == path and (not reading.unit or "-" in door.number) for door in doors):
+            return True
+    return False
+
+
 class BareNumberReader:
     """The reader of bare numbers for some homes, which sends two queries for each community that it is asked about."""
 
@@ -27,25 +46,10 @@ class BareNumberReader:
         self._home_paths = home_paths
         self._gazetteers: dict[str, Gazetteer] = {}
 
-    def is_number_of_home(self, digits: str, path: str) -> bool:
-        """Return whether digits may mean a home; as in any address, a former number counts only if it is free."""
-        gazetteer = self._get_gazetteer(get_community_path(path))
-        if place := gazetteer.places_by_path.get(path):  # no door is registered
-            return place in gazetteer.list_numbered_buildings(digits)
-
-        building = gazetteer.places_by_path.get(get_parent_path(path))
-        if building is None:
-            return False
-
-        for reading in _list_readings(digits):
-            if reading.building and building not in gazetteer.list_numbered_buildings(reading.building):
-                continue
-
-            doors = gazetteer.match_in_building(building, reading).doors
-            # Where doors have no entrance, the 3 of 3201 can only be a building.
-            if any(door.path == path and (not reading.unit or "-" in door.number) for door in doors):
-                return True
-        return False
+    def is_number_of_home(self, digits: str, path: str, former_gazetteers: Sequence[Gazetteer]) -> bool:
+        """Return whether digits may mean a home, as addresses are read today or were before a renumbering."""
+        gazetteers = [self._get_gazetteer(get_community_path(path)), *former_gazetteers]
+        return any(_is_number_of_home(digits, path, gazetteer) for gazetteer in gazetteers)
 
     def _get_gazetteer(self, community_path: str) -> Gazetteer:
         if community_path not in self._gazetteers:

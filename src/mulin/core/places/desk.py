@@ -211,6 +211,7 @@ def _save_place_form(request: Request, form: PlaceForm, place: Place) -> None:
         renamed_place = actions.rename_place(
             place=place,
             name=cleaned_data["name"],
+            on=cleaned_data["on"],
             former_names=cleaned_data["former_names"],
             name_en=cleaned_data["name_en"],
             phone=cleaned_data["phone"],
@@ -227,6 +228,8 @@ def _save_place_form(request: Request, form: PlaceForm, place: Place) -> None:
             by=viewer,
             now=now,
         )
+    if renamed_place.name == place.name and cleaned_data["on"] < timezone.localdate():
+        warning = _("名称未变，更名日期未记录。如上次更名的日期有误，请在“变更登记”中撤销后重新登记。")
     if warning:
         messages.warning(request, warning)
 

@@ -5,7 +5,8 @@ from __future__ import annotations
 from typing import Any
 
 from django import forms
-from django.db.models import QuerySet
+from django.db.models import F, QuerySet
+from django.utils.translation import gettext as _
 
 from mulin.core.places.models import Place
 from mulin.core.places.queries import is_community_alone
@@ -21,6 +22,17 @@ def limit_place_choices(field: Any, places: QuerySet[Place]) -> None:
     if is_community_alone() and len(places) == 1:
         field.widget = forms.HiddenInput()
         field.initial = places[0]
+
+
+def describe_community_choice(place: Place) -> str:
+    """Return a choice's label, which marks a community that is offered only for the days before its merger."""
+    return _("%(place)s（合并前）") % {"place": place.title} if place.ended_on else place.title
+
+
+def offer_communities_of_any_day(field: Any, communities: QuerySet[Place]) -> None:
+    """Give the field of a dated form its communities, with the merged ones marked and last."""
+    field.label_from_instance = describe_community_choice
+    limit_place_choices(field, communities.order_by(F("ended_on").asc(nulls_first=True), "kind", "path"))
 
 
 class PlaceChoicesMixin(forms.Form):

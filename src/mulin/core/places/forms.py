@@ -7,6 +7,7 @@ from typing import Any
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import PhoneField, refusal_as_validation_error
 from mulin.core.parsing import normalize_input
 from mulin.core.places import geometry
@@ -41,6 +42,7 @@ class PlaceForm(PointForm):
     """A form for a place's name, telephone and location."""
 
     name = forms.CharField(label=_("名称"), max_length=80)
+    on = ActDayField(label=_("更名日期"), help_text=_("新名称或新门牌启用的日期，仅在更改名称时记录"))
     name_en = forms.CharField(label=_("英文名"), required=False, max_length=120)
     former_names = forms.CharField(
         label=_("曾用名"),
@@ -59,7 +61,7 @@ class PlaceForm(PointForm):
     )
     based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
     estate = forms.ChoiceField(label=_("小区类别"), required=False, choices=[("", _("其他住宅")), *Estate.choices])
-    field_order = ["name", "former_names", "name_en", "estate", "phone", "lat", "lon", "shape", "based_on"]
+    field_order = ["name", "on", "former_names", "name_en", "estate", "phone", "lat", "lon", "shape", "based_on"]
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

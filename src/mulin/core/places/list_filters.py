@@ -60,7 +60,7 @@ def filter_standing_unless_asked(places: QuerySet[Place], request: HttpRequest) 
 
 def build_community_filter(viewer: Viewer, verb: str) -> ChoiceFilter:
     """Return a filter of the communities where the viewer holds the permission; no choices if only one."""
-    communities = list(list_permitted_communities(viewer, verb))
+    communities = list(list_permitted_communities(viewer, verb, ended=True))
     offered_communities = communities if len(communities) > 1 else []
     return build_place_filter(offered_communities, name="community")
 

@@ -16,7 +16,7 @@ from mulin.core.places.door_names import derive_door_name, parse_door_number
 from mulin.core.places.gazetteer import AddressMatch, Gazetteer, load_gazetteer
 from mulin.core.places.models import Kind, Place, PlaceChange
 from mulin.core.places.normalization import build_name_key
-from mulin.core.places.paths import list_path_prefixes
+from mulin.core.places.paths import get_community_path, list_path_prefixes
 from mulin.core.refusals import CONFIRMATION_PREFIX, Unconfirmed
 
 
@@ -27,7 +27,7 @@ class _PastCommunity:
         is_wanted = Q(path__below=community_path) | Q(path__in=list_path_prefixes(community_path))
         self._places = {place.pk: place for place in Place.objects.filter(is_wanted).defer("shape").order_by("path")}
         self._names = names
-        self._gazetteer = Gazetteer(map(self._restore_name, self._places.values()), on=day)
+        self.gazetteer = Gazetteer(map(self._restore_name, self._places.values()), on=day)
 
     def _restore_name(self, place: Place) -> Place:
         past_place = copy(place)
@@ -48,7 +48,7 @@ class _PastCommunity:
     def match_address(self, text: str) -> AddressMatch | None:
         """Return the one match of a text, with its places as they are stored today."""
         # The day on which a place was added is not recorded. One that has a freed number came after its first bearer.
-        matches = self._gazetteer.match_label(text)
+        matches = self.gazetteer.match_label(text)
         first_bearers = [match for match in matches if match.building.pk in self._names]
         if len({match.building.parent_id for match in matches}) == 1:
             matches = first_bearers or matches
@@ -75,14 +75,30 @@ class PastAddresses:
 
     def match_address(self, community_path: str, spellings: Sequence[str], day: date) -> AddressMatch | None:
         """Return what the first readable spelling meant on a day; None also if no place has changed since."""
-        later_changes = [change for change in self.changes if self._may_have_come_after(change, day)]
-        if not later_changes:
+        if not self._list_later_changes(day):
             return None
+        return next(filter(None, map(self._get_community(community_path, day).match_address, spellings)), None)
 
+    def load_former_gazetteers(self, within: str, day: date | None) -> list[Gazetteer]:
+        """Return, with a day's names, the places of each community at a path in which some have been renamed since."""
+        if day is None or not date.min < day < self._today:  # `date.min` stands for a list without a day
+            return []
+
+        renamed_ids = _map_earlier_names(self._list_later_changes(day))
+        community_path = get_community_path(within) if within else ""
+        renamed_places = Place.objects.filter(pk__in=renamed_ids, path__startswith=community_path)
+        paths = renamed_places.exclude(kind=Kind.STREET).values_list("path", flat=True)
+        return [self._get_community(path, day).gazetteer for path in sorted(set(map(get_community_path, paths)))]
+
+    def _list_later_changes(self, day: date) -> list[PlaceChange]:
+        return [change for change in self.changes if self._may_have_come_after(change, day)]
+
+    def _get_community(self, community_path: str, day: date) -> _PastCommunity:
+        later_changes = self._list_later_changes(day)
         key = (community_path, len(later_changes))  # the days between two changes share their places
         if key not in self._communities:
             self._communities[key] = _PastCommunity(community_path, day, _map_earlier_names(later_changes))
-        return next(filter(None, map(self._communities[key].match_address, spellings)), None)
+        return self._communities[key]
 
     def _may_have_come_after(self, change: PlaceChange, day: date) -> bool:
         if change.kind == PlaceChange.Kind.RENAMED:  # plates are changed during a day, but today's are those shown
@@ -108,6 +124,12 @@ def _map_earlier_names(changes: Sequence[PlaceChange]) -> dict[int, str]:
 def match_past_address(community_path: str, spellings: Sequence[str], day: date) -> AddressMatch | None:
     """Return what one address meant on a day, as `PastAddresses` does; today needs no query."""
     return PastAddresses().match_address(community_path, spellings, day) if day < timezone.localdate() else None
+
+
+def add_former_paths(paths: Sequence[str], text: str, former_gazetteers: Sequence[Gazetteer]) -> tuple[str, ...]:
+    """Add to the paths that an address means today those that it meant before, as a late entry may use either."""
+    former_paths = [place.path for gazetteer in former_gazetteers for place in gazetteer.find_places(text)]
+    return tuple(dict.fromkeys([*paths, *former_paths]))
 
 
 def match_first_spelling(gazetteer: Gazetteer, spellings: Sequence[str]) -> list[AddressMatch]:

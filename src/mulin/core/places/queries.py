@@ -146,6 +146,11 @@ def map_merged_communities() -> dict[str, str]:
     return {path: find_latest_path(path) for path in successors}
 
 
+def get_current_community_path(path: str) -> str:
+    """Return a community's path, or that of the one into which it was merged, where its residents are now."""
+    return map_merged_communities().get(path, path)
+
+
 def get_current_community_code(code: str | None) -> str:
     """Return the code in a link, or that of the community into which its community was merged since."""
     for old_path, new_path in map_merged_communities().items() if code else ():
@@ -191,6 +196,13 @@ def get_community_or_404(code: str) -> CommunitySummary:
 def find_latest_successor(place: Place) -> Place:
     """Return what a place has become by moves and merges; without any, the place itself."""
     while place.successor:
+        place = place.successor
+    return place
+
+
+def find_successor_on(place: Place, day: date) -> Place:
+    """Return what a place had become by a day; before any move or merge, the place itself."""
+    while place.successor and place.ended_on and place.ended_on <= day:
         place = place.successor
     return place
 

@@ -281,7 +281,7 @@ def _restore_name(change: PlaceChange, by: Viewer, now: datetime) -> None:
     with write_to_register(by=by, now=now):
         place = _lock_standing_place(change.place)
         require(place.name == change.after, _("该地点此后已再次更名。"))
-        rename_place(place=place, name=change.before, by=by, now=now)
+        rename_place(place=place, name=change.before, undoes=change, by=by, now=now)
 
 
 def _require_undoable(change: PlaceChange) -> None:

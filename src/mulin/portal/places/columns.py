@@ -136,7 +136,7 @@ FOLLOWING = (
     Following("care.Contact", ALL, title=pgettext_lazy("place change", "联系人")),
     Following("care.Visit"),
     Following("diary.DiaryEntry"),
-    Following("reporting.Report", Q(closed_at=None)),
+    Following("reporting.Report"),
     Following("rounds.SavedTemplate", ALL),
     Following("rounds.Round", Q(closed_at=None)),
     Following(

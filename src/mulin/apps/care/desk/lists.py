@@ -66,7 +66,9 @@ def describe_visit_state(visit: Visit) -> str:
 def build_place_filters(viewer: Viewer, column: str) -> list[ChoiceFilter]:
     """Build the community filter for a viewer who arranges care in more than one community."""
     communities = [
-        community for community in list_cached_communities() if viewer.can(pairs.CARE_PERMISSION, community.path)
+        community
+        for community in list_cached_communities(ended=True)
+        if viewer.can(pairs.CARE_PERMISSION, community.path)
     ]
     return [build_place_filter(communities, column)] if len(communities) > 1 else []
 

@@ -64,6 +64,7 @@ class LeaderForm(forms.Form):
 
     leader = PersonField(
         label=_("负责人"),
+        day="on",
         help_text=_("填写姓名、门牌或卡号。姓名将公开，负责人可凭邻里卡自行组织活动。"),
     )
 

@@ -40,6 +40,7 @@ from mulin.core.people.rules.presence import build_presence_confirmation, descri
 from mulin.core.places.address import Address, parse_address
 from mulin.core.places.labels import format_label_within
 from mulin.core.places.normalization import build_name_key
+from mulin.core.places.queries import get_current_community_path
 from mulin.core.records.qr_reading import read_qr_codes
 from mulin.core.refusals import Refusal, Unconfirmed
 
@@ -433,7 +434,7 @@ def _resolve_sign_in_sheet(submission: RoomSubmission) -> Iterator[tuple[str, Si
     meeting = submission.meeting
     lines = list(sign_in_sheet.parse_sign_in_sheet(submission.data["sheet"]))
     people_on_roll = [line.person for line in meeting.roll.select_related("person") if line.person]
-    scope = Scope(submission.by, meeting.place_path, preferred=people_on_roll)
+    scope = Scope(submission.by, get_current_community_path(meeting.place_path), preferred=people_on_roll)
     day = to_local_date(meeting.starts_at or submission.now)
     namesakes = _SheetNamesakes(meeting)
 

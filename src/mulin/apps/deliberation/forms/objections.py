@@ -41,6 +41,7 @@ class CounterObjectionForm(VisitorObjectionForm):
 
     who = PersonField(
         label=_("提出人"),
+        day="on",
         required=False,
         help_text=_("姓名、门牌或卡号；不在册人员请留空，改填下方的称呼和电话"),
     )

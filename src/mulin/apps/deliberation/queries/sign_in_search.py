@@ -22,6 +22,7 @@ from mulin.core.people.matching.resolver import MatchDoubt, Scope
 from mulin.core.people.matching.typed_person import resolve_typed_person
 from mulin.core.people.models import Person
 from mulin.core.places.normalization import build_name_key
+from mulin.core.places.queries import get_current_community_path
 
 
 @dataclass(frozen=True)
@@ -85,7 +86,7 @@ def _list_named_residents(query: str, meeting: Meeting, viewer: Viewer, now: dat
     Somebody who had died or left is kept, because signing in asks about her.
     """
     day = to_local_date(meeting.starts_at or now)
-    resolution = resolve_typed_person(query, Scope(viewer, meeting.place_path), on=day)
+    resolution = resolve_typed_person(query, Scope(viewer, get_current_community_path(meeting.place_path)), on=day)
     if resolution.person:
         return [resolution.person]
     if resolution.why not in {MatchDoubt.LEFT, MatchDoubt.SEVERAL}:

@@ -15,6 +15,7 @@ from mulin.apps.governance.actions.numbered_records import (
     save_governance_record,
 )
 from mulin.apps.governance.models import Demand, Signature
+from mulin.core.access.past_places import find_home_community, locate_place_on
 from mulin.core.dates import to_act_moment, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.models import Group, GroupKind
@@ -57,6 +58,13 @@ def start_meeting_demand(
     has_area = area is not None
     require(is_owners_meeting == has_area, _("业主大会须选择小区或楼栋，其他会议无需选择。"))
     topic = clean_required_line(topic, LONGEST_TITLE, _("请填写议题。"))
+
+    day = on or to_local_date(now)
+    community_of_day = find_home_community(person, place, day) or place
+    if area:
+        area = community_of_day if area == place else locate_place_on(area, day, "voice.record", by)
+    place = community_of_day
+
     with write_to_register(by=by, now=now) as writer:
         if (earlier_number := idempotency.claim_form_token(key, now=now)) is not None:
             return lock_governance_record(Demand, earlier_number)
@@ -189,9 +197,12 @@ def _add_signatures(
 
 def _recount_demand_signatures(writer: RegisterWriter, demand: Demand, verb: str, on: date | None = None) -> None:
     """Count the signatures anew and save the demand under the entry type `verb`; enough of them convene the meeting."""
-    day = to_local_date(writer.now)
+    # Signers and residents are those of the last step's day, however late its sheet was typed.
+    today = to_local_date(writer.now)
+    signature_days = map(to_local_date, demand.signatures.values_list("at", flat=True))
+    day = max([on or today, *signature_days])
     # There is one count for each method of counting signers, and enough signatures by any one method suffice.
-    signature_counts = list(queries.count_valid_demand_signatures(demand, day))
+    signature_counts = list(queries.count_valid_demand_signatures(demand, day, today=today))
     demand.counts = [asdict(signature_count) for signature_count in signature_counts]
 
     # A demand that has lost its last signature is closed, and its topic erased.
@@ -199,10 +210,8 @@ def _recount_demand_signatures(writer: RegisterWriter, demand: Demand, verb: str
         demand.state = Demand.State.CLOSED
         demand.topic = ""
     elif any(signature_count.missing == 0 for signature_count in signature_counts):
-        # The time for calling the meeting runs from the last signature, however late the sheet was typed.
-        reached_on = day if verb == "demand_withdrawn" else to_local_date(demand.signatures.latest("at").at)
         demand.state = Demand.State.REACHED
-        demand.due_on = reached_on + rules.CALL_WITHIN
+        demand.due_on = day + rules.CALL_WITHIN
         verb = "demand_reached"
 
     save_governance_record(writer, demand, verb, demand.state, on)

@@ -24,6 +24,7 @@ from mulin.core.exports.disclosure import NOBODY
 from mulin.core.groups.models import Group
 from mulin.core.laws import Provision
 from mulin.core.meetings.views.history import Heading, build_thread_timeline
+from mulin.core.places.form_mixins import describe_community_choice
 from mulin.core.places.models import Place
 from mulin.core.places.queries import list_communities
 from mulin.core.web.pages import Request
@@ -182,9 +183,10 @@ def serve_governance_staff_overview(request: Request) -> HttpResponse:
     # Communities are public, so the gate lets all of them through. Only those where the viewer works are listed.
     paths = {grant.path for grant in viewer.grants if grant.verb in STAFF_PERMISSIONS}
     in_own_scope = reduce(or_, (Q(path__startswith=path) for path in paths))
-    places = gate.filter_visible(list_communities(), viewer, "list").filter(in_own_scope)
+    places_of_any_day = gate.filter_visible(list_communities(ended=True), viewer, "list").filter(in_own_scope)
+    places = places_of_any_day.filter(ended_on=None)
     # A demand with neither topic nor reason was closed because it lost its last signature.
-    listed_demands = Demand.objects.filter(place__in=places).exclude(topic="", reason="")
+    listed_demands = Demand.objects.filter(place__in=places_of_any_day).exclude(topic="", reason="")
     demands = gate.filter_visible(listed_demands, viewer, "list")
 
     if request.GET.get("list") == "demands":
@@ -196,12 +198,15 @@ def serve_governance_staff_overview(request: Request) -> HttpResponse:
     start_link: Link | str = ""
     links = []
     if only_place is None:
-        choices = [(place.path, place.title) for place in places]
+        choices = [(place.path, describe_community_choice(place)) for place in places_of_any_day]
         listing_options["filters"].append(ChoiceFilter("place", _("社区"), choices, "place__path"))
     else:
         links.append(Link(_("授权与评议"), build_community_link(only_place).href, "scale"))
         if viewer.can("voice.record", only_place.path):
             start_link = _build_start_demand_link(only_place)
+
+    merged_places = places_of_any_day.exclude(ended_on=None)  # these have no rows, but keep their appraisals
+    links += [Link(describe_community_choice(place), build_community_link(place).href) for place in merged_places]
 
     listing = Listing(
         title=TITLE,

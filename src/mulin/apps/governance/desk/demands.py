@@ -87,7 +87,7 @@ def _build_meeting_demand_staff_actions(request: Request, demand: Demand) -> dic
     action_arguments: dict[str, Any] = {"number": demand.thread.number, "by": by, "now": timezone.now()}
 
     def save_signature_sheet(form: SignatureSheetForm) -> None:
-        people = resolve_resident_list(form, "names", by)
+        people = resolve_resident_list(form, "names", by, on=form.cleaned_data["on"])
         with reveal_checkbox_if_age_unclear(form):
             new_count = demands.sign_meeting_demand(
                 people=people, of_age=form.cleaned_data["of_age"], on=form.cleaned_data["on"], **action_arguments

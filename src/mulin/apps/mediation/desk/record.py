@@ -159,7 +159,7 @@ def create_mediation_case(request: Request) -> HttpResponse:
     """Serve the form to register a dispute, optionally for a meeting that needs the parties' consent."""
     by = request.viewer
     meeting = None
-    places = list_permitted_places(by, WORKER_PERMISSION)
+    places = list_permitted_places(by, WORKER_PERMISSION, ended=True)
 
     if number := request.GET.get("meeting", "").replace("\x00", ""):
         meeting = get_managed_meeting_or_404(request, number)

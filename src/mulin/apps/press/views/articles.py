@@ -109,7 +109,7 @@ def list_public_articles(request: Request) -> HttpResponse:
         "section": section,
         "sections": sections,
         "pinned": notices,
-        "communities": list_communities(),
+        "communities": list_communities(ended=True),
     }
     return render(request, "press/articles.html", context)
 
@@ -131,7 +131,7 @@ def show_notice_board(request: Request) -> HttpResponse:
         **filters,
         "page": page,
         "rows": rows,
-        "communities": list_communities(),
+        "communities": list_communities(ended=True),
         "day": find_latest_day_with_checksum(),
         "now": now,
     }

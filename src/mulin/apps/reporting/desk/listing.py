@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from django.db.models import F, Q, QuerySet
+from django.db.models.functions import Coalesce, TruncDate
 from django.http import HttpResponse
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
@@ -70,7 +71,7 @@ def list_mandatory_reports(request: Request) -> HttpResponse:
     counts = {"open": reports.filter(closed_at=None).count()}
     listing = Listing(
         title=TITLE,
-        rows=reports,
+        rows=reports.annotate(day=Coalesce("seen_on", TruncDate("noted_at"))),
         views=[
             ListTab(_("全部")),
             *(ListTab(label, f"?state={state}", counts.get(state)) for state, (label, _rule) in STATES.items()),
@@ -84,7 +85,7 @@ def list_mandatory_reports(request: Request) -> HttpResponse:
             ),
             ChoiceFilter("kind", _("类别"), ReportKind.choices),
             *build_exact_place_filters(request.viewer, CARE_WORK_PERMISSION, "place__path"),
-            DateFilter(_("登记日期"), "noted_at__date"),
+            DateFilter(_("发现日期"), "day"),
         ],
         columns=[
             Column(
@@ -97,6 +98,7 @@ def list_mandatory_reports(request: Request) -> HttpResponse:
             Column(_("登记时间"), "noted_at", sort="noted_at"),
             Column(_("接报部门"), lambda report: report.get_authority_display()),
             Column(_("报告时间"), "reported_at", sort="reported_at"),
+            Column(_("发现日期"), "seen_on", sort="day"),
         ],
         urgent=lambda report: not report.closed_at,
         primary=Link(_("登记强制报告"), reverse("reporting:new"), "plus"),

@@ -24,6 +24,7 @@ from mulin.core.people.facts import Condition, FactType, Selection
 from mulin.core.people.facts.criteria import parse_number_range
 from mulin.core.people.forms.person_field import PersonField
 from mulin.core.places import grids
+from mulin.core.places.form_mixins import describe_community_choice
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.queries import list_communities, list_permitted_places
@@ -40,12 +41,12 @@ class PlaceField(forms.ModelChoiceField):  # type: ignore[type-arg]
 
     def label_from_instance(self, obj: Place) -> str:
         """Return the place's name in the current language."""
-        return obj.title
+        return describe_community_choice(obj)
 
 
 def _add_place_field(form: forms.Form, viewer: Viewer) -> Place | None:
     """Add a place field if the viewer works for several places; return the viewer's first place."""
-    places = list_permitted_places(viewer, FILL_PERMISSION)
+    places = list_permitted_places(viewer, FILL_PERMISSION, ended=True)
     first_places = list(places[:2])  # two are enough to tell whether there is a choice
     if len(first_places) > 1:
         form.fields["place"] = PlaceField(

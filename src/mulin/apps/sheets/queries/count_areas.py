@@ -6,6 +6,7 @@ A grid is a part of a community. A `Measure` holds the conditions on the residen
 from __future__ import annotations
 
 from collections.abc import Sequence
+from datetime import date
 from typing import NamedTuple
 
 from mulin.apps.sheets.rules.labels import Measure
@@ -35,11 +36,11 @@ def list_community_and_grid_conditions(measure: Measure | None) -> list[Conditio
 
 
 class Areas:
-    """All communities and grids, as seen from the place that a form is filled for."""
+    """All grids, and the communities from a form's first day on, as seen from the place that it is filled for."""
 
-    def __init__(self, place: Place) -> None:
+    def __init__(self, place: Place, first_day: date) -> None:
         self.place = place
-        self.communities: list[Place] = list(list_communities())
+        self.communities: list[Place] = list(list_communities(ended=True).exclude(ended_on__lte=first_day))
         self.grids: list[Grid] = grids.sort_grids(Grid.objects.all())
 
     def parse_label(self, text: str, place_path: str) -> Condition | None:

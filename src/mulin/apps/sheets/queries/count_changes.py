@@ -55,6 +55,17 @@ def find_named_day(opened: OpenForm, title: str) -> date | None:
     return period.last if period else None
 
 
+def find_first_counted_day(opened: OpenForm) -> date:
+    """Return the earliest day whose roll a form counts; a report of changes opens with the eve of its period."""
+    if not asks_for_changes(opened):
+        return opened.day
+
+    title_unit = population_words.find_title_unit(opened.parsed.title)
+    units = {measure.unit or title_unit for measure in _list_change_labels(opened)}
+    eves = [get_report_period(opened.day, unit).first - timedelta(days=1) for unit in units if unit]
+    return min(eves, default=opened.day)
+
+
 def describe_figure(figure: str) -> str:
     """Return the name of a figure of change."""
     sums = {population_words.INCREASE: _("增加合计"), population_words.DECREASE: _("减少合计")}

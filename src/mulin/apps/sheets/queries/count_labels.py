@@ -16,7 +16,7 @@ from functools import cached_property
 from django.http import QueryDict
 
 from mulin.apps.sheets.queries.count_areas import Areas, list_community_and_grid_conditions
-from mulin.apps.sheets.queries.count_changes import asks_for_changes
+from mulin.apps.sheets.queries.count_changes import asks_for_changes, find_first_counted_day
 from mulin.apps.sheets.queries.form_loading import OpenForm, list_columns_or_blanks
 from mulin.apps.sheets.rules import labels
 from mulin.apps.sheets.rules.labels import Measure
@@ -38,7 +38,7 @@ class LabelReader:
     def __init__(self, opened: OpenForm) -> None:
         self.opened = opened
         self.vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
-        self.areas = Areas(opened.place)
+        self.areas = Areas(opened.place, find_first_counted_day(opened))
         self.asks_for_changes = asks_for_changes(opened)
 
     @cached_property

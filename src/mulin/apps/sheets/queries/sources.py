@@ -66,7 +66,7 @@ def _list_offered_measures(opened: OpenForm) -> list[Measure]:
 
 
 def _list_resident_count_choices(opened: OpenForm) -> Choices:
-    areas = Areas(opened.place)
+    areas = Areas(opened.place, opened.day)
     choices = []
     for measure in _list_offered_measures(opened):
         query = Selection(measure.conditions).to_query()

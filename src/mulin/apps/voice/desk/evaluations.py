@@ -34,6 +34,8 @@ from mulin.core.access.actions import log_access
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 from mulin.core.workbench import Action, ActionSubject, serve_action
+from mulin.core.workbench.action_pages import get_requested_action
+from mulin.core.workbench.day_pages import CORRECT_DAY, build_date_correction_action
 
 BACK_TO_NEXT = "next"  # as `back`: the worker rings one speaker after the other
 
@@ -64,6 +66,17 @@ def _explain_removal_from_call_list(request: Request, number: str) -> HttpRespon
     return _redirect_to_next_call(request)
 
 
+def _serve_call_day_correction(request: Request, voice: Voice) -> HttpResponse:
+    """Serve the form that corrects the day of the last call that gave no evaluation."""
+    link = build_speaker_page(voice, now=timezone.now()).called_link
+    action = build_date_correction_action(link, request.viewer) if link else None
+    if action is None:
+        raise Http404
+
+    subject = ActionSubject(title=_("回访"), url=request.path, number=voice.thread.number)
+    return serve_action(request, subject, action, CORRECT_DAY)
+
+
 @declare_page_access(verb="voice.judge", post=True)
 def record_follow_up_call(request: Request, number: str) -> HttpResponse:
     """Record a speaker's evaluation or a failed call.
@@ -76,6 +89,8 @@ def record_follow_up_call(request: Request, number: str) -> HttpResponse:
     if voice is None:
         return _explain_removal_from_call_list(request, number)
     gate.require_permission(viewer, "voice.judge", voice)
+    if get_requested_action(request) == CORRECT_DAY:
+        return _serve_call_day_correction(request, voice)
 
     now = timezone.now()
     # The page has two forms: one for a call that gave no evaluation ("rung"), and one for the evaluation.

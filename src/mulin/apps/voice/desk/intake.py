@@ -19,6 +19,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.actions import intake, receipts
+from mulin.apps.voice.actions.former_places import find_former_path
 from mulin.apps.voice.actions.location import parse_problem_location
 from mulin.apps.voice.actions.receipts import Receipt
 from mulin.apps.voice.actions.voiding import replace_mistyped_voice
@@ -45,7 +46,15 @@ from mulin.core.i18n.language import format_short_date
 from mulin.core.people.models import Person
 from mulin.core.places.actions import get_or_create_door
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import get_community_path, is_community_alone, list_communities
+from mulin.core.places.queries import (
+    find_latest_successor,
+    find_successor_on,
+    get_community_path,
+    get_current_community_path,
+    is_community_alone,
+    list_communities,
+    map_merged_communities,
+)
 from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_form_error
@@ -58,9 +67,9 @@ _BACK_TO_INTAKE = "line"
 _MAX_SIMILAR_ITEMS = 3
 
 
-def list_communities_allowed_for_intake(viewer: Viewer) -> Any:
-    """Return the communities in which the viewer may record voices."""
-    return list_communities().filter(viewer.build_scope_filter("voice.record", "path"))
+def list_communities_allowed_for_intake(viewer: Viewer, *, ended: bool = False) -> Any:
+    """Return the communities in which the viewer may record voices; with `ended`, also the merged ones."""
+    return list_communities(ended=ended).filter(viewer.build_scope_filter("voice.record", "path"))
 
 
 def _compute_voice_received_time(form: IntakeForm, now: datetime) -> datetime:
@@ -92,12 +101,19 @@ def _has_buildings(community: Place) -> bool:
     return Place.objects.filter(kind=Kind.BUILDING, path__below=community.path).exists()
 
 
+def _get_community_choice(voice: Voice) -> str:
+    """Return the path of a voice's community, or of the merged one in which it was heard."""
+    merged_paths = map_merged_communities()
+    former_path = get_community_path(find_former_path(voice, voice.heard_at)) if merged_paths else ""
+    return former_path if former_path in merged_paths else get_community_path(voice.place_path)
+
+
 def _prefill_form_from_mistyped_voice(voice: Voice) -> dict[str, Any]:
     """Return the intake form's initial values as they were typed for a voice."""
     who_spoke = voice.spoken_by or voice.speaker or voice.speaker_group
     spoken_for = voice.speaker if voice.spoken_by else None
     return {
-        "community": get_community_path(voice.place_path),
+        "community": _get_community_choice(voice),
         "heard_on": to_local_date(voice.heard_at),
         "channel": voice.channel,
         "door": _format_voice_door_number(voice) or voice.address,
@@ -145,7 +161,8 @@ def save_intake_form(
         Name and door do not say who spoke, which the form then asks.
     """
     data = form.cleaned_data
-    community: Place = data["community"]
+    community_of_day = find_successor_on(data["community"], data["heard_on"])
+    community = find_latest_successor(community_of_day)  # doors and residents have followed any merger
     unknown_door = ""
     with refusal_as_form_error(form, "door") as attempt:
         if wrong and _is_voice_at_door(wrong, community=community, door=data["door"]):
@@ -162,6 +179,8 @@ def save_intake_form(
     if attempt.refusal:
         return None
 
+    named_place = community_of_day if place == community else place
+
     def record_typed_voice() -> Receipt:
         speaker = identify_speaker(form, place, viewer, now)
         return intake.record_voice(
@@ -169,11 +188,11 @@ def save_intake_form(
             now=now,
             words=data["words"],
             channel=data.get("channel", Channel.PAPER),
-            place=place,
+            place=named_place,
             speaker=replace(speaker, home=unknown_door) if unknown_door else speaker,
             where=parse_problem_location(
                 data["where"],
-                home=place,
+                home=named_place,
                 at_home=data["at_home"],
                 door=unknown_door,
                 on=data["heard_on"],
@@ -202,7 +221,8 @@ def save_intake_form(
 def get_default_community_path(viewer: Viewer) -> str:
     if is_community_alone():  # the form's field is hidden, so it must be right also for a role at the top of the tree
         return str(list_communities().get().path)
-    return next((grant.path for grant in viewer.grants if grant.verb == "voice.record"), "")
+    own_path = next((grant.path for grant in viewer.grants if grant.verb == "voice.record"), "")
+    return get_current_community_path(own_path)
 
 
 def _list_typed_voices(viewer: Viewer, stack: uuid.UUID | None, now: datetime) -> QuerySet[Voice]:
@@ -234,7 +254,7 @@ def _prefill_community_day_and_channel(
     """Return the initial values that carry over from the previous voice, or the defaults if there is none."""
     if previous:
         return {
-            "community": get_community_path(previous.place_path),
+            "community": _get_community_choice(previous),
             "heard_on": to_local_date(previous.heard_at),
             "channel": previous.channel,
         }
@@ -316,7 +336,7 @@ def _has_pending_warning(request: Request) -> bool:
 def _serve_intake_form(request: Request, stack: uuid.UUID | None) -> HttpResponse:
     """Show and save the intake form above the voices typed so far; `?anew=` names a mistyped voice to type again."""
     viewer = request.viewer
-    communities = list_communities_allowed_for_intake(viewer)
+    communities = list_communities_allowed_for_intake(viewer, ended=True)
     now = timezone.now()
 
     typed_voices = _list_typed_voices(viewer, stack, now)
@@ -488,7 +508,7 @@ def print_voice_receipts(request: Request) -> HttpResponse:
 def show_similar_items_while_typing(request: Request) -> HttpResponse:
     """Render the intake page's fragment of items similar to the text being typed, which is not stored."""
     viewer = request.viewer
-    path = request.POST.get("community", "")
+    path = get_current_community_path(request.POST.get("community", ""))
     words = request.POST.get("words", "")[:MAX_TYPED_CHARACTERS]
     similar = find_similar_items(words, viewer=viewer, path=path, now=timezone.now(), most=_MAX_SIMILAR_ITEMS)
     return render(request, "voice/alike_typing.html", {"alike": similar, "public": False})

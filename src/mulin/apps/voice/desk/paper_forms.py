@@ -172,7 +172,9 @@ _SHEET_HANDLERS: dict[str, Callable[[Request, Sheet, Any, Viewer, datetime], str
 def _build_paper_data_entry_form(sheet: Sheet, viewer: Viewer, data: Any) -> django_forms.Form:
     if sheet.form == Sheet.Form.SAY:
         initial = {"community": get_community_path(sheet.place_path), "heard_on": to_local_date(timezone.now())}
-        return VoiceSheetForm(data, communities=list_communities_allowed_for_intake(viewer), initial=initial)
+        return VoiceSheetForm(
+            data, communities=list_communities_allowed_for_intake(viewer, ended=True), initial=initial
+        )
     form_class = EvaluationSheetForm if sheet.form == Sheet.Form.JUDGE else SpeakerActionSheetForm
     number = sheet.voice.thread.number if sheet.voice else ""
     return form_class(data, initial={"number": number})

@@ -139,7 +139,7 @@ def _read_name_field(lookup: _NameLookup, viewer: Viewer, *, is_new_person: bool
     """Return the name to find or register, and the person if a card, a door, initials or a choice already tell."""
     find_scanned_or_typed_card(lookup.name)  # refuses a revoked card, whose number may look like a name
     community_path = get_community_path(lookup.home.path)
-    mention = typed_person.read_typed_person(lookup.name, community_path).mention
+    mention = typed_person.read_typed_person(lookup.name, community_path, on=lookup.day).mention
     is_reference = bool(mention.card or mention.address)
     if not is_reference and lookup.home.kind == Kind.DOOR:
         mention = replace(mention, address=lookup.home.title, place_paths=(lookup.home.path,))

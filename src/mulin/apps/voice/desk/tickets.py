@@ -29,7 +29,7 @@ from mulin.apps.voice.queries.voices import filter_voices_by_shown_text
 from mulin.core.forms.fields import TokenForm
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_deadline
-from mulin.core.places.queries import get_community_title
+from mulin.core.places.queries import find_successor_on, get_community_title
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
@@ -108,6 +108,7 @@ def _build_new_ticket_action(request: Request) -> Action:
         details = {
             name: form.cleaned_data[name] for name in ("words", "community", "where", "name", "phone", "heard_at")
         }
+        details["community"] = find_successor_on(details["community"], timezone.localdate(details["heard_at"]))
         voice = tickets.record_hotline_ticket(
             ticket=form.read_ticket(), key=form.cleaned_data["key"], by=request.viewer, now=timezone.now(), **details
         )
@@ -116,7 +117,7 @@ def _build_new_ticket_action(request: Request) -> Action:
     return Action(
         _("登记工单"),
         save_new_ticket,
-        partial(NewTicketForm, communities=list_communities_allowed_for_intake(request.viewer)),
+        partial(NewTicketForm, communities=list_communities_allowed_for_intake(request.viewer, ended=True)),
         note=_("登记后列入待受理诉求。原话和来电人不公开。"),
         icon="plus",
     )

@@ -31,7 +31,7 @@ from mulin.core.forms.recording_field import (
 from mulin.core.people.forms.disambiguation import LONGEST_ANSWER
 from mulin.core.people.forms.person_field import PersonField
 from mulin.core.places.fields import DoorField
-from mulin.core.places.form_mixins import limit_place_choices
+from mulin.core.places.form_mixins import offer_communities_of_any_day
 from mulin.core.places.models import Kind, Place
 
 # The channels that a worker chooses from when typing a voice in; the others are set where the voice arrives.
@@ -286,7 +286,7 @@ class IntakeForm(TokenForm):
 
     def __init__(self, *args: Any, communities: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        limit_place_choices(self.fields["community"], communities)
+        offer_communities_of_any_day(self.fields["community"], communities)
         if not has_sms_gateway():
             del self.fields["wants_sms"]
 

@@ -14,7 +14,7 @@ from mulin.apps.voice.models import Voice
 from mulin.core.dates import ZONE, end_of_day, to_deadline_day
 from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import ClockField, DayField, MomentField, PhoneField, TokenForm
-from mulin.core.places.form_mixins import limit_place_choices
+from mulin.core.places.form_mixins import offer_communities_of_any_day
 from mulin.core.places.models import Place
 
 
@@ -86,7 +86,7 @@ class NewTicketForm(TicketForm):
 
     def __init__(self, *args: Any, communities: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        limit_place_choices(self.fields["community"], communities)
+        offer_communities_of_any_day(self.fields["community"], communities)
 
 
 class TicketReplyForm(TokenForm):

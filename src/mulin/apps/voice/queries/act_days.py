@@ -11,7 +11,7 @@ from django.db.models.functions import Cast, Coalesce, Substr
 from django.db.models.lookups import LessThan
 
 from mulin.apps.voice.rules.act_times import DONE_AT
-from mulin.core.dates import to_local_date
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.records.writing import DAY_CORRECTED
 
@@ -43,3 +43,8 @@ def match_done_before(midnight: datetime) -> Q:
 def match_done_between(start: datetime, end: datetime) -> Q:
     """Return the condition that an entry's step happened between two midnights."""
     return ~match_done_before(start) & match_done_before(end)
+
+
+def match_done_after(moment: datetime) -> Q:
+    """Return the condition that an entry's step happened after a moment, or later that day for all that is known."""
+    return Q(at__gt=moment) & ~match_done_before(start_of_day(to_local_date(moment)))

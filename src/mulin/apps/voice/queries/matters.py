@@ -18,6 +18,7 @@ from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.apps.voice.queries import categories, reminders, response_classes, status_labels
 from mulin.apps.voice.queries.assistance import AssistingUnit, list_assisting_units
 from mulin.apps.voice.queries.cached_counts import count_closed_matters_by_outcome
+from mulin.apps.voice.queries.past_places import get_shown_path, select_place_at
 from mulin.apps.voice.queries.public_steps import PublicStep, build_public_progress_steps
 from mulin.apps.voice.queries.speaker_input import MAX_VOICES_SHOWN
 from mulin.apps.voice.queries.timeline import HistoryLine, build_thread_history
@@ -30,6 +31,7 @@ from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.groups.models import Group
 from mulin.core.i18n.language import choose_localized_name
+from mulin.core.places.paths import get_community_path
 from mulin.core.places.queries import get_community_title
 from mulin.core.records import search as search_index
 from mulin.core.records.models import Thread
@@ -144,6 +146,13 @@ class MatterRow(NamedTuple):
     due: datetime | None
     step: status_labels.Step
     place_path: str
+    opening_path: str = ""
+
+    @property
+    def former_community(self) -> str:
+        """Return the name of the community that accepted the matter, or "" unless the matter has left it."""
+        has_left = self.opening_path and get_community_path(self.opening_path) != get_community_path(self.place_path)
+        return get_community_title(self.opening_path) if has_left else ""
 
     @property
     def community(self) -> str:
@@ -207,7 +216,12 @@ def build_matter_rows(rows: Iterable[tuple[Any, ...]], *, now: datetime) -> list
 def load_matter_rows(matters: QuerySet[Matter] | Page[Matter], *, now: datetime) -> list[MatterRow]:
     """Return a queryset or page of matters as list rows, reading only the fields that lists show."""
     queryset = cast("QuerySet[Matter]", matters.object_list) if isinstance(matters, Page) else matters
-    return build_matter_rows(queryset.values_list(*ROW_FIELDS), now=now)
+    records = list(queryset.values_list(*ROW_FIELDS, select_place_at("closed_at"), select_place_at("opened_at")))
+    rows = build_matter_rows((record[: len(ROW_FIELDS)] for record in records), now=now)
+    return [
+        row._replace(place_path=shown_path, opening_path=opening_path)
+        for row, (*_fields, shown_path, opening_path) in zip(rows, records, strict=True)
+    ]
 
 
 @cache
@@ -334,7 +348,7 @@ def build_matter_page(matter: Matter, *, now: datetime, voices: Sequence[Voice] 
         category=categories.get_category_name(matter.category),
         klass=response_classes.describe_response_class(matter),
         share=(matter.judged_yes, matter.judged_count, matter.speaker_count),
-        place_name=" · ".join(part for part in (get_community_title(matter.place_path), matter.where) if part),
+        place_name=" · ".join(part for part in (get_community_title(get_shown_path(matter)), matter.where) if part),
         today=to_local_date(now),
         handover=Group.objects.get(uuid=matter.handover).name if matter.handover else "",
     )

@@ -55,6 +55,30 @@ def select_round_place(month_field: str) -> Combinable:
     return select_place_at("ended_at", "matter__thread")
 
 
+def _map_closing_places(condition: Q) -> dict[int, str]:
+    """Return, by thread, where those matters were closed whose end was typed only after their place had moved."""
+    left_since = FormerPlace.objects.filter(condition, until__gt=F("thread__matter__closed_at"), change__undone_at=None)
+    return dict(left_since.order_by("-until", "-pk").values_list("thread", "place_path"))  # so the earliest one stays
+
+
+def get_shown_path(matter: Matter) -> str:
+    """Return the path of an open matter's present place, or of the one in which it was closed."""
+    closing_places = _map_closing_places(Q(thread=matter.thread_id)) if matter.closed_at else {}
+    return closing_places.get(matter.thread_id, matter.place_path)
+
+
+def match_matters_of_place(path: str) -> Q:
+    """Return the condition that a matter is open in a place or was closed there; it keeps the index on the path."""
+    is_stored_here = Q(place_path__below=path)
+    closing_places = _map_closing_places(Q()) if path else {}
+    if not closing_places:
+        return is_stored_here
+
+    closed_here = {thread_id for thread_id, closed_in in closing_places.items() if closed_in.startswith(path)}
+    closed_elsewhere = closing_places.keys() - closed_here
+    return (is_stored_here & ~Q(thread__in=sorted(closed_elsewhere))) | Q(thread__in=sorted(closed_here))
+
+
 def annotate_opening_place(matters: QuerySet[Matter]) -> QuerySet[Any]:
     """Give matters `counted_in`, their place on the day on which they were accepted."""
     return matters.annotate(counted_in=select_place_at("opened_at"))

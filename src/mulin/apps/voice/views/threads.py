@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
 from django.template.loader import render_to_string
@@ -24,6 +26,7 @@ from mulin.apps.voice.queries.matters import (
     to_last_second,
 )
 from mulin.apps.voice.queries.pagination import DeepPaginator
+from mulin.apps.voice.queries.past_places import match_matters_of_place
 from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.core import gate
 from mulin.core.dates import to_local_date
@@ -62,7 +65,11 @@ def show_public_matter_list(request: Request) -> HttpResponse:
     def render_matter_list() -> SafeString:
         now = timezone.now()
         filters = parse_matter_filters(request)
-        page = DeepPaginator(list_visible_matters(ANONYMOUS, filters, now=now), ROWS).get_page(request.GET.get("page"))
+        matters = list_visible_matters(ANONYMOUS, replace(filters, place_path=""), now=now)
+        if filters.place_path:
+            matters = matters.filter(match_matters_of_place(filters.place_path))
+
+        page = DeepPaginator(matters, ROWS).get_page(request.GET.get("page"))
         community_titles = {community.path: community.title for community in list_cached_communities(ended=True)}
         category_name = categories.get_current_category_names().get(filters.category) if filters.category else ""
         filter_labels = (
@@ -79,7 +86,7 @@ def show_public_matter_list(request: Request) -> HttpResponse:
             "filters": filters,
             "states": STATES,
             "categories": categories.get_current_category_names(),
-            "communities": list_communities(),
+            "communities": list_communities(ended=True),
             "now": now,
         }
         return render_to_string("voice/matters_found.html", context)

@@ -7,6 +7,7 @@ from datetime import date
 from typing import TYPE_CHECKING
 from uuid import UUID
 
+from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.core.dates import to_local_date
@@ -14,8 +15,10 @@ from mulin.core.groups.models import GroupKind, Office
 from mulin.core.groups.office_holders import ServingMember, list_serving_members
 from mulin.core.meetings import rules
 from mulin.core.meetings.models import Attendance, Capacity, Listed
+from mulin.core.meetings.queries.electorate import find_day_of_homes
 from mulin.core.meetings.rules.procedure import ELIGIBLE, Procedure
 from mulin.core.people.models import Merge, Person
+from mulin.core.people.queries.act_places import locate_act
 from mulin.core.people.rules.ages import has_reached_age
 from mulin.core.people.rules.presence import describe_departure, has_departed, require_present
 from mulin.core.places.models import Kind as PlaceKind
@@ -53,6 +56,13 @@ class AgeUnclear(Refusal):
     """A refusal because the person comes of age this year and no birthday is on record."""
 
 
+def _find_home_path(person: Person, meeting_path: str, day: date) -> str:
+    """Return where somebody lived on a meeting's day; today's voters need no query."""
+    if not person.place_path.startswith(meeting_path):
+        day = find_day_of_homes(meeting_path, day)
+    return locate_act(person, day).path if day < timezone.localdate() else person.place_path
+
+
 def require_eligible_voter(person: Person, *, path: str, age: int, day: date, of_age: bool = False) -> None:
     """Refuse a voter who lives elsewhere or is too young; `of_age` means that the birthday was checked.
 
@@ -65,9 +75,10 @@ def require_eligible_voter(person: Person, *, path: str, age: int, day: date, of
 
     """
     placeholders = {"name": person.name, "age": age}
-    has_home_within = person.place_path.startswith(path)
+    home_path = _find_home_path(person, path, day)
+    has_home_within = home_path.startswith(path)
     # Somebody who is registered at the community itself, without a door, may live in any part of it.
-    is_registered_at_wider_place = path.startswith(person.place_path)
+    is_registered_at_wider_place = path.startswith(home_path)
     # If two records of one person were merged with `two_homes`, the person also lives at the `other` record's address.
     second_homes = Merge.objects.filter(kept=person, two_homes=True, other__place_path__startswith=path)
     lives_here = has_home_within or is_registered_at_wider_place or second_homes.exists()

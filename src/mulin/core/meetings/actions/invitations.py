@@ -25,6 +25,7 @@ from mulin.core.people.matching.resolver import Scope
 from mulin.core.people.models import Person
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.normalization import build_name_key
+from mulin.core.places.queries import get_current_community_path
 from mulin.core.records.sealed_texts import erase_sealed_text, store_sealed_text
 from mulin.core.refusals import Refusal
 
@@ -108,7 +109,9 @@ def _exclude_people_already_on_roll(
     stored_lines = list(meeting.roll.select_related("person"))
     all_lines: list[NewRollLine | Listed] = [*stored_lines, *lines]
     names = [line.name for line in all_lines if not line.person]
-    resolved_lines = resolve_lines(names, Scope(by, meeting.place_path), on=to_local_date(meeting.starts_at or now))
+    resolved_lines = resolve_lines(
+        names, Scope(by, get_current_community_path(meeting.place_path)), on=to_local_date(meeting.starts_at or now)
+    )
     people_by_name = {
         name: resolved.resolutions[0].person
         for name, resolved in zip(names, resolved_lines, strict=True)

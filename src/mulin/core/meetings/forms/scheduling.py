@@ -18,7 +18,7 @@ from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.rooms import LONGEST_HOURS
 from mulin.core.meetings.rules import NO_PROCEDURE, Procedure
 from mulin.core.meetings.rules.legal_limits import is_notice_period_statutory
-from mulin.core.places.form_mixins import PlaceChoicesMixin
+from mulin.core.places.form_mixins import PlaceChoicesMixin, describe_community_choice
 from mulin.core.places.models import Place
 
 USUAL_PROCEDURES = ("talk", "council", "appraisal", "party_talk", "party_council", "party_appraisal")
@@ -92,6 +92,10 @@ class NewMeetingForm(PlaceChoicesMixin, ProcedureChoiceForm):
     way = ProcedureChoiceField()
     title = PublicTextField(label=_("会议名称"), max_length=120)
     place = forms.ModelChoiceField(label=_("所属社区"), queryset=Place.objects.none(), empty_label=_("请选择"))
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.fields["place"].label_from_instance = describe_community_choice  # type: ignore[attr-defined]
 
 
 class CallMeetingForm(ProcedureChoiceForm):

@@ -15,6 +15,7 @@ from mulin.core.groups.queries import list_local_offices
 from mulin.core.meetings.models import Attendance, Meeting
 from mulin.core.people.models import Person
 from mulin.core.people.queries import search_people
+from mulin.core.places.queries import get_current_community_path
 from mulin.core.records.models import Thread
 
 HELD_STATES = frozenset({Meeting.State.HELD, Meeting.State.MINUTES, Meeting.State.CONFIRMED})
@@ -51,7 +52,9 @@ def search_possible_attendees(text: str, meeting: Meeting, viewer: Viewer) -> li
     """Search the residents of a meeting's place by name or flat, for signing them in."""
     if not text.strip():
         return []
-    return list(search_people(text, viewer=viewer, within=meeting.place_path)[:_MAX_SEARCH_RESULTS])
+    return list(
+        search_people(text, viewer=viewer, within=get_current_community_path(meeting.place_path))[:_MAX_SEARCH_RESULTS]
+    )
 
 
 def list_offices_for_meeting(meeting: Meeting, now: datetime) -> QuerySet[Office]:

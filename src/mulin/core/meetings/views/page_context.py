@@ -9,7 +9,7 @@ from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.meetings.models import Meeting
 from mulin.core.places.models import Place
-from mulin.core.places.queries import list_communities
+from mulin.core.places.queries import get_current_community_path, list_communities
 from mulin.core.web.pages import Request
 
 PAGE_SIZE = 25
@@ -30,6 +30,7 @@ def list_groups_in_meeting_area(meeting: Meeting) -> QuerySet[Group]:
     street_code, _slash, _rest = meeting.place_path.partition("/")
     root_path = f"{street_code}/"
     is_in_area = Q(place_path__startswith=meeting.place_path) | Q(place_path=root_path)
+    is_in_area |= Q(place_path__startswith=get_current_community_path(meeting.place_path))  # groups follow a merger
     return Group.objects.filter(is_in_area, ended_on=None).order_by("place_path", "pk")
 
 

@@ -24,6 +24,7 @@ from mulin.core.people.desk.pasting import serve_signup_paste_page
 from mulin.core.people.guests import GuestDetails, get_or_create_guest
 from mulin.core.people.matching.pasted_lists import SignUpListMember
 from mulin.core.people.models import Person
+from mulin.core.places.queries import get_current_community_path
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import ActionSubject
 
@@ -38,7 +39,7 @@ class RollPasteTarget:
     @property
     def place_path(self) -> str:
         """Return the path of the meeting's community or sub-district."""
-        return self.meeting.place_path
+        return get_current_community_path(self.meeting.place_path)
 
     def _build_action_kwargs(self) -> dict[str, Any]:
         return {"number": self.meeting.thread.number, "by": self.by, "now": timezone.now()}

@@ -38,6 +38,7 @@ from mulin.core.people.matching.name_lists import (
 )
 from mulin.core.people.matching.pieces import UNREGISTERED
 from mulin.core.places.normalization import build_name_key
+from mulin.core.places.queries import get_current_community_path
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
@@ -82,7 +83,9 @@ def _collect_people_to_add_to_roll(
 
     lines = [actions.NewRollLine(person=person, **line_options) for person in people]
     day = to_local_date(meeting.starts_at or now)
-    entries = match_name_list(cleaned_data["names"], by, within=meeting.place_path, on=day, most=MAX_ROLL_NAMES)
+    entries = match_name_list(
+        cleaned_data["names"], by, within=get_current_community_path(meeting.place_path), on=day, most=MAX_ROLL_NAMES
+    )
     for entry, person in ask_about_names(form, "names", entries):
         name = person.name if person else _format_name_without_record(entry)
         lines.append(actions.NewRollLine(person=person, name=name, phone=entry.phone, **line_options))

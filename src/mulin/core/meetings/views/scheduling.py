@@ -48,7 +48,7 @@ def add_meeting(request: Request) -> HttpResponse:
     """Show and handle the form that creates a meeting directly, rather than for an escalated matter."""
     viewer = request.viewer
     now = timezone.now()
-    places = list_permitted_places(viewer, "meeting.call")
+    places = list_permitted_places(viewer, "meeting.call", ended=True)
     own_community = find_viewer_community(viewer)
     procedure_code = request.GET.get("way", "")  # the form's field for the procedure is named "way"
     own_path = own_community.path if own_community else ""
@@ -130,9 +130,9 @@ def _build_schedule_form(
         "area": state.area or None,  # the total floor area of all owners
         "based_on": compute_meeting_version(meeting),
     }
-    parts = (
-        Place.objects.standing().filter(path__startswith=meeting.place_path).exclude(kind=Kind.DOOR).order_by("path")
-    )
+    # The buildings of a merged community ended with it.
+    places = Place.objects.filter(path__startswith=meeting.place_path, ended_on=meeting.place.ended_on)
+    parts = places.exclude(kind=Kind.DOOR).order_by("path")
     # Without a path, these have the sub-district's figures. A community's own figures are applied on saving.
     procedures = queries.list_procedures_in_force(to_local_date(now))
     form = CallMeetingForm(
@@ -144,7 +144,8 @@ def _build_schedule_form(
     is_area_known = state.part or not procedure.of_part  # `of_part`: only a sub-area of the place meets
     if counts_residents and is_area_known:
         hint = _("居民档案中有成年人 %(adults)s 人，共 %(households)s 户。如已登记应到名单，以名单为准")
-        electorate = count_electorate(state.part or meeting.place_path, to_local_date(now))
+        day = to_local_date(min(meeting.starts_at or now, now))
+        electorate = count_electorate(state.part or meeting.place_path, day)
         form.fields["entitled"].help_text = hint % electorate
 
     return form

@@ -15,18 +15,20 @@ from mulin.core.people.matching.reader import LONGEST_LINE, TypedLine, TypedName
 from mulin.core.people.matching.resolver import Resolution, Scope, resolve_mentions
 from mulin.core.people.matching.vocabulary import list_word_ends
 from mulin.core.places.gazetteer import load_gazetteer
+from mulin.core.places.past_addresses import PastAddresses, add_former_paths
 
 _SHORTEST_JOINED_CELL = 4  # characters
 
 
 def resolve_cells(rows: Sequence[Mention], scope: Scope, *, on: date) -> list[Resolution]:
     """Return whom each row means on a day. A row holds its cells as written; the name's is read like a typed line."""
-    located_rows = _locate_addresses(rows, scope.within, on)
+    day = None if on == date.min else on  # that stands for a list without a day
+    located_rows = _locate_addresses(rows, scope.within, day)
     unplaced_rows = [row for row in located_rows if row.name and row.address and not row.place_paths]
 
     # An address such as 201 is understood only beside the name, and a name such as 贺敏党员 only beside the address.
     labels = [row.label for row in unplaced_rows] + [row.label for row in rows if may_hold_joined_name(row.name)]
-    lines = _read_texts([*(row.name for row in rows), *labels], scope.within)
+    lines = _read_texts([*(row.name for row in rows), *labels], scope.within, day)
     placed_rows = {row: _take_places_from_line(row, lines[row.label]) for row in unplaced_rows}
 
     mentions = [_combine_cells(placed_rows.get(row, row), _get_name_cell(row, lines)) for row in located_rows]
@@ -43,8 +45,8 @@ def may_hold_joined_name(cell: str) -> bool:
     return cell.isalpha() and not cell.isascii() and len(cell) >= _SHORTEST_JOINED_CELL
 
 
-def _read_texts(texts: Sequence[str], within: str) -> dict[str, TypedLine]:
-    return dict(zip(texts, read_lines([text[:LONGEST_LINE] for text in texts], within), strict=True))
+def _read_texts(texts: Sequence[str], within: str, day: date | None = None) -> dict[str, TypedLine]:
+    return dict(zip(texts, read_lines([text[:LONGEST_LINE] for text in texts], within, on=day), strict=True))
 
 
 def _get_name_cell(row: Mention, lines: Mapping[str, TypedLine]) -> TypedLine:
@@ -67,14 +69,19 @@ def _take_places_from_line(row: Mention, line: TypedLine) -> Mention:
     return replace(row, place_paths=line.mentions[0].place_paths)
 
 
-def _locate_addresses(rows: Sequence[Mention], within: str, day: date) -> Sequence[Mention]:
+def _locate_addresses(rows: Sequence[Mention], within: str, day: date | None) -> Sequence[Mention]:
     addresses = {row.address for row in rows if row.address and not row.place_paths}
     if not addresses:
         return rows
 
-    gazetteer = load_gazetteer(within, on=None if day == date.min else day)  # that stands for a list without a day
+    gazetteer = load_gazetteer(within, on=day)
     gazetteer.prefetch_doors(addresses)
-    paths = {address: tuple(place.path for place in gazetteer.find_places(address)) for address in addresses}
+    former_gazetteers = PastAddresses().load_former_gazetteers(within, day)
+
+    paths = {}
+    for address in addresses:
+        todays_paths = [place.path for place in gazetteer.find_places(address)]
+        paths[address] = add_former_paths(todays_paths, address, former_gazetteers)
     return [replace(row, place_paths=row.place_paths or paths.get(row.address, ())) for row in rows]
 
 

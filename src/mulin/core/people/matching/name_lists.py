@@ -202,9 +202,9 @@ def ask_about_names(
     return people
 
 
-def resolve_resident_list(form: forms.Form, field_name: str, viewer: Viewer) -> list[Person]:
+def resolve_resident_list(form: forms.Form, field_name: str, viewer: Viewer, *, on: date | None = None) -> list[Person]:
     """Return the residents whom a valid form's field lists; ask about doubtful names, and refuse unknown ones."""
-    entries = match_name_list(form.cleaned_data.get(field_name, ""), viewer, within="", most=MAX_ROLL_NAMES)
+    entries = match_name_list(form.cleaned_data.get(field_name, ""), viewer, within="", on=on, most=MAX_ROLL_NAMES)
     if not entries:
         return []
 

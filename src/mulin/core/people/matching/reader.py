@@ -27,6 +27,7 @@ from mulin.core.people.matching.mention import Mention
 from mulin.core.people.matching.partial_names import find_addressed_sex, find_addressed_surname
 from mulin.core.people.matching.pieces import SEXES, CutLine, Piece, PieceKind, join_spaced_names
 from mulin.core.people.matching.vocabulary import Vocabulary, list_word_ends
+from mulin.core.places.past_addresses import add_former_paths
 from mulin.core.refusals import require_max_length
 
 LONGEST_LINE = 4000
@@ -226,6 +227,7 @@ class _Passage:
         name_parts = {self.name, *self.name.split()}
         self.pieces = [piece for piece in line.pieces if start <= piece.start < end and piece.text not in name_parts]
         self.wording = line.get_wording(start, end)
+        self.pieces = [self._add_former_places(piece) for piece in self.pieces]
         self._join_unknown_areas()
         self.pieces = [self._interpret_bare_number(piece) for piece in self.pieces]
 
@@ -234,6 +236,11 @@ class _Passage:
 
     def _get_text(self, kind: PieceKind) -> str:
         return next((piece.text for piece in self._list_pieces(kind)), "")
+
+    def _add_former_places(self, piece: Piece) -> Piece:
+        if piece.kind != PieceKind.ADDRESS:
+            return piece
+        return replace(piece, paths=add_former_paths(piece.paths, piece.text, self.line.vocabulary.former_gazetteers))
 
     def _join_unknown_areas(self) -> None:
         """Make one unknown address of the 阳光花园3幢201 after a name, which is not the 3幢201 of the tree."""
@@ -418,7 +425,7 @@ def read_lines(
     """Read each line with the names and places of the installation; addresses are looked for below `within`.
 
     Where the writer may not learn who is on the roll, `knows_residents` must be false.
-    With the day of an act as `on`, an address may have ended since.
+    With the day of an act as `on`, an address may have ended or been renumbered since.
     """
     for line in lines:
         require_max_length(line, LONGEST_LINE)

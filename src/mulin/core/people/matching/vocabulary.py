@@ -13,11 +13,12 @@ from mulin.core.parsing.sign_up_lines import RUN_OF_LETTERS
 from mulin.core.people.models import Person
 from mulin.core.people.rules.phone import extract_phone_digits
 from mulin.core.places.bare_numbers import BareNumberReader
-from mulin.core.places.gazetteer import load_gazetteer
+from mulin.core.places.gazetteer import Gazetteer, load_gazetteer
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.name_finder import NameFinder
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.own_door_names import load_own_door_names
+from mulin.core.places.past_addresses import PastAddresses
 
 _MOST_NAME_PARTS = 4
 _GAP_WITHIN_NAME = re.compile(r"[ .·•‧・'-]+")
@@ -95,13 +96,18 @@ class Vocabulary:
         return load_own_door_names(self._within)
 
     @cached_property
+    def former_gazetteers(self) -> list[Gazetteer]:
+        """The places as they were called on the day of a late entry, where any have been renamed since."""
+        return PastAddresses().load_former_gazetteers(self._within, self._day)
+
+    @cached_property
     def _bare_numbers(self) -> BareNumberReader:
         return BareNumberReader({bearer.path for bearers in self._bearers.values() for bearer in bearers}, self._day)
 
     def list_numbered_homes(self, name: str, digits: str) -> list[str]:
         """Return the paths of those homes of a name's bearers that 201, or 3201 with its building, may mean."""
         paths = [bearer.path for bearer in self.list_bearers(name)]
-        return [path for path in paths if self._bare_numbers.is_number_of_home(digits, path)]
+        return [path for path in paths if self._bare_numbers.is_number_of_home(digits, path, self.former_gazetteers)]
 
     def list_bearers(self, name: str) -> list[NameBearer]:
         """Return the present and former residents who have a name."""
