@@ -12,6 +12,7 @@ from mulin.core.people.models import Dwelling, Mark
 from mulin.core.workbench import further_rows
 from tests.new_street import street as street  # noqa: PLC0414 - a fixture
 from tests.roll_pages import add_neighbouring_community, get_person, read_columns, save_cell
+from tests.round_pages import get_stop, start_round
 
 
 def save_block(page, *changes):
@@ -38,7 +39,7 @@ def test_a_block_that_is_too_large_or_contradicts_itself_leaves_nothing(street):
     page = street.open("/desk/people/", "worker")
     change = ("贺敏", "mark.remark", "楼道长", "")
 
-    assert save_block(page, *[change] * 1001)[0] == {"error": "一次最多修改 1000 格，请分批操作。"}
+    assert save_block(page, *[change] * 301)[0] == {"error": "一次最多修改 300 格，请分批操作。"}
     assert save_block(page, change, ("贺敏", "mark.remark", "组长", ""))[1]["value"] == ""
     assert not Mark.objects.exists()
 
@@ -61,3 +62,12 @@ def test_a_row_is_fetched_outside_the_filter_but_not_from_another_community(stre
     assert row.xpath("//th/a/text()") == ["贺敏"]
     assert not street.open(url, "neighbour").response.json()["html"].strip()
     assert street.open("/desk/people/?do=keys", "neighbour").response.json() == {"keys": []}
+
+
+def test_the_button_of_a_fetched_row_leads_back_to_the_list(street):
+    table = start_round(street, "check", "贺敏")
+    key = get_stop("贺敏").uuid
+
+    row = lxml.html.fromstring(table.open(f"?state=open&do=rows&id={key}").response.json()["html"])
+
+    assert row.xpath("//button/@formaction")[0].endswith(f"/?state=open&stop={key}&outcome=reached")

@@ -25,12 +25,13 @@ from mulin.core.refusals import Changed, Refusal, require
 from mulin.core.workbench.action_pages import Action
 from mulin.core.workbench.columns import CellEditor, Column
 from mulin.core.workbench.list_request import FILL_COLUMN, ListRequest
-from mulin.core.workbench.undo_offer import render_list_with_undo
+from mulin.core.workbench.undo_offer import ListWithUndo
 from mulin.core.workbench.undo_tokens import open_snapshots, seal_snapshots
 
 SAVE_CELLS = "cells"
 AS_BLOCK = "block"  # posted with changes of which all or none are to be saved
-MAX_CHANGES = 1000
+MAX_CHANGES = 1000  # enough to undo the largest 批量修改
+MAX_BLOCK_CELLS = 300  # on SQLite every other writer waits while a block is saved
 
 
 class CellChange(NamedTuple):
@@ -238,14 +239,16 @@ def _report_undo(request: HttpRequest, results: list[dict[str, str]]) -> None:
 
 
 def _apply_changes(list_request: ListRequest, changes: list[CellChange]) -> list[dict[str, str]]:
-    if len(changes) > MAX_CHANGES:
-        return [{"error": _("一次最多修改 %(most)s 格，请分批操作。") % {"most": MAX_CHANGES}}] * len(changes)
+    is_block = bool(list_request.request.POST.get(AS_BLOCK))
+    limit = MAX_BLOCK_CELLS if is_block else MAX_CHANGES
+    if len(changes) > limit:
+        return [{"error": _("一次最多修改 %(most)s 格，请分批操作。") % {"most": limit}}] * len(changes)
 
     rows_by_key = list_request.find_rows(change.key for change in changes)
     targeted_changes = [
         (_find_target(list_request, rows_by_key.get(change.key), change.column), change) for change in changes
     ]
-    if list_request.request.POST.get(AS_BLOCK):
+    if is_block:
         return _apply_block(list_request, targeted_changes)
     return [_apply_change(list_request, target, change) for target, change in targeted_changes]
 
@@ -310,7 +313,7 @@ def _build_fill_action(list_request: ListRequest, column: Column, editor: CellEd
             messages.warning(list_request.request, _("%(n)s 条记录不可修改此项，已跳过。") % {"n": skipped})
         if not undo:
             return None
-        return render_list_with_undo(list_request.request, list_request.build_query().urlencode(), json.dumps(undo))
+        return ListWithUndo(list_request.request, list_request.build_query().urlencode(), json.dumps(undo))
 
     return Action(
         _("修改%(column)s") % {"column": column.label},

@@ -9,7 +9,7 @@ from __future__ import annotations
 from django.core.exceptions import BadRequest
 from django.core.paginator import Paginator
 from django.db.models import QuerySet
-from django.http import JsonResponse
+from django.http import JsonResponse, QueryDict
 from django.template.loader import render_to_string
 
 from mulin.core.workbench.list_request import ListRequest
@@ -38,9 +38,17 @@ def list_row_keys(list_request: ListRequest) -> JsonResponse:
 def show_rows(list_request: ListRequest) -> JsonResponse:
     """Answer with the HTML of the rows that the request names, leaving out those that are gone or hidden."""
     listing = list_request.listing
-    keys = list_request.request.GET.getlist(listing.tick_name)
+    request = list_request.request
+    keys = request.GET.getlist(listing.tick_name)
     if len(keys) > MAX_FETCHED_ROWS:
         raise BadRequest
+
+    # A cell may build its button from the request's query, which must lead back to the list and not to this answer.
+    page_number = request.GET.get("page")
+    list_query = list_request.build_query()
+    if page_number:
+        list_query["page"] = page_number
+    request.GET = QueryDict(list_query.urlencode())
 
     table_rows = list_request.build_rows(list_request.find_rows(keys).values())
     context = {"listing": listing, "asked": list_request, "table_rows": table_rows}

@@ -13,18 +13,22 @@ from django.urls import resolve
 _UNDO_CHANGES = "mulin.undo_changes"  # a key of `META` that no header can set
 
 
-def render_list_with_undo(request: HttpRequest, query: str, undo_changes: str) -> HttpResponse:
-    """Return the list at the request's path as a GET with this query would, with a button that posts the changes."""
-    # The view runs again, because it counted its rows before they were changed.
-    page_request = copy(request)
-    page_request.method = "GET"
-    page_request.GET = QueryDict(query)
-    page_request.POST = QueryDict()
-    page_request.META = {**request.META, "QUERY_STRING": query, _UNDO_CHANGES: undo_changes}
+class ListWithUndo(HttpResponse):
+    """The list at a request's path as a GET with `query` would show it, with a button that posts `undo_changes`."""
 
-    match = resolve(request.path_info)
-    response: HttpResponse = match.func(page_request, *match.args, **match.kwargs)
-    return response
+    def __init__(self, request: HttpRequest, query: str, undo_changes: str) -> None:
+        super().__init__()
+        self.page_request = copy(request)
+        self.page_request.method = "GET"
+        self.page_request.GET = QueryDict(query)
+        self.page_request.POST = QueryDict()
+        self.page_request.META = {**request.META, "QUERY_STRING": query, _UNDO_CHANGES: undo_changes}
+
+    def render(self) -> HttpResponse:
+        """Run the list's view again; Django calls this once the first run, with all that it changes, has ended."""
+        match = resolve(self.page_request.path_info)
+        response: HttpResponse = match.func(self.page_request, *match.args, **match.kwargs)
+        return response
 
 
 def get_undo_changes(request: HttpRequest) -> str:

@@ -24,15 +24,14 @@ class CellRows {
     this.placeholders = new Map();
     this.stale = new Set();
     this.spacers = [this.buildSpacer(), this.buildSpacer()];
+    this.firstDrawn = 0;
+    this.awaited = null;
     this.isFetching = false;
     this.isPrinting = false;
 
     table.setAttribute("aria-rowcount", Number(settings.total) + (table.tFoot ? 2 : 1));
-    this.box.addEventListener("scroll", () => { this.keepColumnWidths(); this.draw(); });
-    addEventListener("resize", () => {
-      for (const heading of this.headings) heading.removeAttribute("style");
-      this.draw();
-    });
+    this.box.addEventListener("scroll", () => this.draw());
+    addEventListener("resize", () => this.draw());
     addEventListener("beforeprint", () => { this.isPrinting = true; this.draw(); });
     addEventListener("afterprint", () => { this.isPrinting = false; this.draw(); });
   }
@@ -171,9 +170,12 @@ class CellRows {
 
   // Otherwise a column would shrink again whenever its longest text scrolls away.
   keepColumnWidths() {
-    if (this.length === this.pageLength) return;
+    const { scrollLeft } = this.box;
+    this.table.style.width = "auto"; // to measure what the texts need, without the spare room
     const widths = this.headings.map((heading) => Math.floor(heading.getBoundingClientRect().width));
     this.headings.forEach((heading, column) => { heading.style.minWidth = `${widths[column]}px`; });
+    this.table.removeAttribute("style");
+    this.box.scrollLeft = scrollLeft;
   }
 
   findRowsToDraw(rowHeight) {
@@ -190,6 +192,9 @@ class CellRows {
   draw() {
     const rowHeight = this.measureRowHeight();
     const [first, last] = this.findRowsToDraw(rowHeight);
+    if (first !== this.firstDrawn && !this.isPaged) this.keepColumnWidths();
+    this.firstDrawn = first;
+
     const wanted = [];
     for (let row = first; row <= last; row += 1) {
       const element = this.getElement(row);
@@ -224,6 +229,10 @@ class CellRows {
       this.isFetching = false;
     }
     this.draw();
+
+    // The new rows may have widened the columns, and pushed the cell to which she jumped out of sight.
+    const { awaited } = this;
+    if (awaited && awaited.scrollTop === this.box.scrollTop) this.reveal(awaited.position);
   }
 
   // Returns a cell's place in the window, also if its row is not drawn.
@@ -248,10 +257,31 @@ class CellRows {
       box.scrollTop += findShift(cell.top, cell.height, corner.bottom, bottom);
       if (position.column) box.scrollLeft += findShift(cell.left, cell.width, corner.right, view.left + box.clientWidth);
     }
+    this.awaited = this.elements[position.row] ? null : { position, scrollTop: box.scrollTop };
     this.draw();
 
     // In a low window, or among cards, the page itself has to scroll.
     const { top, height } = this.measureCell(position);
-    scrollBy(0, findShift(top, height, 0, innerHeight - 2 * height));
+    const lowest = this.isPaged ? innerHeight / 3 : innerHeight - 2 * height; // clear of the keyboard and the status line
+    scrollBy(0, findShift(top, height, 0, lowest));
+  }
+
+  // After a row's link or button she comes back to that row, as she would to its page.
+  keepScrollPosition() {
+    const { box } = this;
+    const name = `scrolled:${location.pathname}`;
+    const view = [...new URLSearchParams(location.search)].filter(([, value]) => value).sort().join();
+    this.body.addEventListener("click", (event) => {
+      if (event.defaultPrevented || !event.target.closest("a, button")) return;
+      try {
+        sessionStorage.setItem(name, JSON.stringify({ view, top: box.scrollTop, left: box.scrollLeft }));
+      } catch { /* storage is forbidden: the list opens at its top */ }
+    });
+
+    try {
+      const position = JSON.parse(sessionStorage.getItem(name));
+      sessionStorage.removeItem(name);
+      if (position && position.view === view) box.scrollTo(position.left, position.top);
+    } catch { /* as above */ }
   }
 }

@@ -179,6 +179,7 @@ class CellSaver {
       } catch {
         entry.error = this.settings.failed;
       }
+      if (entry.error) this.say(""); // the line still says that an earlier cell was saved
       this.showCell(entry);
     });
   }
@@ -210,7 +211,10 @@ class CellSaver {
       this.say(settings.saving);
       await rows.load(firstRow, lastRow);
       const misfit = !isFill && entries.find((entry) => !rows.isEditable(entry) && rows.readText(entry) !== entry.text);
-      if (misfit) return this.refuseBlock(this.describeRefusal(misfit, this.format("misfit", misfit)));
+      if (misfit) {
+        const reason = rows.findCell(misfit) ? this.format("misfit", misfit) : settings.rowGone;
+        return this.refuseBlock(this.describeRefusal(misfit, reason));
+      }
 
       const changes = entries.filter((entry) => rows.isEditable(entry)).map((entry) => this.buildChange(entry));
       const refusals = await this.saveChanges(changes);

@@ -87,6 +87,7 @@
     if (isPastEnd) sentences.push(rows.hasLaterPages && active.row ? settings.pageEnd : settings.end);
     if (shownEntry) sentences.push(saver.describeRefusal(shownEntry, shownEntry.error));
     if (warning.textContent !== sentences.join(" ")) warning.textContent = sentences.join(" ");
+    bar.classList.toggle("cells--warned", sentences.length > 0);
 
     const refusedText = saver.format("unsaved", { n: refusedEntries.length });
     if (refusedButton.textContent !== refusedText) refusedButton.textContent = refusedText;
@@ -386,14 +387,20 @@
     if (!rows.isEditable(position) && (isOwnControl || rows.isPaged)) return;
 
     event.preventDefault(); // the field keeps the focus
+    if (rows.isPaged) return; // a card grows when it is selected, which would move the click that follows
+
     const wasSelected = isSame(position, active) && isSame(position, corner) && !isPastEnd && document.activeElement === field;
     select(position, { extend: event.shiftKey });
-    isDragging = !rows.isPaged;
-    if (!event.shiftKey && (wasSelected || rows.isPaged)) openCell();
+    isDragging = true;
+    if (!event.shiftKey && wasSelected) openCell();
   });
   rows.body.addEventListener("mousemove", (event) => {
     const position = isDragging && event.buttons === 1 && rows.findPosition(event.target);
     if (position && !isSame(position, corner)) select(position, { extend: true });
+  });
+  rows.body.addEventListener("mouseover", ({ target }) => {
+    const isCut = target.scrollWidth > target.clientWidth;
+    if (isCut || target.title) target.title = isCut ? target.textContent : "";
   });
   addEventListener("mouseup", () => { isDragging = false; });
   rows.body.addEventListener("click", (event) => {
@@ -401,9 +408,9 @@
     if (!position || !(rows.isEditable(position) || event.shiftKey)) return;
 
     event.preventDefault();
-    const isByKeyboard = !event.detail;
-    if (isByKeyboard) select(position);
-    if (!event.shiftKey && (isByKeyboard || input.labels.length)) openCell();
+    const opensAtOnce = rows.isPaged || !event.detail; // a tap on a card, or Enter on the link
+    if (opensAtOnce) select(position);
+    if (!event.shiftKey && (opensAtOnce || input.labels.length)) openCell();
   });
   rows.body.addEventListener("keydown", (event) => {
     const position = rows.findPosition(event.target);
@@ -451,4 +458,5 @@
   warning.setAttribute("role", "alert");
   bar.hidden = false;
   rows.draw();
+  rows.keepScrollPosition();
 })();

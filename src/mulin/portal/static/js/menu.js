@@ -35,6 +35,14 @@
   document.addEventListener("click", (event) => {
     for (const open of document.querySelectorAll("details.menu[open]")) if (!open.contains(event.target)) open.open = false;
   });
+  // A column's menu must fit into the box in which its table scrolls. `toggle` does not bubble.
+  document.addEventListener("toggle", ({ target: columnMenu }) => {
+    if (!columnMenu.matches(".menu--column[open]")) return;
+    const box = columnMenu.closest(".scroll");
+    const left = columnMenu.getBoundingClientRect().left - box.getBoundingClientRect().left;
+    columnMenu.classList.toggle("menu--right", left > box.clientWidth / 2);
+    columnMenu.lastElementChild.style.maxHeight = `${box.clientHeight - 1.5 * columnMenu.offsetHeight}px`;
+  }, true);
   document.addEventListener("keydown", (event) => {
     const open = event.key === "Escape" && event.target.closest("details.menu[open]");
     if (open) { open.open = false; open.querySelector("summary").focus(); }
