@@ -182,6 +182,12 @@ def test_rows_keep_their_places_when_an_edit_takes_some_out_of_the_filter(table:
     wait_for_status(table, "已保存：4 格")
     assert read_column("remark") == remarks
 
+    # No row of the first page has a button, and that of a later row works all the same.
+    Person.objects.filter(name="亓130").update(phone="13900000130")
+    press(table, "Control+End")
+    table.get_by_role("button", name="拨打 亓130").click()
+    expect(table.locator("main")).to_contain_text("13900000130")
+
 
 def test_conflicting_edit_stays_in_its_cell_until_the_worker_confirms_it(table: Page) -> None:
     write_as_colleague(1, "同事写的")

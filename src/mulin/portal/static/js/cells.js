@@ -441,6 +441,15 @@
     for (const box of rows.body.querySelectorAll("input:checked:enabled")) tickedBoxes.add(box);
   });
 
+  // The page brings the form of the rows' buttons only if one of its own rows has a button.
+  if (!document.getElementById("row-button")) {
+    const buttonForm = Object.assign(document.createElement("form"), { id: "row-button", method: "post", hidden: true });
+    for (const [name, value] of [["csrfmiddlewaretoken", settings.token], ["back", location.pathname + location.search]]) {
+      buttonForm.append(Object.assign(document.createElement("input"), { type: "hidden", name, value }));
+    }
+    form.after(buttonForm);
+  }
+
   // Where no page ends, the box above the ticks means all rows.
   const tickAllLink = form.querySelector("[data-tick-all]");
   if (tickAllLink) {
