@@ -43,6 +43,9 @@ def list_tiles(request: Request, residents_query: QueryDict | None = None) -> li
         if template.icon and not (query and template.target == Round.Target.FREE)
     ]
 
+    if query:
+        tiles.append(Tile(_("新建空白表"), reverse("rounds:new", args=[Round.Kind.TABLE.value], query=query), "plus"))
+
     # A superior's form starts its table from its own page.
     upload_url = reverse("sheets:forms", query={"do": "upload"})
     if not query and get_feature_switches().should_show_link(upload_url, request):

@@ -98,7 +98,7 @@ class RowFields:
                 initial=rule.selection if rule.target == Round.Target.DOORS else "",
             ),
             "areas": forms.MultipleChoiceField(
-                label=_("限定范围"),
+                label=_("社区") if len(choices.community_paths) > 1 else _("楼栋"),
                 required=False,
                 choices=list_area_choices(choices.community_paths, areas),
                 initial=areas,

@@ -115,7 +115,9 @@ def _run_alternatives(rule: RowRule, viewer: Viewer, now: datetime) -> list[Sele
     require_permitted_selection(Selection(conditions))
     residents = list_current_residents().filter(_build_area_filter(viewer, rule.areas, "place_path"))
 
-    alternatives = [(condition,) for condition in conditions] if rule.matches_any and conditions else [conditions]
+    alternatives = [conditions]
+    if rule.matches_any and conditions:
+        alternatives = [(condition,) for condition in conditions]
     return [Selection(alternative).run(viewer, now, among=residents) for alternative in alternatives]
 
 
