@@ -78,7 +78,7 @@ UNCOMPARED_FIELDS = {
 # The other models of `people` record the staff's work, and are exported only to be read.
 RECORDS_OF_WORK = {
     "Change", "ContactRecord", "DataRequest", "DwellingChange", "Edit", "ErasedCount", "Handover", "HandoverSubject",
-    "Merge", "Proof", "RecordReview", "Vacancy",
+    "Merge", "Proof", "RecordReview", "TimeAway", "Vacancy",
 }  # fmt: skip
 # The fields that are empty in all of `fill_roll`, which gives every other one a value.
 EMPTY_FIELDS = {"MarkKind.retired_at", "Consent.subject"}

@@ -31,6 +31,7 @@ from mulin.apps.rounds.models import ROUND_PERMISSION, Answer, Attempt, Channel,
 from mulin.apps.rounds.queries.doors import Walk, build_door_filter, read_channel, read_day
 from mulin.apps.rounds.queries.roll_values import RollValues, describe_answers, load_roll_values
 from mulin.apps.rounds.queries.stops import (
+    DEPARTED,
     RELATED,
     find_kept_stop,
     load_people_at_stops,
@@ -161,7 +162,8 @@ class DoorPage:
         if not any(Consequence.RECEIPT in question.consequences for question in questions):
             return []
 
-        stops = Stop.objects.filter(build_door_filter(self.stop), receipt_count__gt=0)
+        stops = Stop.objects.filter(build_door_filter(self.stop), receipt_count__gt=0, deleted_at=None)
+        stops = stops.exclude(person=None, change__in=DEPARTED)  # a former family's
         answers = Answer.objects.filter(attempt__stop__in=stops, replaced=False, at__gte=self.now - RECENT_RECEIPTS)
         answers = answers.select_related("attempt__stop__round", "attempt__stop__person").order_by("at", "pk")
         return [answer for answer in answers if is_receipt(answer.attempt.stop.round, answer)]
