@@ -386,7 +386,7 @@ class Answer(models.Model):
     )
 
     class Meta:
-        indexes = [models.Index(fields=["shown_in", "question"], name="answer_in_cell")]
+        indexes = [models.Index(fields=["shown_in", "question", "number"], name="answer_in_cell")]
 
 
 class Doubt(models.Model):

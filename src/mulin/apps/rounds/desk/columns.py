@@ -60,11 +60,11 @@ MET = "met"  # posted in place of an outcome, it states that the resident was re
 _STYLES = {Stop.Outcome.REACHED: "tag tag--brand", Stop.Outcome.SKIPPED: "tag"}
 
 
-def name_outcomes(round_: Round) -> dict[str, Text]:
-    """Return the results that can be noted without answers, in the words of a kind of round."""
+def name_outcomes(round_: Round, way: str = "") -> dict[str, Text]:
+    """Return the results that can be noted without answers, in the words of a round or of a row's `way`."""
     if round_.kind == Round.Kind.PAIRING:
         return {Outcome.SKIPPED: _("不需要")}
-    if round_.way == Round.Way.CALL:
+    if (way or round_.way) == Round.Way.CALL:
         outcomes = {Outcome.REACHED: _("已接通本人"), Outcome.MISSED: _("未接通"), Outcome.SKIPPED: _("无需致电")}
     elif round_.questions:
         outcomes = {Outcome.REACHED: _("无变化"), Outcome.MISSED: _("无人在家"), Outcome.SKIPPED: _("无需上门")}
@@ -160,6 +160,7 @@ class RoundColumns:
         self.left_since = table.left_since
         self.facts = table.facts
         self.outcomes = name_outcomes(self.round)
+        self._outcomes_by_way = {way: name_outcomes(self.round, way) for way in Round.Way.values}
         self._is_export = "save" in self.request.GET
         self.built_rows: list[StopRow] = []  # the latest, from which the page also makes its cards
         passed_on = {name: self.request.GET[name] for name in ("grid", "day", "how") if self.request.GET.get(name)}
@@ -372,7 +373,7 @@ class RoundColumns:
         style = _STYLES.get(Stop.Outcome(stop.outcome), "tag tag--gold")
         if stop.outcome == Stop.Outcome.REACHED and self.round.questions:
             return stop.get_outcome_display(), style  # a label such as 无变化 would not fit a stop with answers
-        return self.outcomes.get(stop.outcome) or stop.get_outcome_display(), style
+        return self._outcomes_by_way[stop.way].get(stop.outcome) or stop.get_outcome_display(), style
 
     def _build_state_cell(self, row: StopRow) -> Cell:
         stop = row.stop
@@ -399,7 +400,7 @@ class RoundColumns:
         with answers are withdrawn on the door's page.
         """
         if row.is_open:
-            return self._build_post_cell(row, self.outcomes[outcome], outcome)
+            return self._build_post_cell(row, self._outcomes_by_way[row.stop.way][outcome], outcome)
 
         is_first_column = outcome == next(iter(self.outcomes))
         can_undo = row.progress.attempts and not row.progress.answers

@@ -142,7 +142,7 @@ class RoundPage:
         table = self.table
         takes_results = not table.is_joined and not table.is_free
         offers_results = takes_results and (table.is_editable or self.request.method == "POST")
-        stops = table.order_stops().select_related(*HOMES).defer(*(f"{home}__shape" for home in HOMES))
+        stops = table.order_stops().select_related(*HOMES, "hand_out").defer(*(f"{home}__shape" for home in HOMES))
         return Listing(
             title=self.round.title,
             parent=Link(TITLE, reverse("rounds:list")),
@@ -304,21 +304,22 @@ class RoundPage:
     def _record_outcome(self, stop: Stop, outcome: str) -> str:
         """Record a stop's outcome, and return the words that tell the worker what was recorded."""
         query = self.request.GET
+        channel = read_channel(query)
         if outcome == MET:
-            record_stop_met(stop=stop, day=read_day(query), channel=read_channel(query), by=self.viewer, now=self.now)
+            record_stop_met(stop=stop, day=read_day(query), channel=channel, by=self.viewer, now=self.now)
             return self.round.met_label
 
         was_recorded = record_stop_outcomes(
             stops=[stop],
             outcome=outcome,
             day=read_day(query),
-            channel=read_channel(query),
+            channel=channel,
             by=self.viewer,
             now=self.now,
         )
         if not was_recorded:
             return _("已登记为“联系上了”，未作改动")
-        return str(name_outcomes(self.round).get(outcome, ""))
+        return str(name_outcomes(self.round, stop.way).get(outcome, ""))
 
     def redirect_to_assessment(self) -> HttpResponse:
         """Lead to the assessment of a candidate for pairing, also with a form that was filled in here."""

@@ -17,6 +17,7 @@ from mulin.apps.rounds.models import ROUND_PERMISSION, Attempt, Round, Stop
 from mulin.apps.rounds.policies import PAPER, RESULTS
 from mulin.apps.rounds.queries import row_cells
 from mulin.apps.rounds.queries.cells import (
+    MOST_COMPUTED_ROWS,
     RANGE_TYPES,
     ComputedCells,
     build_answer_cells,
@@ -182,8 +183,10 @@ class TableQuery:
             ]
         return {facet.key: facet for facet in facets}
 
-    def _search_rows(self, stops: QuerySet[Stop], text: str) -> QuerySet[Stop]:
-        """Keep the rows that have each word in some visible column, or the whole text as their address."""
+    @cached_property
+    def _search_match(self) -> Q:
+        """The rows that have each searched word in some visible column, or the whole text as their address."""
+        text = self.form.cleaned_data["q"]
         questions = [question for question in self.questions if not question.hidden]
         answer_keys = [question.key for question in questions if question.fact not in self.facts]
         other_keys = {NAME, DOOR, *(question.key for question in questions)} - set(answer_keys)
@@ -198,7 +201,10 @@ class TableQuery:
 
         if len(words) > 1 and DOOR in self.facets and not any(map(str.isalpha, words)):
             is_match |= self.facets[DOOR].match_words(text)
-        return stops.filter(is_match)
+
+        # A search reads every cell, so it runs once and not again for each count and sum.
+        stop_ids = list(self.stops.filter(is_match).values_list("pk", flat=True))
+        return Q(pk__in=stop_ids) if len(stop_ids) <= MOST_COMPUTED_ROWS else is_match
 
     @cached_property
     def _own_stop_ids(self) -> list[int]:
@@ -232,13 +238,15 @@ class TableQuery:
         """The table's filters; of its up to forty columns, only those in use have one."""
         menu_key = self.request.GET.get(MENU)
         facets = [facet for facet in self.facets.values() if facet.key == menu_key or self.is_filtered_by(facet)]
-        search = SearchFilter(_("在本表中查找"), apply=self._search_rows)
+        search = SearchFilter(_("在本表中查找"), apply=lambda stops, _text: stops.filter(self._search_match))
         return [search, self.state_filter, self.area_filter, *(facet.filter for facet in facets)]
 
     @cached_property
     def form(self) -> FilterForm:
-        """The filters, bound to the address."""
-        return FilterForm(self.request.GET, self.filters)
+        """The filters, bound to the address and validated."""
+        form = FilterForm(self.request.GET, self.filters)
+        form.full_clean()
+        return form
 
     def filter_stops(self, but: Filter | None = None) -> QuerySet[Stop]:
         """Return the rows under all filters, or under all but one."""
@@ -257,8 +265,8 @@ class TableQuery:
 
     def find_first_question(self, *kinds: str) -> RoundQuestion | None:
         """Return the first visible column of some types whose values stay in the table."""
-        questions = (question for question in self.questions if not question.hidden and not question.fact)
-        return next((question for question in questions if question.kind in kinds), None)
+        questions = (question for question in self.questions if question.kind in kinds)
+        return next((question for question in questions if not question.hidden and not question.fact), None)
 
     def order_stops(self) -> QuerySet[Stop]:
         """Return all rows in their default order, ready to be sorted as the address says; free rows newest first."""
