@@ -149,7 +149,7 @@ def test_a_block_is_pasted_copied_and_undone_whole_or_refused_whole(table: Page)
         "亓025\t\t韩冬\n亓026\t邻居": "没有“邻居”这个选项",
         "亓025\t\t韩冬\n亓026\t\t\t有高血压": "本次全部未保存。 第 26 行 亓026 备注：居民档案不得登记疾病诊断。",
         "亓025\t\t韩冬\n" * 107: "有 107 行，从所选位置起只有 106 行",
-        "亓025\t\t韩冬\n" * 151: "一次最多修改 300 格，本次有 302 格",
+        "亓025\t\t韩冬\n" * 101: "一次最多修改 200 格，本次有 202 格",
         "亓025\t\t韩冬\t\t\t多": "有 6 列，从所选位置起只有 5 列",
     }
     for text, refusal in refusals.items():

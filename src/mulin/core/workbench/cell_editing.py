@@ -31,7 +31,7 @@ from mulin.core.workbench.undo_tokens import open_snapshots, seal_snapshots
 SAVE_CELLS = "cells"
 AS_BLOCK = "block"  # posted with changes of which all or none are to be saved
 MAX_CHANGES = 1000  # enough to undo the largest 批量修改
-MAX_BLOCK_CELLS = 300  # on SQLite every other writer waits while a block is saved
+MAX_BLOCK_CELLS = 200  # on SQLite every other writer waits while a block is saved
 
 
 class CellChange(NamedTuple):
