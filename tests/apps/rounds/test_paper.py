@@ -36,8 +36,7 @@ __all__ = ["street"]
 def test_the_sheet_is_in_walking_order_and_reveals_neither_a_rounds_title_nor_who_is_tagged(street: NewStreet) -> None:
     mark_as_alone("钱美芳")
     start_round(street, "check", "钱美芳", "贺敏", title="低保户核对")
-    start_round(street, "welfare", "钱美芳", "高立群")
-    answer_door(open_stop_door(street, "高立群"), {"身体还好": "还好"})
+    type_cell(start_round(street, "welfare", "钱美芳", "高立群"), "高立群", "well", "还好")
 
     sheet = street.open("/desk/rounds/doors/", "worker").follow("打印")
     lines = [" ".join(row.text_content().split()) for row in sheet.main.xpath(".//tbody/tr")]
