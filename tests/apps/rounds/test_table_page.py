@@ -219,7 +219,7 @@ def test_free_rows_are_cards_by_date_and_log_whom_they_name(street: NewStreet, l
         "数量 合计 7",
     ]
     assert set(looked_at.all()) == {first.uuid}
-    assert read_csv(quilts.follow("导出 CSV"))[1] == ["2", "2026-12-25", "棉被", "出库", "-3", "王建国"]
+    assert read_csv(quilts.follow("导出 CSV"))[-1] == ["2", "2026-12-25", "棉被", "出库", "-3", "王建国"]
 
     assert read_texts(street.open(f"{loans}?column=who"), ".//label[i]") == ["王建国 2", "王建国 1"]
     assert set(looked_at.all()) == {first.uuid, second.uuid}

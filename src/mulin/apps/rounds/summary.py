@@ -8,16 +8,30 @@ from django.db.models import Count, F, Q
 from django.utils import translation
 
 from mulin.apps.rounds.models import Answer, Round
+from mulin.apps.rounds.queries.logs import select_day_cells
 from mulin.core.publications import work_summary
 from mulin.core.publications.work_summary import SummaryPart, SummaryScope, SummaryTopic
 
 MOST_NAMED_TABLES = 5
 
 
+def _build_scope_filter(scope: SummaryScope) -> Q:
+    """Return a `Q` for the answers of a summary: in a log by their row's day, elsewhere by their own."""
+    is_own = Q(attempt__recorded_by=scope.viewer.ref)
+    day_cells = select_day_cells(Round.objects.filter(place_path__startswith=scope.path))
+    days_in_period = day_cells.filter(number__range=(scope.first_day.toordinal(), scope.last_day.toordinal()))
+
+    is_logged = Q(attempt__stop__in=days_in_period.values("shown_in"))
+    if scope.own_work:
+        is_logged &= is_own
+
+    is_answered = scope.build_filter(at="at", path="attempt__stop__round__place_path", actor=is_own)
+    return is_logged | (is_answered & ~Q(attempt__stop__in=day_cells.values("shown_in")))
+
+
 def _list_summary_parts(scope: SummaryScope) -> Iterator[SummaryPart]:
     table = "attempt__stop__round"
-    in_scope = scope.build_filter(at="at", path=f"{table}__place_path", actor=Q(attempt__recorded_by=scope.viewer.ref))
-    answers = Answer.objects.filter(in_scope, attempt__stop__deleted_at=None, replaced=False)
+    answers = Answer.objects.filter(_build_scope_filter(scope), attempt__stop__deleted_at=None, replaced=False)
     # The cells with which a table was imported are no work of that day.
     answers = answers.exclude(attempt__from_table=True, at=F(f"{table}__made_at")).exclude(state=Answer.State.REFUSED)
 

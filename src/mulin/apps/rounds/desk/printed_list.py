@@ -6,18 +6,21 @@ residents only if the worker ticks it.
 
 from __future__ import annotations
 
+from collections import Counter
+from collections.abc import Iterator, Sequence
 from urllib.parse import parse_qsl
 
 from django.db.models import QuerySet
 from django.http import HttpResponse
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.desk.columns import iter_named_people
+from mulin.apps.rounds.desk.columns import StopRow, iter_named_people
 from mulin.apps.rounds.desk.printing import PRINTED
 from mulin.apps.rounds.desk.table_query import CONTACT, HANDLER, SUMMED_TYPES, TableQuery
 from mulin.apps.rounds.models import Stop
 from mulin.apps.rounds.queries.cells import sum_answers
 from mulin.apps.rounds.rules.column_types import format_number
+from mulin.apps.rounds.rules.questions import translate_wording
 from mulin.core.exports.disclosure import Disclosure, render_printout
 from mulin.core.people.changes.fact_editing import PHONE
 from mulin.core.workbench import Cell, Column
@@ -42,6 +45,20 @@ def _list_sums(table: TableQuery, columns: list[Column], stops: QuerySet[Stop]) 
     sums = {key: format_number(questions[key], total) for key, total in sum_answers(stops, list(questions)).items()}
     texts = [sums.get(column.name, "") if column.footer else "" for column in columns]
     return texts if any(texts) else []
+
+
+def _count_options(
+    table: TableQuery, columns: list[Column], rows: Sequence[StopRow]
+) -> Iterator[tuple[str, list[tuple[str, int]]]]:
+    """Yield the title of each printed column in which options were chosen, with the number of rows for each option."""
+    printed_keys = {column.name for column in columns}
+    for question in table.questions:
+        if question.key not in printed_keys or not question.options:
+            continue
+
+        numbers = Counter(option for row in rows for option in question.list_chosen_options(row.get_value(question)))
+        if numbers:
+            yield question.title, [(translate_wording(option), numbers[option]) for option in question.options]
 
 
 def _drop_withheld_text(cell: Cell) -> Cell:
@@ -69,6 +86,7 @@ def render_printed_list(table: TableQuery, list_request: ListRequest, stops: Que
         "other_parameters": parse_qsl(query.urlencode()),
         "columns": columns,
         "lines": [list(map(_drop_withheld_text, list_request.build_cells(columns, row))) for row in rows],
+        "option_counts": list(_count_options(table, columns, rows)),
         "sums": _list_sums(table, columns, stops),
     }
     disclosure = Disclosure(iter_named_people(stops), "dealings", PRINTED)

@@ -98,6 +98,7 @@ class _RowPage:
         path = self.round.place_path
         person = resolve_person_or_guest(form, "target", self.viewer, within=path)
         if not isinstance(person, Person):
+            require(self.round.kind != Round.Kind.FORM, _("上级表格只能填入有档案的居民，请先新增居民。"))
             address = read_typed_person(form.cleaned_data["target"], path).mention.address
             return Target(path, typed_name=person.name, typed_door=address)
         if self.round.target == Round.Target.PEOPLE:
@@ -160,7 +161,9 @@ class _RowPage:
         subject = self.subject
         if self.round.stops.exclude(deleted_at=None).exists():
             subject = replace(subject, facts="rounds/deleted_rows.html", context=self._build_deleted_rows_context)
-        return serve_action(self.request, subject, self._build_form_action(None, RowCells(questions, self.facts)))
+
+        action = self._build_form_action(None, RowCells(questions, self.facts))
+        return serve_action(self.request, subject, replace(action, alternatives="rounds/row_paste_link.html"))
 
     def serve_edit(self, stop: Stop) -> HttpResponse:
         match_action = build_match_action(self.round, self.viewer, self.now, stop)
@@ -179,11 +182,17 @@ class _RowPage:
         cells = RowCells(questions, self.facts, values, notes={key: answer.note for key, answer in answers.items()})
 
         photos = [question for question in questions if question.kind == PHOTO and values[question.key] == HAS_PHOTO]
+        named_people = Person.objects.filter(pk__in=stop.cells.values("person")).order_by("pk")
         subject = replace(
             self.subject,
             number=_describe_row(self.round, stop),
             facts="rounds/row_photos.html" if photos else "",
-            context=lambda: {"stop": stop, "photo_columns": photos, "match_action": match_action},
+            context=lambda: {
+                "stop": stop,
+                "photo_columns": photos,
+                "match_action": match_action,
+                "named_people": gate.filter_visible(named_people, self.viewer, "read"),
+            },
         )
         action = replace(self._build_form_action(stop, cells), alternatives="rounds/row_links.html")
         return serve_action(self.request, subject, action)

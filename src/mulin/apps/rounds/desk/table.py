@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import datetime
 from functools import cached_property, partial
 from typing import cast
@@ -179,7 +180,9 @@ class RoundPage:
         """The address of 新增一行, or "" if no row can be added."""
         if not self.table.is_editable:
             return ""
-        return reverse("rounds:row", args=[self.round.uuid]) if self.table.is_free else "?do=add"
+        if self.round.kind == Round.Kind.PAIRING:  # it has no cells, and takes only residents
+            return "?do=add"
+        return reverse("rounds:row", args=[self.round.uuid])
 
     def list_menu(self) -> list[tuple[str, Text]]:
         """Return the entries of 更多操作, each after its address."""
@@ -260,6 +263,7 @@ class RoundPage:
             return redirect_to_walk(request, self.round, stops if is_chosen else None)
         if self.action_name == MATCH:
             action = build_match_action(self.round, self.viewer, self.now, stops[0])
+            action = replace(action, alternatives="rounds/row_edit_link.html")
         else:
             action = build_hand_out_action(self.round, stops, self.viewer, self.now)
         return self._serve_rows_action(list_request, stops, action)

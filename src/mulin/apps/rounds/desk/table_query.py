@@ -269,15 +269,22 @@ class TableQuery:
         return next((question for question in questions if not question.hidden and not question.fact), None)
 
     def order_stops(self) -> QuerySet[Stop]:
-        """Return all rows in their default order, ready to be sorted as the address says; free rows newest first."""
+        """Return all rows in their default order, ready to be sorted as the address says.
+
+        Dated free rows stand newest first on the screen, and oldest first on paper and in a file.
+        """
         asked_sort = self.request.GET.get("sort", "").removeprefix("-")
         orders = {facet.sort: facet.cells.order for facet in self.facets.values() if facet.sort == asked_sort}
         stops = self.stops.alias(**orders)
 
         date_question = self.find_first_question(DATE)
-        if self.is_free and date_question:
-            return stops.order_by(self.facets[date_question.key].cells.order.desc(nulls_last=True), "-pk")
-        return stops.order_by("pk")
+        if not self.is_free or date_question is None:
+            return stops.order_by("pk")
+
+        day = self.facets[date_question.key].cells.order
+        if "save" in self.request.GET or self.request.GET.get("do") == "print":
+            return stops.order_by(day.asc(nulls_last=True), "pk")
+        return stops.order_by(day.desc(nulls_last=True), "-pk")
 
     def build_url(self, changes: dict[str, Any]) -> str:
         """Return the address of the table's present view with some parameters set, each to a text or a list."""

@@ -165,12 +165,17 @@ class ColumnFields:
 
     def _read_added_question(self, blank: RoundQuestion) -> RoundQuestion:
         question = replace(self._read_question(blank), key=f"q{uuid4().hex[:6]}")
-        fact = find_fact_by_heading(question.label.rstrip("？?"), filter(is_editable_fact, self.facts))
+        heading = question.label.rstrip("？?")
+        fact = find_fact_by_heading(heading, filter(is_editable_fact, self.facts))
 
         # The earlier form had no such type, and went by the name alone.
         is_from_roll = question.kind == FROM_ROLL or (self.lacks_ticks and fact and not question.options)
         if not is_from_roll:
             return question
+
+        if fact is None and (shown_fact := find_fact_by_heading(heading, self.facts)):
+            # Nobody can fill in a computed fact, such as the age, so it cannot be required.
+            return replace(question, kind=TEXT, fact=shown_fact.key, optional=True)
         if fact is None:
             raise Refusal(_("档案中没有可填写的“%(name)s”，请更改列名或类型。") % {"name": question.label})
         # The fact's own type decides which answers are valid, so the question is stored as a plain TEXT one.

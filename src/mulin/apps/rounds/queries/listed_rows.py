@@ -194,6 +194,8 @@ def find_pasted_targets(text: str, target_kind: str, community_path: str, viewer
         report_remarks(list_line_remarks(line.typed for line in resolved_lines))
         answers = [(name.mention, resolution) for line in resolved_lines for name, resolution in line.list_answers()]
         rows = _match_residents(answers, target_kind, scope)
+        if any(mention.phone and not resolution.person for mention, resolution in answers):
+            report_remarks([_("未匹配人员的电话没有保存。如需保留，请新增一列填写，或用 Excel 更新本表。")])
 
     community = Place.objects.get(path=community_path)
     matches = dict.fromkeys(row.match.target for row in rows if row.match)
