@@ -145,8 +145,8 @@ class ColumnForm(forms.Form):
         for line, option in self.stored_options.items():
             is_deleted = line not in options and option not in options.values()
             if is_deleted and (row_count := self.option_counts[option]):
-                label = _("已填“%(option)s”的 %(n)s 行改为") % {"option": option, "n": row_count}
-                self.fields[f"move_{line}"] = forms.ChoiceField(label=label, choices=choices, required=False)
+                prompt = _("已填“%(option)s”的 %(n)s 行改为") % {"option": option, "n": row_count}
+                self.fields[f"move_{line}"] = forms.ChoiceField(label=prompt, choices=choices, required=False)
 
     def _list_ticks(self, line: str) -> list[forms.BoundField]:
         return [self[f"{tick}_{line}"] for tick in TICKS]
