@@ -166,6 +166,7 @@ OPEN = {
     "voice.Posted.attributes": "not plain text",
     "surveys.SurveyAnswer.values": "figures",
     "rounds.Answer.report_number": "a reference number",
+    "rounds.Doubt.wording": "a title, purpose or column of a table, which its residents read too",
     "people.ContactRecord.source": "the name of an app",
     "rounds.Stop.prefilled": "keys of questions",
     "election.Seat.device": "a MAC",

@@ -23,7 +23,7 @@ SAFE = {
 }
 # where SQL is put together: from names of our own tables, columns and schemas, never from what somebody sent
 SQL = {
-    "apps/rounds/actions/imports.py": "the columns of one of our own tables",
+    "core/db/bulk_insert.py": "the columns of one of our own tables",
     "core/access/actions/access_log.py": "the lock of one of our own tables",
     "core/records/appendonly.py": "triggers on our own tables",
     "core/records/vacuum.py": "removing freed pages",

@@ -8,6 +8,7 @@ anybody else is accepted, or if an action of the table is never called.
 from __future__ import annotations
 
 from collections.abc import Sequence
+from datetime import timedelta
 from functools import partial
 
 from mulin.apps.rounds.actions import (
@@ -29,7 +30,7 @@ from mulin.apps.rounds.actions.answers import AnswerInput
 from mulin.apps.rounds.actions.attempts import DoorVisit, StopInput, VisitTime
 from mulin.apps.rounds.actions.rounds import RoundTerms
 from mulin.apps.rounds.models import Answer, Attempt, Reply, Round
-from mulin.apps.rounds.queries.import_plan import RowChange
+from mulin.apps.rounds.queries.import_plan import CellChange, RowChange
 from mulin.apps.rounds.queries.targets import Target, TargetList
 from mulin.apps.rounds.rules.kinds import TEMPLATES
 from mulin.apps.rounds.rules.questions import RoundQuestion
@@ -138,7 +139,14 @@ def test_answering(s: Scene) -> None:
     do(attempts.record_stop_met, stop=stop)
 
 
-@who_may({imports.import_table: WORKER, imports.update_table: WORKER, matching.match_rows: WORKER})
+@who_may(
+    {
+        imports.import_table: WORKER,
+        imports.update_table: WORKER,
+        imports.undo_update: WORKER,
+        matching.match_rows: WORKER,
+    }
+)
 def test_importing(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     target = build_target(s)
@@ -146,6 +154,12 @@ def test_importing(s: Scene) -> None:
     round_ = do(imports.import_table, community_path=path, target_kind="people", terms=build_terms(s), rows=[])
     do(imports.update_table, round_=round_, questions=[], rows=[RowChange(target, [])])
     do(matching.match_rows, round_=round_, targets={round_.stops.get(): target})
+
+    question = RoundQuestion("remark", "text", "备注")
+    rows = [RowChange(target, [CellChange(question, "少盐")], round_.stops.get().pk)]
+    later = round_.made_at + timedelta(seconds=1)
+    do(imports.update_table, round_=round_, questions=[question], rows=rows, now=later)
+    do(imports.undo_update, round_=round_, updated_at=later)
 
 
 @who_may(

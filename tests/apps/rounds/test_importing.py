@@ -12,8 +12,10 @@ from django.urls import reverse
 from django.utils import timezone
 from openpyxl import Workbook, load_workbook
 
+from mulin.apps.rounds.actions.corrections import set_answer
 from mulin.apps.rounds.models import Answer, Doubt, Round, Stop
 from mulin.apps.rounds.rules.questions import dump_questions
+from mulin.core.access.viewers import build_login_viewer
 from mulin.core.people.models import ContactRecord, Edit, Person
 from tests.browsing import Page
 from tests.new_street import NewStreet, street
@@ -96,7 +98,7 @@ def test_her_file_becomes_a_table_once_and_changes_no_record(street: NewStreet) 
     ]
     assert read_rows() == [
         "段建军3幢103|||堂食|3.00|2026-03-05|王芳|=少盐",
-        "贺敏3幢102||13800000002|堂食|5.00|国庆后|李娜|",
+        "贺敏3幢102||138****0002|堂食|5.00|国庆后|李娜|",
         "王建国3幢402|||自取|3.00|2026-04-01|王芳|",
         "?邱凤仙住女儿家|||堂食|3.00|2026-04-02|王芳|儿子 990101********012X",
     ]
@@ -204,6 +206,26 @@ def test_an_update_is_shown_first_and_sets_off_nothing(street: NewStreet) -> Non
     ]
     assert set(Answer.objects.values_list("calls_for_help", "report_number")) == {(False, "")}
     assert not ContactRecord.objects.exists()
+
+
+@pytest.mark.both_databases
+def test_an_update_is_undone_once_and_later_entries_stay(street: NewStreet) -> None:
+    create(upload(street, "姓名,份数\n贺敏,1\n段建军,2\n高立群,"))
+    table = Round.objects.get()
+    upload(street, "姓名,份数\n贺敏,3", table).press("确认更新")
+    page = upload(street, "姓名,份数\n贺敏,7\n段建军,7\n高立群,7\n陆文华,7\n孙国平,7", table).press("确认更新")
+    assert not Stop.objects.filter(outcome=Stop.Outcome.REACHED).exists()
+    assert Answer.objects.exclude(shown_in=None).count() == 5
+
+    worker = build_login_viewer(street.logins["worker"], today=timezone.localdate())
+    for stop in Stop.objects.filter(person__name__in=["段建军", "孙国平"]):
+        set_answer(stop=stop, question=table.questions[0], value="9", by=worker, now=timezone.now())
+    assert Stop.objects.filter(outcome=Stop.Outcome.REACHED).count() == 2
+
+    undo = page.follow("用 Excel 更新本表").follow("撤销上次更新")
+    undo.submit()
+    assert "已被处理" in undo.send().text
+    assert read_rows() == ["贺敏3幢102|3", "段建军3幢103|9", "高立群3幢101|", "孙国平3幢303|9"]
 
 
 def test_an_edited_export_updates_matched_and_unmatched_rows(street: NewStreet) -> None:

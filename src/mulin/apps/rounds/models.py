@@ -318,7 +318,8 @@ class Attempt(models.Model):
     """One knock or call at a stop. The attempts of one knock for several rounds share their `visit`.
 
     Workers can also type answers into the round's table, which has a row for each stop and a column for each question.
-    Every answer needs an attempt, so one is created if none fits, and is marked `from_table`.
+    Every answer needs an attempt, so one is created if none fits, and is marked `from_table`. So is the one
+    that holds the cells from a file; it belongs to no visit, and has its own `uuid` as `visit`.
 
     An attempt that is REACHED has got answers from somebody. Its `channel` says whether that was the resident in person
     (`contacts.choose_channel`).
@@ -339,6 +340,13 @@ class Attempt(models.Model):
     outcome = models.CharField(max_length=8, choices=CurrentChoices(Outcome))
     recorded_by = models.CharField(max_length=60)
     from_table = models.BooleanField(default=False)
+
+    IMPORTED = models.Q(from_table=True, visit=models.F("uuid"))
+
+    @property
+    def is_imported(self) -> bool:
+        """Whether the attempt holds what one import wrote into its row."""
+        return self.from_table and self.visit == self.uuid
 
 
 class Answer(models.Model):

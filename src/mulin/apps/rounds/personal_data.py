@@ -58,7 +58,7 @@ def _redact_name(answers: QuerySet[Answer], person: Person) -> None:
 
 
 def _list_unmatched_stop_ids(person: Person) -> list[int]:
-    """Return the unmatched lines with a person's name in her community; if she has a namesake, those with her door."""
+    """Return the unmatched lines with a person's name and no other address; if she has a namesake, with her door."""
     path = get_community_path(person.place_path)
     names = {person.name, *Person.records.filter(merged_into=person).values_list("name", flat=True)} - {""}
     lines = list(Stop.objects.filter(round__place_path=path, person=None, typed_name__in=names))
@@ -66,9 +66,10 @@ def _list_unmatched_stop_ids(person: Person) -> list[int]:
         return []
 
     namesakes = Person.objects.filter(place_path__startswith=path, name__in=names).exclude(pk=person.pk)
+    places = {line.pk: find_place_by_address(path, line.typed_door) for line in lines}
     if namesakes.exists():
-        lines = [line for line in lines if find_place_by_address(path, line.typed_door) == person.place]
-    return [line.pk for line in lines]
+        return [stop_id for stop_id, place in places.items() if place == person.place]
+    return [stop_id for stop_id, place in places.items() if place is None or person.place_path.startswith(place.path)]
 
 
 @ROUNDS.declare

@@ -123,7 +123,7 @@ def _get_or_create_attempt(progress: StopProgress, day: date | None, by: Viewer,
     """
     for attempt in reversed(progress.attempts):
         is_on_day = day is None or day == to_local_date(attempt.at)
-        if attempt.outcome == Attempt.Outcome.REACHED and is_on_day:
+        if attempt.outcome == Attempt.Outcome.REACHED and is_on_day and not attempt.is_imported:
             attempt.stop = progress.stop  # already loaded with its related rows, which saves querying them again
             return attempt
 

@@ -5,13 +5,13 @@ An import is no visit: it writes no contact and nothing to the roll, and its opt
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
-from typing import Any
 from uuid import uuid4
 
-from django.db import connection, transaction
+from django.db import transaction
+from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.corrections import delete_emptied_table_attempts
@@ -19,12 +19,16 @@ from mulin.apps.rounds.actions.doubts import flag_doubtful_answers, flag_doubtfu
 from mulin.apps.rounds.actions.projection import refresh_stops
 from mulin.apps.rounds.actions.rounds import RoundTerms, build_stop, create_rounds, require_room
 from mulin.apps.rounds.models import ROUND_PERMISSION, Answer, Attempt, Channel, Round, Stop
-from mulin.apps.rounds.queries.import_plan import RowChange
+from mulin.apps.rounds.queries.cells import NO_ROWS
+from mulin.apps.rounds.queries.import_plan import CellChange, RowChange
+from mulin.apps.rounds.queries.stops import STAYING
 from mulin.apps.rounds.queries.targets import TargetList
-from mulin.apps.rounds.queries.update_plan import get_target_key, load_cell_values
+from mulin.apps.rounds.queries.update_plan import find_last_update_time, get_target_key, load_cell_values
 from mulin.apps.rounds.rules.column_types import compute_number
+from mulin.apps.rounds.rules.consequences import Consequence
 from mulin.apps.rounds.rules.progress import require_running
 from mulin.apps.rounds.rules.questions import RoundQuestion, dump_questions, validate_questions
+from mulin.core.db.bulk_insert import insert_rows
 from mulin.core.gate import Viewer
 from mulin.core.people.rules.forbidden_topics import find_topic_sign
 from mulin.core.places.permission import require_permission_at
@@ -33,42 +37,57 @@ from mulin.core.records.locking import lock_row_or_404
 from mulin.core.refusals import require
 
 _BATCH_ROWS = 500
-_CELL_COLUMNS = ("uuid", "attempt_id", "shown_in_id", "question", "value", "number", "person_id")
+_CELL_FIELDS = ("uuid", "attempt", "shown_in", "question", "value", "number", "person")
 
 
 def _insert_answers(rows_by_attempt: Mapping[Attempt, RowChange], keys: set[str], now: datetime) -> None:
-    """Insert some columns' cells. `bulk_create` would keep SQLite's other writers waiting several times as long."""
-    blank_answer = Answer(at=now)
-    common_values = {
-        field.column: field.get_db_prep_save(getattr(blank_answer, field.attname), connection)
-        for field in Answer._meta.fields
-        if not field.primary_key and field.column not in _CELL_COLUMNS
-    }
-
-    def iter_values() -> Iterator[tuple[Any, ...]]:
-        for attempt, row in rows_by_attempt.items():
-            for question, value, person_id, _was in row.cells:
-                if value and question.key in keys:
-                    cell_values = (question.key, value, compute_number(question, value), person_id)
-                    yield (uuid4().hex, attempt.pk, attempt.stop_id, *cell_values, *common_values.values())
-
-    columns = [f'"{column}"' for column in (*_CELL_COLUMNS, *common_values)]
-    placeholders = ", ".join(["%s"] * len(columns))
-    statement = f"INSERT INTO {Answer._meta.db_table} ({', '.join(columns)}) VALUES ({placeholders})"  # noqa: S608
-    with connection.cursor() as cursor:
-        cursor.executemany(statement, list(iter_values()))
+    cells = (
+        (uuid4().hex, attempt.pk, attempt.stop_id, question.key, value, compute_number(question, value), person_id)
+        for attempt, row in rows_by_attempt.items()
+        for question, value, person_id, _was in row.cells
+        if value and question.key in keys
+    )
+    insert_rows(Answer(at=now), _CELL_FIELDS, cells)
 
 
-def _replace_answers(rows: Sequence[RowChange]) -> None:
-    """Keep the overwritten values as their rows' history."""
+def _select_changed_answers(rows: Sequence[RowChange], is_wanted: Callable[[CellChange], bool]) -> QuerySet[Answer]:
+    """Return the answers of some of the filled cells that these rows change."""
     stop_ids_by_key: dict[str, list[int | None]] = {}
     for row in rows:
         for cell in row.cells:
-            if cell.was:
+            if cell.was and is_wanted(cell):
                 stop_ids_by_key.setdefault(cell.question.key, []).append(row.stop_id)
 
+    is_changed = NO_ROWS
     for key, stop_ids in stop_ids_by_key.items():
-        Answer.objects.filter(attempt__stop__in=stop_ids, question=key).update(replaced=True, shown_in=None)
+        is_changed |= Q(attempt__stop__in=stop_ids, question=key)
+    return Answer.objects.filter(is_changed)
+
+
+def _withdraws_value(cell: CellChange) -> bool:
+    """Return whether a cell's old value must go. Any other stays beneath the new one, and is back after an undo."""
+    return not cell.value or Consequence.RECEIPT in cell.question.list_consequences(cell.was)
+
+
+def _build_attempt(stop_id: int, by: Viewer, now: datetime) -> Attempt:
+    uuid = uuid4()
+    return Attempt(
+        uuid=uuid,
+        stop_id=stop_id,
+        visit=uuid,
+        at=now,
+        channel=Channel.NOTED,
+        outcome=Attempt.Outcome.REACHED,
+        recorded_by=by.ref,
+        from_table=True,
+    )
+
+
+def _create_stops(round_: Round, rows: Sequence[RowChange], now: datetime) -> list[Stop]:
+    stops = [build_stop(round_, row.target) for row in rows if row.stop_id is None]
+    for stop in stops:
+        stop.changed_at = now  # by which `undo_update` knows the rows that an update has added
+    return Stop.objects.bulk_create(stops)
 
 
 def _find_doubtful_values(rows: Sequence[RowChange]) -> set[str]:
@@ -77,23 +96,12 @@ def _find_doubtful_values(rows: Sequence[RowChange]) -> set[str]:
 
 
 def _write_batch(round_: Round, rows: Sequence[RowChange], by: Viewer, now: datetime) -> list[Attempt]:
-    new_stops = iter(Stop.objects.bulk_create(build_stop(round_, row.target) for row in rows if row.stop_id is None))
+    new_stops = iter(_create_stops(round_, rows, now))
     stop_ids = [row.stop_id or next(new_stops).pk for row in rows]
-    _replace_answers(rows)
+    _select_changed_answers(rows, _withdraws_value).update(replaced=True, shown_in=None)
 
     filled_rows = {pk: row for pk, row in zip(stop_ids, rows, strict=True) if any(cell.value for cell in row.cells)}
-    attempts = Attempt.objects.bulk_create(
-        Attempt(
-            stop_id=stop_id,
-            visit=uuid4(),
-            at=now,
-            channel=Channel.NOTED,
-            outcome=Attempt.Outcome.REACHED,
-            recorded_by=by.ref,
-            from_table=True,
-        )
-        for stop_id in filled_rows
-    )
+    attempts = Attempt.objects.bulk_create(_build_attempt(stop_id, by, now) for stop_id in filled_rows)
     for row in rows:
         if row.stop_id and row.stop_id not in filled_rows:
             delete_emptied_table_attempts(Stop(pk=row.stop_id))
@@ -104,6 +112,7 @@ def _write_batch(round_: Round, rows: Sequence[RowChange], by: Viewer, now: date
     rows_by_attempt = dict(zip(attempts, filled_rows.values(), strict=True))
     _insert_answers(rows_by_attempt, deciding_keys, now)
     refresh_stops(stop_ids, now)
+    _select_changed_answers(rows, lambda cell: cell.question.key not in deciding_keys).update(shown_in=None)
     _insert_answers(rows_by_attempt, keys - deciding_keys, now)
     return attempts
 
@@ -158,7 +167,7 @@ def _require_unchanged_rows(round_: Round, rows: Sequence[RowChange]) -> None:
         elif row.target.person_id or row.target.path != round_.place_path:
             require(get_target_key(row.target) not in stored_keys, changed)
 
-    kept_count = sum(stop.deleted_at is None for stop in stops.values())
+    kept_count = sum(stop.deleted_at is None and stop.change in STAYING for stop in stops.values())
     require_room(kept_count + sum(row.stop_id is None for row in rows))
 
 
@@ -191,3 +200,22 @@ def update_table(
             locked_round.save(update_fields=["stored_questions"])
             flag_doubtful_wording(locked_round, by.ref, now)
         _write_rows(locked_round, rows, doubtful_values, by, now)
+
+
+def undo_update(*, round_: Round, updated_at: datetime, by: Viewer, now: datetime) -> None:
+    """Take back the cells and rows that a table's last update wrote; what was entered since stays."""
+    require_permission_at(by, ROUND_PERMISSION, round_.place_path)
+    with transaction.atomic():
+        locked_round = lock_row_or_404(Round, pk=round_.pk)
+        require_running(locked_round)
+        require(find_last_update_time(locked_round) == updated_at, _("该记录已被处理，请刷新页面。"))
+
+        attempts = Attempt.objects.filter(Attempt.IMPORTED, stop__round=locked_round, at=updated_at)
+        stops = locked_round.stops.filter(Q(pk__in=attempts.values("stop")) | Q(changed_at=updated_at))
+        stop_ids = list(stops.order_by("pk").select_for_update().values_list("pk", flat=True))
+        for start in range(0, len(stop_ids), _BATCH_ROWS):
+            batch = stop_ids[start : start + _BATCH_ROWS]
+            attempts.filter(stop__in=batch).delete()
+            refresh_stops(batch, now)
+
+        locked_round.stops.filter(changed_at=updated_at, change="", attempts=None, replies=None, hand_out=None).delete()

@@ -109,6 +109,11 @@ def _clean_terms(terms: RoundTerms, target_kind: str) -> dict[str, Any]:
     return columns
 
 
+def compute_end_day(due_on: date | None, closed_on: date) -> date:
+    """Return the day from which an ended round's period runs; ending it early does not bring its deletion forward."""
+    return max(due_on or closed_on, closed_on)
+
+
 def _compute_period(ends_on: date | None, keep_months: int, today: date) -> dict[str, date | None]:
     """Return the columns that say how long a round is kept; one without an end is kept from its next review on."""
     if ends_on:
@@ -279,7 +284,8 @@ def update_round(*, round_: Round, terms: RoundTerms, by: Viewer, now: datetime)
 
         columns = _clean_terms(terms, locked_round.target)
         if (terms.due_on, terms.keep_months) != (locked_round.due_on, locked_round.keep_months):
-            ends_on = to_local_date(locked_round.closed_at) if locked_round.closed_at else terms.due_on
+            closed_at = locked_round.closed_at
+            ends_on = compute_end_day(terms.due_on, to_local_date(closed_at)) if closed_at else terms.due_on
             columns |= _compute_period(ends_on, terms.keep_months, today)
         Round.objects.filter(pk=locked_round.pk).update(**columns)
 
@@ -327,7 +333,7 @@ def add_stop(*, round_: Round, target: Target, by: Viewer) -> Stop:
 
 
 def set_round_closed(*, round_: Round, closed: bool, by: Viewer, now: datetime) -> None:
-    """End a round, from when on its period runs; or go on with it, which also answers the yearly review."""
+    """End a round, or go on with it, which also answers the yearly review."""
     today = to_local_date(now)
     with transaction.atomic():
         locked_round = _lock_round(round_, by)
@@ -335,8 +341,9 @@ def set_round_closed(*, round_: Round, closed: bool, by: Viewer, now: datetime) 
             return
 
         # A round that is reopened after its deadline must not be deleted the next night.
-        planned_end = max(locked_round.due_on, today) if locked_round.due_on else None
-        period = _compute_period(today if closed else planned_end, locked_round.keep_months, today)
+        ends_on = compute_end_day(locked_round.due_on, today) if closed or locked_round.due_on else None
+        has_common_period = locked_round.due_on and locked_round.keep_until is None  # a round of an earlier version
+        period = {} if has_common_period else _compute_period(ends_on, locked_round.keep_months, today)
         Round.objects.filter(pk=round_.pk).update(closed_at=now if closed else None, followed_at=None, **period)
 
 
@@ -355,11 +362,7 @@ def set_round_link(*, round_: Round, enabled: bool, by: Viewer) -> None:
 def has_results(round_: Round) -> bool:
     """Return whether anything was entered in a round, besides the cells that it was imported with."""
     attempts = Attempt.objects.filter(stop__round=round_, stop__deleted_at=None)
-    return (
-        attempts.exclude(from_table=True, at=round_.made_at).exists()
-        or Answer.objects.filter(attempt__in=attempts).exclude(at=round_.made_at).exists()
-        or round_.replies.exists()
-    )
+    return attempts.exclude(Attempt.IMPORTED, at=round_.made_at).exists() or round_.replies.exists()
 
 
 def delete_round(*, round_: Round, by: Viewer) -> None:

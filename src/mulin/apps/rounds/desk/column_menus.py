@@ -17,12 +17,25 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.columns import set_column_hidden
 from mulin.apps.rounds.desk.counts import COUNTED_BY, list_value_counts
+from mulin.apps.rounds.desk.facets import Facet
 from mulin.apps.rounds.desk.table_query import DOOR, MENU, NAME, TableQuery
+from mulin.apps.rounds.queries.roll_values import load_roll_values
+from mulin.apps.rounds.queries.stops import RELATED, log_row_access
 from mulin.apps.rounds.rules.column_types import DATE
 from mulin.core.dates import add_months, to_local_date
 from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import Action
 from mulin.core.workbench.list_request import build_list_query
+
+_FEW_ROWS = 5
+
+
+def _log_few_counted_rows(table: TableQuery, facet: Facet) -> None:
+    """Log the rows behind a count if they are so few that it tells what their cells hold."""
+    stops = list(table.filter_stops(but=facet.filter).select_related(*RELATED)[: _FEW_ROWS + 1])
+    if facet.question and len(stops) <= _FEW_ROWS:
+        log_row_access(stops, table.viewer, table.now)
+        load_roll_values(stops, table.viewer, table.now, questions=[facet.question])  # logs a sensitive fact
 
 
 def _list_periods(table: TableQuery, first_name: str, last_name: str) -> list[tuple[str, str]]:
@@ -49,6 +62,7 @@ def serve_column_menu(table: TableQuery) -> HttpResponse:
             set_column_hidden(round_=table.round, key=facet.key, hidden=True, by=table.viewer)
         return redirect(back_url)
 
+    _log_few_counted_rows(table, facet)
     _values_name, *typed_names = facet.parameters
     is_counted = facet.key not in {NAME, DOOR}
     context = {

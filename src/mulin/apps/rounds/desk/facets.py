@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import date
 from decimal import Decimal
 from functools import cached_property
@@ -13,17 +13,17 @@ from typing import Any
 from uuid import UUID
 
 from django import forms
-from django.db.models import Q, QuerySet
+from django.db.models import Case, Q, QuerySet, Value, When
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.models import Stop
-from mulin.apps.rounds.queries.cells import PERSON_MARK, RANGE_TYPES, Cells, ValueCounts
+from mulin.apps.rounds.queries.cells import PERSON_MARK, RANGE_TYPES, Cells, StoredCells, ValueCounts, order_by_text
 from mulin.apps.rounds.rules.column_types import DATE, NUMBER_LIMIT, NUMBER_SCALE, PERSON
 from mulin.apps.rounds.rules.questions import DECLINED, DECLINED_OR_UNSURE, RoundQuestion, translate_wording
 from mulin.core import parsing
 from mulin.core.forms.fields import DayField
 from mulin.core.people.facts.criteria import describe_range
-from mulin.core.questions import MANY, TEXT
+from mulin.core.questions import MANY, ONE, TEXT
 from mulin.core.records.search import contains_all_search_words
 from mulin.core.workbench.action_pages import Text
 from mulin.core.workbench.filters import LONGEST_SEARCH, FieldsFilter
@@ -175,3 +175,13 @@ class Facet:
         return FieldsFilter(
             self.label, self._build_fields, self._describe_settings, self._filter_rows, bounds=(low_name, high_name)
         )
+
+
+def hide_values(facet: Facet) -> Facet:
+    """Return a column by which rows are sorted, filtered and counted only as filled or blank."""
+
+    def build_cells() -> StoredCells:
+        value = Case(When(facet.cells.match_values([""]), then=Value("")), default=Value(FILLED))
+        return StoredCells(value, order_by_text(value))
+
+    return replace(facet, build_cells=build_cells, kind=ONE, choices={FILLED: _("已填写")}, lists_values=False)

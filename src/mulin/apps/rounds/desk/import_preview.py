@@ -51,7 +51,7 @@ def _describe_phones(column: KeptColumn | None) -> str:
     if column is None:
         return _("显示档案中的电话")
     count = sum(map(bool, column.content.values))
-    return _("%(n)s 行与档案不一致，另存一列供核对") % {"n": count}
+    return _("%(n)s 行与档案不一致，另列标出；已匹配居民的号码遮盖后保存") % {"n": count}
 
 
 def _build_column_preview(plan: ImportPlan, column: FileColumn, fields: PreviewFields) -> ColumnPreview:

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from datetime import datetime
+from functools import partial
 from pathlib import PurePath
 from typing import Any, cast
 
@@ -13,22 +15,23 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.actions.imports import import_table, update_table
+from mulin.apps.rounds.actions.imports import import_table, undo_update, update_table
 from mulin.apps.rounds.actions.rounds import LONGEST_TITLE
 from mulin.apps.rounds.desk.import_preview import build_preview_context
-from mulin.apps.rounds.forms.imports import PreviewFields, SourceForm
+from mulin.apps.rounds.forms.imports import PreviewFields, SourceForm, UndoForm
 from mulin.apps.rounds.forms.terms import TermsForm
 from mulin.apps.rounds.models import ROUND_PERMISSION, Round
 from mulin.apps.rounds.queries.import_plan import ImportPlan
 from mulin.apps.rounds.queries.import_sources import ImportSource, read_source
-from mulin.apps.rounds.queries.stops import load_people_at_stops, log_round_access
-from mulin.apps.rounds.queries.update_plan import UpdatePlan
+from mulin.apps.rounds.queries.stops import log_row_access
+from mulin.apps.rounds.queries.update_plan import UpdatePlan, find_last_update_time
 from mulin.apps.rounds.rules.imported_cells import MOST_ROWS
 from mulin.apps.rounds.rules.progress import require_running
 from mulin.apps.rounds.rules.questions import MOST_COLUMNS
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.forms.fields import TokenForm
+from mulin.core.gate import Viewer
 from mulin.core.gc_tuning import reduce_garbage_collection
 from mulin.core.parsing import parse_uuid
 from mulin.core.people.matching.resolver import Scope
@@ -38,8 +41,10 @@ from mulin.core.refusals import Question, require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import INVALID_FORM_STATUS, refusal_as_form_error
 from mulin.core.workbench import Action, ActionSubject, Link, get_posted_action, serve_action
+from mulin.core.workbench.action_pages import get_requested_action
 
 STORE = "store"
+UNDO = "undo"
 
 
 class ImportPreview:
@@ -113,14 +118,15 @@ class ImportPreview:
             round_ = import_table(community_path=self.community.path, target_kind=plan.target, terms=terms, **arguments)
 
         messages.success(self.request, _("此前已提交，未重复导入。") if is_repeated else _("已导入，未改动居民档案。"))
+        if self.round and find_last_update_time(round_) == self.now:
+            messages.info(self.request, _("如更新有误，可在“用 Excel 更新本表”页面撤销。"))
         if round_.doubts.filter(made_at=self.now).exists():
             messages.warning(self.request, _("所填内容可能涉及不得登记的信息，将由另一位同事复核。"))
         return redirect("rounds:round", round_.uuid)
 
     def _log_shown_rows(self, plan: UpdatePlan) -> None:
         stops = [plan.stops[plan.pairs[position]] for position in plan.changed_cells]
-        people = [person for residents in load_people_at_stops(stops).values() for person in residents]
-        log_round_access(people, self.request.viewer, self.now)
+        log_row_access(stops, self.request.viewer, self.now)
 
     def respond(self) -> HttpResponse:
         """Store the plan if the user asks for that and has seen it, or else show it."""
@@ -142,6 +148,20 @@ def _find_updated_round(request: Request) -> Round | None:
     return gate.get_visible_or_404(Round.objects.all(), request.viewer, "read", uuid=parse_uuid(request.GET["round"]))
 
 
+def _build_undo_action(round_: Round, viewer: Viewer, updated_at: datetime) -> Action:
+    note = _(
+        "撤销 %(time)s 的更新：改写的格恢复原值，新增的行删除。"
+        "此后填写的内容和新增的列保留；已清空的格和被改写的领取记录不能恢复。"
+    )
+    return Action(
+        _("撤销上次更新"),
+        lambda form: undo_update(round_=round_, by=viewer, now=timezone.now(), **form.cleaned_data),
+        partial(UndoForm, initial={"updated_at": updated_at.isoformat()}),
+        note=note % {"time": f"{timezone.localtime(updated_at):%Y-%m-%d %H:%M}"},
+        success=_("已撤销。"),
+    )
+
+
 @declare_page_access(verb=ROUND_PERMISSION, post=True)
 def import_sheet(request: Request) -> HttpResponse:
     """Ask for a source and preview it as a new table, or as changes to the table in `?round=`."""
@@ -161,6 +181,13 @@ def import_sheet(request: Request) -> HttpResponse:
     else:
         subject = ActionSubject(title=tables.label, url=tables.href)
 
+    updated_at = find_last_update_time(round_) if round_ else None
+    if round_ and get_requested_action(request) == UNDO:
+        if updated_at is None:
+            messages.warning(request, _("本表没有可撤销的更新。"))
+            return redirect(subject.url)
+        return serve_action(request, subject, _build_undo_action(round_, request.viewer, updated_at), UNDO)
+
     note = _("最多 %(rows)s 行、%(columns)s 列。确认预览后才会保存，不改动居民档案。")
     action = Action(
         _("用 Excel 更新本表") if round_ else _("导入现有表格"),
@@ -169,5 +196,6 @@ def import_sheet(request: Request) -> HttpResponse:
         note=note % {"rows": MOST_ROWS, "columns": MOST_COLUMNS},
         success="",
         button=_("预览"),
+        alternatives="rounds/import_undo_link.html" if updated_at else "",
     )
     return serve_action(request, subject, action)

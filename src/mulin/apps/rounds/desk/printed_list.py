@@ -33,11 +33,14 @@ MOST_COLUMNS = 7  # that are ticked at first, as they fit on A4 beside the signa
 
 
 def _is_printable(table: TableQuery, column: Column) -> bool:
+    if column.name in table.ethnic_keys:
+        return False
+
     facet = table.facets.get(column.name)
     fact = table.facts.get(facet.question.fact) if facet and facet.question else None
     if fact is None:
         return bool(column.name)
-    return fact.key == PHONE or not (fact.sensitive or fact.key == "ethnicity")  # a cell masks the telephone
+    return fact.key == PHONE or not fact.sensitive  # a cell masks the telephone
 
 
 def _list_sums(table: TableQuery, columns: list[Column], stops: QuerySet[Stop]) -> list[str]:

@@ -169,6 +169,7 @@ def _build_ending_actions(round_: Round, viewer: Viewer, now: datetime, tried: i
         actions.delete_round(round_=round_, by=viewer)
         return reverse("rounds:list")
 
+    keep_until = add_months(actions.compute_end_day(round_.due_on, today), round_.keep_months)
     closing_note = _("结束后本表不能再填写，也不再列入待办；保存至 %(day)s，之后自动删除。删除前可以重新开启。")
     renewal_note = _(
         "仍需使用的，请删除不再需要的行，一年后会再次提醒。如无人确认，也不再填写，本表将在 %(day)s 之后删除。"
@@ -185,7 +186,7 @@ def _build_ending_actions(round_: Round, viewer: Viewer, now: datetime, tried: i
             _("结束本表"),
             lambda _form: set_closed(closed=True),
             offered=round_.closed_at is None,
-            note=closing_note % {"day": add_months(today, round_.keep_months)},
+            note=closing_note % {"day": keep_until} if round_.keep_until else "",
         ),
         "reopen": Action(_("重新开启"), lambda _form: set_closed(closed=False), offered=round_.closed_at is not None),
         "remove": Action(

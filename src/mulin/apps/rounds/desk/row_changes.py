@@ -17,7 +17,14 @@ from mulin.apps.rounds.desk.columns import iter_named_people
 from mulin.apps.rounds.models import Answer, Round, Stop
 from mulin.apps.rounds.policies import RESULTS
 from mulin.apps.rounds.queries.roll_values import describe_answers, get_asked_facts
-from mulin.apps.rounds.queries.stops import COUNTED, MOST_STOPS, RELATED, STAYING, load_progress, log_round_access
+from mulin.apps.rounds.queries.stops import (
+    COUNTED,
+    MOST_STOPS,
+    RELATED,
+    STAYING,
+    load_progress,
+    log_row_access,
+)
 from mulin.apps.rounds.rules.progress import StopProgress
 from mulin.apps.rounds.rules.questions import DECLINED
 from mulin.core import gate
@@ -85,7 +92,7 @@ def _list_given_answers(progress: StopProgress) -> list[Answer]:
 
 
 def _build_changed_rows(round_: Round, viewer: Viewer, stops: list[Stop]) -> list[ChangedRow]:
-    log_round_access((stop.person for stop in stops if stop.person), viewer, timezone.now())
+    log_row_access(stops, viewer, timezone.now())
     facts = get_asked_facts(round_.questions)
     progress = load_progress(stops)
     counted_ids = set(Stop.objects.filter(COUNTED, pk__in=progress).values_list("pk", flat=True))

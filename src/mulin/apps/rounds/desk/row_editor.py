@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable
 from dataclasses import replace
 from functools import partial
 from typing import Any
@@ -20,12 +20,12 @@ from mulin.apps.rounds.actions.row_editing import add_row, set_row_deleted, upda
 from mulin.apps.rounds.desk.matching import build_match_action
 from mulin.apps.rounds.forms.answers import is_read_only
 from mulin.apps.rounds.forms.row import RowCells, RowForm, format_cell_name
-from mulin.apps.rounds.models import ROUND_PERMISSION, Answer, Photo, Round, Stop
+from mulin.apps.rounds.models import ROUND_PERMISSION, Photo, Round, Stop
 from mulin.apps.rounds.policies import DELETED
 from mulin.apps.rounds.queries.column_use import find_column
 from mulin.apps.rounds.queries.named_people import NamedPerson, find_named_people
 from mulin.apps.rounds.queries.roll_values import get_asked_facts, load_roll_values
-from mulin.apps.rounds.queries.stops import RELATED, load_people_at_stops, log_round_access
+from mulin.apps.rounds.queries.stops import RELATED, log_row_access
 from mulin.apps.rounds.queries.targets import Target
 from mulin.apps.rounds.rules.column_types import HAS_PHOTO, PERSON, PHOTO
 from mulin.core import gate
@@ -69,11 +69,6 @@ class _RowPage:
             url=reverse("rounds:round", args=[round_.uuid]),
             parent=Link(_("登记表"), reverse("rounds:list")),
         )
-
-    def log_access(self, stops: Sequence[Stop]) -> None:
-        people = [person for stop_people in load_people_at_stops(stops).values() for person in stop_people]
-        people += Person.objects.filter(pk__in=Answer.objects.filter(shown_in__in=stops).values("person"))
-        log_round_access(people, self.viewer, self.now)
 
     def _show_remarks(self, remarks: Iterable[str]) -> None:
         for remark in remarks:
@@ -152,7 +147,7 @@ class _RowPage:
         stops = gate.filter_visible(self.round.stops.exclude(deleted_at=None), self.viewer, DELETED)
         stops = stops.select_related(*RELATED).prefetch_related("cells").order_by("-deleted_at", "-pk")
         page = Paginator(stops, DELETED_ROWS_PER_PAGE).get_page(self.request.GET.get("page"))
-        self.log_access(list(page))
+        log_row_access(list(page), self.viewer, self.now)
         return {"deleted_page": page, "deleted_rows": [(stop, _describe_row(self.round, stop)) for stop in page]}
 
     def serve_addition(self) -> HttpResponse:
@@ -229,7 +224,7 @@ def edit_row(request: Request, uuid: UUID) -> HttpResponse:
 
     stops = round_.stops.select_related(*RELATED)
     stop = gate.get_visible_or_404(stops, request.viewer, DELETED, uuid=parse_uuid(request.GET["row"]))
-    page.log_access([stop])
+    log_row_access([stop], page.viewer, page.now)
 
     action_name = get_requested_action(request)
     if action_name in {"delete", "restore"}:

@@ -12,7 +12,7 @@ from django.db.models import Count, Q, QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.rounds.desk.facets import BLANK, Facet
+from mulin.apps.rounds.desk.facets import BLANK, Facet, hide_values
 from mulin.apps.rounds.models import ROUND_PERMISSION, Attempt, Round, Stop
 from mulin.apps.rounds.policies import PAPER, RESULTS
 from mulin.apps.rounds.queries import row_cells
@@ -29,6 +29,7 @@ from mulin.apps.rounds.queries.doors import read_day
 from mulin.apps.rounds.queries.fact_cells import COLUMN_TYPES, FactReader
 from mulin.apps.rounds.queries.roll_values import get_asked_facts
 from mulin.apps.rounds.queries.stops import WAITING, list_stops_left_since, select_stops
+from mulin.apps.rounds.queries.targets import tells_ethnic_group
 from mulin.apps.rounds.rules.column_types import DATE, HAS_PHOTO, MONEY, PHOTO
 from mulin.apps.rounds.rules.questions import RoundQuestion, translate_wording
 from mulin.apps.rounds.tasks import list_own_stop_ids, load_handler_names
@@ -107,6 +108,8 @@ class TableQuery:
         self.rounds = {table.pk: table for table in (self.series if self.is_joined else [round_])}
         self.questions = list(_list_shared_questions(self.series)) if self.is_joined else round_.questions
         self.facts = get_asked_facts(self.questions)
+        # These columns can be filled in and exported, but no table picks people by their ethnic group.
+        self.ethnic_keys = {question.key for question in self.questions if tells_ethnic_group(question)}
 
         # The sheet of an earlier day also has those who have died or left since; a sheet to print does not.
         self.paper_day = None if "print" in request.GET or self.is_joined else read_day(request.GET)
@@ -168,7 +171,11 @@ class TableQuery:
     def facets(self) -> dict[str, Facet]:
         """The columns by key."""
         reader = FactReader(self.stops, self.rounds, self.viewer, self.now)
-        facets = [self._build_question_facet(question, reader) for question in self.questions]
+        facets = []
+        for question in self.questions:
+            facet = self._build_question_facet(question, reader)
+            facets.append(hide_values(facet) if question.key in self.ethnic_keys else facet)
+
         if not self.is_free:
             outcomes = {
                 Attempt.Outcome.REACHED.value: _("已联系"),
@@ -187,7 +194,9 @@ class TableQuery:
     def _search_match(self) -> Q:
         """The rows that have each searched word in some visible column, or the whole text as their address."""
         text = self.form.cleaned_data["q"]
-        questions = [question for question in self.questions if not question.hidden]
+        questions = [
+            question for question in self.questions if not question.hidden and question.key not in self.ethnic_keys
+        ]
         answer_keys = [question.key for question in questions if question.fact not in self.facts]
         other_keys = {NAME, DOOR, *(question.key for question in questions)} - set(answer_keys)
         words = text.split(maxsplit=_MOST_WORDS - 1)
@@ -265,7 +274,9 @@ class TableQuery:
 
     def find_first_question(self, *kinds: str) -> RoundQuestion | None:
         """Return the first visible column of some types whose values stay in the table."""
-        questions = (question for question in self.questions if question.kind in kinds)
+        questions = (
+            question for question in self.questions if question.kind in kinds and question.key not in self.ethnic_keys
+        )
         return next((question for question in questions if not question.hidden and not question.fact), None)
 
     def order_stops(self) -> QuerySet[Stop]:

@@ -20,6 +20,7 @@ from mulin.core.places.models import Place
 from mulin.core.refusals import Refusal, require
 
 MOST_QUESTIONS = 200  # on one page
+_LONGEST_PASTE = 6_000_000  # more than a request holds, so that a text which the browser cut short is never imported
 
 
 class SourceForm(forms.Form):
@@ -30,6 +31,7 @@ class SourceForm(forms.Form):
         label=gettext_lazy("或粘贴内容"),
         help_text=gettext_lazy("可连同列名从 Excel 复制，也可粘贴每行一人的名单。"),
         required=False,
+        max_length=_LONGEST_PASTE,
         strip=False,  # a leading tab is an empty cell
         widget=forms.Textarea(attrs={"rows": 6}),
     )
@@ -46,6 +48,15 @@ class SourceForm(forms.Form):
             return ImportSource(file.name, spreadsheet.convert_to_spreadsheet(file.read(spreadsheet.MOST_BYTES + 1)))
         except spreadsheet.BadTable as error:
             raise Refusal(str(error)) from error
+
+
+class UndoForm(forms.Form):
+    """The update that the page offered to take back, so that a second press does not take the one before it."""
+
+    updated_at = forms.CharField(max_length=40, widget=forms.HiddenInput)
+
+    def clean_updated_at(self) -> object:
+        return forms.DateTimeField().clean(self.cleaned_data["updated_at"])
 
 
 def _build_who_field(label: str, row: ListedRow) -> forms.ChoiceField:

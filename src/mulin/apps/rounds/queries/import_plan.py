@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date
@@ -27,6 +28,7 @@ from mulin.core.gate import Viewer
 from mulin.core.parsing.phones import extract_phone_digits
 from mulin.core.people.matching.mention import Mention
 from mulin.core.people.matching.resolver import Scope
+from mulin.core.people.rules.phone import mask_phone
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key
 from mulin.core.questions import TEXT
@@ -37,6 +39,7 @@ from mulin.core.spreadsheet.import_field import ImportField
 _DOOR_FIELD = ImportField(roles.DOOR, "", (), numbered=True)
 _ROWS_PER_REPEAT = 10  # with more repeats, a list is a log and not a list of people
 _MOST_LINES_NAMED = 20
+_PHONE_DIGITS = re.compile(r"\d(?:[\s-]?\d){6,}")
 
 
 class CellChange(NamedTuple):
@@ -78,6 +81,18 @@ def _join_address(parts: Sequence[str]) -> str:
     for part in filter(None, parts):
         address += f"-{part}" if address[-1:].isdecimal() else part
     return address
+
+
+def _compare_phone(row: ListedRow, cell: SheetCell) -> SheetCell:
+    """Return a resident's telephone masked if the roll has another; an unmatched line has no other, and keeps it."""
+    if row.match is None:
+        return cell
+
+    phone = row.match.record.phone
+    has_remark = any(map(str.isalpha, cell.text))
+    if phone and not has_remark and extract_phone_digits(phone) == extract_phone_digits(cell.text):
+        return EMPTY
+    return cell._replace(text=_PHONE_DIGITS.sub(lambda digits: mask_phone(digits[0]), cell.text))
 
 
 class ImportPlan:
@@ -222,15 +237,6 @@ class ImportPlan:
         label = f"{column.heading}（原表）" if self.shows_roll_phone(column) else column.heading
         return RoundQuestion(f"c{column.index + 1}", kind, label, list_options(kind, column.cells), optional=True)
 
-    def _blank_known_phones(self, cells: Sequence[SheetCell]) -> list[SheetCell]:
-        differing_cells = []
-        for row, cell in zip(self.new_rows.values(), cells, strict=True):
-            phone = row.match.record.phone if row.match else ""
-            has_remark = any(map(str.isalpha, cell.text))
-            is_known = phone and not has_remark and extract_phone_digits(phone) == extract_phone_digits(cell.text)
-            differing_cells.append(EMPTY if is_known else cell)
-        return differing_cells
-
     def _link_residents(self, column: FileColumn, content: ColumnValues) -> dict[int, int | None]:
         if column.role == roles.NAME and self.target == Round.Target.FREE:
             rows = enumerate(self._answered_rows)
@@ -252,7 +258,9 @@ class ImportPlan:
             if question is None:
                 continue
 
-            cells = self._blank_known_phones(column.cells) if self.shows_roll_phone(column) else column.cells
+            cells = column.cells
+            if self.shows_roll_phone(column):
+                cells = list(map(_compare_phone, self.new_rows.values(), cells))
             content = read_column(question, cells, self.line_numbers)
             person_ids = self._link_residents(column, content) if question.kind == PERSON else {}
             if any(content.values) or not self.shows_roll_phone(column):

@@ -13,6 +13,7 @@ from django.utils import timezone
 from django.utils.translation import gettext_noop
 
 from mulin.apps.rounds.models import Answer, Attempt, Round, Stop
+from mulin.apps.rounds.rules.imported_cells import MOST_ROWS
 from mulin.apps.rounds.rules.progress import StopProgress
 from mulin.core import gate
 from mulin.core.dates import to_local_date
@@ -28,7 +29,7 @@ from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
 
 PURPOSE = gettext_noop("上门走访和日常服务")
-MOST_STOPS = 5000  # of one table
+MOST_STOPS = MOST_ROWS
 SETTLED = (Stop.Outcome.REACHED, Stop.Outcome.SKIPPED)
 RELATED = ("round", "person__place", "place", "noted_place", "household", "hand_out")
 STAYING = ("", Stop.Change.JOINED, Stop.Change.MOVED)
@@ -214,3 +215,10 @@ def log_round_access(people: Iterable[Person], viewer: Viewer, now: datetime) ->
     """Log that the viewer is shown these people as targets of a round."""
     subjects = {person.uuid for person in people}
     log_person_access(subjects, field="dealings", purpose=PURPOSE, viewer=viewer, now=now)
+
+
+def log_row_access(stops: Sequence[Stop], viewer: Viewer, now: datetime) -> None:
+    """Log that the viewer is shown some rows, for the residents whom they are about and whom their cells name."""
+    people = [person for stop_people in load_people_at_stops(stops).values() for person in stop_people]
+    people += Person.objects.filter(pk__in=Answer.objects.filter(shown_in__in=stops).values("person"))
+    log_round_access(people, viewer, now)

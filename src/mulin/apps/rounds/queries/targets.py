@@ -15,6 +15,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.models import ROUND_PERMISSION, Round, Stop
 from mulin.apps.rounds.queries.stops import STAYING
+from mulin.apps.rounds.rules.questions import RoundQuestion
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.facts import Selection, SelectionResult
@@ -76,6 +77,12 @@ class TargetList:
 def require_no_ethnic_group(*texts: str) -> None:
     """Refuse words that single out an ethnic group."""
     require(not any(map(_ETHNIC_GROUP.search, texts)), _("登记表不得按民族筛选对象。"))
+
+
+def tells_ethnic_group(question: RoundQuestion) -> bool:
+    """Return whether a column says which ethnic group somebody belongs to, as a superior's form may ask."""
+    has_group_option = any(option.removeprefix("少数") in {"民族", *ETHNICITIES} for option in question.options)
+    return question.fact == "ethnicity" or has_group_option or bool(_ETHNIC_GROUP.search(question.label))
 
 
 def require_permitted_selection(selection: Selection) -> None:

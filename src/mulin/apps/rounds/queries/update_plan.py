@@ -6,13 +6,13 @@ import hashlib
 from collections import defaultdict
 from collections.abc import Hashable, Mapping, Sequence
 from dataclasses import replace
-from datetime import date
+from datetime import date, datetime
 from functools import cached_property
 from typing import Any
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.models import Answer, Round, Stop
+from mulin.apps.rounds.models import Answer, Attempt, Round, Stop
 from mulin.apps.rounds.policies import RESULTS
 from mulin.apps.rounds.queries import import_roles as roles
 from mulin.apps.rounds.queries.import_plan import CellChange, ImportPlan, RowChange
@@ -40,6 +40,12 @@ def load_cell_values(round_: Round) -> defaultdict[int | None, dict[str, str]]:
     ):
         values[stop_id][key] = value
     return values
+
+
+def find_last_update_time(round_: Round) -> datetime | None:
+    """Return when a file last wrote cells into a table, not counting the one from which it was made."""
+    attempts = Attempt.objects.filter(Attempt.IMPORTED, stop__round=round_, at__gt=round_.made_at)
+    return attempts.order_by("-at").values_list("at", flat=True).first()
 
 
 def get_target_key(row: Stop | Target) -> tuple[int | None, ...]:

@@ -94,12 +94,23 @@ class StopProgress:
         return any(answer.calls_for_help for answer in self.list_answers(attempt))
 
     @property
+    def _is_merely_listed(self) -> bool:
+        """Whether a target has only cells from a file, and no column by which those could complete it."""
+        reached_attempts = [attempt for attempt in self.attempts if attempt.outcome == Attempt.Outcome.REACHED]
+        is_only_imported = all(attempt.is_imported for attempt in reached_attempts)
+        return is_only_imported and not self.stop.is_free and not self._deciding_keys
+
+    @property
+    def _deciding_keys(self) -> set[str]:
+        return {question.key for question in self.stop.round.questions if question.unfinished or not question.optional}
+
+    @property
     def outcome(self) -> str:
         """How far the work at the stop has come."""
         outcomes = {attempt.outcome for attempt in self.attempts}
         was_reached = Attempt.Outcome.REACHED in outcomes
 
-        if was_reached and self.is_complete:
+        if was_reached and self.is_complete and not self._is_merely_listed:
             return Stop.Outcome.REACHED
         if Attempt.Outcome.SKIPPED in outcomes:
             return Stop.Outcome.SKIPPED
@@ -129,8 +140,7 @@ class StopProgress:
         return attempt.outcome == Attempt.Outcome.SKIPPED
 
     def _was_completed_in_turn(self) -> bool:
-        questions = self.stop.round.questions
-        deciding_keys = {question.key for question in questions if question.unfinished or not question.optional}
+        deciding_keys = self._deciding_keys
         deciding_answers = (answer for key, answer in self.latest_answers.items() if key in deciding_keys)
         return self.is_complete and any(self._is_in_turn(answer.at) for answer in deciding_answers)
 
