@@ -151,6 +151,10 @@ def test_a_log_names_residents_and_is_corrected_or_continued(street: NewStreet) 
     assert read_rows() == ["桂花社区|贺敏|2026-10-01|1", "桂花社区|贺敏|2026-11-01|3", "桂花社区|贺敏|2026-11-01|4"]
     assert Answer.objects.filter(person=street.people["贺敏"]).count() == 3
 
+    table.stops.all().delete()
+    assert "请至少指定一列" in upload(street, "物品,数量\n大米,2", table).send(do="store").text
+    assert read_rows() == []
+
 
 def test_she_chooses_among_sheets(street: NewStreet) -> None:
     workbook = Workbook()

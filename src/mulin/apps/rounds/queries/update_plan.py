@@ -288,7 +288,8 @@ class UpdatePlan(ImportPlan):
         problems = super().list_problems()
         if len(set(self.shared_questions)) < len(self.shared_questions):
             problems.append(_("本表的每一列只能对应文件中的一列。"))
-        if self.target == Round.Target.FREE and self.stops and not self.shared_questions:
+        needs_shared_column = self.stops or not self.new_questions
+        if self.target == Round.Target.FREE and needs_shared_column and not self.shared_questions:
             problems.append(_("请至少指定一列对应本表已有的列。"))
         return problems
 
