@@ -213,9 +213,13 @@ class Walk:
             round_ids = self._everybodys_open_stops.values_list("round", flat=True).distinct()
             stops = stops.filter(round__in=list(round_ids))
 
-        if self.scope == MINE:
-            return self._load_doors(stops.filter(pk__in=list_own_stop_ids(stops, self.viewer, timezone.now())))
-        return self._load_doors(self._filter_by_grid(stops))
+        if self.query.get("grid", "") not in {"", MINE}:
+            return self._load_doors(self._filter_by_grid(stops))
+
+        own_stops = stops.filter(pk__in=list_own_stop_ids(stops, self.viewer, timezone.now()))
+        # The open ones are among these, so `scope` need not look up the handlers again.
+        self._own_open_stop_ids = list(own_stops.filter(self._is_open).values_list("pk", flat=True))
+        return self._load_doors(own_stops if self.scope == MINE else stops)
 
     def list_open_doors(self) -> list[Door]:
         """Return the doors that are still to be visited."""
