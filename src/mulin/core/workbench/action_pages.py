@@ -98,7 +98,8 @@ def serve_action(request: HttpRequest, subject: ActionSubject, action: Action, n
         return redirection
 
     response = render_action(request, subject, action, name, form)
-    response.status_code = get_form_status_code(request)
+    if form.errors:  # a button that only adds fields to the form refuses nothing
+        response.status_code = get_form_status_code(request)
     return response
 
 
