@@ -135,7 +135,9 @@ def windows(browser: Browser) -> Iterator[Callable[..., Page]]:
         # The window may still show the page on which an election's ballots are counted. That page polls the server, and
         # reloads itself once its cookie is cleared below, which would abort the test's next `goto`.
         if "/count/" in page.url:
-            page.goto("about:blank")
+            page.close()
+            page = context.new_page()
+            open_windows[size, script] = context, page
 
         context.clear_cookies()
         all_cookies = {"size": size, **(cookies or {})}
