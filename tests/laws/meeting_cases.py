@@ -29,6 +29,7 @@ from mulin.core.places.models import Place
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal
 from tests.core.meetings.procedures import START, build_meeting_state
+from tests.core.street_setup import build
 
 DAY = START.date()  # a Tuesday, weeks away from any holiday
 
@@ -95,7 +96,8 @@ def speeches_each(count, procedure):
 
 def least_age(age, procedure):
     """Return whether somebody who reaches this age in the year of the meeting may vote."""
-    voter = Person(pk=1, birth_year=DAY.year - age)
+    home = Place.objects.first() or build().gh
+    voter = Person.objects.create(name="王桂芳", place=home, birth_year=DAY.year - age, added_at=START)
     anywhere = ""  # every address lies within this path
     try:
         # `of_age` only confirms that this year's birthday has passed. Somebody born a year too late is still refused.

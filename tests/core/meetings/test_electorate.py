@@ -40,9 +40,11 @@ def test_adults_and_their_doors_are_counted_until_the_day_they_leave():
 
 def test_voter_must_be_eighteen_and_not_have_left():
     """`TODAY` is 24 November 2026. `of_age` says that somebody has checked that this year's birthday has passed."""
+    person = add_person(name="王桂芳", place=build().gh, by=SYSTEM, now=NOW)
 
     def get_refusal_type(born, left_on=None, *, of_age=False):
-        person = Person(pk=1, birth_year=born, left_on=left_on, place_path="BG/GH/")
+        person.birth_year = born
+        person.left_on = left_on
         try:
             require_eligible_voter(person, path="BG/GH/", age=18, day=TODAY, of_age=of_age)
         except (AgeUnclear, NoVote) as refusal:
