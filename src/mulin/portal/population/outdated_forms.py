@@ -43,7 +43,8 @@ def _describe_figure(figure: OutdatedFigure, population: Population, shown: Bala
     placeholders["figure"] = " ".join([whom, _("、").join(str(term.label) for term in figure.terms)]).strip()
     text = _("%(day)s下载的《%(title)s》中，“%(figure)s”填的是 %(filled)s 人，现为 %(now)s 人。") % placeholders
     if figure.balance.lacks_erased and figure.number < figure.filled_number:
-        return f"{text} {_('如差额来自此后删除的档案或标签，原数字无误，无需更新。')}"
+        advice = _("如差额来自此后删除的档案或标签，原数字无误，无需更新。")
+        return f"{text} {advice}"
     return text
 
 
