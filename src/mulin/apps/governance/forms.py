@@ -52,6 +52,7 @@ class DemandForm(SignForm, TokenForm):
     body = forms.ChoiceField(
         label=_("会议类别"), choices=Demand.Body.choices, initial="assembly", widget=forms.RadioSelect
     )
+    on = ActDayField(label=_("发起日期"))
 
     def __init__(self, *args: Any, place: Place, worker: bool, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -63,10 +64,10 @@ class DemandForm(SignForm, TokenForm):
             required=False,
             empty_label=_("非业主大会"),
         )
-        if worker:
-            self.fields["on"] = ActDayField(label=_("发起日期"))
-        else:
+        self.order_fields([name for name in self.fields if name != "on"])  # the day comes last
+        if not worker:
             del self.fields["who"]
+            del self.fields["on"]
 
 
 class ReasonForm(forms.Form):
