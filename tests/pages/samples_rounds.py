@@ -52,6 +52,12 @@ def name_round(kind: str) -> dict[str, Any]:
     return {"uuid": get_or_create_round(kind).uuid}
 
 
+def name_changed_round() -> dict[str, Any]:
+    round_ = get_or_create_round("welfare")
+    round_.stops.filter(person__name="李志强").update(change="joined", changed_at=timezone.now())
+    return {"uuid": round_.uuid}
+
+
 def name_stop() -> dict[str, Any]:
     """Give 王桂芳 an open stop in each of two rounds, and return the URL kwargs of that in the welfare round."""
     get_or_create_round("check")
@@ -105,6 +111,7 @@ page("rounds:column", partial(name_round, "welfare"), query="?key=heating", sign
 page("rounds:row", partial(name_round, "welfare"), sign_in=as_worker, desk=True)
 page("rounds:round", partial(name_round, "welfare"), query="?do=print", sign_in=as_worker)
 page("rounds:round", partial(name_round, "welfare"), query="?column=well", sign_in=as_worker, desk=True)
+page("rounds:round", name_changed_round, query="?changes=1", sign_in=as_worker, desk=True)
 page("rounds:list", sign_in=as_worker, desk=True)
 page("rounds:import", sign_in=as_worker, desk=True)
 page("rounds:doors", create_stops, sign_in=as_worker, desk=True)

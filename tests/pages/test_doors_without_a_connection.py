@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from datetime import timedelta
 from pathlib import Path
 from typing import Any
 from urllib.parse import quote
@@ -19,6 +20,7 @@ from mulin.apps.rounds.rules.kinds import TEMPLATES
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.people import actions as people
+from mulin.core.people.actions.absences import record_time_away
 from mulin.core.people.models import ContactRecord, Person
 from mulin.core.places.actions import get_or_create_door
 from mulin.core.places.models import Place
@@ -98,11 +100,15 @@ def test_two_phones_return_in_either_order_after_a_death_and_a_merge(
     phones: list[Phone], order: tuple[int, int]
 ) -> None:
     start_round("welfare")
+    now = timezone.now()
+    last_day = to_local_date(now) + timedelta(days=2)
+    record_time_away(person=Person.objects.get(name="周德明"), ends_on=last_day, by=SYSTEM, now=now)
     logins = ("gh-worker", "gh-colleague")
     first, second = (go_into_stairwell(phone, login) for phone, login in zip(phones, logins, strict=True))
 
     # Offline, the first phone answers 701 to 703; the second answers 702 and 704, and finds nobody at 703.
     first.click(".walk a:has-text('701')")
+    first.wait_for_selector(".knock .note:has-text('已登记外出或住院')")
     for number in ("701", "702", "703"):
         answer_door(first, number, "还好", "正常")
     first.wait_for_selector("[data-door-outbox]:has-text('703')")

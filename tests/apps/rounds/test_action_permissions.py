@@ -168,6 +168,8 @@ def test_importing(s: Scene) -> None:
         columns.update_column: WORKER,
         columns.set_column_hidden: WORKER,
         columns.delete_column: WORKER,
+        columns.restore_column: WORKER,
+        columns.wipe_column: WORKER,
         row_editing.add_row: WORKER,
         row_editing.update_row: WORKER,
         row_editing.set_row_deleted: WORKER,
@@ -185,7 +187,10 @@ def test_editing_columns_and_rows(s: Scene) -> None:
     do(row_editing.add_row, round_=round_, target=Target(round_.place_path, typed_name="路人"), answers={})
     do(row_editing.update_row, stop=stop, answers={"remark": AnswerInput("都好")})
     do(row_editing.set_row_deleted, stop=stop, deleted=True)
-    do(columns.delete_column, round_=round_, key="remark", with_cells=True)
+    for action in (columns.restore_column, columns.wipe_column):
+        do(columns.delete_column, round_=round_, key="remark")
+        (key,) = Round.objects.get(pk=round_.pk).deleted_columns
+        do(action, round_=round_, key=key)
 
 
 @who_may(

@@ -11,7 +11,7 @@ from django.utils import timezone
 
 from mulin.apps.rounds.actions.answers import AnswerInput
 from mulin.apps.rounds.actions.attempts import DoorVisit, StopInput, VisitTime, record_door_visit
-from mulin.apps.rounds.actions.columns import ColumnChange, update_column
+from mulin.apps.rounds.actions.columns import ColumnChange, add_column, delete_column, restore_column, update_column
 from mulin.apps.rounds.actions.replies import confirm_reply, receive_reply
 from mulin.apps.rounds.actions.row_editing import add_row, update_row
 from mulin.apps.rounds.models import Answer, Photo, Reply, Round, Stop
@@ -74,6 +74,10 @@ def record_visit(worker: dict[str, Any], answers: dict[str, AnswerInput]) -> str
 def read_cells() -> dict[str, str]:
     """Return the cells of the newest row."""
     return dict(Stop.objects.latest("pk").cells.values_list("question", "value"))
+
+
+def read_copy(name: str) -> str:
+    return str(collect_personal_data(get_person(name)))
 
 
 def count_alarms() -> int:
@@ -153,10 +157,78 @@ def test_a_used_option_asks_where_its_rows_go(street: NewStreet, worker: dict[st
     record_visit(worker, build_answers(gas="正常"))  # from a phone that still has the earlier options
     assert read_cells() == {"gas": "待复查"}
 
-    deletion = editor.follow("删除此列")
-    assert deletion.send().status == 422
-    deletion.submit(with_cells="on")
+    editor.follow("删除此列").submit(with_cells="on")
+    assert (Round.objects.get().deleted_columns, Answer.objects.count()) == ({}, 0)
     assert (Round.objects.get().questions, read_cells()) == ([REMARK], {})
+
+
+@pytest.mark.both_databases
+def test_a_deleted_column_is_restored_with_its_cells_or_wiped(street: NewStreet, worker: dict[str, Any]) -> None:
+    table = create_table(GAS, REMARK)
+    update_row(stop=get_stop("高立群"), answers=build_answers(gas="软管老化"), **worker)
+
+    page = street.open(f"/desk/rounds/{table.uuid}/column/?key=gas&do=delete", "worker").submit()
+    assert "软管老化" not in page.text + open_stop_door(street, "高立群").text
+    assert (read_cells(), get_stop("高立群").outcome) == ({}, "")
+    assert "燃气情况：软管老化" in read_copy("高立群")
+
+    form = page.follow("恢复已删除的列")
+    form.submit(**form.choose("燃气情况（已填 1 行）"))
+    assert Round.objects.get().questions == [GAS, REMARK]
+    assert (read_cells(), get_stop("高立群").outcome, Voice.objects.count()) == ({"gas": "软管老化"}, "reached", 1)
+
+    delete_column(round_=table, key="gas", **worker)
+    Round.objects.update(closed_at=NOW)
+    form = page.follow("彻底删除列")
+    form.submit(**form.choose("燃气情况（已填 1 行）"))
+    assert (Round.objects.get().deleted_columns, Answer.objects.count()) == ({}, 0)
+
+
+def test_a_later_column_does_not_inherit_deleted_cells(worker: dict[str, Any]) -> None:
+    table = create_table(REMARK)
+    record_visit(worker, build_answers(remark="先填的"))
+    delete_column(round_=table, key="remark", **worker)
+    add_column(round_=table, change=ColumnChange(REMARK), **worker)
+    record_visit(worker, build_answers(remark="后填的"))
+    (key,) = Round.objects.get().deleted_columns
+
+    with pytest.raises(Refusal, match="请先将其改名"):
+        restore_column(round_=table, key=key, **worker)
+    update_column(round_=table, change=ColumnChange(replace(REMARK, label="备注")), **worker)
+    restore_column(round_=table, key=key, **worker)
+
+    assert [read_cells()[question.key] for question in Round.objects.get().questions] == ["先填的", "后填的"]
+    with pytest.raises(Refusal, match="已被处理"):
+        restore_column(round_=table, key=key, **worker)
+
+
+def test_only_the_office_restores_a_column_that_it_gave_out(street: NewStreet, worker: dict[str, Any]) -> None:
+    office = build_login_viewer(street.logins["office"], today=NOW.date())
+    table = create_table(REMARK)
+    Round.objects.filter(pk=create_table(REMARK, target="free").pk).update(place_path="BG/QT/")
+    Round.objects.update(series=table.uuid)
+    table.refresh_from_db()
+    delete_column(round_=table, key="remark", by=office, now=NOW)
+    (key,) = Round.objects.get(pk=table.pk).deleted_columns
+
+    with pytest.raises(Refusal, match="只能由街道"):
+        restore_column(round_=table, key=key, **worker)
+    restore_column(round_=table, key=key, by=office, now=NOW)
+
+    assert [round_.questions for round_ in Round.objects.all()] == [[REMARK], [REMARK]]
+
+
+def test_deleted_columns_of_a_free_row_are_copied_and_erased(worker: dict[str, Any]) -> None:
+    table = create_table(REMARK, WHO, COUNT, target="free")
+    stop = table.stops.create(place=get_person("高立群").place)
+    update_row(stop=stop, answers=build_answers(remark="居住证明", who="贺敏", count="2"), **worker)
+    for key in ("remark", "who"):
+        delete_column(round_=table, key=key, **worker)
+    assert "事由：居住证明" in read_copy("贺敏")
+
+    erase_person(person=get_person("贺敏"), by=SYSTEM, now=timezone.now())
+
+    assert set(Answer.objects.values_list("value", "person")) == {("某人", None), ("2", None)}
 
 
 def test_new_columns_are_asked_at_the_door_unless_they_are_computed(street: NewStreet) -> None:

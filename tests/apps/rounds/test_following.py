@@ -5,16 +5,19 @@ It is 28 December 2026. 高立群, 贺敏 and 段建军 live alone at 3幢101, 1
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import date, timedelta
 from importlib import import_module
 
 import pytest
 from django.apps import apps
+from django.db import connection
 from django.utils import timezone
 
 from mulin.apps.rounds.actions import following
 from mulin.apps.rounds.actions.answers import AnswerInput
 from mulin.apps.rounds.actions.attempts import DoorVisit, StopInput, VisitTime, record_door_visit, record_stop_outcomes
+from mulin.apps.rounds.actions.columns import ColumnChange, update_column
 from mulin.apps.rounds.actions.rounds import add_stop, set_round_closed
 from mulin.apps.rounds.desk.row_changes import describe_row_changes
 from mulin.apps.rounds.models import Round
@@ -31,7 +34,7 @@ from mulin.core.people.journal.announcing import gather_edits
 from mulin.core.people.models import Change, ContactRecord, Mark, Person
 from mulin.core.places.actions import get_or_create_door
 from mulin.core.refusals import Refusal
-from tests.apps.rounds.running_tables import KEEPER, act_now, create_table, list_counted_rows, type_payment
+from tests.apps.rounds.running_tables import KEEPER, PAID, act_now, create_table, list_counted_rows, type_payment
 from tests.contact_pages import add_resident, mark_as_alone
 from tests.new_street import NOW, NewStreet, street
 from tests.roll_pages import add_neighbouring_community, get_person
@@ -70,6 +73,43 @@ def test_newcomers_join_and_who_has_left_is_kept_apart(street: NewStreet, table:
 
     undo_departure(person=get_person("贺敏"), **act_now())
     assert list_counted_rows(table) == ["高立群", "贺敏", "程嘉敏"]
+
+
+def test_who_left_after_a_hand_out_is_counted_apart(street: NewStreet, table: Round) -> None:
+    Round.objects.update(selection=None)
+    for name in ("高立群", "段建军"):
+        type_payment(get_stop(name), "已缴费")
+    update_column(round_=table, change=ColumnChange(replace(PAID, receipts=("已缴费",))), **act_now())
+
+    record_departure(person=get_person("贺敏"), died=True, **act_now())
+    move_out(street, "段建军")
+
+    page = street.open(f"/desk/rounds/{table.uuid}/", "worker")
+    assert list_counted_rows(table) == ["高立群"]
+    assert "全表另有 1 人已领取" in page.text
+    assert "全表另有 1 人已领取" in page.open(f"{page.url}?do=print").text
+    assert "“医保催缴”2人" in street.open("/desk/worklog/summary/?place=BG/GH/", "office").text
+
+    _heading, line = page.client.get(f"{page.follow('查看和导出').url}&save=csv").getvalue().decode().splitlines()
+    assert line == "段建军,3幢103,已迁出,不再计入,2026-12-28,缴费情况：已缴费"
+
+    set_round_closed(round_=table, closed=True, **act_now())
+    assert list_counted_rows(table) == ["高立群"]
+
+
+def test_a_table_that_ended_before_the_upgrade_keeps_its_counts_until_reopened(table: Round) -> None:
+    type_payment(get_stop("贺敏"), "已缴费")
+    table.stops.exclude(person__name="高立群").update(change="left")
+    Person.objects.filter(name__in=["贺敏", "段建军"]).update(left_on=NOW.date())
+    Round.objects.update(selection=None, closed_at=NOW)
+
+    import_module("mulin.apps.rounds.migrations.0013_ways_back").keep_earlier_counts(apps, connection.schema_editor())
+    following.follow_due_tables(now=NOW)
+    assert list_counted_rows(table) == ["高立群", "贺敏"]
+
+    set_round_closed(round_=table, closed=False, **act_now())
+    following.follow_due_tables(now=NOW)
+    assert list_counted_rows(table) == ["高立群"]
 
 
 def test_who_stops_meeting_the_rule_stays_with_an_answer_or_if_added_by_hand(table: Round) -> None:

@@ -18,6 +18,8 @@ from mulin.apps.rounds.desk.hand_outs import redirect_to_walk
 from mulin.apps.rounds.models import Round
 from mulin.apps.rounds.rules.chosen_rows import ChosenRows, parse_chosen_rows
 from mulin.apps.rounds.rules.questions import RoundQuestion
+from mulin.apps.rounds.tasks import list_stop_task_hashes
+from mulin.core.access.models import TakenTask
 from mulin.core.people.history import list_person_history
 from mulin.core.people.models import ContactRecord
 from mulin.core.records.tasks import list_open_tasks
@@ -81,6 +83,18 @@ def test_a_round_keeps_the_handlers_and_is_taken_back_once(street: NewStreet, ta
     assert list_waiting_doors() == [("101", 30), ("102", 31), ("103", 31)]
     with pytest.raises(Refusal, match="已被处理"):
         withdraw_hand_out(round_=table, number=3, **act_now())
+
+
+def test_taking_a_round_back_restores_assignments_but_keeps_later_ones(street: NewStreet, table: Round) -> None:
+    marks = list_stop_task_hashes(table.stops.order_by("pk"), NOW)
+    for mark in marks[:2]:
+        TakenTask.objects.create(mark=mark, login=street.logins["colleague"], at=NOW)
+    hand_out(table, "visit", "高立群", "贺敏", handler=f"login:{street.logins['worker'].uuid}")
+    TakenTask.objects.create(mark=marks[1], login=street.logins["worker"], at=NOW)
+
+    withdraw_hand_out(round_=table, number=2, **act_now())
+
+    assert list_walk(street, "colleague") == ["101"]
 
 
 def test_an_earlier_visit_that_is_typed_late_does_not_end_the_new_round(table: Round) -> None:

@@ -8,6 +8,7 @@ from __future__ import annotations
 from datetime import date, timedelta
 
 import pytest
+from django.urls import reverse
 from django.utils import timezone
 
 from mulin.apps.care.actions.follow_up_outcomes import report_resident_in_hospital
@@ -45,6 +46,19 @@ def test_a_stay_in_hospital_is_known_until_its_last_day(street: NewStreet, table
 
     assert "高立群 住院，至12月30日" in open_stop_door(street, "高立群").text
     assert [knock(days_later=2), knock(days_later=3)] == [0, 1]
+
+
+def test_a_phone_keeps_each_absence_once_and_without_a_name(street: NewStreet, table: Round) -> None:
+    create_table("households", "")
+    for name in ("高立群", "程嘉敏"):
+        record_time_away(person=get_person(name), ends_on=date(2026, 12, 30), **act_now())
+
+    pack = open_stop_door(street, "高立群").client.get(reverse("rounds:pack")).json()
+
+    assert [(door["label"], note) for door in pack["doors"] for note in door["absences"]] == [
+        ("3幢101", "走访对象已登记外出或住院：12月28日至12月30日"),
+        ("3幢201", "一位住户已登记外出或住院：12月28日至12月30日"),
+    ]
 
 
 def test_a_mistaken_absence_is_taken_back_and_the_alarm_raised(street: NewStreet, table: Round) -> None:

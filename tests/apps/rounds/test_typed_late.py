@@ -96,7 +96,8 @@ def test_answers_typed_five_weeks_late_give_the_same_figures(
     if is_typed_late:
         type_december()
 
-    assert "已完成 4 未完成 0" in street.open(check_url, "worker").text
+    assert "已完成 2 未完成 0" in street.open(check_url, "worker").text
+    assert "已完成 4 未完成 0" in street.open(f"{check_url}?day=2026-12-28", "worker").text
     summary = street.open("/desk/worklog/summary/?period=last_year&place=BG/GH/", "office")
     assert set(re.findall(r"入户走访\d+户次", summary.text)) == {"入户走访3户次"}
     assert sorted(ContactRecord.objects.values_list("person__name", "place__code", "channel", "at__date")) == [

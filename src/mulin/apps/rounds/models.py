@@ -10,6 +10,7 @@ from django.db import models
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
+from mulin.apps.rounds.rules.deleted_columns import DELETED_PREFIX, DeletedColumn, load_deleted_columns
 from mulin.apps.rounds.rules.questions import RoundQuestion, load_questions, translate_wording
 from mulin.core.db.choices import CurrentChoices
 from mulin.core.people.models import ContactRecord
@@ -77,6 +78,7 @@ class Round(models.Model):
     selection = models.TextField(null=True, blank=True)  # noqa: DJ001 - "" selects everybody
     areas = models.TextField(blank=True, default="", db_default="")
     stored_questions = models.TextField(default="[]", db_default="[]")
+    stored_deleted_columns = models.TextField(_("已删除的列"), default="[]", db_default="[]")
     purpose = models.CharField(max_length=60, blank=True, default="", db_default="")
     keep_months = models.PositiveSmallIntegerField(default=24, db_default=24)
     keep_until = models.DateField(null=True, blank=True)
@@ -102,6 +104,11 @@ class Round(models.Model):
     def questions(self) -> list[RoundQuestion]:
         """The round's questions, in order."""
         return load_questions(self.stored_questions)
+
+    @cached_property
+    def deleted_columns(self) -> dict[str, DeletedColumn]:
+        """The columns that can be restored, by the key that their answers have now."""
+        return {column.question.key: column for column in load_deleted_columns(self.stored_deleted_columns)}
 
     @property
     def purpose_text(self) -> str:
@@ -157,6 +164,7 @@ class HandOut(models.Model):
     """The terms on which some rows of a table are contacted again (再催一轮); without `handler` the table's applies.
 
     One press makes a hand-out of the same `number` for each `previous` one that its rows had, so it can be taken back.
+    `former_claims` is the JSON of the claims and assignments (指派) that its handler replaced.
     """
 
     round = models.ForeignKey(Round, models.CASCADE, related_name="hand_outs", verbose_name=_("登记表"))
@@ -166,6 +174,7 @@ class HandOut(models.Model):
     )
     way = models.CharField(_("方式"), max_length=5, choices=CurrentChoices(Round.Way))
     handler = models.CharField(max_length=60, blank=True)
+    former_claims = models.TextField(_("原指派"), default="[]", db_default="[]")
     due_on = models.DateField()
     made_at = models.DateTimeField()
     made_by = models.CharField(max_length=60)
@@ -183,6 +192,7 @@ class Stop(models.Model):
     `outcome` says whether the row is complete, and `turn_outcome` what came of contacting it since it was last handed
     out. `change` is the last thing that the roll did to the row (`actions.following`). A row with `matched_at` is there
     because of the table's rule. A household that has moved has its first door as `noted_place`.
+    `counts_after_leaving` keeps the figures of the tables that ended under an earlier version.
     """
 
     class Outcome(models.TextChoices):
@@ -205,7 +215,7 @@ class Stop(models.Model):
         UNFIT = "unfit", _("不再符合条件")
 
     # An empty row that a rule brought does not keep a mistaken record from being deleted (`records.references`).
-    derived_when = models.Q(matched_at__isnull=False, outcome="", replies=None)
+    derived_when = models.Q(matched_at__isnull=False, outcome="", attempts=None, replies=None)
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     round = models.ForeignKey(Round, on_delete=models.CASCADE, related_name="stops")
@@ -223,6 +233,7 @@ class Stop(models.Model):
         _("名单变动"), max_length=8, choices=CurrentChoices(Change), blank=True, default="", db_default=""
     )
     changed_at = models.DateTimeField(_("变动时间"), null=True, blank=True)
+    counts_after_leaving = models.BooleanField(_("离开后仍计入"), default=False, db_default=False)
     hand_out = models.ForeignKey(
         HandOut, models.SET_NULL, null=True, blank=True, related_name="stops", verbose_name=_("轮次")
     )
@@ -392,6 +403,8 @@ class Answer(models.Model):
     person = models.ForeignKey(
         "people.Person", models.SET_NULL, null=True, blank=True, related_name="+", verbose_name=_("居民")
     )
+
+    IN_DELETED_COLUMN = models.Q(question__startswith=DELETED_PREFIX)
 
     class Meta:
         indexes = [models.Index(fields=["shown_in", "question", "number"], name="answer_in_cell")]

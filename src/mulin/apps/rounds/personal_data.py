@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from copy import copy
 from datetime import datetime
 
-from django.db.models import Q, QuerySet, Value
+from django.db.models import Exists, OuterRef, Q, QuerySet, Value
 from django.db.models.functions import Replace
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
@@ -13,7 +14,7 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.rounds.actions.projection import refresh_stops
 from mulin.apps.rounds.models import Answer, Attempt, Reply, Round, Stop
 from mulin.apps.rounds.queries.roll_values import describe_answers, get_asked_facts
-from mulin.apps.rounds.queries.stops import build_resident_filter, load_progress
+from mulin.apps.rounds.queries.stops import build_resident_filter, load_stored_progress
 from mulin.apps.rounds.retention import select_expired_earlier_rounds, select_expired_rounds
 from mulin.apps.rounds.rules.column_types import PHOTO
 from mulin.core.gate import Viewer
@@ -29,6 +30,13 @@ from mulin.core.records.retention import delete_rows
 REDACTED_NAME = "某人"
 TWO_YEARS = 731
 ROUNDS = DataSection("rounds", gettext_lazy("登记表"), rank=56)
+
+
+def _include_deleted_columns(round_: Round) -> Round:
+    """Return a copy of a table that has its deleted columns too, since their cells are still held."""
+    whole_table = copy(round_)
+    whole_table.questions = [*round_.questions, *(column.question for column in round_.deleted_columns.values())]
+    return whole_table
 
 
 def _join_stops(work: MergeContext) -> None:
@@ -103,13 +111,17 @@ class StopData(PersonalModel[Stop]):
 
     def select(self, person: Person) -> QuerySet[Stop]:
         """Return the person's own stops and lines, and those of their household and door with something noted."""
-        shared_stops = Stop.objects.filter(build_resident_filter(person), person=None).exclude(outcome="")
+        shared_stops = Stop.objects.filter(build_resident_filter(person), person=None)
+        shared_stops = shared_stops.filter(~Q(outcome="") | Exists(Attempt.objects.filter(stop=OuterRef("pk"))))
         return super().select(person) | shared_stops | Stop.objects.filter(pk__in=_list_unmatched_stop_ids(person))
 
     def describe(self, rows: QuerySet[Stop], person: Person) -> Iterator[PersonalDataRow]:
         stops = list(rows.select_related("round"))
+        for stop in stops:
+            stop.round = _include_deleted_columns(stop.round)
+
         facts = get_asked_facts(question for stop in stops for question in stop.round.questions)
-        for progress in load_progress(stops).values():
+        for progress in load_stored_progress(stops).values():
             stop = progress.stop
             answers = describe_answers(stop.round, progress.answers, facts)
             text = " ".join(
@@ -125,11 +137,11 @@ class StopData(PersonalModel[Stop]):
         _redact_name(Answer.objects.filter(at_door, person=None), person)
 
 
-def _select_free_rows_about(person: Person) -> QuerySet[Stop]:
-    """Return the free rows that name a resident and no other, such as the notes of visits to her."""
-    cells = Answer.objects.exclude(shown_in=None).exclude(person=None)
-    rows = Stop.objects.filter(round__target=Round.Target.FREE, pk__in=cells.filter(person=person).values("shown_in"))
-    return rows.exclude(pk__in=cells.exclude(person=person).values("shown_in"))
+def _load_free_rows(answers: QuerySet[Answer]) -> dict[Stop, list[Answer]]:
+    """Return the free rows that some answers belong to, each with its cells, also those in deleted columns."""
+    stops = Stop.objects.filter(round__target=Round.Target.FREE, pk__in=answers.values("attempt__stop"))
+    progresses = load_stored_progress(list(stops.select_related("round"))).values()
+    return {progress.stop: list(progress.latest_answers.values()) for progress in progresses}
 
 
 @ROUNDS.declare
@@ -140,18 +152,24 @@ class NamingCellData(PersonalModel[Answer]):
     links = (Link("person", "a row says what happened, and stays until its table is deleted"),)
 
     def describe(self, rows: QuerySet[Answer], person: Person) -> Iterator[PersonalDataRow]:
-        for answer in rows.select_related("attempt__stop__round").prefetch_related("shown_in__cells"):
-            round_ = answer.attempt.stop.round
+        free_rows = _load_free_rows(rows)
+        for answer in rows.select_related("attempt__stop__round"):
+            round_ = _include_deleted_columns(answer.attempt.stop.round)
             cells = [answer]
-            # Any other row is about its own resident or door.
-            if answer.shown_in and round_.target == Round.Target.FREE:
-                cells = [cell for cell in answer.shown_in.cells.all() if cell.person_id in {None, person.pk}]
+            row_cells = free_rows.get(answer.attempt.stop, [])  # any other row is about its own resident or door
+            if answer in row_cells:
+                cells = [cell for cell in row_cells if cell.person_id in {None, person.pk}]
             text = f"{round_.title} {describe_answers(round_, cells, facts={})}"
             yield PersonalDataRow(answer.at, round_.purpose_text, text, _("登记表"))
 
     def erase(self, rows: QuerySet[Answer], person: Person, by: Viewer, now: datetime) -> None:
-        for stop in _select_free_rows_about(person).select_related("round"):
-            keys = [question.key for question in stop.round.questions if question.kind in {TEXT, PHOTO}]
+        for stop, cells in _load_free_rows(rows).items():
+            names_only_her = {cell.person_id for cell in cells if cell.person_id} == {person.pk}
+            if not names_only_her:
+                continue
+
+            questions = _include_deleted_columns(stop.round).questions
+            keys = [question.key for question in questions if question.kind in {TEXT, PHOTO}]
             answers = Answer.objects.filter(attempt__stop=stop)
             answers.filter(question__in=keys).delete()
             answers.update(note="")

@@ -32,6 +32,7 @@ def _build_scope_filter(scope: SummaryScope) -> Q:
 def _list_summary_parts(scope: SummaryScope) -> Iterator[SummaryPart]:
     table = "attempt__stop__round"
     answers = Answer.objects.filter(_build_scope_filter(scope), attempt__stop__deleted_at=None, replaced=False)
+    answers = answers.exclude(Answer.IN_DELETED_COLUMN)
     # The cells with which a table was imported are no work of that day.
     answers = answers.exclude(attempt__from_table=True, at=F(f"{table}__made_at")).exclude(state=Answer.State.REFUSED)
 

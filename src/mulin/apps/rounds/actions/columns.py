@@ -1,4 +1,4 @@
-"""Adding, changing, hiding and deleting the columns of a table.
+"""Adding, changing, hiding, deleting and restoring the columns of a table.
 
 A column that the office gave to several communities changes in all their tables at once, so that they can be joined.
 """
@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime
+from uuid import uuid4
 
 from django.db import transaction
 from django.db.models import QuerySet
@@ -23,6 +24,7 @@ from mulin.apps.rounds.queries.roll_values import get_asked_facts
 from mulin.apps.rounds.rules.column_changes import compute_column_version, convert_value, list_former_options
 from mulin.apps.rounds.rules.column_types import PERSON, PHOTO, compute_number
 from mulin.apps.rounds.rules.consequences import Consequence
+from mulin.apps.rounds.rules.deleted_columns import DELETED_PREFIX, DeletedColumn, dump_deleted_columns
 from mulin.apps.rounds.rules.progress import require_running
 from mulin.apps.rounds.rules.questions import MOST_COLUMNS, RoundQuestion, dump_questions, validate_question
 from mulin.core.dates import to_local_date
@@ -95,7 +97,7 @@ def _refresh_rows(round_: Round, now: datetime) -> None:
     emptied_attempts = Attempt.objects.filter(stop__round=round_, from_table=True).exclude(answers__replaced=False)
     visits = set(emptied_attempts.values_list("visit", flat=True))
     emptied_attempts.delete()
-    refresh_stops(round_.stops.exclude(outcome="").values_list("pk", flat=True), now, visits)
+    refresh_stops(round_.stops.exclude(outcome="", attempts=None).values_list("pk", flat=True), now, visits)
 
 
 def _clean_column(round_: Round, question: RoundQuestion, by: Viewer) -> RoundQuestion:
@@ -228,13 +230,73 @@ def set_column_hidden(*, round_: Round, key: str, hidden: bool, by: Viewer) -> N
         Round.objects.filter(pk=table.pk).update(stored_questions=dump_questions(questions))
 
 
+def _store_deleted_columns(round_: Round, columns: Sequence[DeletedColumn]) -> None:
+    Round.objects.filter(pk=round_.pk).update(stored_deleted_columns=dump_deleted_columns(columns))
+
+
 def delete_column(*, round_: Round, key: str, by: Viewer, now: datetime, with_cells: bool = False) -> None:
-    """Delete a column, a filled one only `with_cells`. What its answers wrote to the roll stays there."""
+    """Delete a column so that it can be restored, or `with_cells` for good. What it wrote to the roll stays there."""
+    deleted_key = f"{DELETED_PREFIX}{uuid4().hex[:10]}"
     with transaction.atomic():
         for table in _lock_tables_sharing_column(round_, key, by):
-            answers = _select_answers(table, key)
-            require(with_cells or not answers.filter(replaced=False).exists(), _("此列已有内容，请勾选确认后再删除。"))
+            question = _get_column(table, key)
+            if with_cells:
+                _select_answers(table, key).delete()
+            else:
+                _select_answers(table, key).update(question=deleted_key, shown_in=None)
+                column = DeletedColumn(replace(question, key=deleted_key), key, table.questions.index(question))
+                _store_deleted_columns(table, [column, *table.deleted_columns.values()])
 
-            answers.delete()
             _store_columns(table, _list_other_columns(table, key), by, now)
+            _refresh_rows(table, now)
+
+
+def _lock_tables_with_deleted_column(round_: Round, key: str, by: Viewer) -> list[Round]:
+    require_permission_at(by, ROUND_PERMISSION, round_.place_path)
+    series = Round.objects.filter(series=round_.series) if round_.series else Round.objects.filter(pk=round_.pk)
+    tables = [table for table in series.order_by("pk").select_for_update() if key in table.deleted_columns]
+    require(round_ in tables, _("该记录已被处理，请刷新页面。"))
+
+    may_change_all = all(by.can(ROUND_PERMISSION, table.place_path) for table in tables)
+    require(may_change_all, _("此列由街道统一下发，只能由街道恢复或彻底删除。"))
+    return tables
+
+
+def _forget_deleted_column(table: Round, key: str) -> None:
+    _store_deleted_columns(table, [column for column in table.deleted_columns.values() if column.question.key != key])
+
+
+def _restore_column_of_table(table: Round, key: str, by: Viewer, now: datetime) -> None:
+    question, former_key, position = table.deleted_columns[key]
+    questions = list(table.questions)
+    require(len(questions) < MOST_COLUMNS, _("每张登记表最多 %(n)s 列。") % {"n": MOST_COLUMNS})
+    for other in questions:
+        require(not other.fact or other.fact != question.fact, _("表中已有这项档案信息。"))
+        require(other.label != question.label, _("表中已有同名的列，请先将其改名，再恢复此列。"))
+
+    # Phones and saved views know the former key, but an import may have given it to another column.
+    restored_key = key.replace(DELETED_PREFIX, "q") if find_column(table, former_key) else former_key
+    _select_answers(table, key).update(question=restored_key)
+    questions.insert(position, replace(question, key=restored_key))
+    _store_columns(table, questions, by, now)
+    _forget_deleted_column(table, key)
+    _refresh_rows(table, now)
+
+
+def restore_column(*, round_: Round, key: str, by: Viewer, now: datetime) -> None:
+    """Bring a deleted column back with its cells, which set off nothing anew."""
+    with transaction.atomic():
+        tables = _lock_tables_with_deleted_column(round_, key, by)
+        require_running(tables[tables.index(round_)])
+        for table in tables:
+            if table.closed_at is None:
+                _restore_column_of_table(table, key, by, now)
+
+
+def wipe_column(*, round_: Round, key: str, by: Viewer, now: datetime) -> None:
+    """Remove a deleted column and its cells for good, also from a table that has ended."""
+    with transaction.atomic():
+        for table in _lock_tables_with_deleted_column(round_, key, by):
+            _select_answers(table, key).delete()
+            _forget_deleted_column(table, key)
             _refresh_rows(table, now)

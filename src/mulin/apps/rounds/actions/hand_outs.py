@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import json
 from collections import defaultdict
 from collections.abc import Collection
 from dataclasses import dataclass
 from datetime import date, datetime
 
 from django.db import transaction
-from django.db.models import Max
+from django.db.models import Max, QuerySet
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.projection import refresh_stops
@@ -18,7 +19,7 @@ from mulin.apps.rounds.queries.stops import STAYING
 from mulin.apps.rounds.rules.progress import require_running
 from mulin.apps.rounds.tasks import list_stop_task_hashes
 from mulin.core.access.grid_workers import list_grid_worker_candidates
-from mulin.core.access.models import TakenTask
+from mulin.core.access.models import Login, TakenTask
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.places.permission import require_permission_at
@@ -74,6 +75,26 @@ def _validate_terms(round_: Round, terms: HandOutTerms, today: date) -> None:
         require(terms.handler in colleagues, _("该同事目前不在本社区工作，请另选他人。"))
 
 
+def _remove_claims(stops: QuerySet[Stop], now: datetime) -> str:
+    """End the claims and assignments of some rows, and return them as JSON."""
+    claims = TakenTask.objects.filter(mark__in=list_stop_task_hashes(stops, now))
+    stored_claims = list(claims.values("mark", "login_id", "at", "assigned_by_id", "acknowledged"))
+    claims.delete()
+    return json.dumps(stored_claims, default=datetime.isoformat)
+
+
+def _restore_claims(hand_out: HandOut) -> None:
+    """Give rows back to those who had them before a hand-out; a row that was assigned anew since stays so."""
+    claims = [TakenTask(**fields) for fields in json.loads(hand_out.former_claims)]
+    named_ids = {pk for claim in claims for pk in (claim.login_id, claim.assigned_by_id) if pk}
+    login_ids = set(Login.objects.filter(pk__in=named_ids).values_list("pk", flat=True))
+
+    for claim in claims:
+        if claim.assigned_by_id not in login_ids:
+            claim.assigned_by_id = None
+    TakenTask.objects.bulk_create([claim for claim in claims if claim.login_id in login_ids], ignore_conflicts=True)
+
+
 def hand_out_rows(
     *, round_: Round, stop_ids: Collection[int], terms: HandOutTerms, by: Viewer, now: datetime, key: str = ""
 ) -> None:
@@ -93,20 +114,20 @@ def hand_out_rows(
         number = compute_next_hand_out_number(locked_round)
         previous_handlers = dict[int | None, str](locked_round.hand_outs.values_list("pk", "handler"))
         for previous_id, own_stop_ids in stop_ids_by_previous.items():
+            own_stops = Stop.objects.filter(pk__in=own_stop_ids)
             hand_out = HandOut.objects.create(
                 round=locked_round,
                 number=number,
                 previous_id=previous_id,
                 way=terms.way,
                 handler=terms.handler or previous_handlers.get(previous_id, ""),
+                # An earlier claim would outrank the colleague who is named now.
+                former_claims=_remove_claims(own_stops, now) if terms.handler else "[]",
                 due_on=terms.due_on,
                 made_at=now,
                 made_by=by.ref,
             )
-            Stop.objects.filter(pk__in=own_stop_ids).update(hand_out=hand_out, turn_outcome="")
-
-        if terms.handler:  # an earlier claim would outrank the colleague who is named now
-            TakenTask.objects.filter(mark__in=list_stop_task_hashes(stops, now)).delete()
+            own_stops.update(hand_out=hand_out, turn_outcome="")
 
 
 def withdraw_hand_out(*, round_: Round, number: int, by: Viewer, now: datetime) -> None:
@@ -119,5 +140,6 @@ def withdraw_hand_out(*, round_: Round, number: int, by: Viewer, now: datetime) 
         stop_ids = list(Stop.objects.filter(hand_out__in=hand_outs).values_list("pk", flat=True))
         for hand_out in hand_outs:
             hand_out.stops.update(hand_out=hand_out.previous_id)
+            _restore_claims(hand_out)
         hand_outs.delete()
         refresh_stops(stop_ids, now)

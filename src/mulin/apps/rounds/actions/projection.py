@@ -19,6 +19,7 @@ from mulin.apps.rounds.queries.stops import (
     load_people_at_stops,
     load_progress,
     load_round_communities,
+    load_stored_progress,
     locate_visits,
 )
 from mulin.apps.rounds.rules.progress import StopProgress
@@ -115,7 +116,7 @@ def _update_contacts(visits: Collection[UUID], now: datetime) -> None:
     """Write one contact for each person of a visit, however many rounds it served."""
     attempts = Attempt.objects.filter(visit__in=visits).exclude(outcome=Attempt.Outcome.SKIPPED)
     stops = list(Stop.objects.filter(pk__in=attempts.values("stop")).select_related(*RELATED))
-    progress = load_progress(stops)
+    progress = load_stored_progress(stops)  # a call for help outlasts its column
     days = {to_local_date(attempt.at) for attempt in attempts}
     people_by_day = {day: load_people_at_stops(stops, day) for day in days}
     former_residents = _load_former_residents(visits)

@@ -268,7 +268,7 @@ def _replace_questions(round_: Round, questions: Sequence[RoundQuestion]) -> Non
             message = _("“%(question)s”已有回答，不能删除或更改类型。") % {"question": question.title}
             require(new_kinds.get(question.key) == question.kind, message)
 
-    answers.exclude(question__in=new_kinds).delete()
+    answers.exclude(question__in=[*new_kinds, *round_.deleted_columns]).delete()
     Round.objects.filter(pk=round_.pk).update(stored_questions=dump_questions(questions))
 
 

@@ -4,12 +4,13 @@ A round is a list of targets to visit, with questions for them. A stop is one ta
 several stops, and its page has a section for each. A walk is the list of doors that a worker goes through. The roll
 is the residents' records.
 
-A phone keeps door numbers, purposes and questions. It keeps no name, no value of the roll and no round's title.
+A phone keeps door numbers, purposes, questions and the days of known absences. It keeps no name, no other value of the
+roll and no round's title.
 """
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Any
@@ -34,9 +35,13 @@ from mulin.apps.rounds.forms.door import SentDoor, is_one_press_door, list_door_
 from mulin.apps.rounds.models import ROUND_PERMISSION, Stop
 from mulin.apps.rounds.queries.doors import Walk, group_stops_by_door
 from mulin.apps.rounds.queries.roll_values import load_roll_values
-from mulin.apps.rounds.queries.stops import RELATED
+from mulin.apps.rounds.queries.stops import RELATED, load_people_at_stops
 from mulin.apps.rounds.rules.chosen_rows import LONGEST_TOKEN
 from mulin.apps.rounds.sealing import get_public_key, open_phone_part
+from mulin.core.gate import Viewer
+from mulin.core.i18n.language import format_short_date
+from mulin.core.people.models import TimeAway
+from mulin.core.people.queries.absences import load_absences
 from mulin.core.refusals import Refusal, require
 from mulin.core.web import offline
 from mulin.core.web.pages import Request, declare_page_access
@@ -102,6 +107,33 @@ def _name_person_without_name(stop: Stop, door_stops: Sequence[Stop]) -> str:
     return _("第 %(n)s 位（按年龄从大到小）") % {"n": people.index(stop.person_id) + 1}
 
 
+def _load_absences_by_stop(stops: Sequence[Stop], viewer: Viewer, now: datetime) -> dict[int, list[TimeAway]]:
+    people_by_stop = load_people_at_stops(stops)
+    absences = load_absences((person for people in people_by_stop.values() for person in people), viewer, now)
+    return {
+        pk: [absences[person.pk] for person in people if person.pk in absences] for pk, people in people_by_stop.items()
+    }
+
+
+def _pack_absences(door_stops: Sequence[Stop], absences: Mapping[int, list[TimeAway]]) -> list[str]:
+    """Return each absence at a door once. The pack is not encrypted, so it does not tell who is in hospital."""
+    subjects: dict[TimeAway, str] = {}
+    for stop in door_stops:  # people's own stops come first
+        subject = _name_person_without_name(stop, door_stops) or _("走访对象")
+        for absence in absences[stop.pk]:
+            subjects.setdefault(absence, subject if stop.person_id else _("一位住户"))
+
+    notes = []
+    for absence, subject in subjects.items():
+        words = {
+            "who": subject,
+            "first": format_short_date(absence.starts_on),
+            "last": format_short_date(absence.ends_on),
+        }
+        notes.append(_("%(who)s已登记外出或住院：%(first)s至%(last)s") % words)
+    return notes
+
+
 def _get_pack_key(stop: Stop) -> tuple[str, int | None]:
     _door_id, doorless_id = stop.door_key
     return stop.home.path, doorless_id
@@ -129,6 +161,7 @@ def download_pack(request: Request) -> HttpResponse:
         if _get_pack_key(stop) in states and _has_known_door(stop)
     ]
     roll = load_roll_values(stops, viewer, timezone.now(), log=False)
+    absences = _load_absences_by_stop(stops, viewer, timezone.now())
     templates = _SectionTemplates()
 
     packed_doors = []
@@ -150,6 +183,7 @@ def download_pack(request: Request) -> HttpResponse:
                 "state": states[_get_pack_key(door_stops[0])],
                 "onePress": is_one_press_door(door_stops),
                 "asksNothing": not any(stop.round.questions for stop in door_stops),
+                "absences": _pack_absences(door_stops, absences),
                 "sections": sections,
             }
         )

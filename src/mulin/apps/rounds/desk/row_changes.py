@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from datetime import datetime, timedelta
 from functools import partial
 from typing import NamedTuple
@@ -9,16 +10,17 @@ from typing import NamedTuple
 from django.db.models import Count, Q, QuerySet
 from django.http import HttpResponse
 from django.urls import reverse
-from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
 from mulin.apps.rounds.desk.columns import iter_named_people
+from mulin.apps.rounds.desk.table_query import JOINED, TableQuery
 from mulin.apps.rounds.models import Answer, Round, Stop
 from mulin.apps.rounds.policies import RESULTS
 from mulin.apps.rounds.queries.roll_values import describe_answers, get_asked_facts
 from mulin.apps.rounds.queries.stops import (
     COUNTED,
+    DEPARTED,
     MOST_STOPS,
     RELATED,
     STAYING,
@@ -31,10 +33,10 @@ from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure
 from mulin.core.gate import Viewer
-from mulin.core.web.pages import Request
-from mulin.core.workbench import Column, Export, Link, Listing, serve_list
+from mulin.core.workbench import ChoiceFilter, Column, Export, Link, Listing, serve_list
 
 RECENT = timedelta(days=7)
+_LEFT_WITH_RECEIPT = Q(change__in=DEPARTED, receipt_count__gt=0, counts_after_leaving=False)
 _EXPORTED = gettext_noop("导出走访或电话名单")
 
 
@@ -46,8 +48,9 @@ class ChangedRow(NamedTuple):
     answers: str
 
 
-def _select_changed_stops(round_: Round, viewer: Viewer) -> QuerySet[Stop]:
-    return gate.filter_visible(round_.stops.exclude(change="").filter(person__merged_into=None), viewer, RESULTS)
+def _select_changed_stops(round_ids: Collection[int], viewer: Viewer) -> QuerySet[Stop]:
+    stops = Stop.objects.filter(round__in=list(round_ids), person__merged_into=None).exclude(change="")
+    return gate.filter_visible(stops, viewer, RESULTS)
 
 
 def _name_effect(change: str, *, is_counted: bool) -> str:
@@ -61,7 +64,7 @@ def _name_effect(change: str, *, is_counted: bool) -> str:
 def describe_row_changes(round_: Round, viewer: Viewer, now: datetime) -> str:
     """Return what changed in a table's rows in the last week, or else how many changed before; "" if none did."""
     is_recent = Q(changed_at__gte=now - RECENT)
-    groups = _select_changed_stops(round_, viewer).values_list("change")
+    groups = _select_changed_stops([round_.pk], viewer).values_list("change")
     counts = groups.annotate(
         total=Count("pk"), recent=Count("pk", filter=is_recent), counted=Count("pk", filter=is_recent & COUNTED)
     )
@@ -86,29 +89,41 @@ def describe_row_changes(round_: Round, viewer: Viewer, now: datetime) -> str:
     return " ".join(sentences)
 
 
+def describe_departed_receipts(table: TableQuery) -> str:
+    """Return how many of those who left a table had received something, so that the goods add up; "" if none had."""
+    if not any(round_.hands_out for round_ in table.rounds.values()):
+        return ""
+
+    stops = _select_changed_stops(table.rounds, table.viewer).filter(_LEFT_WITH_RECEIPT)
+    count = stops.exclude(pk__in=table.left_since).count()  # the sheet of an earlier day has these among its rows
+    words = {"n": count, "unit": table.round.get_target_display()}
+    return _("全表另有 %(n)s %(unit)s已领取，因迁出、去世或并户不再计入。") % words if count else ""
+
+
 def _list_given_answers(progress: StopProgress) -> list[Answer]:
     """Return a row's cells without 不愿回答, which no export may single out."""
     return [answer for answer in progress.latest_answers.values() if answer.value != DECLINED]
 
 
-def _build_changed_rows(round_: Round, viewer: Viewer, stops: list[Stop]) -> list[ChangedRow]:
-    log_row_access(stops, viewer, timezone.now())
-    facts = get_asked_facts(round_.questions)
+def _build_changed_rows(table: TableQuery, stops: list[Stop]) -> list[ChangedRow]:
+    log_row_access(stops, table.viewer, table.now)
+    facts = get_asked_facts(question for round_ in table.rounds.values() for question in round_.questions)
     progress = load_progress(stops)
     counted_ids = set(Stop.objects.filter(COUNTED, pk__in=progress).values_list("pk", flat=True))
     return [
         ChangedRow(
             stop,
             _name_effect(stop.change, is_counted=stop.pk in counted_ids),
-            describe_answers(round_, _list_given_answers(progress[stop.pk]), facts),
+            describe_answers(table.rounds[stop.round_id], _list_given_answers(progress[stop.pk]), facts),
         )
         for stop in stops
     ]
 
 
-def list_row_changes(request: Request, round_: Round) -> HttpResponse:
+def list_row_changes(table: TableQuery) -> HttpResponse:
     """List the rows that joined a table, moved or left it, the latest first."""
-    stops = _select_changed_stops(round_, request.viewer).select_related(*RELATED)
+    round_ = table.round
+    stops = _select_changed_stops(table.rounds, table.viewer).select_related(*RELATED)
     columns = [
         Column(_("门牌"), lambda row: row.stop.door_title),
         Column(_("名单变动"), lambda row: row.stop.get_change_display()),
@@ -118,14 +133,24 @@ def list_row_changes(request: Request, round_: Round) -> HttpResponse:
     ]
     if round_.target == Round.Target.PEOPLE:
         columns.insert(0, Column(_("姓名"), lambda row: row.stop.title))
+    if table.is_joined:
+        columns.append(Column(_("社区"), lambda row: table.community_titles.get(row.stop.round.place_path, "")))
 
+    receipt_filter = ChoiceFilter(
+        "received",
+        _("领取情况"),
+        [(1, _("已领取，不再计入"))],
+        apply=lambda rows, _ticked: rows.filter(_LEFT_WITH_RECEIPT),
+    )
+    table_url = reverse("rounds:round", args=[round_.uuid], query={JOINED: 1} if table.is_joined else None)
     listing = Listing(
         title=_("名单变动"),
-        parent=Link(round_.title, reverse("rounds:round", args=[round_.uuid])),
+        parent=Link(round_.title, table_url),
         rows=stops.order_by("-changed_at", "pk"),
-        prepare=partial(_build_changed_rows, round_, request.viewer),
+        prepare=partial(_build_changed_rows, table),
+        filters=[receipt_filter] if any(other.hands_out for other in table.rounds.values()) else [],
         columns=columns,
         export=Export(lambda rows: Disclosure(iter_named_people(rows), "dealings", _EXPORTED)),
         empty=_("名单暂无变动"),
     )
-    return serve_list(request, listing)
+    return serve_list(table.request, listing)

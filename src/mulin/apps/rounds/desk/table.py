@@ -24,6 +24,7 @@ from mulin.apps.rounds.desk.cards import list_cards
 from mulin.apps.rounds.desk.column_menus import build_unhide_action, serve_column_menu
 from mulin.apps.rounds.desk.columns import MET, RoundColumns, iter_named_people, name_outcomes
 from mulin.apps.rounds.desk.counts import CountStrip
+from mulin.apps.rounds.desk.deleted_columns import build_deleted_column_actions
 from mulin.apps.rounds.desk.doubts import build_review_action
 from mulin.apps.rounds.desk.hand_outs import build_hand_back_action, build_hand_out_action, redirect_to_walk
 from mulin.apps.rounds.desk.matching import build_match_action
@@ -31,13 +32,14 @@ from mulin.apps.rounds.desk.printed_list import render_printed_list
 from mulin.apps.rounds.desk.printing import render_sheet
 from mulin.apps.rounds.desk.round_actions import build_round_actions
 from mulin.apps.rounds.desk.rounds import TITLE
-from mulin.apps.rounds.desk.row_changes import describe_row_changes, list_row_changes
+from mulin.apps.rounds.desk.row_changes import describe_departed_receipts, describe_row_changes, list_row_changes
 from mulin.apps.rounds.desk.table_query import JOINED, MENU, STATES, TableQuery
 from mulin.apps.rounds.forms.door import VisitForm
 from mulin.apps.rounds.forms.rounds import StopOutcomeForm
 from mulin.apps.rounds.models import ROUND_PERMISSION, Round, Stop
 from mulin.apps.rounds.queries.cells import TooManyRows
 from mulin.apps.rounds.queries.doors import read_channel, read_day
+from mulin.apps.rounds.queries.stops import load_progress
 from mulin.apps.rounds.queries.targets import describe_rule
 from mulin.core import gate, parsing
 from mulin.core.dates import to_local_date
@@ -133,6 +135,7 @@ class RoundPage:
             "review": build_review_action(*arguments),
             MATCH: build_match_action(*arguments),
             "unhide": build_unhide_action(self.table),
+            **build_deleted_column_actions(*arguments),
             "hand_back": build_hand_back_action(*arguments),
             **build_round_actions(*arguments, waiting=totals["open"], tried=totals["tried"]),
         }
@@ -220,6 +223,7 @@ class RoundPage:
             "strip": CountStrip(self.table),
             "list_cards": partial(list_cards, self.columns),
             "describe_changes": partial(describe_row_changes, self.round, self.viewer, self.now),
+            "describe_departed_receipts": partial(describe_departed_receipts, self.table),
             "replies": self.round.replies.order_by("-needs_help", "pk").values_list("uuid", flat=True),
             "paper_form": VisitForm(initial=paper_values) if is_typing_paper else None,
         }
@@ -298,7 +302,8 @@ class RoundPage:
         return redirect(f"{request.path}?{query.urlencode()}".removesuffix("?"))
 
     def _withdraw_last_attempt(self, stop: Stop) -> str:
-        last_attempt = stop.attempts.order_by("pk").last()
+        attempts = load_progress([stop])[stop.pk].attempts
+        last_attempt = max(attempts, key=lambda attempt: attempt.pk, default=None)
         if last_attempt is None:
             raise Refusal(_("该行没有可撤回的记录。"))
 
@@ -346,7 +351,7 @@ def show_round(request: Request, uuid: UUID) -> HttpResponse:
     if "assess" in request.GET:
         return page.redirect_to_assessment()
     if "changes" in request.GET:
-        return list_row_changes(request, round_)
+        return list_row_changes(page.table)
 
     try:
         return page.serve_table()

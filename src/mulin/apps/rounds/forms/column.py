@@ -261,10 +261,10 @@ class ColumnForm(forms.Form):
 
 
 class ColumnDeletionForm(forms.Form):
-    """The confirmation that a column's cells go with it."""
+    """Whether a column's cells go for good."""
 
     def __init__(self, *args: Any, row_count: int) -> None:
         super().__init__(*args)
-        if row_count:
-            label = _("同时删除已填的 %(n)s 行内容，删除后不能恢复") % {"n": row_count}
-            self.fields["with_cells"] = forms.BooleanField(label=label)
+        label = _("彻底删除此列及已填的 %(n)s 行内容，不能恢复") % {"n": row_count}
+        help_text = _("不应收集的信息请勾选此项。")
+        self.fields["with_cells"] = forms.BooleanField(label=label, help_text=help_text, required=False)

@@ -13,6 +13,7 @@ from django.utils import timezone
 from django.utils.translation import gettext_noop
 
 from mulin.apps.rounds.models import Answer, Attempt, Round, Stop
+from mulin.apps.rounds.rules.deleted_columns import DELETED_PREFIX
 from mulin.apps.rounds.rules.imported_cells import MOST_ROWS
 from mulin.apps.rounds.rules.progress import StopProgress
 from mulin.core import gate
@@ -39,9 +40,8 @@ _LIVES_HERE = Q(person__place_path__startswith=F("round__place_path"))
 _IS_PRESENT = Q(person=None) | (Q(person__left_on=None) & _LIVES_HERE)
 _IS_SETTLED = Q(outcome__in=SETTLED)
 _IS_ENDED = Q(round__closed_at__isnull=False)
-# What was handed out, and what was completed on a fixed list, has happened whoever leaves afterwards.
-_IS_ON_RECORD = Q(change__in=DEPARTED) & (Q(receipt_count__gt=0) | (_IS_SETTLED & Q(round__selection=None)))
-COUNTED = (Q(change__in=STAYING) & (_IS_SETTLED | _IS_ENDED | _IS_PRESENT)) | _IS_ON_RECORD
+# A table that is over no longer follows the roll, so its rows keep the `change` that they had at its end.
+COUNTED = (Q(change__in=STAYING) & (_IS_SETTLED | _IS_ENDED | _IS_PRESENT)) | Q(counts_after_leaving=True)
 
 # As in `Stop.home`, somebody who has moved to another community stays where she was tried.
 PATH = Case(
@@ -101,8 +101,24 @@ def find_kept_stop(stop: Stop) -> Stop:
     return kept_stops.first() or stop
 
 
+def _drop_deleted_columns(progress: StopProgress) -> StopProgress:
+    """Leave out the answers in deleted columns, and the attempts that were made only to hold them."""
+    answers = [answer for answer in progress.answers if not answer.question.startswith(DELETED_PREFIX)]
+    if len(answers) == len(progress.answers):
+        return progress
+
+    answered_ids = {answer.attempt_id for answer in answers}
+    attempts = [attempt for attempt in progress.attempts if attempt.pk in answered_ids or not attempt.from_table]
+    return StopProgress(progress.stop, attempts, answers)
+
+
 def load_progress(stops: Sequence[Stop]) -> dict[int, StopProgress]:
     """Return the attempts and answers of stops by primary key, in two queries."""
+    return {pk: _drop_deleted_columns(progress) for pk, progress in load_stored_progress(stops).items()}
+
+
+def load_stored_progress(stops: Sequence[Stop]) -> dict[int, StopProgress]:
+    """Return what `load_progress` does, together with the answers in deleted columns."""
     attempts_by_stop = defaultdict[int, list[Attempt]](list)
     stop_id_by_attempt = {}
     for attempt in Attempt.objects.filter(stop__in=[stop.pk for stop in stops]).order_by("at", "pk"):

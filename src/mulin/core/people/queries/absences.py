@@ -64,14 +64,19 @@ def describe_absence(absence: TimeAway, now: datetime) -> str:
     return _("%(reason)s，至%(last)s") % words
 
 
-def describe_absences(people: Iterable[Person], viewer: Viewer, now: datetime) -> dict[int, str]:
-    """Return by primary key who of some residents is or will be away, in words, and log the look."""
+def load_absences(people: Iterable[Person], viewer: Viewer, now: datetime) -> dict[int, TimeAway]:
+    """Return by primary key who of some residents is or will be away, and log the look."""
     uuids = {person.pk: person.uuid for person in people if person.left_on is None}
     absences = _list_unended(gate.filter_visible(TimeAway.objects.filter(person__in=uuids), viewer, "list"), now)
     if absences:
         subjects = {uuids[absence.person_id] for absence in absences}
         log_person_access(subjects, field="dealings", purpose=_PURPOSE, viewer=viewer, now=now)
-    return {absence.person_id: describe_absence(absence, now) for absence in absences}
+    return {absence.person_id: absence for absence in absences}
+
+
+def describe_absences(people: Iterable[Person], viewer: Viewer, now: datetime) -> dict[int, str]:
+    """Return the absences of `load_absences` in words."""
+    return {pk: describe_absence(absence, now) for pk, absence in load_absences(people, viewer, now).items()}
 
 
 def list_unexplained_misses(misses: Collection[ContactRecord]) -> list[ContactRecord]:

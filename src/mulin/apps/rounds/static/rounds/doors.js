@@ -90,6 +90,9 @@
     offline.querySelector("[data-list]").remove();
     const form = offline.querySelector("form"), sections = form.querySelector("[data-sections]");
     form.dataset.door = door.label;
+    for (const text of door.absences || []) { // a pack of an earlier version has none
+      sections.append(create("p", { className: "note note--warning", textContent: text }));
+    }
     for (const section of door.sections) {
       sections.insertAdjacentHTML("beforeend", pack.templates[section.template].split("__stop__").join(section.stop));
       sections.lastElementChild.querySelector("[data-who]").textContent = section.who;
