@@ -9,11 +9,15 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
+from decimal import Decimal
 
 from mulin.core.gate import Viewer
+from mulin.core.people.models import Person
 from mulin.core.registry import Registry
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action
+
+TableValue = str | bool | Decimal | date
 
 
 @dataclass(frozen=True)
@@ -62,12 +66,23 @@ class GapRound:
     is_running: bool
 
 
+@dataclass(frozen=True, kw_only=True)
+class TableColumn:
+    """A column of a community's own table that can fill a form; `load_values` returns its cells by resident."""
+
+    key: str
+    label: str
+    options: tuple[str, ...]
+    of_household: bool
+    load_values: Callable[[Sequence[Person]], Mapping[int, TableValue | None]]
+
+
 @dataclass(frozen=True)
 class GapFiller:
     """The functions through which `apps.sheets` uses the app that asks residents.
 
     `build_action` returns the button that starts a round, or None if the user may not start one. `list_rounds` and
-    `load_answers` take a form's key, a place path and the viewer.
+    `load_answers` take a form's key, a place path and the viewer; `list_columns` takes the last two.
 
     `load_answers` returns the answers by the person's primary key and then by column. A bool answers a yes-or-no
     question. "" means that the resident was asked and the cell is to stay empty.
@@ -76,6 +91,7 @@ class GapFiller:
     build_action: Callable[[Request, Callable[[], GappedForm]], Action | None]
     list_rounds: Callable[[str, str, Viewer], list[GapRound]]
     load_answers: Callable[[str, str, Viewer], dict[int, dict[str, str | bool]]]
+    list_columns: Callable[[str, Viewer], list[TableColumn]]
 
 
 _fillers: Registry[str, GapFiller] = Registry()

@@ -22,6 +22,7 @@ from mulin.apps.rounds.desk.starting import build_created_url, build_initial_ter
 from mulin.apps.rounds.forms.first_columns import OfferedQuestion
 from mulin.apps.rounds.forms.rounds import RoundChoices, RoundForm
 from mulin.apps.rounds.models import ROUND_PERMISSION, Round
+from mulin.apps.rounds.queries.form_columns import list_table_columns
 from mulin.apps.rounds.queries.stops import load_progress, select_stops
 from mulin.apps.rounds.queries.targets import Target, TargetList, require_no_ethnic_group, require_permitted_selection
 from mulin.apps.rounds.rules.kinds import TEMPLATES
@@ -211,4 +212,4 @@ def _load_answers(form_key: str, place_path: str, viewer: Viewer) -> dict[int, d
 
 
 def register_gap_filler() -> None:
-    form_gaps.register(GapFiller(_build_action, _list_rounds, _load_answers))
+    form_gaps.register(GapFiller(_build_action, _list_rounds, _load_answers, list_table_columns))

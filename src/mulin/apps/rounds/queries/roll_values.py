@@ -15,11 +15,13 @@ from mulin.apps.rounds.queries.stops import PURPOSE
 from mulin.apps.rounds.rules.column_types import PHOTO, YES_NO
 from mulin.apps.rounds.rules.option_lists import SEPARATOR
 from mulin.apps.rounds.rules.questions import DECLINED_OR_UNSURE, NOTHING, RoundQuestion, translate_wording
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.changes.fact_editing import format_fact_text, list_fact_choices, mask_fact_text
 from mulin.core.people.facts import NO, Fact, get_facts, load_fact_values
 from mulin.core.people.facts.dwellings import DOOR_USE
 from mulin.core.people.models.residence import Dwelling
+from mulin.core.people.rules.ages import compute_age
 from mulin.core.questions import MANY, ONE
 
 SALT_LENGTH = 8
@@ -132,6 +134,12 @@ def _load_person_texts(
         return {}
 
     values_by_person = load_fact_values(people.values(), facts, viewer=viewer, now=now, purpose=PURPOSE, log=log)
+    if "age" in facts:
+        # A superior's form leaves out an age that may be a year too high. A table agrees with the residents' list.
+        for person in people.values():
+            if "age" in values_by_person[person.pk]:
+                values_by_person[person.pk]["age"] = compute_age(person, to_local_date(now))
+
     return {
         stop.pk: {key: format_fact_text(value) for key, value in values_by_person[stop.person_id].items()}
         for stop in stops

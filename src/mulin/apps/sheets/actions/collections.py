@@ -19,7 +19,7 @@ from mulin.apps.sheets.queries.count_labels import LabelReader
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.plan_builders import compute_form_fill_values
 from mulin.apps.sheets.queries.row_subjects import get_form_period_start
-from mulin.apps.sheets.rules.setup import TYPED, FormSetup, RowMode
+from mulin.apps.sheets.rules.setup import TABLE, TYPED, FormSetup, RowMode
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
@@ -54,13 +54,17 @@ def _build_setup_for_communities(opened: OpenForm) -> FormSetup:
     """Return the office's setup as the communities receive it. Its `slots` say what goes into each field of the form.
 
     `strip_local_values` removes from the slots whatever holds for one place only, including text that was typed in for
-    a whole slot. What the office typed is meant for all communities, so those slots are put back.
+    a whole slot. The office's texts and tables are meant for all communities, so those slots are put back.
     """
-    typed_slots = {name: assignment for name, assignment in opened.setup.slots.items() if assignment.source == TYPED}
+    office_slots = {
+        name: assignment
+        for name, assignment in opened.setup.slots.items()
+        if assignment.source.startswith((TYPED, TABLE))
+    }
     shared_slots = opened.setup.strip_local_values().slots
     return replace(
         opened.setup,
-        slots={**shared_slots, **typed_slots},
+        slots={**shared_slots, **office_slots},
         first_day=str(get_form_period_start(opened)),
         others={},  # the setups of the file's further worksheets; only one sheet is collected
     )

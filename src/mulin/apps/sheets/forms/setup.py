@@ -158,6 +158,7 @@ class ColumnsForm(forms.Form):
         super().__init__(*args, **kwargs)
         self.opened = opened
         fact_choices = sources.list_data_source_choices(opened)
+        fact_choices += [(source, column.label) for source, column in opened.table_columns.items()]
         self.slots = {index: slot for index, slot in enumerate(opened.slots) if slot.writable}
         for index, slot in self.slots.items():
             assignment = opened.setup.get(slot)

@@ -18,8 +18,9 @@ from typing import Any, cast
 
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.sheets.rules.setup import FormSetup, RowMode, Slot, list_fillable_form_fields
+from mulin.apps.sheets.rules.setup import TABLE, FormSetup, RowMode, Slot, list_fillable_form_fields
 from mulin.core.exports import row_sources
+from mulin.core.exports.form_gaps import TableColumn, get_gap_filler
 from mulin.core.gate import Viewer
 from mulin.core.people import facts
 from mulin.core.people.facts import Condition, Fact, Selection
@@ -229,6 +230,16 @@ class OpenForm:
         if not self.layout or self.setup.checked:
             return ()
         return self.layout.doubts
+
+    @cached_property
+    def table_columns(self) -> dict[str, TableColumn]:
+        """Return by source the columns of tables that can fill the form; one member's cell is not her household's."""
+        if self.setup.mode in {RowMode.COUNTS, RowMode.RECORDS}:
+            return {}
+
+        is_about_households = self.setup.mode == RowMode.HOUSEHOLDS or self.setup.is_about_household
+        columns = get_gap_filler().list_columns(self.place.path, self.viewer)
+        return {TABLE + column.key: column for column in columns if column.of_household or not is_about_households}
 
     @cached_property
     def catalogue(self) -> dict[str, Fact]:

@@ -9,6 +9,7 @@ a detail such as the grade. Each column of a form has a source, a string that sa
 - `OR_NO` and a mark's key: the mark, with 否 (no) where none is recorded.
 - `IS`, as in "is:sex:female": whether the resident meets a condition on sex or age.
 - `MARKS`: all the resident's marks.
+- `TABLE`: a column of one of the community's own tables.
 """
 
 from __future__ import annotations
@@ -31,12 +32,14 @@ from mulin.apps.sheets.rules.setup import (
     MARKS,
     MEMBER,
     OR_NO,
+    TABLE,
     RowMode,
     SlotAssignment,
 )
 from mulin.apps.sheets.rules.value_formats import NotRecorded, Value, Word
 from mulin.core.exports.row_sources import RowQuery
 from mulin.core.people import facts
+from mulin.core.people.access_log import log_person_access
 from mulin.core.people.facts import Fact, FactType
 from mulin.core.people.models import Person
 from mulin.core.people.queries import has_refused_calls
@@ -101,6 +104,10 @@ def list_withheld_form_fields(opened: OpenForm) -> set[str]:
         fact_key = "mark" if assignment.source == MARKS else assignment.fact
         fact = opened.catalogue.get(fact_key)  # the catalogue holds only the facts that the viewer may read
         if fact_key and (fact is None or (is_posted_publicly and fact.is_withheld_from_walls)):
+            withheld_slot_keys.add(slot.key)
+
+        is_from_table = assignment.source.startswith(TABLE)
+        if is_from_table and (is_posted_publicly or assignment.source not in opened.table_columns):
             withheld_slot_keys.add(slot.key)
     return withheld_slot_keys
 
@@ -192,6 +199,25 @@ def _note_refused_phone(opened: OpenForm, subject: RowSubject, source: str, owne
         subject.refused_sources.add(source)
 
 
+def _add_table_values(opened: OpenForm, subjects: Sequence[RowSubject], sources: Iterable[str], *, log: bool) -> None:
+    """Add to each row what the community's own tables hold about its resident."""
+    table_sources = [source for source in sources if source.startswith(TABLE)]
+    if not table_sources:
+        return
+
+    residents = [(subject.person, subject) for subject in subjects if subject.person]
+    for source in table_sources:
+        column = opened.table_columns[source]
+        values = column.load_values([person for person, _subject in residents])
+        for person, subject in residents:
+            value = values[person.pk]
+            subject.values[source] = Word(str(value)) if value in column.options else value
+
+    if log:
+        uuids = {uuid for subject in subjects for uuid in subject.people}
+        log_person_access(uuids, field="dealings", purpose=PURPOSE, viewer=opened.viewer, now=opened.now)
+
+
 def load_person_rows(opened: OpenForm, people: Sequence[Person], *, log: bool) -> list[RowSubject]:
     """Return each person's values for a form's row. With `log`, access to sensitive values is logged."""
     sources = _list_sources(opened)
@@ -201,6 +227,7 @@ def load_person_rows(opened: OpenForm, people: Sequence[Person], *, log: bool) -
         subject.values = _map_sources_to_values(opened, sources, own_values[person.pk])
         _note_refused_phone(opened, subject, FACT + "phone", person)
 
+    _add_table_values(opened, subjects, sources, log=log)
     if head_sources := [source for source in sources if source.startswith(HEAD)]:
         _add_values_of_heads(opened, people, subjects, head_sources, log=log)
     return subjects
@@ -288,6 +315,7 @@ def load_household_rows(opened: OpenForm, people: Sequence[Person], *, log: bool
         subject.people = tuple(member.uuid for member in household.members)
         subjects.append(subject)
 
+    _add_table_values(opened, subjects, sources, log=log)
     return subjects
 
 

@@ -43,6 +43,7 @@ HEAD = "head:"  # that of the head of the resident's household
 MEMBER = "member:"  # that of the household's member on this line of a form for one person
 OR_NO = "or-no:"  # 否 where no mark is recorded
 IS = "is:"  # followed by a condition on sex or age: whether the resident meets it
+TABLE = "table:"  # followed by the key of a column of one of the community's own tables
 AS_LABELLED = "as-labelled"  # in a count table: count the residents whom the row's or column's own label describes
 COUNT = "count:"
 DAY_PARTS = {"年": "year", "月": "month", "日": "day"}  # the headings of a date that is split over three slots
@@ -179,13 +180,15 @@ class FormSetup:
     def strip_local_values(self) -> FormSetup:
         """Return the setup as other communities may reuse it, without what holds only for this one.
 
-        Typed texts are dropped. A count that is tied to one of this community's places falls back to `AS_LABELLED`.
-        `OR_NO` becomes `FACT`, so a mark that is not recorded is no longer written as "no".
+        Typed texts and tables are dropped. A count that is tied to one of this community's places falls back to
+        `AS_LABELLED`. `OR_NO` becomes `FACT`, so a mark that is not recorded is no longer written as "no".
         """
         slots = {}
         for key, assignment in self.slots.items():
             if _PLACE_CONDITION.search(assignment.source):
                 slots[key] = SlotAssignment(AS_LABELLED)
+            elif assignment.source.startswith(TABLE):
+                slots[key] = SlotAssignment()
             else:
                 source = assignment.source.replace(OR_NO, FACT)
                 slots[key] = SlotAssignment(source, text="", codes=assignment.codes, guessed=assignment.guessed)

@@ -49,7 +49,7 @@ class NotRecorded:
     """A detail of a status, such as disability, that the resident does not have; written as the form's "none"."""
 
 
-Value = str | int | bool | date | Word | tuple[Word, ...] | NotRecorded | None
+Value = str | int | Decimal | bool | date | Word | tuple[Word, ...] | NotRecorded | None
 WrittenValue = str | int | Decimal | bool | date | list[str] | None
 
 

@@ -12,7 +12,7 @@ from mulin.apps.sheets.forms.setup import format_form_field_label
 from mulin.apps.sheets.queries import sources
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.plan import FillPlan
-from mulin.apps.sheets.rules.setup import AS_LABELLED, COUNT, EMPTY, TYPED, RowMode, Slot
+from mulin.apps.sheets.rules.setup import AS_LABELLED, COUNT, EMPTY, TABLE, TYPED, RowMode, Slot
 
 
 def describe_assignments(opened: OpenForm, plan: FillPlan) -> list[tuple[str, str]]:
@@ -37,6 +37,8 @@ def _describe_assignment(opened: OpenForm, plan: FillPlan, slot: Slot, fact_choi
         description = _("不修改")
     elif assignment.source.startswith((AS_LABELLED, COUNT)):  # it counts whom its label names, or a chosen group
         description = plan.measure_descriptions.get(slot.key) or _("留空")
+    elif assignment.source.startswith(TABLE) and assignment.source in opened.table_columns:
+        description = opened.table_columns[assignment.source].label
     elif _is_answered(opened, plan, slot):
         description = _("上门采集的信息")
     elif _keeps_uploaded_values(opened, slot):

@@ -1,0 +1,92 @@
+"""The columns of tables as sources for a superior's form, so that what was collected once is not asked again."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import date
+from decimal import Decimal
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.rounds.models import Answer, Round
+from mulin.apps.rounds.queries.stops import DEPARTED, select_counted_stops
+from mulin.apps.rounds.rules.column_types import DATE, PHOTO, YES_NO, YES_NO_OPTIONS, compute_number
+from mulin.apps.rounds.rules.questions import DECLINED, UNSURE, RoundQuestion
+from mulin.core import gate
+from mulin.core.dates import to_local_date
+from mulin.core.exports.form_gaps import TableColumn, TableValue
+from mulin.core.gate import Viewer
+from mulin.core.people.models import Person
+
+_ROW_KEY_FIELDS: dict[str, tuple[str, ...]] = {
+    Round.Target.PEOPLE: ("shown_in__person",),
+    Round.Target.HOUSEHOLDS: ("shown_in__place", "shown_in__household"),
+    Round.Target.DOORS: ("shown_in__place",),
+}
+
+
+def _convert_cell(question: RoundQuestion, text: str) -> TableValue | None:
+    if text == DECLINED or (text == UNSURE and text not in question.options):
+        return None
+    if question.kind == YES_NO and text in YES_NO_OPTIONS:
+        return text == YES_NO_OPTIONS[0]
+
+    number = compute_number(question, text)
+    if number is None:
+        return text or None
+    return date.fromordinal(number) if question.kind == DATE else Decimal(text)
+
+
+class _ColumnReader:
+    """The reader of one column, in a table or in all those that the office gave out together."""
+
+    def __init__(self, question: RoundQuestion, viewer: Viewer) -> None:
+        self.question = question
+        self.viewer = viewer
+        self.rounds: list[Round] = []
+
+    def load_values(self, people: Sequence[Person]) -> dict[int, TableValue | None]:
+        """Return by resident the cell of her own row, her household's or her flat's."""
+        stops = select_counted_stops(self.viewer).filter(round__in=self.rounds, typed_name="", typed_door="")
+        # The next family at a door may get the same household.
+        stops = stops.exclude(person=None, change__in=DEPARTED)
+        answers = Answer.objects.filter(shown_in__in=stops.values("pk"), question=self.question.key)
+
+        target = self.rounds[0].target
+        cells = answers.order_by("at", "pk").values_list("value", *_ROW_KEY_FIELDS[target])
+        texts = {tuple(row_key): text for text, *row_key in cells}
+        return {
+            person.pk: _convert_cell(self.question, texts.get(_build_row_key(target, person), "")) for person in people
+        }
+
+
+def _build_row_key(target: str, person: Person) -> tuple[int | None, ...]:
+    if target == Round.Target.PEOPLE:
+        return (person.pk,)
+    return (person.place_id, person.household_id) if target == Round.Target.HOUSEHOLDS else (person.place_id,)
+
+
+def list_table_columns(place_path: str, viewer: Viewer) -> list[TableColumn]:
+    """Return the columns about residents or their homes, the newest table first; facts come from the roll instead."""
+    rounds = Round.objects.filter(place_path__startswith=place_path, target__in=list(_ROW_KEY_FIELDS)).order_by("-pk")
+    readers: dict[str, _ColumnReader] = {}
+    for round_ in gate.filter_visible(rounds, viewer, "list"):
+        for question in round_.questions:
+            if not question.fact and question.kind != PHOTO:
+                key = f"{round_.series or round_.uuid}:{question.key}"
+                readers.setdefault(key, _ColumnReader(question, viewer)).rounds.append(round_)
+
+    return [_describe_column(key, reader) for key, reader in readers.items()]
+
+
+def _describe_column(key: str, reader: _ColumnReader) -> TableColumn:
+    round_ = reader.rounds[0]
+    # The year tells a table from last year's of the same name.
+    names = {"table": round_.title, "year": to_local_date(round_.made_at).year, "column": reader.question.title}
+    return TableColumn(
+        key=key,
+        label=_("登记表“%(table)s”（%(year)s）：%(column)s") % names,
+        options=reader.question.options,
+        of_household=round_.target != Round.Target.PEOPLE,
+        load_values=reader.load_values,
+    )
