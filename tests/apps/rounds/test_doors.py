@@ -10,6 +10,7 @@ from __future__ import annotations
 from datetime import timedelta
 
 import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
 from django.utils import timezone
 from time_machine import TimeMachineFixture
 
@@ -35,6 +36,7 @@ from tests.round_pages import (
     list_walk,
     open_stop_door,
     pick_answers,
+    press_table_action,
     read_heading,
     read_table,
     start_round,
@@ -201,13 +203,17 @@ def test_a_fault_becomes_one_report_with_its_photo(street: NewStreet) -> None:
 
 def test_a_building_is_inspected_and_the_round_repeated_with_a_new_one(street: NewStreet) -> None:
     table = start_round(street, "inspection", targets="buildings")
-    answer_door(table.follow("3幢"), NO_FAULT)
+    building = table.follow("3幢")
+    assert "不愿回答" not in building.text
+    answer_door(building, NO_FAULT)
     add_place(parent=street.community, kind="building", code="4", name="4幢", by=SYSTEM, now=timezone.now())
 
     repeated_round = table.follow("复制为新表").submit()
 
     assert list(read_table(repeated_round)) == ["3幢", "4幢"]
-    assert "正常 正常 正常 已完成" in read_table(table)["3幢"]
+    row_text = read_table(table)["3幢"]
+    assert "正常 正常 正常 已完成" in row_text
+    assert "上门" in row_text
     assert not ContactRecord.objects.exists()
 
 
@@ -378,6 +384,22 @@ def test_a_shop_without_residents_is_inspected(street: NewStreet) -> None:
 
     assert list(read_table(table)) == ["3幢105"]
     assert Voice.objects.get().words.text == "安全检查：消防通道，有隐患。"
+
+
+def test_a_shop_from_her_own_file_is_named_on_the_walk_and_on_paper(street: NewStreet) -> None:
+    system = {"by": SYSTEM, "now": timezone.now()}
+    shop_door = get_or_create_door(community=street.community, text="3-105", **system)
+    update_dwelling(door=shop_door, use="shop", **system)
+    file = SimpleUploadedFile("商铺.csv", "店名,地址\n老王面馆,3-105\n好邻居超市,人民路18号".encode())
+    table = street.open("/desk/rounds/import/", "worker").submit(file=file).press("创建", purpose="联系商户")
+    assert "共 2 家商铺" in table.text
+
+    walk = press_table_action(table, "上门")
+
+    assert "105 老王面馆" in walk.text
+    assert "人民路18号 好邻居超市" in walk.text
+    assert "3幢105 老王面馆" in walk.follow("打印").text
+    assert "3幢105 老王面馆" in table.follow("3幢105").text
 
 
 def test_the_use_of_an_empty_flat_is_recorded_and_taken_back(street: NewStreet) -> None:

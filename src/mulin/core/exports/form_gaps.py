@@ -91,7 +91,7 @@ class GapFiller:
     build_action: Callable[[Request, Callable[[], GappedForm]], Action | None]
     list_rounds: Callable[[str, str, Viewer], list[GapRound]]
     load_answers: Callable[[str, str, Viewer], dict[int, dict[str, str | bool]]]
-    list_columns: Callable[[str, Viewer], list[TableColumn]]
+    list_columns: Callable[[str, Viewer], list[TableColumn]] = lambda _path, _viewer: []
 
 
 _fillers: Registry[str, GapFiller] = Registry()

@@ -156,7 +156,10 @@ def _record_attempt(
 ) -> list[str]:
     require(entry.outcome in Outcome.values, _("请选择结果。"))
     people = load_people_at_stops([stop], to_local_date(visit.time.at))[stop.pk]
-    channel = _choose_attempt_channel(visit.channel, entry.outcome, people, met=entry.met)
+    # A shop or building has no box for a contact in person: answering all its questions is the visit.
+    is_complete = all(question.optional or question.key in entry.answers for question in stop.round.questions)
+    is_inspected = is_complete and not people and not stop.round.visits_residents
+    channel = _choose_attempt_channel(visit.channel, entry.outcome, people, met=entry.met or is_inspected)
     attempt = Attempt.objects.create(
         stop=stop, visit=visit.uuid, at=visit.time.at, channel=channel, outcome=entry.outcome, recorded_by=by.ref
     )

@@ -30,6 +30,7 @@ from mulin.apps.rounds.forms.door import DoorSection, SentDoor, VisitForm, build
 from mulin.apps.rounds.models import ROUND_PERMISSION, Answer, Attempt, Channel, Reply, Round, Stop
 from mulin.apps.rounds.queries.doors import Walk, build_door_filter, read_channel, read_day
 from mulin.apps.rounds.queries.roll_values import RollValues, describe_answers, load_roll_values
+from mulin.apps.rounds.queries.shops import load_shop_names
 from mulin.apps.rounds.queries.stops import (
     DEPARTED,
     RELATED,
@@ -192,6 +193,7 @@ class DoorPage:
         absences = describe_absences(self.people, self.viewer, self.now)
         context = {
             "door": self.stop.door_title,
+            "shop_name": load_shop_names(self.stops).get(self.stop.door_key, ""),
             "opened_stop": self.stop,
             "people": [(person, describe_age(person, today)) for person in self.people],
             "absences": [(person, absences[person.pk]) for person in self.people if person.pk in absences],

@@ -23,6 +23,7 @@ from mulin.apps.rounds.desk.offline import build_outbox_context
 from mulin.apps.rounds.desk.printing import render_sheet
 from mulin.apps.rounds.models import ROUND_PERMISSION, Reply, Round, Stop
 from mulin.apps.rounds.queries.doors import DONE, EVERYBODYS, MINE, MISSED, WAITING, Door, Walk
+from mulin.apps.rounds.queries.shops import load_shop_names
 from mulin.apps.rounds.queries.stops import RELATED, load_people_at_stops, log_round_access
 from mulin.core import gate
 from mulin.core.dates import to_local_date
@@ -67,6 +68,7 @@ def _build_door_rows(doors: Sequence[Door], walk: Walk) -> list[DoorRow]:
     shown_ids = [stop_id for door in doors for stop_id in _list_shown_stop_ids(door)]
     stops = Stop.objects.select_related(*RELATED).in_bulk(shown_ids)
     people_by_stop = load_people_at_stops(list(stops.values()))
+    shop_names = load_shop_names(stops.values())
     replied_stop_ids = set(Reply.objects.filter(stop__in=shown_ids).values_list("stop", flat=True))
     parent_places = Place.objects.defer("shape").in_bulk({stop.home.parent_id for stop in stops.values()})
     all_people = (person for people in people_by_stop.values() for person in people)
@@ -80,6 +82,7 @@ def _build_door_rows(doors: Sequence[Door], walk: Walk) -> list[DoorRow]:
         all_residents = [person for stop in own_stops for person in people_by_stop[stop.pk]]
         residents = list(dict.fromkeys(all_residents))[:MOST_NAMES]
         named_people += residents
+        other_name = shop_names.get(own_stops[0].door_key, own_stops[0].typed_name)
 
         if door.person_id:  # a resident without a door number is listed directly under the place where they live
             building = home
@@ -91,7 +94,7 @@ def _build_door_rows(doors: Sequence[Door], walk: Walk) -> list[DoorRow]:
             DoorRow(
                 building=building.title,
                 number=number,
-                names=_("、").join(person.name for person in residents) or own_stops[0].typed_name,
+                names=_("、").join(person.name for person in residents) or other_name,
                 rounds=list({stop.round: stop.due_on for stop in own_stops}.items()),
                 url=walk.build_door_url(door.first_stop.uuid),
                 stop_uuid=door.first_stop.uuid.hex,

@@ -22,6 +22,7 @@ from mulin.apps.rounds.forms.door import list_door_sheets
 from mulin.apps.rounds.models import Round, Stop
 from mulin.apps.rounds.queries.doors import group_stops_by_door
 from mulin.apps.rounds.queries.roll_values import load_roll_values
+from mulin.apps.rounds.queries.shops import load_shop_names
 from mulin.apps.rounds.queries.stops import RELATED, load_people_at_stops, load_progress
 from mulin.apps.rounds.rules.column_types import PHOTO
 from mulin.apps.rounds.rules.consequences import Consequence
@@ -93,7 +94,7 @@ def _list_printed_questions(answer_sheet: AnswerSheet, progress: StopProgress) -
                 options = []
             roll_text = _describe_roll_value(answer_sheet, question, fact, has_boxes=bool(options))
 
-        other_answers = [UNCHANGED, DECLINED] if roll_text else question.other_answers
+        other_answers = [UNCHANGED, DECLINED] if roll_text else answer_sheet.list_other_answers(question)
         boxes = [translate_wording(word) for word in (*options, *other_answers)]
         yield PrintedQuestion(question.title, roll_text, boxes, has_line=not options)
 
@@ -108,6 +109,7 @@ def _build_printed_stops(
     """Return the sheet's lines in walking order, with one line for all the stops that have the same target."""
     progress_by_stop = load_progress(stops)
     roll = load_roll_values(stops, viewer, now)
+    shop_names = load_shop_names(stops)
     people_to_call = {stop.person for stop in stops if stop.person and _may_be_rung(stop)}
     facts_by_person = load_fact_values(people_to_call, [PHONE], viewer=viewer, now=now, purpose=PRINTED)
 
@@ -117,7 +119,7 @@ def _build_printed_stops(
             target = (stop.person_id, stop.door_key, stop.household_id)
             if target not in lines_by_target:
                 stop_people = people_by_stop[stop.pk]
-                name = stop_people[0].name if stop_people else stop.typed_name
+                name = stop_people[0].name if stop_people else shop_names.get(stop.door_key, stop.typed_name)
                 person_facts = facts_by_person.get(stop.person_id, {}) if stop.person_id else {}
                 phone = str(person_facts.get(PHONE) or "")
                 met_label = stop.round.met_label if stop.round.questions and stop.round.visits_residents else ""

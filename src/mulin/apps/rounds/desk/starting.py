@@ -17,6 +17,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.rounds import LONGEST_TITLE, MAX_ROUND_DURATION, create_rounds
+from mulin.apps.rounds.desk.table_query import JOINED
 from mulin.apps.rounds.desk.table_templates import TEMPLATE, list_tiles, serve_template_action
 from mulin.apps.rounds.forms.first_columns import OfferedQuestion
 from mulin.apps.rounds.forms.rounds import RoundChoices, RoundForm
@@ -103,8 +104,10 @@ def build_initial_terms(
 
 
 def build_created_url(rounds: Sequence[Round]) -> str:
-    """Return the address of a new round, or of the list if each community got one."""
-    return reverse("rounds:round", args=[rounds[0].uuid]) if len(rounds) == 1 else reverse("rounds:list")
+    """Return the address of a new round, or of the joined rows if each community got one."""
+    if not rounds:
+        return reverse("rounds:list")
+    return reverse("rounds:round", args=[rounds[0].uuid], query={JOINED: 1} if len(rounds) > 1 else None)
 
 
 class ListedResidents:

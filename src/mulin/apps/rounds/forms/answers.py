@@ -129,6 +129,11 @@ class AnswerSheet:
     by_resident: bool = False
     met_label: str = ""
     presumes_met: bool = False
+    is_of_building: bool = False
+
+    def list_other_answers(self, question: RoundQuestion) -> list[str]:
+        """Return the answers besides a column's own; at a building nobody is asked, so nobody declines."""
+        return [word for word in question.other_answers if not (self.is_of_building and word == DECLINED)]
 
     def is_asked(self, question: RoundQuestion) -> bool:
         """Return whether the form has a column; a resident sees no hidden one and sends no photo."""
@@ -192,7 +197,7 @@ class AnswersForm(forms.Form):
     def _list_other_answers(self, question: RoundQuestion, fact: Fact | None) -> list[str]:
         """List the answers such as 不愿回答 that a question offers besides its own."""
         if not fact:
-            return question.other_answers
+            return self.sheet.list_other_answers(question)
         if question.key in self.sheet.roll_texts:
             return []  # one button declines all of the known facts together
         if fact.type is FactType.TEXT:

@@ -20,7 +20,7 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.rounds.actions.answers import AnswerInput
 from mulin.apps.rounds.actions.attempts import DoorVisit, Outcome, StopInput, VisitTime
 from mulin.apps.rounds.forms.answers import ANSWERED_BY_OTHER, MET, AnswersForm, AnswerSheet
-from mulin.apps.rounds.models import Channel, Stop
+from mulin.apps.rounds.models import Channel, Round, Stop
 from mulin.apps.rounds.queries.roll_values import RollValues, compute_value_digest, get_asked_facts
 from mulin.apps.rounds.queries.stops import RELATED
 from mulin.apps.rounds.rules.progress import StopProgress
@@ -104,7 +104,13 @@ def build_answer_sheet(stop: Stop, roll: RollValues, questions: Sequence[RoundQu
             roll_texts[question.key] = roll.describe(question, text)
         elif question.optional and fact.type is FactType.YES_NO:
             roll_texts[question.key] = _("未登记")
-    return AnswerSheet(questions=questions, facts=roll.facts, roll_texts=roll_texts, roll_digests=roll_digests)
+    return AnswerSheet(
+        questions=questions,
+        facts=roll.facts,
+        roll_texts=roll_texts,
+        roll_digests=roll_digests,
+        is_of_building=stop.round.target == Round.Target.BUILDINGS,
+    )
 
 
 def list_door_sheets(stops: Sequence[Stop], roll: RollValues) -> list[AnswerSheet]:

@@ -28,6 +28,8 @@ from mulin.core.gate import Viewer
 from mulin.core.parsing.phones import extract_phone_digits
 from mulin.core.people.matching.mention import Mention
 from mulin.core.people.matching.resolver import Scope
+from mulin.core.people.models.residence import Dwelling
+from mulin.core.people.rules.choices import DoorUse
 from mulin.core.people.rules.phone import mask_phone
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key
@@ -93,6 +95,12 @@ def _compare_phone(row: ListedRow, cell: SheetCell) -> SheetCell:
     if phone and not has_remark and extract_phone_digits(phone) == extract_phone_digits(cell.text):
         return EMPTY
     return cell._replace(text=_PHONE_DIGITS.sub(lambda digits: mask_phone(digits[0]), cell.text))
+
+
+def _are_all_shops(targets: list[Target]) -> bool:
+    door_ids = {target.place_id for target in targets}
+    shop_count = Dwelling.objects.filter(door__in=door_ids, use=DoorUse.SHOP).count()
+    return bool(door_ids) and shop_count == len(door_ids)
 
 
 class ImportPlan:
@@ -170,7 +178,9 @@ class ImportPlan:
             if any(row.match or row.candidates for row in rows):
                 targets = [row.match.target for row in rows if row.match]
                 repeat_count = len(targets) - len(set(targets))
-                return Round.Target.FREE if repeat_count * _ROWS_PER_REPEAT > len(rows) else kind
+                if repeat_count * _ROWS_PER_REPEAT > len(rows):
+                    return Round.Target.FREE
+                return Round.Target.SHOPS if kind == Round.Target.DOORS and _are_all_shops(targets) else kind
         return kinds[0] if names else Round.Target.FREE
 
     @cached_property

@@ -329,6 +329,22 @@ TEMPLATES: dict[str, RoundTemplate] = {
             _REMARK,
         ),
     ),
+    "shops": RoundTemplate(
+        name=_("商铺登记"),
+        icon="map-pin",
+        purpose=gettext_noop("联系和服务辖区商户"),
+        target=Round.Target.SHOPS,
+        selection="shop",
+        way=Round.Way.NONE,
+        questions=(
+            RoundQuestion("shop", TEXT, gettext_noop("店名")),
+            RoundQuestion("keeper", PERSON, gettext_noop("经营者")),
+            RoundQuestion("telephone", TEXT, gettext_noop("店铺电话"), optional=True),
+            RoundQuestion("trade", TEXT, gettext_noop("经营范围"), optional=True),
+        ),
+        spare_questions=(_ask_fault("exits", gettext_noop("消防通道")),),
+        note=_("“房屋使用”为商铺的门牌会自动列入，其他商铺可在“新增一行”中添加。"),
+    ),
     Round.Kind.FORM: RoundTemplate(
         name=Round.Kind.FORM.label,
         purpose=gettext_noop("按上级要求登记、报送居民情况"),

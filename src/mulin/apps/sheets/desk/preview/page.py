@@ -21,6 +21,7 @@ from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.matching import RowMatch
 from mulin.apps.sheets.queries.plan import FillPlan, PlannedRow
 from mulin.apps.sheets.queries.row_subjects import RowSubject
+from mulin.apps.sheets.rules.setup import TABLE
 from mulin.core.refusals import catch_refusal, require
 from mulin.engines.workbook import Filled
 
@@ -93,6 +94,7 @@ class FillPreview:
                 gaps.append(
                     {
                         "slot": slot,
+                        "is_from_table": source.startswith(TABLE),
                         "count": len(subjects),
                         "subjects": subjects[:SHOWN_NAMES],
                         "required": is_required_column(slot),
