@@ -119,7 +119,7 @@ OPEN = {
         [f"people.Handover.{name}" for name in ("recipient", "purpose", "columns")],
         "about a form, and shown to everybody who stands in it",
     ),
-    "people.DataRequest.result": "figures",
+    "people.DataRequest.result": "figures and keyed digests",
     "people.Departure.done": "keys and states that undoing a departure puts back; no page reads it",
     "people.Vacancy.title": "the name of a post, without that of its holder",
     "people.Vacancy.url": "an address of a staff page",

@@ -7,11 +7,18 @@ from django.utils import timezone
 
 from mulin.apps.rounds.actions.corrections import set_answer
 from mulin.apps.rounds.actions.doubts import flag_doubtful_wording, settle_doubts
+from mulin.apps.rounds.actions.imports import update_table
+from mulin.apps.rounds.actions.matching import match_rows
+from mulin.apps.rounds.actions.rounds import RoundTerms, create_rounds
+from mulin.apps.rounds.actions.row_editing import add_row
 from mulin.apps.rounds.models import Answer, Doubt, Round
+from mulin.apps.rounds.queries.import_plan import RowChange
+from mulin.apps.rounds.queries.targets import Target, TargetList
 from mulin.apps.rounds.rules.questions import RoundQuestion, dump_questions
 from mulin.core.access.viewers import build_login_viewer
 from mulin.core.records.tasks import list_open_tasks
 from mulin.core.refusals import Refusal
+from tests.apps.rounds.running_tables import act_now
 from tests.new_street import NOW, NewStreet, street
 
 __all__ = ["street"]
@@ -56,3 +63,27 @@ def test_a_wording_is_reviewed_once_and_only_while_the_table_has_it() -> None:
     table.title = "陪同就医登记"
     flag_doubtful_wording(table, "login:editor", NOW)
     assert not Doubt.objects.exists()
+
+
+@pytest.mark.both_databases
+def test_words_beside_an_unmatched_name_are_reviewed_until_it_is_matched(street: NewStreet) -> None:
+    names = ("周小妹（去年中风）", "吴大中风", "老贺 中风", "郑三")
+    targets = TargetList("people", [Target("BG/GH/", typed_name=name) for name in names])
+    terms = RoundTerms(title="春节慰问", purpose="发放", due_on=None)
+    (table,) = create_rounds(kind="table", terms=terms, targets=targets, **act_now())
+    imported = Target("BG/GH/", place_id=street.community.pk, typed_name="冯四", typed_door="9-101 中风")
+    update_table(round_=table, questions=[REMARK], rows=[RowChange(imported, [])], **act_now())
+    remarks = add_row(round_=table, target=Target("BG/GH/", typed_name="陈中风"), answers={}, **act_now())
+    assert remarks == ["所填内容可能涉及不得登记的信息，将由另一位同事复核。"]
+
+    resident = Target("BG/GH/", person_id=street.people["贺敏"].pk)
+    match_rows(round_=table, targets={table.stops.get(typed_name="老贺 中风"): resident}, **act_now())
+
+    page = street.open(f"/desk/rounds/{table.uuid}/?do=review", "colleague")
+    assert "删减为“周小妹”" in page.text
+    fields = [f"verdict-{doubt.uuid.hex}" for doubt in Doubt.objects.order_by("pk")]
+    page.submit(**dict(zip(fields, ("delete", "delete", "delete", "keep"), strict=True)))
+
+    lines = table.stops.filter(person=None).order_by("pk").values_list("typed_name", "typed_door")
+    assert list(lines) == [("周小妹", ""), ("（已略去）", ""), ("郑三", ""), ("冯四", "9-101"), ("陈中风", "")]
+    assert not Doubt.objects.filter(passed_by="").exists()

@@ -411,13 +411,17 @@ class Answer(models.Model):
 
 
 class Doubt(models.Model):
-    """Words that may touch a forbidden topic, for a second person to read: an `answer`, or the table's `wording`."""
+    """Words that may touch a forbidden topic, for a second person to read.
+
+    They are in an `answer`, in the typed name or door of an unmatched `stop`, or are the table's `wording`.
+    """
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     round = models.ForeignKey(Round, models.CASCADE, related_name="doubts", verbose_name=_("登记表"))
     answer = models.OneToOneField(
         Answer, models.CASCADE, null=True, blank=True, related_name="+", verbose_name=_("填写内容")
     )
+    stop = models.ForeignKey(Stop, models.CASCADE, null=True, blank=True, related_name="+", verbose_name=_("所在行"))
     wording = models.TextField(_("名称、用途或列"), blank=True)
     made_at = models.DateTimeField()
     made_by = models.CharField(max_length=60)

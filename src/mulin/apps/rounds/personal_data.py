@@ -2,17 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from copy import copy
 from datetime import datetime
 
-from django.db.models import Exists, OuterRef, Q, QuerySet, Value
-from django.db.models.functions import Replace
+from django.db.models import Exists, OuterRef, Q, QuerySet
+from django.dispatch import receiver
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.rounds.actions.projection import refresh_stops
 from mulin.apps.rounds.models import Answer, Attempt, Reply, Round, Stop
+from mulin.apps.rounds.queries.column_use import find_column
 from mulin.apps.rounds.queries.roll_values import describe_answers, get_asked_facts
 from mulin.apps.rounds.queries.stops import build_resident_filter, load_stored_progress
 from mulin.apps.rounds.retention import select_expired_earlier_rounds, select_expired_rounds
@@ -23,6 +24,11 @@ from mulin.core.people.merging import MergeContext, MergeRules
 from mulin.core.people.models import Person
 from mulin.core.people.personal_data import PersonalDataRow
 from mulin.core.people.personal_models import DormantLink, Link, PersonalModel, Retention
+from mulin.core.people.traces.rows import TracedRow
+from mulin.core.people.traces.scanning import RowKey, Trace, filter_rows_naming, load_name_terms
+from mulin.core.people.traces.signals import trace_lines_wanted
+from mulin.core.people.traces.terms import SearchTerms
+from mulin.core.places.models import Kind
 from mulin.core.places.queries import find_place_by_address, get_community_path
 from mulin.core.questions import TEXT
 from mulin.core.records.retention import delete_rows
@@ -55,29 +61,71 @@ def _refresh_both_records(work: MergeContext) -> None:
 
 
 def _redact_name(answers: QuerySet[Answer], person: Person) -> None:
-    if len(person.name) <= 1:  # a single character would match ordinary words
+    naming_answers = list(filter_rows_naming(answers, ["value", "note"], person))
+    if not naming_answers:
         return
 
-    contains_name = Q(value__contains=person.name) | Q(note__contains=person.name)
-    answers.filter(contains_name).update(
-        value=Replace("value", Value(person.name), Value(REDACTED_NAME)),
-        note=Replace("note", Value(person.name), Value(REDACTED_NAME)),
-    )
+    terms = load_name_terms(person)
+    for answer in naming_answers:
+        answer.value = terms.erase(answer.value, REDACTED_NAME)
+        answer.note = terms.erase(answer.note, REDACTED_NAME)
+        answer.save(update_fields=["value", "note"])
+
+
+def _list_ids_at_door(typed_doors: Iterable[tuple[int, str]], person: Person) -> list[int]:
+    """Return the keys of the typed doors that are a person's. A name alone may be that of somebody off the roll."""
+    path = get_community_path(person.place_path)
+    places = {pk: find_place_by_address(path, door) for pk, door in typed_doors if door}
+    return [pk for pk, place in places.items() if place and place.pk == person.place_id and place.kind == Kind.DOOR]
 
 
 def _list_unmatched_stop_ids(person: Person) -> list[int]:
-    """Return the unmatched lines with a person's name and no other address; if she has a namesake, with her door."""
+    """Return the unmatched lines with a person's name and door; whoever handles her request decides on the others."""
     path = get_community_path(person.place_path)
     names = {person.name, *Person.records.filter(merged_into=person).values_list("name", flat=True)} - {""}
-    lines = list(Stop.objects.filter(round__place_path=path, person=None, typed_name__in=names))
-    if not lines:
-        return []
+    lines = Stop.objects.filter(round__place_path=path, person=None, typed_name__in=names)
+    return _list_ids_at_door(lines.values_list("pk", "typed_door"), person)
 
-    namesakes = Person.objects.filter(place_path__startswith=path, name__in=names).exclude(pk=person.pk)
-    places = {line.pk: find_place_by_address(path, line.typed_door) for line in lines}
-    if namesakes.exists():
-        return [stop_id for stop_id, place in places.items() if place == person.place]
-    return [stop_id for stop_id, place in places.items() if place is None or person.place_path.startswith(place.path)]
+
+def _describe_stops(rows: QuerySet[Stop]) -> dict[int, PersonalDataRow]:
+    stops = list(rows.select_related("round"))
+    for stop in stops:
+        stop.round = _include_deleted_columns(stop.round)
+    facts = get_asked_facts(question for stop in stops for question in stop.round.questions)
+
+    lines = {}
+    for progress in load_stored_progress(stops).values():
+        stop = progress.stop
+        answers = describe_answers(stop.round, progress.answers, facts)
+        parts = (stop.round.title, stop.typed_name, stop.typed_door, stop.get_outcome_display(), answers)
+        text = " ".join(filter(None, parts))
+        lines[stop.pk] = PersonalDataRow(
+            stop.noted_at or stop.round.made_at, stop.round.purpose_text, text, _("登记表")
+        )
+    return lines
+
+
+def _quote_trace(trace: Trace, row: TracedRow, terms: SearchTerms) -> PersonalDataRow:
+    round_ = next(parent.instance for parent in row.iter_lineage() if isinstance(parent.instance, Round))
+    excerpt = " ".join(map(terms.quote, trace.texts))
+    when = round_.made_at
+    if trace.model is Answer and (column := find_column(_include_deleted_columns(round_), row.instance.question)):
+        excerpt = _("%(act)s：%(subject)s") % {"act": column.title, "subject": excerpt}
+        when = row.instance.at
+    return PersonalDataRow(when, round_.purpose_text, f"{round_.title} {excerpt}", _("登记表"))
+
+
+@receiver(trace_lines_wanted)
+def describe_traces(
+    *, traces: Iterable[Trace], rows: Mapping[RowKey, TracedRow], terms: SearchTerms, **_signal: object
+) -> dict[Trace, PersonalDataRow]:
+    """Word a name that stands as text: its whole unmatched line, or in any other row only the words around it."""
+    table_traces = [trace for trace in traces if trace.model in {Stop, Answer}]
+    row_names = [trace for trace in table_traces if trace.names_its_row(terms)]
+    whole_lines = _describe_stops(Stop.objects.filter(pk__in=[trace.pk for trace in row_names]))
+
+    lines = {trace: _quote_trace(trace, rows[trace.row_key], terms) for trace in table_traces}
+    return lines | {trace: whole_lines[trace.pk] for trace in row_names if trace.pk in whole_lines}
 
 
 @ROUNDS.declare
@@ -116,18 +164,7 @@ class StopData(PersonalModel[Stop]):
         return super().select(person) | shared_stops | Stop.objects.filter(pk__in=_list_unmatched_stop_ids(person))
 
     def describe(self, rows: QuerySet[Stop], person: Person) -> Iterator[PersonalDataRow]:
-        stops = list(rows.select_related("round"))
-        for stop in stops:
-            stop.round = _include_deleted_columns(stop.round)
-
-        facts = get_asked_facts(question for stop in stops for question in stop.round.questions)
-        for progress in load_stored_progress(stops).values():
-            stop = progress.stop
-            answers = describe_answers(stop.round, progress.answers, facts)
-            text = " ".join(
-                part for part in (stop.round.title, stop.typed_door, stop.get_outcome_display(), answers) if part
-            )
-            yield PersonalDataRow(stop.noted_at or stop.round.made_at, stop.round.purpose_text, text, _("登记表"))
+        yield from _describe_stops(rows).values()
 
     def erase(self, rows: QuerySet[Stop], person: Person, by: Viewer, now: datetime) -> None:
         rows.delete()
@@ -183,11 +220,12 @@ class ReplyData(PersonalModel[Reply]):
     model = Reply
 
     def select(self, person: Person) -> QuerySet[Reply]:
-        """Return the replies to the person's own stops, and other replies sent under their name in their community."""
-        sent_under_name = Q(
-            stop__person=None, name=person.name, round__place_path=get_community_path(person.place_path)
-        )
-        return Reply.objects.filter(Q(stop__person=person) | sent_under_name)
+        """Return the replies to the person's own stops, and those sent with their name and door."""
+        path = get_community_path(person.place_path)
+        named_replies = Reply.objects.filter(stop__person=None, name=person.name, round__place_path=path)
+        has_typed_door = Q(pk__in=_list_ids_at_door(named_replies.values_list("pk", "door"), person))
+        is_for_door = Q(name=person.name, stop__place=person.place_id, stop__place__kind=Kind.DOOR)
+        return Reply.objects.filter(Q(stop__person=person) | is_for_door | has_typed_door)
 
     def describe(self, rows: QuerySet[Reply], person: Person) -> Iterator[PersonalDataRow]:
         for reply in rows.select_related("round"):

@@ -10,7 +10,8 @@ from django.db import transaction
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.projection import refresh_stops
-from mulin.apps.rounds.models import ROUND_PERMISSION, Answer, Doubt, Round
+from mulin.apps.rounds.models import ROUND_PERMISSION, Answer, Doubt, Round, Stop
+from mulin.apps.rounds.rules.typed_texts import omit_doubtful_words
 from mulin.core.gate import Viewer
 from mulin.core.people.rules.forbidden_topics import find_topic_sign
 from mulin.core.places.permission import require_permission_at
@@ -24,7 +25,7 @@ def flag_doubtful_wording(round_: Round, author: str, now: datetime) -> None:
     texts += [text for question in round_.questions if not question.fact for text in question.texts]
     doubtful_texts = [text for text in dict.fromkeys(texts) if find_topic_sign(text)]
 
-    doubts = Doubt.objects.filter(round=round_, answer=None)
+    doubts = Doubt.objects.filter(round=round_, answer=None, stop=None)
     doubts.exclude(wording__in=doubtful_texts).delete()
     for text in doubtful_texts:
         doubts.get_or_create(round=round_, wording=text, defaults={"made_at": now, "made_by": author})
@@ -44,6 +45,20 @@ def flag_doubtful_answers(round_: Round, answers: Iterable[Answer], author: str,
         for answer in answers
         if _has_doubtful_value(round_, answer) or (answer.note and find_topic_sign(answer.note))
     ]
+    return _create_doubts(doubts)
+
+
+def flag_doubtful_lines(round_: Round, stops: Iterable[Stop], author: str, now: datetime) -> list[str]:
+    """Ask for a review of the new rows whose typed name or door is doubtful, and return what their author is told."""
+    doubts = [
+        Doubt(round=round_, stop=stop, made_at=now, made_by=author)
+        for stop in stops
+        if stop.is_unmatched and (find_topic_sign(stop.typed_name) or find_topic_sign(stop.typed_door))
+    ]
+    return _create_doubts(doubts)
+
+
+def _create_doubts(doubts: Collection[Doubt]) -> list[str]:
     Doubt.objects.bulk_create(doubts)
     return [_("所填内容可能涉及不得登记的信息，将由另一位同事复核。")] if doubts else []
 
@@ -51,7 +66,7 @@ def flag_doubtful_answers(round_: Round, answers: Iterable[Answer], author: str,
 def settle_doubts(
     *, round_: Round, passed: Collection[UUID], refused: Collection[UUID], by: Viewer, now: datetime
 ) -> None:
-    """Pass some doubts, and delete the doubtful words of refused answers. A wording is changed in its own form."""
+    """Pass some doubts, and delete the doubtful words of refused ones. A wording is changed in its own form."""
     require_permission_at(by, ROUND_PERMISSION, round_.place_path)
     with transaction.atomic():
         locked_round = lock_row_or_404(Round, pk=round_.pk)
@@ -59,6 +74,12 @@ def settle_doubts(
         require(not doubts.filter(made_by=by.ref).exists(), _("本人填写的内容须由另一位同事复核。"))
 
         doubts.filter(uuid__in=passed).update(passed_by=by.ref)
+
+        for stop in Stop.objects.filter(pk__in=doubts.values("stop")).order_by("pk").select_for_update():
+            stop.typed_name = omit_doubtful_words(stop.typed_name)
+            stop.typed_door = omit_doubtful_words(stop.typed_door)
+            stop.save(update_fields=["typed_name", "typed_door"])
+        doubts.exclude(stop=None).delete()
 
         answers = list(Answer.objects.filter(pk__in=doubts.values("answer")).select_related("attempt"))
         doubts.filter(answer__in=answers).delete()

@@ -15,7 +15,7 @@ from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.corrections import delete_emptied_table_attempts
-from mulin.apps.rounds.actions.doubts import flag_doubtful_answers, flag_doubtful_wording
+from mulin.apps.rounds.actions.doubts import flag_doubtful_answers, flag_doubtful_lines, flag_doubtful_wording
 from mulin.apps.rounds.actions.projection import refresh_stops
 from mulin.apps.rounds.actions.rounds import RoundTerms, build_stop, create_rounds, require_room
 from mulin.apps.rounds.models import ROUND_PERMISSION, Answer, Attempt, Channel, Round, Stop
@@ -83,11 +83,13 @@ def _build_attempt(stop_id: int, by: Viewer, now: datetime) -> Attempt:
     )
 
 
-def _create_stops(round_: Round, rows: Sequence[RowChange], now: datetime) -> list[Stop]:
+def _create_stops(round_: Round, rows: Sequence[RowChange], by: Viewer, now: datetime) -> list[Stop]:
     stops = [build_stop(round_, row.target) for row in rows if row.stop_id is None]
     for stop in stops:
         stop.changed_at = now  # by which `undo_update` knows the rows that an update has added
-    return Stop.objects.bulk_create(stops)
+    Stop.objects.bulk_create(stops)
+    flag_doubtful_lines(round_, stops, by.ref, now)
+    return stops
 
 
 def _find_doubtful_values(rows: Sequence[RowChange]) -> set[str]:
@@ -96,7 +98,7 @@ def _find_doubtful_values(rows: Sequence[RowChange]) -> set[str]:
 
 
 def _write_batch(round_: Round, rows: Sequence[RowChange], by: Viewer, now: datetime) -> list[Attempt]:
-    new_stops = iter(_create_stops(round_, rows, now))
+    new_stops = iter(_create_stops(round_, rows, by, now))
     stop_ids = [row.stop_id or next(new_stops).pk for row in rows]
     _select_changed_answers(rows, _withdraws_value).update(replaced=True, shown_in=None)
 

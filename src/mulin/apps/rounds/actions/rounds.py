@@ -16,14 +16,14 @@ from uuid import uuid4
 from django.db import transaction
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.actions.doubts import flag_doubtful_wording
+from mulin.apps.rounds.actions.doubts import flag_doubtful_lines, flag_doubtful_wording
 from mulin.apps.rounds.actions.projection import refresh_stops
 from mulin.apps.rounds.models import ROUND_PERMISSION, Answer, Attempt, Round, Stop
 from mulin.apps.rounds.queries.stops import MOST_STOPS, STAYING
-from mulin.apps.rounds.queries.targets import Target, TargetList, require_no_ethnic_group
+from mulin.apps.rounds.queries.targets import Target, TargetList
 from mulin.apps.rounds.rules.kinds import PERIODS, TEMPLATES
 from mulin.apps.rounds.rules.progress import require_running
-from mulin.apps.rounds.rules.questions import RoundQuestion, dump_questions, validate_questions
+from mulin.apps.rounds.rules.questions import RoundQuestion, dump_questions, require_no_ethnic_group, validate_questions
 from mulin.core.access.grid_workers import list_grid_worker_candidates
 from mulin.core.dates import add_months, to_local_date
 from mulin.core.events import FormRoundExtended, publish_event
@@ -168,6 +168,7 @@ def _create_stops(round_: Round, targets: Sequence[Target]) -> None:
         for stop in stops:
             stop.matched_at = round_.made_at
     Stop.objects.bulk_create(stops)
+    flag_doubtful_lines(round_, stops, round_.made_by, round_.made_at)
 
 
 def _build_address_key(target: Target) -> tuple[Any, ...]:

@@ -10,6 +10,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.answers import AnswerInput, mark_emergency
 from mulin.apps.rounds.actions.corrections import describe_kept_reports, lock_stop, set_answer
+from mulin.apps.rounds.actions.doubts import flag_doubtful_lines
 from mulin.apps.rounds.actions.rounds import add_stop
 from mulin.apps.rounds.models import ROUND_PERMISSION, Round, Stop
 from mulin.apps.rounds.queries.stops import MOST_STOPS, STAYING
@@ -65,7 +66,9 @@ def add_row(
 
         require_running(table)
         stop = _create_stop(table, target or Target(table.place_path), by)
-        return update_row(stop=stop, answers=answers, by=by, now=now)
+        remarks = flag_doubtful_lines(table, [stop], by.ref, now)
+        remarks += update_row(stop=stop, answers=answers, by=by, now=now)
+    return list(dict.fromkeys(remarks))
 
 
 def update_row(*, stop: Stop, answers: Mapping[str, AnswerInput], by: Viewer, now: datetime) -> list[str]:

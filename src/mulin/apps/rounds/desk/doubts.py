@@ -32,7 +32,7 @@ def build_review_action(round_: Round, viewer: Viewer, now: datetime) -> Action:
         passed = form.list_doubts(KEEP)
         settle_doubts(round_=round_, passed=passed, refused=form.list_doubts(DELETE), by=viewer, now=now)
 
-    first_doubts = list(doubts.select_related("answer").order_by("pk")[:DOUBTS_ON_A_PAGE])
+    first_doubts = list(doubts.select_related("answer", "stop").order_by("pk")[:DOUBTS_ON_A_PAGE])
     return Action(
         TITLE,
         save_verdicts,

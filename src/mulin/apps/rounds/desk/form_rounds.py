@@ -24,9 +24,16 @@ from mulin.apps.rounds.forms.rounds import RoundChoices, RoundForm
 from mulin.apps.rounds.models import ROUND_PERMISSION, Round
 from mulin.apps.rounds.queries.form_columns import list_table_columns
 from mulin.apps.rounds.queries.stops import load_progress, select_stops
-from mulin.apps.rounds.queries.targets import Target, TargetList, require_no_ethnic_group, require_permitted_selection
+from mulin.apps.rounds.queries.targets import Target, TargetList, require_permitted_selection
 from mulin.apps.rounds.rules.kinds import TEMPLATES
-from mulin.apps.rounds.rules.questions import DECLINED, NOTHING, UNSURE, RoundQuestion, explain_refused_subject
+from mulin.apps.rounds.rules.questions import (
+    DECLINED,
+    NOTHING,
+    UNSURE,
+    RoundQuestion,
+    explain_refused_subject,
+    require_no_ethnic_group,
+)
 from mulin.core import gate
 from mulin.core.exports import form_gaps
 from mulin.core.exports.form_gaps import FormGap, GapFiller, GappedForm, GapRound

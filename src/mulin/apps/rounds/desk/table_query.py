@@ -29,9 +29,8 @@ from mulin.apps.rounds.queries.doors import read_day
 from mulin.apps.rounds.queries.fact_cells import COLUMN_TYPES, FactReader
 from mulin.apps.rounds.queries.roll_values import get_asked_facts
 from mulin.apps.rounds.queries.stops import WAITING, list_stops_left_since, select_stops
-from mulin.apps.rounds.queries.targets import tells_ethnic_group
 from mulin.apps.rounds.rules.column_types import DATE, HAS_PHOTO, MONEY, PHOTO
-from mulin.apps.rounds.rules.questions import RoundQuestion, translate_wording
+from mulin.apps.rounds.rules.questions import RoundQuestion, tells_ethnic_group, translate_wording
 from mulin.apps.rounds.tasks import list_own_stop_ids, load_handler_names
 from mulin.core import gate
 from mulin.core.people.changes.fact_editing import list_fact_choices

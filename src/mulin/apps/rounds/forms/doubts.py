@@ -10,6 +10,7 @@ from django import forms
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.models import Doubt, Round
+from mulin.apps.rounds.rules.typed_texts import omit_doubtful_words
 
 KEEP = "keep"
 DELETE = "delete"
@@ -17,7 +18,7 @@ _PREFIX = "verdict-"
 
 
 class DoubtsForm(forms.Form):
-    """One verdict for each doubt. It shows the words without their row, since the verdict needs no name."""
+    """One verdict for each doubt. It shows a cell without its row, since the verdict needs no name."""
 
     def __init__(self, *args: Any, round_: Round, doubts: Sequence[Doubt], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -29,6 +30,12 @@ class DoubtsForm(forms.Form):
                 label = f"{doubt.answer.value} {doubt.answer.note}".strip()
                 help_text = titles.get(doubt.answer.question, "")
                 choices.append((DELETE, _("删除这段文字")))
+            elif doubt.stop:
+                texts = (doubt.stop.typed_name, doubt.stop.typed_door)
+                label = " ".join(texts).strip()
+                help_text = _("这是未匹配行的姓名和住址。")
+                remainder = " ".join(map(omit_doubtful_words, texts)).strip()
+                choices.append((DELETE, _("删减为“%(text)s”") % {"text": remainder}))
             else:
                 label = doubt.wording
                 help_text = _("这是本表的名称、用途、列名或选项。如不应登记，请在表中修改或删除。")

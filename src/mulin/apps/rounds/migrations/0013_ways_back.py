@@ -28,5 +28,17 @@ class Migration(migrations.Migration):
             name="counts_after_leaving",
             field=models.BooleanField(db_default=False, default=False, verbose_name="离开后仍计入"),
         ),
+        migrations.AddField(
+            model_name="doubt",
+            name="stop",
+            field=models.ForeignKey(
+                blank=True,
+                null=True,
+                on_delete=models.CASCADE,
+                related_name="+",
+                to="rounds.stop",
+                verbose_name="所在行",
+            ),
+        ),
         migrations.RunPython(keep_earlier_counts, migrations.RunPython.noop),
     ]

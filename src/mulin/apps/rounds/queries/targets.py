@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
@@ -15,7 +14,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.models import ROUND_PERMISSION, Round, Stop
 from mulin.apps.rounds.queries.stops import STAYING
-from mulin.apps.rounds.rules.questions import RoundQuestion
+from mulin.apps.rounds.rules.questions import require_no_ethnic_group
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.facts import Selection, SelectionResult
@@ -23,12 +22,11 @@ from mulin.core.people.facts.marks import PREFIX
 from mulin.core.people.models import Person
 from mulin.core.people.queries import list_current_residents
 from mulin.core.people.queries.mark_kinds import BUILTIN_KINDS, get_resident_mark_kinds_by_code
-from mulin.core.people.rules.choices import ETHNICITIES, DoorUse
+from mulin.core.people.rules.choices import DoorUse
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import find_latest_successor
 from mulin.core.refusals import Refusal, require
 
-_ETHNIC_GROUP = re.compile("|".join(("民族", *ETHNICITIES)))
 RESIDENT_TARGETS = (Round.Target.PEOPLE, Round.Target.HOUSEHOLDS)  # those that conditions on residents choose
 
 
@@ -72,17 +70,6 @@ class TargetList:
     matches_any: bool = False
     communities: Sequence[str] = ()  # the paths of those that get a round even if they have no target
     keeps_order: bool = False  # the targets are not sorted by their addresses
-
-
-def require_no_ethnic_group(*texts: str) -> None:
-    """Refuse words that single out an ethnic group."""
-    require(not any(map(_ETHNIC_GROUP.search, texts)), _("登记表不得按民族筛选对象。"))
-
-
-def tells_ethnic_group(question: RoundQuestion) -> bool:
-    """Return whether a column says which ethnic group somebody belongs to, as a superior's form may ask."""
-    has_group_option = any(option.removeprefix("少数") in {"民族", *ETHNICITIES} for option in question.options)
-    return question.fact == "ethnicity" or has_group_option or bool(_ETHNIC_GROUP.search(question.label))
 
 
 def require_permitted_selection(selection: Selection) -> None:

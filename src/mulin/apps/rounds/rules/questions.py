@@ -14,6 +14,7 @@ from mulin.apps.rounds.rules.column_types import CHOICE_TYPES, PHOTO, TYPE_LABEL
 from mulin.apps.rounds.rules.consequences import TICK_FIELDS, Consequence
 from mulin.apps.rounds.rules.option_lists import list_stored_options
 from mulin.core.danger.work_reports import read_danger_in_work_report
+from mulin.core.people.rules.choices import ETHNICITIES
 from mulin.core.people.rules.marks import find_forbidden_topic_in_text
 from mulin.core.questions import LONGEST_LABEL, MANY, MOST_OPTIONS, NUMBER, TEXT, Question
 from mulin.core.refusals import Refusal, require
@@ -27,6 +28,7 @@ MOST_COLUMNS = 40
 
 _OPTION_FIELDS = ("options", *TICK_FIELDS.values())
 _STORED_FIELDS = ("key", "kind", "label", "fact", "optional", "column", "hidden", "former_options", *_OPTION_FIELDS)
+_ETHNIC_GROUP = re.compile("|".join(("民族", *ETHNICITIES)))
 _SECRET_NUMBER_WORDS = re.compile("身份证|证件号|银行|卡号|账号|帐号|密码")
 
 
@@ -128,6 +130,17 @@ def _tick_dangers(question: RoundQuestion) -> RoundQuestion:
     return replace(question, reported=tuple(reported_options))
 
 
+def require_no_ethnic_group(*texts: str) -> None:
+    """Refuse words that single out an ethnic group."""
+    require(not any(map(_ETHNIC_GROUP.search, texts)), _("登记表不得按民族筛选对象。"))
+
+
+def tells_ethnic_group(question: RoundQuestion) -> bool:
+    """Return whether a column says which ethnic group somebody belongs to, as a superior's form may ask."""
+    has_group_option = any(option.removeprefix("少数") in {"民族", *ETHNICITIES} for option in question.options)
+    return question.fact == "ethnicity" or has_group_option or bool(_ETHNIC_GROUP.search(question.label))
+
+
 def explain_refused_subject(question: RoundQuestion) -> str:
     """Return why a question may not be asked at a door, or ""."""
     if question.fact:  # residents' records have that field already
@@ -163,5 +176,8 @@ def validate_question(question: RoundQuestion, earlier_questions: Sequence[Round
     earlier_labels = [other.label for other in earlier_questions]
     require(question.label not in earlier_labels, _("已有同名的列。"))
 
+    # A tick sets the rows with its option apart: in the filters, on 待办 or among the requests.
+    if question.consequences and tells_ethnic_group(question):
+        raise Refusal(_("登记表不得按民族筛选对象。此列的列名或选项涉及民族，请取消各选项后的勾选。"))
     if reason := explain_refused_subject(question):
         raise Refusal(reason)

@@ -7,11 +7,13 @@ import re
 from django.utils.translation import gettext as _
 
 from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
+from mulin.core.people.rules.forbidden_topics import find_topic_sign
 from mulin.core.people.rules.marks import find_forbidden_topic_in_text
 from mulin.core.refusals import Refusal, require
 
 OMITTED = "（已略去）"
 _CLAUSE = re.compile("[^，,。；;！!？?]+")
+_WORD = re.compile(r"[\w·#-]+")
 _CARD_NUMBER = re.compile(r"(?<!\d)(?:\d{16,19}|\d{4}(?:[ -]\d{4}){3}(?:[ -]?\d{1,3})?)(?!\d)")
 _UNIONPAY = "62"
 _OTHER_ISSUERS = ("4", "5", "6", "9")
@@ -53,3 +55,12 @@ def omit_refused_subjects(text: str) -> str:
 
     shortened = _CLAUSE.sub(lambda clause: OMITTED if find_forbidden_topic_in_text(clause[0]) else clause[0], text)
     return OMITTED if find_forbidden_topic_in_text(shortened) else shortened
+
+
+def omit_doubtful_words(label: str) -> str:
+    """Return a typed name or door without its doubtful words, but never empty, so that its line stays unmatched."""
+    if not find_topic_sign(label):
+        return label
+
+    shortened = " ".join(word for word in _WORD.findall(label) if not find_topic_sign(word))
+    return shortened if shortened and not find_topic_sign(shortened) else OMITTED

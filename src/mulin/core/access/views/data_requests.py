@@ -32,6 +32,7 @@ from mulin.core.people.actions.data_requests import Correction
 from mulin.core.people.actions.delegations import RIGHTS
 from mulin.core.people.desk.resident_list import list_more_resident_views, list_resident_tabs
 from mulin.core.people.desk.resident_record import build_person_action_page_header, get_person_or_404
+from mulin.core.people.forms.data_copy import DataCopyForm
 from mulin.core.people.forms.erasure import ErasureConfirmationForm
 from mulin.core.people.forms.residents import (
     CorrectionRequestForm,
@@ -40,7 +41,7 @@ from mulin.core.people.forms.residents import (
     RequestRefusalForm,
 )
 from mulin.core.people.models import REQUEST_STATUS, DataRequest, Person
-from mulin.core.people.traces import removal
+from mulin.core.people.traces import copying, removal
 from mulin.core.records.day_corrections import mark_late_entry
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
@@ -191,6 +192,9 @@ def _may_print_personal_data_copy(data_request: DataRequest, viewer: Viewer, now
 
 def _load_erasure_summary(data_request: DataRequest) -> list[data_request_documents.ErasureSummary]:
     """Return, for each store of personal data, its title, how many items an erasure deleted, and what it kept."""
+    if data_request.kind != Kind.ERASURE:
+        return []
+
     titles_by_name = {store.name: store.title for store in personal_data.list_personal_data_stores()}
     titles_by_name[removal.PART] = _("出现姓名或电话的记录")
     store_results = json.loads(data_request.result) if data_request.result else []
@@ -269,12 +273,16 @@ def _build_data_request_actions(data_request: DataRequest, viewer: Viewer, now: 
     else:
         correction_note = _("请先核对证件。确认后立即更正，更正前后的内容都会保密存档。")
 
+    is_open_copy = is_open and data_request.kind == Kind.COPY
     request_actions = {
         "give": Action(
             _("交付副本"),
-            lambda form: actions.grant_copy_request(request=data_request, by=viewer, now=now, **form.cleaned_data),
-            RequestAnswerForm,
-            offered=is_open and data_request.kind == Kind.COPY,
+            lambda form: actions.grant_copy_request(
+                request=data_request, chosen=form.chosen, by=viewer, now=now, **form.cleaned_data
+            ),
+            partial(DataCopyForm, person=data_request.person if is_open_copy else None, viewer=viewer),
+            offered=is_open_copy,
+            intro="access/copy_traces.html",
             note=_("确认后，您可在两小时内打印或下载副本。交付对象和时间将记入公开台账，该居民也能看到您的查阅记录。"),
             success=_("已登记交付，请打印副本交给本人。"),
         ),
@@ -385,7 +393,7 @@ def download_personal_data_copy(request: Request, uuid: UUID, form: str = "html"
     if data_request.person is None or not _may_print_personal_data_copy(data_request, viewer, now):
         raise Http404
 
-    parts = personal_data.collect_personal_data(data_request.person)
+    parts = copying.collect_granted_copy(data_request.person, data_request.result, viewer)
     disclosure = Disclosure([data_request.person.uuid], field="everything", purpose=data_request.thread.number)
     if form == "json":
         return data_request_documents.build_data_copy_json_response(

@@ -7,7 +7,7 @@ references and seals, never the text of the request.
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import date, datetime, timedelta
@@ -28,6 +28,7 @@ from mulin.core.people.entry_text import KIND
 from mulin.core.people.models import DataRequest, Edit, Person
 from mulin.core.people.queries import load_person_consent_data
 from mulin.core.people.rules import consent
+from mulin.core.people.traces.copying import build_copy_result
 from mulin.core.people.traces.plan import plan_trace_erasure
 from mulin.core.people.traces.removal import TraceDecisions, erase_person_and_traces, list_chosen
 from mulin.core.places.actions import get_or_create_door
@@ -219,10 +220,19 @@ def _answer_open_request(
         writer.update_thread(current.thread, state=current.state)
 
 
-def grant_copy_request(*, request: DataRequest, by: Viewer, now: datetime, on: date | None = None) -> DataRequest:
-    """Grant a request for a copy of personal data; the granting worker may print it for a limited time."""
+def grant_copy_request(
+    *, request: DataRequest, by: Viewer, now: datetime, on: date | None = None, chosen: Collection[str] = ()
+) -> DataRequest:
+    """Grant a request for a copy of personal data; the granting worker may print it for a limited time.
+
+    `chosen` are the tokens of the traces that she says are this person's.
+    """
+    require_permission_at(by, "people.edit", request.place_path)
+    result = build_copy_result(request.person, chosen, by) if chosen and request.person else ""
+
     with _answer_open_request(request, kind=Kind.COPY, verb="people.edit", by=by, now=now, on=on) as (writer, current):
         current.state = State.DONE
+        current.result = result
         writer.add_entry(current.thread, "rights.given", {"proof": current.proof, **build_day_fact(on, now)})
     return current
 

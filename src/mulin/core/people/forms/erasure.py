@@ -15,7 +15,7 @@ from mulin.core.people.access_log import log_person_access
 from mulin.core.people.models import Person
 from mulin.core.people.traces.plan import plan_trace_erasure
 from mulin.core.people.traces.removal import TraceDecisions
-from mulin.core.people.traces.wording import describe_choice, list_trace_lines
+from mulin.core.people.traces.wording import describe_choice, describe_traces_in_apps, list_trace_lines
 from mulin.core.places.queries import is_community_alone
 
 
@@ -46,12 +46,15 @@ class ErasureConfirmationForm(forms.Form):
 
         plan = plan_trace_erasure(self.person, self.viewer)
         decisions = self.decisions
+        asked_traces = [trace for choice in plan.choices for trace in choice.traces]
+        lines = describe_traces_in_apps(asked_traces, plan.rows, plan.terms)
+
         boxes = []
         for choice in sorted(plan.choices, key=lambda choice: not choice.is_likely):
             was_shown = choice.token in decisions.shown
             is_ticked = choice.token in decisions.chosen if was_shown else choice.is_likely
             is_new = self.is_bound and not was_shown
-            boxes.append((describe_choice(plan, choice), is_ticked, is_new))
+            boxes.append((describe_choice(plan, choice, lines), is_ticked, is_new))
 
         quoted_people = {text.person.uuid for text, _is_ticked, _is_new in boxes if text.person}
         purpose = gettext_noop("办理他人的删除申请")

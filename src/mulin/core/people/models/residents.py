@@ -298,7 +298,7 @@ class DataRequest(models.Model):
 
     It has its own register number, so that the resident can ask what became of it. The request's text and
     the reason for a refusal are sealed. `result` holds the counts of an erasure, and stays when `person`
-    is gone.
+    is gone; of a copy, it says which traces were chosen.
     """
 
     class Kind(models.TextChoices):

@@ -144,6 +144,12 @@ NAME_COPIES = (
     "mediation.Party.name",
     "meetings.Attendance.name",
 )
+# A bare name in one of these says whose the whole row is, so the row is erased with it.
+ROW_NAMES = ("rounds.Reply.name", "rounds.Stop.typed_name")
+# The tables whose traces are offered for a copy of the data; their app answers `signals.trace_lines_wanted`.
+COPIED = ("rounds.Stop", "rounds.Answer")
+# The gate's purpose where "read" leaves out rows that the viewer could restore.
+READING_PURPOSES = {"rounds.Stop": "deleted"}
 # Rows that stay, while their app erases the sealed words in them.
 REQUEST = "voice.Voice"
 OWN_WORDS = (

@@ -44,6 +44,10 @@ class OwnRows:
         """Return why the row's app keeps it, or ""."""
         return self._keeping_reasons.get(trace.row_key, "")
 
+    def is_declared(self, trace: Trace) -> bool:
+        """Return whether an app lists the trace's row, or one that it belongs to, as the person's."""
+        return any(row.key in self._declared for row in self._rows[trace.row_key].iter_lineage())
+
     def is_erased(self, trace: Trace) -> bool:
         """Return whether a trace goes with the person, by its app's doing or by an edit afterwards."""
         row = self._rows[trace.row_key]

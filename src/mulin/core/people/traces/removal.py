@@ -117,6 +117,9 @@ def _edit_column(trace: Trace, terms: SearchTerms) -> None:
     value = row.select_for_update().values_list(trace.column, flat=True).first()
     if value is None:
         return
+    if trace.names_its_row(terms):
+        row.delete()
+        return
     if trace.model is Mark and not terms.erase(value, mark="").strip():
         row.delete()  # a contact who is nothing but a mark would still count as a contact
         return

@@ -104,7 +104,8 @@ def _load_rows(model: type[Model], pks: Collection[Any], viewer: Viewer, rows: d
     instances = model._base_manager.filter(pk__in=missing_pks)
     visible_pks = None
     if model in gate.get_registered_policies():
-        visible_pks = set(gate.filter_visible(instances, viewer, "read").values_list("pk", flat=True))
+        purpose = catalogue.READING_PURPOSES.get(model._meta.label, "read")
+        visible_pks = set(gate.filter_visible(instances, viewer, purpose).values_list("pk", flat=True))
 
     columns: list[Any] = list(model._meta.concrete_fields)
     new_rows = []

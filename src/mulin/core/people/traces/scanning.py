@@ -45,6 +45,10 @@ class Trace:
         """The column's name as `app.Model.field`."""
         return f"{self.model._meta.label}.{self.column}"
 
+    def names_its_row(self, terms: SearchTerms) -> bool:
+        """Return whether the whole row is about somebody of this name, as a line of a list is."""
+        return self.label in catalogue.ROW_NAMES and all(map(terms.is_name, self.texts))
+
 
 @dataclass(frozen=True)
 class Scan:
@@ -127,11 +131,11 @@ def _iter_traces(rows: QuerySet[Any], terms: SearchTerms) -> Iterator[Trace]:
                 yield Trace(rows.model, pk, column, texts)
 
 
-def scan_database(terms: SearchTerms) -> Scan:
-    """Search all tables, without a permission check."""
+def scan_database(terms: SearchTerms, only: Sequence[type[Model]] = ()) -> Scan:
+    """Search all tables or `only` some, without a permission check."""
     traces: list[Trace] = []
     last_pks = {}
-    for model in _list_searched_models():
+    for model in only or _list_searched_models():
         last_pk = model._base_manager.order_by("pk").values_list("pk", flat=True).last()
         if last_pk is not None:
             last_pks[model] = last_pk

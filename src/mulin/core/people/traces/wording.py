@@ -2,15 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
+from typing import Any
 
 from django.utils.translation import gettext as _
 
 from mulin.core.people.models import Change, Mark, Person
-from mulin.core.people.traces import catalogue
+from mulin.core.people.personal_data import PersonalDataRow
+from mulin.core.people.traces import catalogue, signals
 from mulin.core.people.traces.plan import TraceChoice, TracePlan
+from mulin.core.people.traces.rows import TracedRow
 from mulin.core.people.traces.scanning import RowKey, Trace
+from mulin.core.people.traces.terms import SearchTerms
 from mulin.core.records.models import Entry, Sealed, Thread
 
 
@@ -66,7 +70,15 @@ def list_trace_lines(plan: TracePlan, reasons: Mapping[Trace, str]) -> list[Trac
     return sorted(lines.values(), key=lambda line: line.title == str(catalogue.HIDDEN_TITLE))
 
 
-def describe_choice(plan: TracePlan, choice: TraceChoice) -> ChoiceText:
+def describe_traces_in_apps(
+    traces: Sequence[Trace], rows: Mapping[RowKey, TracedRow], terms: SearchTerms
+) -> dict[Trace, PersonalDataRow]:
+    """Return the lines of those traces that their app can word with their surroundings."""
+    answers: Iterable[tuple[Any, Any]] = signals.trace_lines_wanted.send(Person, traces=traces, rows=rows, terms=terms)
+    return {trace: line for _receiver, lines in answers for trace, line in lines.items()}
+
+
+def describe_choice(plan: TracePlan, choice: TraceChoice, lines: Mapping[Trace, PersonalDataRow]) -> ChoiceText:
     """Word a choice: where it stands, the words around the name, and what speaks for its being this person."""
     traces = [trace for trace in choice.traces if plan.may_describe(trace)]
     traces = [trace for trace in traces if trace.model is not Change] or traces  # the journal repeats the record
@@ -79,13 +91,19 @@ def describe_choice(plan: TracePlan, choice: TraceChoice) -> ChoiceText:
         person = None
 
     quoted_traces = [trace for trace in traces if trace.model is Person] if choice.guest else traces
-    texts = [text for trace in quoted_traces for text in trace.texts if plan.terms.find_spans(text)]
+    excerpts = []
+    for trace in quoted_traces:
+        if trace in lines:
+            excerpts.append(lines[trace].text)
+        else:
+            excerpts += [plan.terms.quote(text) for text in trace.texts if plan.terms.find_spans(text)]
+
     return ChoiceText(
         token=choice.token,
         title=_get_title(plan, traces[0]),
         number=next((row.thread.number for row in rows if row.thread), ""),
         person=person,
-        excerpts=list(dict.fromkeys(map(plan.terms.quote, texts))),
+        excerpts=list(dict.fromkeys(excerpts)),
         hints=_list_hints(choice),
     )
 
@@ -102,6 +120,8 @@ def _list_hints(choice: TraceChoice) -> list[str]:
 
     if choice.guest:
         hints.append(_("勾选后，该来宾的报名等资料一并删除。"))
+    elif any(trace.names_its_row(choice.terms) for trace in choice.traces):
+        hints.append(_("勾选后，这一条的全部内容一并删除。"))
     elif any(trace.model is Mark for trace in choice.traces):
         hints.append(_("如删去的是紧急联系人，请为该居民另行登记。"))
     elif not catalogue.is_editable(choice.traces[0].label):
