@@ -17,11 +17,13 @@ from django.utils import timezone
 from mulin.apps.rounds.actions import following
 from mulin.apps.rounds.actions.answers import AnswerInput
 from mulin.apps.rounds.actions.attempts import DoorVisit, StopInput, VisitTime, record_door_visit, record_stop_outcomes
-from mulin.apps.rounds.actions.columns import ColumnChange, update_column
+from mulin.apps.rounds.actions.columns import ColumnChange, add_column, update_column
+from mulin.apps.rounds.actions.corrections import set_answer
 from mulin.apps.rounds.actions.rounds import add_stop, set_round_closed
 from mulin.apps.rounds.desk.row_changes import describe_row_changes
 from mulin.apps.rounds.models import Round
 from mulin.apps.rounds.queries.targets import Target
+from mulin.apps.rounds.rules.questions import RoundQuestion
 from mulin.core.gate import SYSTEM
 from mulin.core.people.actions.dwellings import update_dwelling
 from mulin.core.people.actions.households import move_household_members
@@ -77,8 +79,11 @@ def test_newcomers_join_and_who_has_left_is_kept_apart(street: NewStreet, table:
 
 def test_who_left_after_a_hand_out_is_counted_apart(street: NewStreet, table: Round) -> None:
     Round.objects.update(selection=None)
+    amount = RoundQuestion("amount", "number", "数量")
+    add_column(round_=table, change=ColumnChange(amount), **act_now())
     for name in ("高立群", "段建军"):
         type_payment(get_stop(name), "已缴费")
+        set_answer(stop=get_stop(name), question=amount, value="2", **act_now())
     update_column(round_=table, change=ColumnChange(replace(PAID, receipts=("已缴费",))), **act_now())
 
     record_departure(person=get_person("贺敏"), died=True, **act_now())
@@ -86,12 +91,12 @@ def test_who_left_after_a_hand_out_is_counted_apart(street: NewStreet, table: Ro
 
     page = street.open(f"/desk/rounds/{table.uuid}/", "worker")
     assert list_counted_rows(table) == ["高立群"]
-    assert "全表另有 1 人已领取" in page.text
-    assert "全表另有 1 人已领取" in page.open(f"{page.url}?do=print").text
+    for text in (page.text, page.open(f"{page.url}?do=print").text):
+        assert "全表另有 1 人已领取，因迁出、去世或并户不再计入。 其“数量”合计 2。" in text
     assert "“医保催缴”2人" in street.open("/desk/worklog/summary/?place=BG/GH/", "office").text
 
     _heading, line = page.client.get(f"{page.follow('查看和导出').url}&save=csv").getvalue().decode().splitlines()
-    assert line == "段建军,3幢103,已迁出,不再计入,2026-12-28,缴费情况：已缴费"
+    assert line == "段建军,3幢103,已迁出,不再计入,2026-12-28,缴费情况：已缴费；数量：2"
 
     set_round_closed(round_=table, closed=True, **act_now())
     assert list_counted_rows(table) == ["高立群"]

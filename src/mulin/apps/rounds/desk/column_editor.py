@@ -45,7 +45,7 @@ def _serve_deletion(request: Request, round_: Round, column: RoundQuestion, row_
         _("删除此列"),
         delete,
         partial(ColumnDeletionForm, row_count=row_count),
-        note=_("删除后可在“更多操作”中连同内容一起恢复。居民档案和已生成的诉求不受影响。"),
+        note=_("未勾选彻底删除的，可在“更多操作”中连同内容一起恢复。居民档案和已生成的诉求不受影响。"),
         success=_("已删除。"),
     )
     return serve_action(request, subject, action, "delete")

@@ -21,7 +21,7 @@ from mulin.apps.rounds.actions.rounds import FILE_KEPT_AFTER_DEADLINE, LONGEST_T
 from mulin.apps.rounds.desk.starting import build_created_url, build_initial_terms, list_handlers
 from mulin.apps.rounds.forms.first_columns import OfferedQuestion
 from mulin.apps.rounds.forms.rounds import RoundChoices, RoundForm
-from mulin.apps.rounds.models import ROUND_PERMISSION, Round
+from mulin.apps.rounds.models import ROUND_PERMISSION, Round, Stop
 from mulin.apps.rounds.queries.form_columns import list_table_columns
 from mulin.apps.rounds.queries.stops import load_progress, select_stops
 from mulin.apps.rounds.queries.targets import Target, TargetList, require_permitted_selection
@@ -204,7 +204,9 @@ def _load_answers(form_key: str, place_path: str, viewer: Viewer) -> dict[int, d
     if not rounds:
         return {}
 
-    stops = select_stops(viewer).filter(round__in=rounds).exclude(outcome="").prefetch_related("round")
+    # Also the rows of those who have left since, whom the form may still list.
+    answered_stops = Stop.objects.filter(round__in=rounds, person__merged_into=None).exclude(outcome="")
+    stops = gate.filter_visible(answered_stops, viewer, "list").prefetch_related("round")
 
     answers: dict[int, dict[str, str | bool]] = {}
     for progress in load_progress(list(stops.order_by("round", "pk"))).values():

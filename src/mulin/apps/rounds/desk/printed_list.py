@@ -91,7 +91,7 @@ def render_printed_list(table: TableQuery, list_request: ListRequest, stops: Que
         "columns": columns,
         "lines": [list(map(_drop_withheld_text, list_request.build_cells(columns, row))) for row in rows],
         "option_counts": list(_count_options(table, columns, rows)),
-        "departed_receipts": describe_departed_receipts(table),
+        "departed_receipts": describe_departed_receipts(table, parts),
         "sums": _list_sums(table, columns, stops),
     }
     disclosure = Disclosure(iter_named_people(stops), "dealings", PRINTED)

@@ -14,9 +14,10 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
 from mulin.apps.rounds.desk.columns import iter_named_people
-from mulin.apps.rounds.desk.table_query import JOINED, TableQuery
+from mulin.apps.rounds.desk.table_query import JOINED, SUMMED_TYPES, TableQuery
 from mulin.apps.rounds.models import Answer, Round, Stop
 from mulin.apps.rounds.policies import RESULTS
+from mulin.apps.rounds.queries.cells import sum_answers
 from mulin.apps.rounds.queries.roll_values import describe_answers, get_asked_facts
 from mulin.apps.rounds.queries.stops import (
     COUNTED,
@@ -27,6 +28,7 @@ from mulin.apps.rounds.queries.stops import (
     load_progress,
     log_row_access,
 )
+from mulin.apps.rounds.rules.column_types import format_number
 from mulin.apps.rounds.rules.progress import StopProgress
 from mulin.apps.rounds.rules.questions import DECLINED
 from mulin.core import gate
@@ -89,15 +91,29 @@ def describe_row_changes(round_: Round, viewer: Viewer, now: datetime) -> str:
     return " ".join(sentences)
 
 
-def describe_departed_receipts(table: TableQuery) -> str:
+def describe_departed_receipts(table: TableQuery, shown_keys: Collection[str]) -> str:
     """Return how many of those who left a table had received something, so that the goods add up; "" if none had."""
     if not any(round_.hands_out for round_ in table.rounds.values()):
         return ""
 
     stops = _select_changed_stops(table.rounds, table.viewer).filter(_LEFT_WITH_RECEIPT)
-    count = stops.exclude(pk__in=table.left_since).count()  # the sheet of an earlier day has these among its rows
+    stops = stops.exclude(pk__in=table.left_since)  # the sheet of an earlier day has these among its rows
+    count = stops.count()
+    if not count:
+        return ""
+
     words = {"n": count, "unit": table.round.get_target_display()}
-    return _("全表另有 %(n)s %(unit)s已领取，因迁出、去世或并户不再计入。") % words if count else ""
+    sentences = [_("全表另有 %(n)s %(unit)s已领取，因迁出、去世或并户不再计入。") % words]
+
+    questions = [
+        question for question in table.questions if question.kind in SUMMED_TYPES and question.key in shown_keys
+    ]
+    sums = sum_answers(stops, [question.key for question in questions])
+    for question in questions:
+        if total := sums.get(question.key):
+            words = {"title": question.title, "n": format_number(question, total)}
+            sentences.append(_("其“%(title)s”合计 %(n)s。") % words)
+    return " ".join(sentences)
 
 
 def _list_given_answers(progress: StopProgress) -> list[Answer]:

@@ -215,6 +215,7 @@ class RoundPage:
         """Return what stands around the table; nothing is looked up until a template uses it."""
         query = self.request.GET
         is_typing_paper = self.takes_contacts and any(query.get(name) for name in ("paper", "day", "how"))
+        shown_keys = [question.key for question in self.table.questions if not question.hidden]
         paper_values = {"day": self.table.paper_day, "how": read_channel(query)}
         return {
             "round": self.round,
@@ -223,7 +224,7 @@ class RoundPage:
             "strip": CountStrip(self.table),
             "list_cards": partial(list_cards, self.columns),
             "describe_changes": partial(describe_row_changes, self.round, self.viewer, self.now),
-            "describe_departed_receipts": partial(describe_departed_receipts, self.table),
+            "describe_departed_receipts": partial(describe_departed_receipts, self.table, shown_keys),
             "replies": self.round.replies.order_by("-needs_help", "pk").values_list("uuid", flat=True),
             "paper_form": VisitForm(initial=paper_values) if is_typing_paper else None,
         }
