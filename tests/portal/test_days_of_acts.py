@@ -12,13 +12,15 @@ from django.urls import reverse
 from django.utils import timezone
 
 from mulin.apps.care.models import Assessment, Helper
-from mulin.apps.culture.models import Association
+from mulin.apps.culture.models import Association, SignUp
+from mulin.apps.diary.models import DiaryEntry
 from mulin.apps.governance.models import Demand
 from mulin.apps.mediation.models import Case
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.actions import appoint_to_office, end_office_term
 from mulin.core.people.models import DataRequest, Delegation
 from mulin.core.people.queries import has_consented
+from tests.apps.culture.activity_setup import Class
 from tests.new_street import NewStreet, list_verify_findings, street
 from tests.roll_pages import get_person, open_record
 
@@ -196,3 +198,26 @@ def test_memberships_offices_delegations_and_care_show_that_they_were_typed_late
     Helper.objects.update(added_at=now - timedelta(days=60))
     page = care.open("?do=leave").submit(on="2026-12-04")
     assert "退出帮扶 · 12月28日补记 12月4日 结束帮扶 · 12月28日补记 12月3日" in page.text
+
+
+def test_what_became_of_a_diary_entry_is_entered_with_its_days(street: NewStreet) -> None:
+    street.open("/desk/diary/").submit(text="水管漏", heard_at="2026-12-10T10:00", follow_on="2026-12-15")
+    page = street.open(f"/desk/diary/{DiaryEntry.objects.get().uuid}/")
+    page.follow("登记处理情况").submit(way="watched", whom="物业", due_on="2026-12-16")
+    page = page.follow("登记处理情况").submit(way="spot", on="2026-12-11")
+    assert "12月28日补记" in page.text
+    assert "日期须在 12月10日 至今天之间" in page.press("已跟进", on="2026-12-09").text
+
+    assert "已跟进 12月14日" in page.press("已跟进", on="2026-12-14").text
+    page.press("已办好", on="2026-12-16")
+    assert sorted(DiaryEntry.objects.values_list("things__done_at__day", flat=True)) == [11, 16]
+
+
+def test_a_sign_up_and_a_units_end_are_entered_with_their_days(street: NewStreet) -> None:
+    course = Class(street.community, day=-2)
+    street.open(f"/desk/activities/{course.number}/sign-ups/?do=come").submit(who="贺敏", signed_on="2026-12-27")
+    assert SignUp.objects.values_list("signed_at__date", flat=True).get() == date(2026, 12, 27)
+
+    street.add_members("贺敏")
+    street.open(reverse("group-end", args=[street.branch.uuid]), "office").submit(on="2026-12-20")
+    assert street.branch.memberships.get().ends_on == date(2026, 12, 20)

@@ -28,6 +28,7 @@ from mulin.core import gate
 from mulin.core.access.models import Login
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
+from mulin.core.forms.act_day import ActDayForm
 from mulin.core.forms.fields import PhoneField
 from mulin.core.gate import Viewer
 from mulin.core.groups import actions, queries
@@ -351,7 +352,10 @@ def dissolve_organisation(request: Request, group: UUID) -> HttpResponse:
 
     action = Action(
         _("撤销单位"),
-        lambda _form: actions.dissolve_group(group=organisation, by=viewer, now=timezone.now()),
+        lambda form: actions.dissolve_group(
+            group=organisation, by=viewer, now=timezone.now(), on=form.cleaned_data["on"]
+        ),
+        ActDayForm,
         note=_("撤销后不能再向该单位派单。在办事项不会自动转派，请先手动转派。"),
         success=_("已撤销，不能再向该单位派单。"),
     )

@@ -104,3 +104,11 @@ def test_a_home_service_is_added_without_naming_the_action(worker: Client) -> No
 
     assert response.status_code == 302
     assert HomeService.objects.get().place_path == "BG/GH/"
+
+
+def test_a_facility_is_closed_from_an_earlier_day(worker: Client) -> None:
+    Facility.objects.update(starts_on="2020-01-01")
+
+    worker.post(get_market_url("close"), {"on": "2025-05-10"})
+
+    assert str(Facility.objects.get(need="market").ends_on) == "2025-05-09"

@@ -85,3 +85,13 @@ def test_who_is_home_early_is_missed_again(table: Round, *, is_return_recorded: 
         knock(days_later=1, is_met=True)
 
     assert knock(days_later=2) == 1
+
+
+def test_a_return_that_is_typed_late_counts_from_its_day(table: Round) -> None:
+    person = get_person("高立群")
+    record_time_away(person=person, ends_on=date(2027, 1, 15), **act_now())
+    assert knock(days_later=2) == 0
+
+    end_time_away(person=person, on=date(2026, 12, 29), **act_now() | {"now": timezone.now() + timedelta(days=3)})
+
+    assert FollowUp.objects.get().done_at is None

@@ -36,6 +36,7 @@ from tests.apps.sharing.station_setup import (
     sign_in_with_card,
 )
 from tests.browsers import signed_in
+from tests.browsing import Page
 from tests.pending_notifications import deliver_all_notifications
 from tests.world import build_jpeg
 
@@ -305,3 +306,14 @@ def test_marking_a_reserved_tool_broken_shows_who_reserved_it(town: Town) -> Non
 
     assert "还有已同意的预约" in page
     assert "王桂芳" in page
+
+
+def test_a_hand_over_that_is_typed_late_counts_from_its_day(town: Town, time_machine: Any) -> None:
+    ladder = town.add_item("梯子", kind="tool")
+    (loan,) = town.reserve_and_approve(ladder, town.world.wang, "2027-03-01", "2027-03-03")
+    time_machine.move_to(datetime(2027, 3, 2, 10, tzinfo=ZONE))
+
+    form = Page(signed_in("gh-worker", "worker", town.world.gh), f"/desk/lend/loan/{loan.uuid}/?do=hand")
+
+    assert "日期更正记录" in form.submit(on="2027-03-01").text
+    assert Loan.objects.get(pk=loan.pk).out_at == datetime(2027, 3, 1, tzinfo=ZONE)

@@ -11,6 +11,7 @@ from django.urls import reverse
 from django.utils import timezone
 from time_machine import TimeMachineFixture
 
+from mulin.apps.culture.models import Activity, SignUp
 from mulin.apps.diary.actions.entries import DiaryInput, save_diary_entry
 from mulin.apps.diary.models import DiaryEntry
 from mulin.apps.governance.models import Demand
@@ -19,6 +20,7 @@ from mulin.apps.reporting.models import Report
 from mulin.apps.voice.actions.matters import open_matter
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries.past_places import select_place_at
+from mulin.core.access.actions import create_staff_login, grant_role
 from mulin.core.access.viewers import build_login_viewer
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.actions import create_group
@@ -28,11 +30,13 @@ from mulin.core.people.matching.cells import resolve_cells
 from mulin.core.people.matching.lines import resolve_lines
 from mulin.core.people.matching.mention import Mention
 from mulin.core.people.matching.scope import Scope
+from mulin.core.people.models import ContactRecord
 from mulin.core.places.actions import add_place, rename_place
 from mulin.core.places.models import Place
 from mulin.core.places.past_addresses import PastAddresses
 from mulin.core.places.queries import clear_community_cache
 from mulin.portal.places.actions import end_place, merge_communities, move_place, undo_place_change
+from tests.apps.culture.activity_setup import Class
 from tests.browsing import Page
 from tests.new_street import NOW, NewStreet, finish_import, list_verify_findings
 from tests.new_street import street as street  # noqa: PLC0414 - a fixture
@@ -279,3 +283,90 @@ def test_the_office_says_for_which_of_two_merged_communities_a_request_was(merge
 
     assert list_places_when_heard() == ["BG/GH/", "BG/GH/", "BG/GH/", "BG/HT/"]
     assert Voice.objects.exclude(speaker=None).get().speaker == merged.people["贺敏"]
+
+
+def test_the_office_says_for_which_of_two_merged_communities_a_diary_entry_was(merged: NewStreet) -> None:
+    for day, door in ((19, ""), (19, "3-102"), (20, ""), (20, "3-102")):
+        form = merged.open("/desk/diary/", "office")
+        form.submit(community="桂花社区（合并前）", text="路灯不亮", door=door, heard_at=f"2026-12-{day}T10:00")
+
+    paths = DiaryEntry.objects.order_by("pk").values_list("place__path", flat=True)
+    assert list(paths) == ["BG/GH/", "BG/GH/3/102/", "BG/HT/", "BG/HT/3/102/"]
+
+    page = merged.open(f"/desk/diary/{DiaryEntry.objects.earliest('pk').uuid}/", "office")
+    page.follow("更正日期").submit(heard_at="2026-12-21T10:00")
+    assert paths.all().first() == "BG/HT/"
+
+
+def test_a_matter_lies_where_it_was_closed_whenever_that_is_typed(street: NewStreet) -> None:
+    def list_paths() -> list[str]:
+        return [*Matter.objects.values_list("place_path", "thread__place_path").get(), Voice.objects.get().place_path]
+
+    street.open("/desk/say/", "worker").press("保存", words="楼道灯不亮", door="3-101", heard_on="2026-12-18")
+    number = Voice.objects.get().thread.number
+    url = f"/desk/matter/{number}/"
+    form = street.open(f"/desk/voice/{number}/?do=open", "worker")
+    form.submit(title="楼道灯不亮", category="other", klass="ordinary", on="2026-12-18")
+    form = street.open(f"{url}?do=deliver", "worker")
+    form.submit(without_photo="on", text="修好了", told_by="duty", told_at="2026-12-19T13:00")
+    other = add("BG/", "community", "HT", "荷塘社区")
+    move = move_place(place=get_place("BG/GH/3/"), to=other, on=date(2026, 12, 21), **as_system())
+    street.logins["other"] = create_staff_login(username="other", display_name="何莲", place=other, **as_system())
+    grant_role(street.logins["other"], role="worker", place=other, **as_system())
+
+    call = street.open(f"/desk/judge/{number}/", "other")
+    call.press("保存回访", solved="yes", how="phone", on="2026-12-20")
+
+    assert list_paths() == ["BG/GH/3/", "BG/GH/3/", "BG/GH/3/101/"]
+    assert "由原社区保管" in call.open(url).text
+    assert "楼道灯不亮" in street.open("/desk/matters/?view=all", "worker").text
+    for path, is_listed in (("BG/GH/", True), ("BG/HT/", False)):
+        assert (number in call.client.get(f"/api/v1/matters?place={path}").text) == is_listed
+    assert list_verify_findings() == []
+
+    street.open(f"{url}?do=correct", "office").follow("日期").submit(judged_0="2026-12-22")
+    assert list_paths() == ["BG/HT/3/", "BG/HT/3/", "BG/HT/3/101/"]
+
+    undo_place_change(change=move, **as_system())
+    assert list_paths() == ["BG/GH/3/", "BG/GH/3/", "BG/GH/3/101/"]
+
+
+@pytest.mark.both_databases
+def test_a_merger_that_is_recorded_late_takes_along_the_work_since_its_day(street: NewStreet) -> None:
+    def list_communities() -> list[list[str]]:
+        columns = [(model, "place__path") for model in (DiaryEntry, ContactRecord, Case, Meeting, Activity)]
+        return [
+            [path[3:5] for path in model.objects.order_by("pk").values_list(column, flat=True)]
+            for model, column in (*columns, (Case, "thread__place_path"))
+        ]
+
+    for day in ("2026-12-19", "2026-12-20"):
+        note = street.open("/desk/diary/note/?visit=door&door=3-102", "worker")
+        note.submit(text="都好", result="seen", heard_at=f"{day}T10:00")
+        street.write_up(day=day, title=f"恳谈{day[-2:]}")
+        street.write_up(day=day, category="activity", title=f"包饺子{day[-2:]}")
+        street.open("/desk/mediation/new/", "worker").submit(first="贺敏", second="段建军", text="漏水", on=day)
+    add("BG/", "community", "HT", "荷塘社区")
+
+    changes = street.open(f"/desk/places/{street.community.uuid}/changes/", "office")
+    changes.follow("社区合并").submit(target="荷塘社区", on="2026-12-20")
+
+    assert list_communities() == [["GH", "HT"]] * 6
+    assert list_verify_findings() == []
+
+    changes.open(changes.url).follow("撤销变更").submit()
+    assert list_communities() == [["GH", "GH"]] * 6
+
+
+@pytest.mark.parametrize("part", ["sign-ups", "1"])
+def test_a_pasted_sign_up_list_is_read_and_stored_by_its_day(rebuilt: NewStreet, part: str) -> None:
+    course = Class(rebuilt.community, day=-10, helpers=2)
+    preview = rebuilt.open(f"/desk/activities/{course.number}/{part}/paste/").submit(text="1. 王建国 3幢401")
+    assert "1 行待确认" in preview.text
+
+    preview = preview.submit(on="2026-12-19")
+    assert "0 行待确认" in preview.text
+    preview.submit()
+
+    sign_ups = SignUp.objects.values_list("person__place_path", "signed_at__date")
+    assert list(sign_ups) == [("BG/GH/3/401/", date(2026, 12, 19))]

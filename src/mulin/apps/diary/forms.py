@@ -14,9 +14,10 @@ from mulin.apps.voice.actions.photos import MAX_PHOTOS
 from mulin.apps.voice.forms.fields import LocationField, PhotosField, WordsField
 from mulin.apps.voice.models import VoiceKind
 from mulin.core.access.models import Login
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import DayField, ManyFilesInput, MomentField, TickedKeysField, TokenForm
 from mulin.core.forms.recording_field import RecordingField
-from mulin.core.places.form_mixins import limit_place_choices
+from mulin.core.places.form_mixins import offer_communities_of_any_day
 from mulin.core.places.models import Place
 
 
@@ -29,6 +30,7 @@ class ResolutionForm(TokenForm):
     way = forms.ChoiceField(label=_("处理方式"), choices=Way.choices)
     whom = forms.CharField(label=_("协调或督办对象"), required=False, max_length=120)
     due_on = DayField(label=_("督办期限"), required=False)
+    on = ActDayField(label=_("办结日期"), help_text=_("限期督办的，办好后再登记"))
 
 
 class BaseEntryForm(forms.Form):
@@ -52,9 +54,9 @@ class BaseEntryForm(forms.Form):
     def __init__(self, *args: Any, communities: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         field = cast("forms.ModelChoiceField[Place]", self.fields["community"])
-        limit_place_choices(field, communities)
+        offer_communities_of_any_day(field, communities)
         # Listed here once, because a required select would query its choices twice.
-        field.choices = [(place.path, field.label_from_instance(place)) for place in communities]
+        field.choices = [(place.path, field.label_from_instance(place)) for place in field.queryset or ()]
 
 
 class EditEntryForm(BaseEntryForm):

@@ -11,6 +11,8 @@ from mulin.apps.diary import rules
 from mulin.apps.diary.actions.visit_contacts import update_entry_contacts
 from mulin.apps.diary.models import DiaryEntry
 from mulin.core import gate
+from mulin.core.access.past_places import locate_place_on
+from mulin.core.dates import to_local_date
 from mulin.core.records.day_corrections import (
     CorrectableDate,
     CorrectableDateSource,
@@ -27,7 +29,8 @@ def _save_corrected_diary_entry_time(entry: DiaryEntry, _was: Mapping[str, Any],
     # An entry may be written offline: `written_at` comes from the phone, and `received_at` is when it reached the
     # server. Nothing in it can have been heard after that, so the time is checked against `received_at`, not now.
     rules.validate_diary_entry_time(entry.heard_at, entry.received_at)
-    entry.save(update_fields=["heard_at"])
+    entry.place = locate_place_on(entry.place, to_local_date(entry.heard_at), "voice.record", writer.by)
+    entry.save(update_fields=["heard_at", "place"])
     if entry.visit_result:
         update_entry_contacts(entry, writer.now)
 

@@ -240,6 +240,7 @@ class HandOverForm(QuerysetChoiceForm):
 
     copy = _build_uuid_choice_field(_("条码"), empty=None)
     look = ParsedTextField(_("交接记录"), most=200)
+    on = ActDayField(label=_("借出日期"))
 
 
 class ReturnConditionForm(forms.Form):

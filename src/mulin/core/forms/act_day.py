@@ -41,3 +41,9 @@ class ActDayField(DayField):
         if day > today:
             raise forms.ValidationError(_("日期不能晚于今天。"), code="future")
         return day
+
+
+class ActDayForm(forms.Form):
+    """The form of an act of which only the day is asked."""
+
+    on = ActDayField()

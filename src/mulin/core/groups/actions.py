@@ -9,9 +9,10 @@ from __future__ import annotations
 from datetime import date, datetime
 
 from django.db import IntegrityError, transaction
+from django.db.models import Max
 from django.utils.translation import gettext as _
 
-from mulin.core.dates import to_local_date
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.eligibility import require_eligible_for_office
 from mulin.core.groups.life_events import build_office_vacancy_key
@@ -26,6 +27,7 @@ from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key, collapse_whitespace
 from mulin.core.places.optimistic_locking import compute_row_fingerprint
 from mulin.core.places.permission import require_permission_at
+from mulin.core.records.act_days import require_day_since
 from mulin.core.refusals import Changed, Refusal
 
 LONGEST_NAME = 80
@@ -143,6 +145,12 @@ def update_group(
     return locked_group
 
 
+def _require_no_term_begun_after(group: Group, day: date, now: datetime) -> None:
+    for terms in (group.memberships.filter(start_unknown=False), group.offices.all()):
+        if latest_day := terms.aggregate(day=Max("starts_on"))["day"]:
+            require_day_since(day, start_of_day(latest_day), now)
+
+
 def dissolve_group(*, group: Group, by: Viewer, now: datetime, on: date | None = None) -> Group:
     """Dissolve a group, ending its memberships and offices; from that day it is assigned nothing new."""
     require_permission_at(by, "places.edit", group.place_path)
@@ -152,6 +160,11 @@ def dissolve_group(*, group: Group, by: Viewer, now: datetime, on: date | None =
         locked_group = Group.objects.select_for_update(no_key=True).get(pk=group.pk)
         if locked_group.ended_on is not None:
             raise Refusal(_("%(name)s 已撤销。") % {"name": locked_group.title})
+
+        if day < to_local_date(now):
+            _require_no_term_begun_after(locked_group, day, now)
+            # Where the start is unknown, the row holds the day of typing.
+            locked_group.memberships.filter(start_unknown=True, starts_on__gt=day).update(starts_on=day)
 
         locked_group.ended_on = day
         locked_group.save(update_fields=["ended_on"])

@@ -15,6 +15,7 @@ from mulin.core.dates import end_of_day, to_local_date
 from mulin.core.meetings import rules
 from mulin.core.meetings.models import AgendaItem, Attendance, Listed, Meeting
 from mulin.core.meetings.rules.material import list_items_awaiting_material
+from mulin.core.places.models import Place
 from mulin.core.records.writing import RegisterWriter
 
 
@@ -135,6 +136,14 @@ def _format_uuid_or_empty(row: Any) -> str:
     return str(row.uuid) if row else ""
 
 
+def _has_followed_place(meeting: Meeting, registered_path: str) -> bool:
+    """Return whether a meeting lies in what its registered place has become, as after a merger recorded late."""
+    place = Place.objects.filter(path=registered_path).first()
+    while place and place.path != meeting.place_path:
+        place = place.successor
+    return place is not None
+
+
 def list_meeting_register_mismatches(meeting: Meeting, state: rules.MeetingState) -> Iterator[str]:
     """Yield the Chinese name of each part of a meeting's rows that differs from its entries."""
     column_labels = {
@@ -154,7 +163,7 @@ def list_meeting_register_mismatches(meeting: Meeting, state: rules.MeetingState
 
     if _format_uuid_or_empty(meeting.convenor) != state.convenor:
         yield "召集人"
-    if meeting.place_path != state.place:
+    if meeting.place_path != state.place and not _has_followed_place(meeting, state.place):
         yield "所属区域"
 
     stored_items = {item.order: _build_agenda_item_columns(item) for item in meeting.agenda.all()}  # type: ignore[arg-type]

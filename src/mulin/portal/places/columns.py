@@ -8,21 +8,23 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass
-from datetime import date
+from datetime import date, datetime
 from typing import Any, NamedTuple
 
 from django.apps import apps
 from django.db import models
 from django.db.models import Model, Q, QuerySet
+from django.utils import timezone
 from django.utils.functional import Promise
 from django.utils.translation import pgettext_lazy
 
 from mulin.apps.voice.models import Matter, Round, Voice
 from mulin.apps.voice.rules.state import Phase
-from mulin.core.dates import end_of_day
+from mulin.core.dates import end_of_day, start_of_day
 from mulin.core.groups.models import GroupKind
 from mulin.core.places.models import Place
 from mulin.core.places.queries import COMMUNITIES
+from mulin.core.records.models import Entry
 
 _FINISHED = (Phase.CLOSED, Phase.MERGED)
 _OPEN = [phase for phase in Phase if phase not in _FINISHED]
@@ -36,6 +38,11 @@ class Scope(NamedTuple):
     path: str
     on: date
     is_double: bool = False
+
+    @property
+    def since(self) -> datetime:
+        """The moment from which finished work is the successor's; a change of today comes after all that is typed."""
+        return start_of_day(self.on) if self.on < timezone.localdate() else end_of_day(self.on)
 
 
 def list_place_columns(model: type[Model]) -> list[models.Field[Any, Any]]:
@@ -86,22 +93,42 @@ class Following:
 
 def _is_open_round(scope: Scope) -> Q:
     """Match the rounds that run, and those that ended after the day of a change which is entered late."""
-    return Q(ended_at=None, matter__phase__in=_OPEN) | Q(ended_at__gte=end_of_day(scope.on))
+    return Q(ended_at=None, matter__phase__in=_OPEN) | Q(ended_at__gte=scope.since)
 
 
 def _is_open_matter(scope: Scope) -> Q:
-    ended_since = Round.objects.filter(ended_at__gte=end_of_day(scope.on))
+    ended_since = Round.objects.filter(ended_at__gte=scope.since)
     return Q(phase__in=_OPEN) | Q(pk__in=ended_since.values("matter"))
 
 
 def _is_open_voice(scope: Scope) -> Q:
     """Match the requests whose problem lies in the place; `Voice.place` is only where the speaker lives."""
-    was_heard_since = Q(heard_at__gte=end_of_day(scope.on)) & ~Q(state=Voice.State.LINKED)
+    was_heard_since = Q(heard_at__gte=scope.since) & ~Q(state=Voice.State.LINKED)
     is_here = Q(spot=None) | Q(spot__path__below=scope.path)
     is_waiting_here = (Q(state=Voice.State.WAITING) | was_heard_since) & is_here
     open_matters = Matter.objects.filter(_is_open_matter(scope), place_path__below=scope.path)
     of_open_matters = Voice.objects.filter(links__undone_at=None, links__matter__in=open_matters)
     return is_waiting_here | Q(pk__in=of_open_matters.values("pk"))
+
+
+def _is_done_since(column: str) -> Callable[[Scope], Q]:
+    """Match the work that was done between the day of a change and its recording."""
+    return lambda scope: Q((f"{column}__gte", scope.since))
+
+
+def _is_open_until(column: str) -> Callable[[Scope], Q]:
+    """Match the rows that are open, or still were on the day of a change."""
+    return lambda scope: Q((column, None)) | _is_done_since(column)(scope)
+
+
+def _is_meeting_written_up_since(scope: Scope) -> Q:
+    """Match the meetings of the work log; one that was called is a proceeding of its community."""
+    return Q(starts_at__gte=scope.since, thread__in=Entry.objects.filter(verb="recorded").values("thread"))
+
+
+def _is_activity_written_up_since(scope: Scope) -> Q:
+    is_written_up = Q(thread__in=Entry.objects.filter(verb="activity_recorded").values("thread"))
+    return is_written_up & ~Q(occasions__starts_at__lt=scope.since)
 
 
 ALL = Q()
@@ -113,9 +140,9 @@ FOLLOWING = (
     Following("people.Dwelling", ALL),
     Following("people.MarkKind", ALL),
     Following("people.Vacancy", ALL),
-    Following("people.DataRequest", Q(answered_at=None)),
+    Following("people.DataRequest", _is_open_until("answered_at")),
     Following("people.Change"),
-    Following("people.ContactRecord"),
+    Following("people.ContactRecord", _is_done_since("at")),
     Following("access.Login", ALL),
     Following(
         "groups.Group",
@@ -134,23 +161,26 @@ FOLLOWING = (
     # The other community has routes of its own for the whole, and its own committee.
     Following("voice.Route", ~Q(place__kind__in=COMMUNITIES) & ~Q(unit__kind=GroupKind.COMMITTEE)),
     Following("care.Contact", ALL, title=pgettext_lazy("place change", "联系人")),
-    Following("care.Visit"),
-    Following("diary.DiaryEntry"),
-    Following("reporting.Report"),
+    Following("care.Visit", _is_done_since("began_at")),
+    Following("diary.DiaryEntry", _is_done_since("heard_at")),
+    Following("reporting.Report", lambda scope: Q(seen_on__gte=scope.since.date())),
+    Following("mediation.Case", _is_done_since("thread__opened_at")),
+    Following("meetings.Meeting", _is_meeting_written_up_since),
+    Following("culture.Activity", _is_activity_written_up_since),
     Following("rounds.SavedTemplate", ALL),
-    Following("rounds.Round", Q(closed_at=None)),
+    Following("rounds.Round", _is_open_until("closed_at")),
     Following(
         "rounds.Stop",
-        lambda scope: Q(round__closed_at=None, round__place_path__below=scope.path),
+        lambda scope: _is_open_until("round__closed_at")(scope) & Q(round__place_path__below=scope.path),
         past=("noted_place",),
     ),
     Following("nearby.HomeService", ALL),
-    Following("nearby.Report", Q(looked_at=None)),
+    Following("nearby.Report", _is_open_until("looked_at")),
     Following("press.Sign", ALL),
     Following("sharing.Station", ALL),
     Following("sharing.Item", ALL),
     Following("sharing.Copy", ALL),
-    Following("sharing.Loan", Q(closed_at=None)),
+    Following("sharing.Loan", _is_open_until("closed_at")),
 )
 
 STAYING = {
@@ -165,8 +195,8 @@ STAYING = {
         sheets.Collection sheets.Fill sheets.Answer nearby.Study nearby.MapFile care.Run district.Offer
     """,
     "it is a proceeding or a publication of the community that began it": """
-        meetings.Meeting deliberation.Resolution deliberation.Series mediation.Case election.Election
-        election.Box_places governance.Demand governance.Mandate governance.Review culture.Activity culture.Lesson
+        deliberation.Resolution deliberation.Series election.Election
+        election.Box_places governance.Demand governance.Mandate governance.Review culture.Lesson
         press.Article press.Issue press.Method press.Permit
     """,
     "it is a collective's property": "collective.Books collective.Asset collective.Contract collective.Stake",

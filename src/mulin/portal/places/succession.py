@@ -176,9 +176,9 @@ class Succession:
     def _repoint_threads(self, values_by_row: Mapping[Any, Values], replacements: Mapping[Any, Any]) -> None:
         """Take the threads of rows along; a thread may name only the community of its row."""
         new_paths = {
-            row.thread_id: values["place_path"]
+            row.thread_id: values.get("place_path") or replacements[self._places[row.place_id].path]
             for row, values in values_by_row.items()
-            if "place_path" in values and hasattr(row, "thread_id")
+            if values.keys() & {"place_path", "place_id"} and hasattr(row, "thread_id")
         }
         for thread_ids in iter_batches(new_paths):
             values_by_thread = {}

@@ -22,6 +22,14 @@ def may_enter_paper_sign_ups(activity: Activity, viewer: Viewer) -> bool:
     return viewer.ref.startswith("login:") and viewer.can(RUN_PERMISSION, activity.place_path)
 
 
+def require_earlier_sign_up_allowed(locked: ActivityTransaction, signed_at: datetime) -> None:
+    """Refuse an attendee's sign-up of an earlier day, unless a worker types it and a session was still to come."""
+    require(may_enter_paper_sign_ups(locked.activity, locked.writer.by), _("纸质报名须由社区工作人员补录。"))
+    require(signed_at <= locked.writer.now, _("日期不能晚于今天。"))
+    later_occasions = locked.activity.occasions.filter(cancelled=False, ends_at__gt=signed_at)
+    require(later_occasions.exists(), _("该活动已结束或已取消。"))
+
+
 def compute_paper_sign_up_time(locked: ActivityTransaction, occasion: Occasion, day: date) -> datetime:
     """Validate the day of a paper sign-up for a shift, and return the time from which the sign-up counts."""
     announced_at = locked.activity.thread.opened_at

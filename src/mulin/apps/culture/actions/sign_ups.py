@@ -11,7 +11,7 @@ from __future__ import annotations
 import secrets
 from collections.abc import Collection, Sequence
 from datetime import date, datetime
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from django.db.models import Min, Q
 from django.http import Http404
@@ -32,7 +32,7 @@ from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries import sign_up_lists
 from mulin.apps.culture.queries.activities import ACTIVE
 from mulin.apps.culture.rules.sign_up_period import LARGEST_PARTY
-from mulin.core.dates import to_local_date
+from mulin.core.dates import to_act_moment, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.notifications import private_notices
 from mulin.core.people import availability
@@ -373,6 +373,7 @@ def sign_up_parties(
     namesake: bool = False,
     same: bool = False,
     on_paper: bool = False,
+    signed_on: date | None = None,
     key: str = "",
 ) -> list[str]:
     """Sign up several parties (people who come together) for an activity and return their sign-up codes.
@@ -388,6 +389,7 @@ def sign_up_parties(
     - `same`: the actor confirms that the two are one person.
     - `on_paper`: the sign-ups were collected on paper in time. If a worker types them in on the closing day, they
       still join the draw.
+    - `signed_on`: the day of sign-ups that are typed later, even after the activity. It never changes a draw.
     """
     with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as locked:
         _require_sign_up_permission(locked, parties, by=by, kept=kept, decides_namesake=namesake or same)
@@ -395,13 +397,21 @@ def sign_up_parties(
             return locked.earlier_result.split()
 
         require(locked.activity.traits.signs_up, _("本活动无需报名，可直接参加。"))
-        require(locked.list_upcoming_occasions().exists(), _("该活动已结束或已取消。"))
+        signed_at = to_act_moment(signed_on, now)
+        is_upcoming = locked.list_upcoming_occasions().exists()
+        if signed_at == now:
+            require(is_upcoming, _("该活动已结束或已取消。"))
+        else:
+            paper_sign_ups.require_earlier_sign_up_allowed(locked, signed_at)
 
         # A new sign-up's state depends on the stage, so close the list or draw first if that is due.
         lottery.advance_lottery(locked)
 
         saved = _link_or_save_parties(locked, parties, by=by, kept=kept, namesake=namesake, same=same)
-        _notify_companions_signed_up_by_name(locked, saved.companion_sign_ups)
+        if signed_at != now:
+            locked.activity.sign_ups.filter(code__in=saved.new_codes).update(signed_at=signed_at)
+        if is_upcoming:
+            _notify_companions_signed_up_by_name(locked, saved.companion_sign_ups)
         if on_paper:
             paper_sign_ups.add_sign_ups_to_lottery(locked, saved.new_codes)
 
@@ -411,7 +421,7 @@ def sign_up_parties(
 
 
 def sign_up_party(
-    *, number: str, party: Sequence[Participant], by: Viewer, now: datetime, key: str = "", **options: bool
+    *, number: str, party: Sequence[Participant], by: Viewer, now: datetime, key: str = "", **options: Any
 ) -> str:
     """Sign up one person or party, at the counter or online, and return the sign-up code."""
     return sign_up_parties(number=number, parties=[party], by=by, now=now, key=key, **options)[0]

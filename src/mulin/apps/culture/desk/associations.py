@@ -31,6 +31,7 @@ from mulin.apps.culture.queries import associations as queries
 from mulin.apps.culture.rules import associations
 from mulin.core import gate
 from mulin.core.dates import to_local_date
+from mulin.core.forms.act_day import ActDayForm
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import list_office_holders
 from mulin.core.notifications.arrangements_desk import add_dependency_check
@@ -110,7 +111,7 @@ def _build_filing_actions(association: Association, by: Viewer, rules: Iterable[
         "wake": build_action(
             _("恢复活动"),
             lambda form: actions.reactivate_association(**form.cleaned_data, **arguments),
-            association_forms.StepDayForm,
+            ActDayForm,
             offered=state == associations.ASLEEP,
             icon="rotate-ccw",
         ),

@@ -60,10 +60,14 @@ class SignUpTarget:
 
     def add_party(self, party: Sequence[Person | GuestDetails], line_key: str, options: Mapping[str, Any]) -> None:
         """Sign up the people on one pasted line; the preview has already asked about people of the same name."""
+        arguments = self._build_action_arguments()
+        if options["on"] < timezone.localdate():
+            arguments["signed_on"] = options["on"]
+
         if self.occasion:
-            codes = sign_ups.sign_up_helpers(order=self.occasion.order, people=party, **self._build_action_arguments())
+            codes = sign_ups.sign_up_helpers(order=self.occasion.order, people=party, **arguments)
         else:
-            codes = sign_ups.sign_up_parties(parties=[party], namesake=True, **self._build_action_arguments())
+            codes = sign_ups.sign_up_parties(parties=[party], namesake=True, **arguments)
         self._select_sign_ups().filter(code__in=codes).update(line_key=line_key)
 
     def remove_party(self, line_key: str) -> None:

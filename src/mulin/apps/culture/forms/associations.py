@@ -16,7 +16,7 @@ from mulin.apps.culture.models import Association, FilingRule
 from mulin.apps.culture.queries import associations as queries
 from mulin.apps.culture.rules import associations
 from mulin.core.access.participants import ParticipantQuestions
-from mulin.core.forms.act_day import ActDayField
+from mulin.core.forms.act_day import ActDayField, ActDayForm
 from mulin.core.forms.fields import AmountField, DayField, PhoneField, TokenField, WholeNumberField
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.gate import Viewer
@@ -133,13 +133,7 @@ class AssociationReasonForm(forms.Form):
     why = PublicTextField(label=_("原因"), max_length=200, help_text=_("内容将公开，请勿填写居民姓名。"))
 
 
-class StepDayForm(forms.Form):
-    """The day on which an association's state changed."""
-
-    on = ActDayField()
-
-
-class StoppingForm(StepDayForm, AssociationReasonForm):
+class StoppingForm(ActDayForm, AssociationReasonForm):
     """The public reason for suspending or closing an association, and the day."""
 
 

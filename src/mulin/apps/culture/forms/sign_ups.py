@@ -31,6 +31,7 @@ from mulin.apps.culture.queries.activities import ProgrammeSlot, group_programme
 from mulin.apps.culture.rules import formatting
 from mulin.core.access.person_lookup import AnybodyField
 from mulin.core.dates import to_local_date
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import DayField, PhoneField, WholeNumberField
 from mulin.core.people.guests import GuestDetails
 from mulin.core.people.models import Person
@@ -125,12 +126,15 @@ class SignUpForm(_ParticipantForm):
         """Return the party, beginning with the person who signs up, and the chosen options."""
         cleaned = self.cleaned_data
         party = [self.resolve_participant(), *self.names.resolve_names(self, "others", strangers=False)]
-        options = {name: cleaned[name] for name in ("kept", "namesake", "same", "on_paper", "key") if name in cleaned}
+        option_names = ("kept", "namesake", "same", "on_paper", "signed_on", "key")
+        options = {name: cleaned[name] for name in option_names if name in cleaned}
         return {"party": party} | options
 
 
 class CounterSignUpForm(SignUpForm):
     """The sign-up form for staff at the service counter, where names are typed one after another."""
+
+    signed_on = ActDayField(label=gettext_lazy("报名日期"))
 
     def adapt_fields(self) -> None:
         """Put the cursor in the name field."""

@@ -50,8 +50,9 @@ from mulin.core.people.queries import list_current_residents
 from mulin.core.places.mentions import find_leading_door
 from mulin.core.places.models import Place
 from mulin.core.places.past_addresses import require_unchanged_address
-from mulin.core.places.queries import find_place_by_address
+from mulin.core.places.queries import find_place_by_address, find_successor_on
 from mulin.core.records import attachments, idempotency, search
+from mulin.core.records.act_days import compute_act_moment
 from mulin.core.records.audio import ValidatedRecording
 from mulin.core.records.day_corrections import record_date_correction
 from mulin.core.records.locking import lock_row_or_404
@@ -145,7 +146,7 @@ def save_diary_entry(*, note: DiaryInput, by: Viewer, now: datetime) -> DiaryEnt
         if note.recording:
             store_diary_recording(entry, note.recording, now)
         if note.settled:
-            _create_diary_issue_resolution(entry, note.settled, now)
+            _create_diary_issue_resolution(entry, note.settled, entry.heard_at, now)
         if note.is_visit:
             tag_visited_people(entry, note.visited)
             update_entry_contacts(entry, now)
@@ -171,6 +172,7 @@ def _resolve_diary_entry_address(
     Without an address, a known one at the start of the text counts (`3-201 王奶奶 水管漏`).
     """
     day = to_local_date(heard_at)
+    community = find_successor_on(community, day)
     typed_door = door.strip()[:_MAX_DOOR_LENGTH]
     if typed_door:
         place = find_place_by_address(community.path, typed_door, on=day) or community
@@ -196,7 +198,9 @@ def _resolve_sent_address(note: DiaryInput, text: str, by: Viewer) -> tuple[str,
         return note.door.strip()[:_MAX_DOOR_LENGTH], place
 
 
-def _create_diary_issue_resolution(entry: DiaryEntry, resolution: Resolution, now: datetime) -> DiaryThing:
+def _create_diary_issue_resolution(
+    entry: DiaryEntry, resolution: Resolution, done_at: datetime, now: datetime
+) -> DiaryThing:
     is_watched = resolution.way == Way.WATCHED  # any other way settles the issue at once
     return DiaryThing.objects.create(
         entry=entry,
@@ -205,7 +209,7 @@ def _create_diary_issue_resolution(entry: DiaryEntry, resolution: Resolution, no
         whom=resolution.whom.strip()[:_MAX_WHOM_LENGTH],
         due_on=resolution.due_on if is_watched else None,
         at=now,
-        done_at=None if is_watched else now,
+        done_at=None if is_watched else done_at,
     )
 
 
@@ -217,7 +221,7 @@ def _list_stored_version_ids(entry: DiaryEntry) -> list[str]:
 def _create_resolution_unless_stored(entry: DiaryEntry, resolution: Resolution, now: datetime) -> None:
     same_resolutions = entry.things.filter(way=resolution.way, whom=resolution.whom.strip(), due_on=resolution.due_on)
     if not same_resolutions.exists():
-        _create_diary_issue_resolution(entry, resolution, now)
+        _create_diary_issue_resolution(entry, resolution, entry.heard_at, now)
 
 
 def _merge_resubmitted_diary_entry(note: DiaryInput, text: str, *, by: Viewer, now: datetime) -> DiaryEntry:
@@ -360,17 +364,19 @@ def tag_diary_entry(*, uuid: UUID, people: Iterable[str], household: str, by: Vi
             update_entry_contacts(entry, now)
 
 
-def record_diary_issue_resolution(*, uuid: UUID, settled: Resolution, by: Viewer, now: datetime, key: str = "") -> None:
+def record_diary_issue_resolution(
+    *, uuid: UUID, settled: Resolution, by: Viewer, now: datetime, key: str = "", on: date | None = None
+) -> None:
     """Record how one issue of a diary entry was resolved. Writes no register entry."""
     rules.validate_diary_issue_resolution(settled.way, settled.whom, settled.due_on)
     with transaction.atomic():
         entry = lock_own_diary_entry(uuid, by=by)
         if idempotency.claim_form_token(key, now=now) is None:
-            _create_diary_issue_resolution(entry, settled, now)
+            _create_diary_issue_resolution(entry, settled, compute_act_moment(on, since=entry.heard_at, now=now), now)
             search.refresh_search_index(DIARY, [entry.pk])
 
 
-def mark_diary_item_done(*, uuid: UUID, thing: UUID | None, by: Viewer, now: datetime) -> None:
+def mark_diary_item_done(*, uuid: UUID, thing: UUID | None, by: Viewer, now: datetime, on: date | None = None) -> None:
     """Mark a diary's tracked issue as done or, if none is given, the diary entry as followed up.
 
     The colleague to whom the diary was handed may do this too. Writes no register entry.
@@ -378,13 +384,17 @@ def mark_diary_item_done(*, uuid: UUID, thing: UUID | None, by: Viewer, now: dat
     with transaction.atomic():
         entry = lock_row_or_404(DiaryEntry, "place", uuid=uuid)
         gate.require_permission(by, "read", entry)
+        done_at = compute_act_moment(on, since=entry.heard_at, now=now)
         if thing is None:
-            entry.followed_at = entry.followed_at or now
+            entry.followed_at = entry.followed_at or done_at
             entry.save(update_fields=["followed_at"])
         elif not entry.things.filter(uuid=thing).exists():
             raise Http404
         else:
-            entry.things.filter(uuid=thing, done_at=None).update(done_at=now)
+            entry.things.filter(uuid=thing, done_at=None).update(done_at=done_at)
+
+        if done_at < now:  # so that the page shows when it was typed
+            record_date_correction(entry, gettext_noop("办结日期"), now, done_at, ref=by.ref, now=now)
 
 
 def set_follow_up_date(*, uuid: UUID, on: date | None, by: Viewer, now: datetime) -> None:

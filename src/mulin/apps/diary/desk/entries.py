@@ -136,7 +136,9 @@ def list_diary_entries(request: Request) -> HttpResponse:
         "heard_at": timezone.localtime(now),
         "uuid": uuid.uuid4(),
     }
-    form = DiaryForm(request.POST or None, communities=list_communities_allowed_for_intake(viewer), initial=initial)
+    form = DiaryForm(
+        request.POST or None, communities=list_communities_allowed_for_intake(viewer, ended=True), initial=initial
+    )
     if form.is_valid():
         with refusal_as_form_error(form):
             actions.save_diary_entry(note=build_diary_input(form.cleaned_data, now), by=viewer, now=now)

@@ -36,6 +36,7 @@ from mulin.apps.voice.desk.attention import warn_of_new_danger, warn_of_possible
 from mulin.apps.voice.desk.intake import list_communities_allowed_for_intake
 from mulin.core import gate
 from mulin.core.dates import to_local_date, to_local_time
+from mulin.core.forms.act_day import ActDayForm
 from mulin.core.i18n.language import format_short_date
 from mulin.core.people.models import Person
 from mulin.core.places.actions import get_or_create_door
@@ -44,7 +45,10 @@ from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path
 from mulin.core.records import audio
+from mulin.core.records.day_corrections import mark_late_entry
+from mulin.core.refusals import require
 from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import Action, Link, Record, TimelineItem, build_due_cell, serve_action, serve_record
 
 
@@ -117,7 +121,7 @@ def _build_diary_entry_actions(request: Request, entry: DiaryEntry, now: datetim
     def record_issue_resolution(form: ResolutionForm) -> None:
         data = form.cleaned_data
         resolution = Resolution(data["way"], data["what"], data["whom"], data["due_on"])
-        actions.record_diary_issue_resolution(settled=resolution, key=data["key"], **action_arguments)
+        actions.record_diary_issue_resolution(settled=resolution, on=data["on"], key=data["key"], **action_arguments)
 
     def tag_people(form: TagPeopleForm) -> None:
         person_uuids = map(_parse_uuid_or_404, form.cleaned_data["person"] or ())
@@ -186,7 +190,9 @@ def _build_diary_entry_actions(request: Request, entry: DiaryEntry, now: datetim
         "change": Action(
             _("修改"),
             lambda form: actions.update_diary_entry(**form.cleaned_data, **action_arguments),
-            partial(EditEntryForm, communities=list_communities_allowed_for_intake(viewer), initial=edit_initial),
+            partial(
+                EditEntryForm, communities=list_communities_allowed_for_intake(viewer, ended=True), initial=edit_initial
+            ),
             offered=can_edit_entry_text(entry.received_at, now),
             note=_("保存后一天内可修改，之后只能补记。"),
             button=_("保存修改"),
@@ -199,7 +205,9 @@ def _build_diary_entry_actions(request: Request, entry: DiaryEntry, now: datetim
 def _list_diary_entry_history(related_rows: dict[str, Any]) -> Iterator[TimelineItem]:
     # `things` are the entry's issues, and `drawn` its links to the voices that were made from it.
     for issue in related_rows["things"]:
-        yield TimelineItem(issue.at, issue.get_way_display(), who=issue.whom, text=issue.what)
+        handled_at = min(issue.at, issue.done_at or issue.at)
+        who = mark_late_entry(issue.whom, handled_at, issue.at)
+        yield TimelineItem(handled_at, issue.get_way_display(), who=who, text=issue.what)
         if issue.due_on and issue.done_at:
             yield TimelineItem(issue.done_at, _("已办好"), who=issue.whom, text=issue.what)
 
@@ -225,7 +233,9 @@ def show_diary_entry(request: Request, uuid: UUID, what: str = "") -> HttpRespon
 
         today = to_local_date(now)
         open_issues = [
-            (issue, build_due_cell(issue.due_on, today)) for issue in related_rows["things"] if not issue.done_at
+            (issue, build_due_cell(issue.due_on, today), ActDayForm(auto_id=f"%s_{issue.uuid}"))
+            for issue in related_rows["things"]
+            if not issue.done_at
         ]
         history = sorted(_list_diary_entry_history(related_rows), key=lambda event: event.at or now, reverse=True)
 
@@ -238,6 +248,7 @@ def show_diary_entry(request: Request, uuid: UUID, what: str = "") -> HttpRespon
             "tagged": entry.people.all(),
             "open_things": open_issues,
             "follow_due": build_due_cell(entry.follow_on, today),
+            "follow_form": ActDayForm(auto_id="followed_%s"),
             "history": history,
         }
 
@@ -284,8 +295,13 @@ def play_diary_recording(request: Request, uuid: UUID) -> HttpResponse:
 @declare_page_access(verb="voice.record", get=False, post=True)
 def submit_diary_item_done(request: Request, uuid: UUID, thing: UUID | None = None) -> HttpResponse:
     """Mark a diary issue that was tracked to a deadline as done, or a diary entry as followed up."""
-    actions.mark_diary_item_done(uuid=uuid, thing=thing, by=request.viewer, now=timezone.now())
-    messages.success(request, _("已保存。"))
+    form = ActDayForm(request.POST)
+    with refusal_as_message(request):
+        require(form.is_valid(), " ".join(map(str, form["on"].errors)))
+        day = form.cleaned_data["on"]
+        actions.mark_diary_item_done(uuid=uuid, thing=thing, on=day, by=request.viewer, now=timezone.now())
+        messages.success(request, _("已保存。"))
+
     came_from_due_list = request.POST.get("back", "").startswith(("due", reverse("diary:due")))
     if came_from_due_list:
         return redirect("diary:due")

@@ -19,6 +19,7 @@ from mulin.apps.diary.desk.entries import build_diary_input
 from mulin.apps.diary.forms import DiaryForm
 from mulin.apps.voice.desk.intake import get_default_community_path, list_communities_allowed_for_intake
 from mulin.core.gate import Viewer
+from mulin.core.places.form_mixins import describe_community_choice
 from mulin.core.refusals import Refusal
 from mulin.core.web import offline
 from mulin.core.web.offline import OfflineShell
@@ -50,12 +51,13 @@ def show_signed_in_worker(request: Request) -> HttpResponse:
     if not viewer.can_somewhere("voice.record"):
         response = JsonResponse({"owner": ""})
     else:
+        communities = list_communities_allowed_for_intake(viewer, ended=True)
         response = JsonResponse(
             {
                 "owner": offline.get_draft_owner(viewer.ref),
                 "name": viewer.name,
                 "token": get_token(request),
-                "communities": [[place.path, place.title] for place in list_communities_allowed_for_intake(viewer)],
+                "communities": [[place.path, describe_community_choice(place)] for place in communities],
                 "community": get_default_community_path(viewer),
             }
         )
@@ -72,7 +74,7 @@ def receive_diary_entry(request: Request) -> HttpResponse:
     if request.POST.get("owner") != offline.get_draft_owner(viewer.ref):
         return JsonResponse({"error": _("该记录属于其他同事，未上传。")}, status=409)
 
-    form = DiaryForm(request.POST, communities=list_communities_allowed_for_intake(viewer))
+    form = DiaryForm(request.POST, communities=list_communities_allowed_for_intake(viewer, ended=True))
     if not form.is_valid():
         return build_form_error_response(form)
 

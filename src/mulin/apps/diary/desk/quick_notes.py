@@ -151,7 +151,9 @@ def receive_quick_note(request: Request) -> HttpResponse:
     if request.POST.get("owner") != offline.get_draft_owner(viewer.ref):
         return JsonResponse({"error": _("该记录属于其他同事，未上传。")}, status=409)
 
-    form = QuickNoteForm(request.POST, request.FILES, communities=list_communities_allowed_for_intake(viewer))
+    form = QuickNoteForm(
+        request.POST, request.FILES, communities=list_communities_allowed_for_intake(viewer, ended=True)
+    )
     if not form.is_valid():
         return build_form_error_response(form)
 

@@ -109,14 +109,15 @@ def update_facility(
     return locked_facility
 
 
-def close_facility(*, facility: Facility, by: Viewer, now: datetime) -> None:
-    """Close a facility as of today; a second call does nothing."""
+def close_facility(*, facility: Facility, by: Viewer, now: datetime, on: date | None = None) -> None:
+    """Close a facility as of today or `on` a day; a second call does nothing."""
     require_permission_at(by, MAP_EDIT_PERMISSION, facility.place_path)
     with map_transaction(facility.place_path, by=by, now=now) as entry_writer:
         locked_facility = Facility.objects.select_for_update(no_key=True).get(pk=facility.pk)
         if locked_facility.ends_on is None:
-            # `ends_on` is the last valid day: yesterday, but never before the first day.
-            locked_facility.ends_on = max(to_local_date(now) - timedelta(days=1), locked_facility.starts_on)
+            # `ends_on` is the last valid day: the one before, but never before the first day.
+            closed_on = on or to_local_date(now)
+            locked_facility.ends_on = max(closed_on - timedelta(days=1), locked_facility.starts_on)
             locked_facility.save(update_fields=["ends_on"])
             entry_writer.add_entry("place_closed", **build_facility_payload(locked_facility))
 

@@ -25,6 +25,7 @@ from mulin.apps.nearby.desk.history import list_facility_history
 from mulin.apps.nearby.forms.desk import ErrandForm, FacilityForm, FacilityPhotoForm, ReportCheckForm
 from mulin.apps.nearby.rules.points import format_map_points
 from mulin.core import gate
+from mulin.core.forms.act_day import ActDayForm
 from mulin.core.forms.concurrent_edits import bind_edit_form, get_form_snapshot
 from mulin.core.notifications.arrangements_desk import (
     add_dependency_check,
@@ -100,7 +101,8 @@ def _build_facility_actions(request: Request, facility: Facility) -> dict[str, A
         ),
         "close": Action(
             _("停用设施"),
-            lambda _form: facilities.close_facility(**action_arguments),
+            lambda form: facilities.close_facility(**action_arguments, on=form.cleaned_data["on"]),
+            ActDayForm,
             offered=is_open,
             note=_("自今天起，该设施不再显示在地图和搜索结果中，步行时间将重新计算。停用后可恢复。"),
             icon="circle-x",

@@ -7,11 +7,12 @@ No register entry is written: the printed file, which the register names, carrie
 from __future__ import annotations
 
 import unicodedata
-from datetime import datetime
+from datetime import date, datetime
 from uuid import UUID
 
 from django.db import transaction
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
 
 from mulin.apps.press.actions.issues import PUBLISH, request_new_newspaper_layout
 from mulin.apps.press.models import Issue, Permit
@@ -20,6 +21,8 @@ from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records import idempotency
+from mulin.core.records.act_days import compute_act_moment
+from mulin.core.records.day_corrections import record_date_correction
 from mulin.core.refusals import require
 
 
@@ -66,8 +69,12 @@ def retire_printing_permit(*, uuid: UUID, by: Viewer, now: datetime) -> None:
             _request_relayout_of_unprinted_issues(permit, by, now)
 
 
-def record_sample_copy_sent(*, uuid: UUID, by: Viewer, now: datetime) -> None:
-    """Record that a sample copy of an issue went to the authority today."""
+def record_sample_copy_sent(*, uuid: UUID, by: Viewer, now: datetime, on: date | None = None) -> None:
+    """Record that a sample copy of an issue went to the authority, today or `on` a day."""
     issue = gate.get_visible_or_404(Issue.objects.all(), by, "desk", uuid=uuid)
     require(issue.printed_at and issue.internal, _("本期无需送交样本。"))
-    Issue.objects.filter(pk=issue.pk, sample_on=None).update(sample_on=to_local_date(now))
+
+    sent_on = to_local_date(compute_act_moment(on, since=issue.printed_at or now, now=now))
+    is_new = Issue.objects.filter(pk=issue.pk, sample_on=None).update(sample_on=sent_on)
+    if is_new and sent_on != to_local_date(now):  # the deadline must not be met by backdating unseen
+        record_date_correction(issue, gettext_noop("送交样本"), to_local_date(now), sent_on, ref=by.ref, now=now)

@@ -6,7 +6,7 @@ The speaker's words stay private: a worker retells them. Nothing is counted or r
 from __future__ import annotations
 
 from dataclasses import replace
-from datetime import datetime
+from datetime import date, datetime
 from uuid import UUID
 
 from django.db.models import QuerySet
@@ -91,21 +91,25 @@ def _lock_praise_record_of_article(uuid: UUID, by: Viewer) -> Praise:
     return praise
 
 
-def record_praise_consent(*, uuid: UUID, by: Viewer, now: datetime, given_by: Person | None = None) -> None:
+def record_praise_consent(
+    *, uuid: UUID, by: Viewer, now: datetime, given_by: Person | None = None, on: date | None = None
+) -> None:
     """Record that the praised person knows the article and consents; `given_by` is a child's guardian."""
     with write_to_register(by=by, now=now):
         praise = _lock_praise_record_of_article(uuid, by)
         require(praise.article.state == State.DRAFT, _("文章状态已变化，不能执行此操作，请刷新页面。"))
-        record_consent(
+        consent = record_consent(
             person=praise.person,
             purpose=Purpose.NEWS,
             subject=praise.article.thread.number,
             wording=_("可以在社区报和社区网上登这篇表扬，并写上我的名字。"),
             given_by=given_by,
+            on=on,
             by=by,
             now=now,
         )
-        Praise.objects.filter(pk=praise.pk, agreed_at=None).update(agreed_at=now)
+        require(consent.withdrawn_at is None, _("本人此后已撤回同意，须重新征得同意。"))
+        Praise.objects.filter(pk=praise.pk, agreed_at=None).update(agreed_at=consent.given_at)
 
 
 def decline_praise_article(*, uuid: UUID, by: Viewer, now: datetime) -> None:

@@ -27,6 +27,7 @@ from mulin.core import gate
 from mulin.core.access import actor_names
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
+from mulin.core.forms.act_day import ActDayForm
 from mulin.core.jobs.models import Job, State
 from mulin.core.people.matching.name_lists import (
     resolve_resident_list,
@@ -195,6 +196,7 @@ def _build_issue_page_context(issue: Issue) -> dict[str, Any]:
 
 def _build_issue_staff_page(issue: Issue) -> Record:
     return Record(
+        dated=issue if issue.sample_on else None,
         title=_format_issue_title(issue),
         url=reverse("press:issue_desk", args=[issue.uuid]),
         parent=Link(_("社区报"), reverse("press:issues_desk")),
@@ -260,7 +262,8 @@ def _build_issue_actions(request: Request, issue: Issue) -> dict[str, Action]:
         ),
         "sample": Action(
             _("登记样本送交"),
-            lambda _form: permits.record_sample_copy_sent(**action_kwargs),
+            lambda form: permits.record_sample_copy_sent(**action_kwargs, on=form.cleaned_data["on"]),
+            ActDayForm,
             offered=is_printed and issue.internal and not issue.sample_on,
             icon="send",
             note=_("内部资料印刷完成后 10 天内，须向发证部门送交样本。"),

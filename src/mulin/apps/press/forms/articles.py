@@ -14,6 +14,7 @@ from mulin.apps.press.models import Article, Kind, Photo
 from mulin.apps.press.rules.article_markup import MarkupVocabulary, format_article_markup, parse_article_markup
 from mulin.apps.press.rules.blocks import Block, Picture
 from mulin.core.dates import to_local_date
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import DayField, MomentField, TokenField, refusal_as_validation_error
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.people.forms.person_field import PersonField
@@ -136,6 +137,7 @@ class PraiseConsentForm(forms.Form):
     """The form that records whether the praised person or a guardian consented."""
 
     given_by = forms.ModelChoiceField(Person.objects.all(), label=_("同意人"), to_field_name="uuid", required=False)
+    on = ActDayField(label=_("同意日期"))
 
     def __init__(self, *args: Any, guardians: Sequence[Person] = ()) -> None:
         super().__init__(*args)

@@ -29,11 +29,13 @@ from mulin.apps.sharing.models import WAITING_STATES, Copy, ItemKind, Loan
 from mulin.apps.sharing.queries import loans, scanning
 from mulin.apps.sharing.rules.lending_terms import get_requested_loan_period
 from mulin.core import gate, storage
-from mulin.core.dates import drop_unknown_time, to_local_date
+from mulin.core.dates import drop_unknown_time, to_act_moment, to_local_date
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids, mark_as_download
 from mulin.core.i18n.language import format_short_date
 from mulin.core.notifications.arrangements_desk import add_dependency_check
 from mulin.core.places.queries import get_community_title
+from mulin.core.records.day_corrections import correct_record_dates
+from mulin.core.records.writing import write_to_register
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
@@ -184,7 +186,12 @@ def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekl
 
     def hand_over_reserved_item(form: HandOverForm) -> None:
         values = form.cleaned_data
-        lending.hand_over_reservation(copy=values["copy"], condition_note=values["look"], **action_kwargs)
+        by, now = action_kwargs["by"], action_kwargs["now"]
+        lent_at = to_act_moment(values["on"], now)
+        with write_to_register(by=by, now=now):
+            lending.hand_over_reservation(copy=values["copy"], condition_note=values["look"], **action_kwargs)
+            if lent_at < now:
+                correct_record_dates(row=loan, days={"out_at": lent_at}, by=by, now=now)
 
     def confirm_reservation(_form: object) -> None:
         day = format_short_date(reservations.confirm_weekly_reservation(**action_kwargs))

@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterable, Iterator
 from datetime import date
 from typing import Any
 
+from mulin.apps.voice.actions.closing_places import move_matter_to_closing_place
 from mulin.apps.voice.models import Commitment, Matter, Round
 from mulin.apps.voice.rules import matter as rules
 from mulin.apps.voice.rules.state import RoundState
@@ -97,6 +98,8 @@ def save_matter_state(
         matter.holder = changed["holder"]
     matter.version += 1
     matter.save(update_fields=[*changed, "description", "version"])
+    if "closed_at" in changed:
+        move_matter_to_closing_place(writer, matter)
 
     save_matter_rounds(matter, (round_state for round_state in state.rounds if round_state not in saved_rounds))
     if len(state.rounds) < len(saved_rounds):  # a reopening was undone

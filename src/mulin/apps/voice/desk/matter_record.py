@@ -8,8 +8,10 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Any, NamedTuple
 
+from django.contrib import messages
 from django.db.models import prefetch_related_objects
 from django.http import Http404, HttpResponse
+from django.shortcuts import redirect
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
@@ -47,7 +49,7 @@ from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.forms.public_text import skip_public_text_checks
 from mulin.core.gate import Viewer
-from mulin.core.places.queries import get_community_title
+from mulin.core.places.queries import find_latest_successor, get_community_title
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, TimelineItem, serve_record
 from mulin.core.workbench.day_pages import CORRECT
@@ -251,8 +253,10 @@ def _serve_matter(request: Request, number: str, action_name: str, url_name: str
     viewer = request.viewer
     now = timezone.now()
     matter = find_matter_by_number(number)
-    if matter is None or not gate.has_permission(viewer, "work", matter):
+    if matter is None:
         raise Http404
+    if not gate.has_permission(viewer, "work", matter):
+        return _redirect_from_matter_left_behind(request, matter)
 
     dispatches = MatterDispatches(request, matter, now)
     if request.method == "GET":
@@ -302,6 +306,15 @@ def _serve_matter(request: Request, number: str, action_name: str, url_name: str
     # A unit is not asked to confirm personal details, as its actions publish none.
     with skip_public_text_checks() if is_writing_as_unit(viewer, matter) else nullcontext():
         return serve_record(request, record, actions, next_step=main_button, links=links)
+
+
+def _redirect_from_matter_left_behind(request: Request, matter: Matter) -> HttpResponse:
+    """Lead the staff of a moved building's new community, who may just have typed the end, to the public page."""
+    if request.method != "GET" or not request.viewer.can("voice.read", find_latest_successor(matter.place).path):
+        raise Http404
+
+    messages.info(request, _("该事项在调整归属前已结束，由原社区保管。如需更正，请联系原社区或街道。"))
+    return redirect("voice:thread", matter.thread.number)
 
 
 @declare_page_access(verb="voice.read", post=True)

@@ -7,7 +7,7 @@ from datetime import date, datetime, timedelta
 from django.db import transaction
 from django.utils.translation import gettext as _
 
-from mulin.core.dates import to_local_date
+from mulin.core.dates import start_of_day, to_act_moment, to_local_date
 from mulin.core.events import ContactsChanged, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people.changes.contacts import CONTACT_PERMISSION
@@ -16,6 +16,7 @@ from mulin.core.people.models import Person, TimeAway
 from mulin.core.people.queries.absences import list_unended_absences
 from mulin.core.people.rules.presence import require_not_departed
 from mulin.core.places.permission import require_permission_at
+from mulin.core.records.act_days import require_day_since
 from mulin.core.refusals import require
 
 LONGEST_ABSENCE = timedelta(days=366)
@@ -52,7 +53,9 @@ def record_time_away(
             publish_event(ContactsChanged((str(person.uuid),), now))
 
 
-def end_time_away(*, person: Person, by: Viewer, now: datetime, was_mistake: bool = False) -> None:
+def end_time_away(
+    *, person: Person, by: Viewer, now: datetime, was_mistake: bool = False, on: date | None = None
+) -> None:
     """Note that a resident is home again; if she was never away, the contacts that failed meanwhile raise an alarm."""
     with transaction.atomic():
         absences = TimeAway.objects.filter(pk__in=[absence.pk for absence in _lock_unended_absences(person, by, now)])
@@ -61,4 +64,10 @@ def end_time_away(*, person: Person, by: Viewer, now: datetime, was_mistake: boo
             publish_event(ContactsChanged((str(person.uuid),), now))
         else:
             absences.filter(starts_on__gt=to_local_date(now)).delete()
-            absences.update(ended_at=now)
+            for absence in absences:
+                require_day_since(on, start_of_day(absence.starts_on), now)
+
+            ended_at = to_act_moment(on, now)
+            absences.update(ended_at=ended_at)
+            if ended_at < now:  # contacts that failed since then are no longer excused
+                publish_event(ContactsChanged((str(person.uuid),), now))

@@ -13,6 +13,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core.dates import to_local_date
+from mulin.core.forms.act_day import ActDayForm
 from mulin.core.forms.fields import DayField
 from mulin.core.people.actions.absences import end_time_away, record_time_away
 from mulin.core.people.changes.contacts import CONTACT_PERMISSION
@@ -56,7 +57,8 @@ def edit_time_away(request: Request, uuid: UUID) -> HttpResponse:
         ),
         "home": Action(
             _("登记已回家"),
-            lambda _form: end_time_away(person=person, by=viewer, now=now),
+            lambda form: end_time_away(person=person, by=viewer, now=now, on=form.cleaned_data["on"]),
+            ActDayForm,
             note=_("此后未联系上，将照常提醒。"),
         ),
         "mistake": Action(

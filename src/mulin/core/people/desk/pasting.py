@@ -5,6 +5,7 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import dataclass, replace
+from datetime import date
 from functools import partial
 from typing import Any, NamedTuple
 
@@ -15,7 +16,8 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.core.forms.fields import WholeNumberField
+from mulin.core.forms.act_day import ActDayField
+from mulin.core.forms.fields import DayField, WholeNumberField, read_sent_day
 from mulin.core.gate import Viewer
 from mulin.core.parsing.sign_up_lists import SignUpLine
 from mulin.core.people.matching.name_lists import (
@@ -77,6 +79,8 @@ class SignUpListForm(PasteForm):
     - `withdrawn` has, by line key, the names of listed people who wrote in a later line that they cannot come.
     """
 
+    on = ActDayField(label=gettext_lazy("报名日期"))
+    previewed_on = DayField(required=False, widget=forms.HiddenInput)
     rest_as_guests = forms.BooleanField(label=gettext_lazy("未选择的行暂按来宾登记"), required=False)
 
     def __init__(
@@ -92,7 +96,13 @@ class SignUpListForm(PasteForm):
         self.fields["text"].label = _("群接龙内容")
         self.fields["text"].help_text = _("长按接龙消息，复制后整段粘贴。接龙更新后可再次粘贴，只会添加新增的行。")
 
-        self.plan = plan_pasted_signups(self.pasted, target, viewer, skipped) if self.pasted else None
+        today = timezone.localdate()
+        day = read_sent_day(self["on"]) or today
+        if day != (read_sent_day(self["previewed_on"]) or today):  # on another day a line may mean somebody else
+            self.is_previewed = False
+            self.pasted = ""
+
+        self.plan = plan_pasted_signups(self.pasted, target, viewer, skipped, on=day) if self.pasted else None
         self.options = list(options) if self.plan else []
         if self.plan is None:
             return
@@ -263,13 +273,19 @@ class _PastePage:
     options: Mapping[str, forms.Field]
     record_lines: Callable[[Mapping[str, SignUpLine]], None] | None
 
-    def build_form(self, *sent: Any, pasted: str = "") -> SignUpListForm:
+    def build_form(self, *sent: Any, pasted: str = "", on: date | None = None) -> SignUpListForm:
         """Build the form from the data and files of a POST (`sent`), or unbound for the preview of `pasted`."""
         skipped: set[str] = set()
         if sent or pasted:
             skipped = _list_skipped_line_keys(_build_skipped_line_token_prefix(self.request))
         return SignUpListForm(
-            *sent, pasted=pasted, target=self.target, viewer=self.request.viewer, options=self.options, skipped=skipped
+            *sent,
+            pasted=pasted,
+            target=self.target,
+            viewer=self.request.viewer,
+            options=self.options,
+            skipped=skipped,
+            initial={"on": on, "previewed_on": on} if on else {},
         )
 
     def build_action(self, *, is_confirmation: bool) -> Action:
@@ -294,11 +310,11 @@ class _PastePage:
             if all_saved:
                 return None  # `serve_action` then redirects to the subject
 
-        return self.render_preview(form.cleaned_data["text"])
+        return self.render_preview(form.cleaned_data["text"], form.cleaned_data["on"])
 
-    def render_preview(self, text: str) -> HttpResponse:
+    def render_preview(self, text: str, on: date) -> HttpResponse:
         """Render the form with a row for each new line of the text; refuse a text without sign-ups."""
-        preview = self.build_form(pasted=text)
+        preview = self.build_form(pasted=text, on=on)
         has_sign_ups = preview.plan and (preview.plan.new or preview.plan.earlier_lines)
         require(has_sign_ups, _("未识别到报名信息，请粘贴完整的接龙内容。"))
 

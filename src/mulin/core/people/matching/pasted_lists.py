@@ -15,6 +15,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from datetime import date
 from typing import Any, NamedTuple, Protocol
 
 from django.utils import timezone
@@ -416,12 +417,17 @@ def _adopt_party(entry: SignUpLine, match: LineMatch) -> SignUpLine:
     return replace(entry, party=replace(match.party, doubt=doubt))
 
 
-def plan_pasted_signups(text: str, target: PasteTarget, viewer: Viewer, skipped: Collection[str] = ()) -> PastePlan:
-    """Compare a pasted chat sign-up list with the stored one; `skipped` are the keys of lines left out before."""
+def plan_pasted_signups(
+    text: str, target: PasteTarget, viewer: Viewer, skipped: Collection[str] = (), *, on: date | None = None
+) -> PastePlan:
+    """Compare a pasted chat sign-up list with the stored one; `skipped` are the keys of lines left out before.
+
+    Names and doors are read as they were on the list's day, `on`.
+    """
     pasted = parse_sign_up_list(text)
     members = target.list_members()
     texts = [entry.text for entry in pasted.entries]
-    matches = match_sign_up_lines(texts, Scope(viewer, target.place_path), on=timezone.localdate())
+    matches = match_sign_up_lines(texts, Scope(viewer, target.place_path), on=on or timezone.localdate())
     entries = list(map(_adopt_party, pasted.entries, matches))
     keys, new_matches = _identify_pasted_lines(entries, matches, members)
 

@@ -71,7 +71,7 @@ class ContactRecord(models.Model):
 class TimeAway(models.Model):
     """Days on which a resident is known not to be at home. It holds no words, so that no illness is recorded.
 
-    `ended_at` is when a worker said that she is back.
+    `ended_at` is when she came back, as a worker said.
     """
 
     class Reason(models.TextChoices):
