@@ -45,10 +45,10 @@ def test_a_form_takes_columns_from_tables_of_residents_flats_and_households(stre
     desk = choose_sources(
         street,
         build_sheet("60周岁以上老年人花名册", "姓名 认证情况 认证时间 面积 燃气"),
-        source_1="登记表“认证”（2026）：是否已认证",
-        source_2="登记表“认证”（2026）：认证日期",
-        source_3="登记表“电梯”（2026）：建筑面积",
-        source_4="登记表“检查”（2026）：燃气",
+        source_1="是否已认证（登记表“认证”，2026）",
+        source_2="认证日期（登记表“认证”，2026）",
+        source_3="建筑面积（平方米）（登记表“电梯”，2026）",
+        source_4="燃气软管和阀门（登记表“检查”，2026）",
     )
 
     assert "认证情况：10 行在登记表中未填写" in desk.read()
@@ -64,7 +64,7 @@ def test_a_table_reaches_neither_a_public_list_nor_another_community(street: New
     fill_row(street, get_stop("高立群"), "是")
 
     sheet = build_sheet("60周岁以上老年人公示名单", "姓名 性别 认证情况")
-    desk = choose_sources(street, sheet, source_2="登记表“认证”（2026）：是否已认证")
+    desk = choose_sources(street, sheet, source_2="是否已认证（登记表“认证”，2026）")
     assert read_rows(desk.download())[0] == "高立群 _ _"
 
     system = {"by": SYSTEM, "now": timezone.now()}

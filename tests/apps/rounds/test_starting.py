@@ -142,10 +142,11 @@ def test_a_saved_template_is_shared_and_given_to_all_communities(street: NewStre
     assert "用印事由" in street.open(url, "neighbour").text
     assert street.open(f"{url}&do=remove", "neighbour").status == 404
 
-    assert "各社区汇总，仅含各表共有的列" in street.open(url, "office").submit().text
+    assert "各社区汇总，仅含各表共有的列" in street.open(url, "office").submit(due_on="2026-12-31").text
     first, second = Round.objects.filter(title="桂花用印").order_by("place_path")
     assert (first.place_path, second.place_path, second.target) == ("BG/GH/", "BG/YX/", "free")
     assert first.series == second.series is not None
+    assert "认领 ：完成登记表" in street.open("/desk/").text
 
 
 def test_the_form_of_the_earlier_release_still_starts_a_table(street: NewStreet, worker: Viewer) -> None:

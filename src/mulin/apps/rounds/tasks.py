@@ -20,7 +20,7 @@ from functools import partial
 from typing import Any
 from uuid import UUID
 
-from django.db.models import Exists, OuterRef, Q, QuerySet, TextField, Value
+from django.db.models import Case, Exists, OuterRef, Q, QuerySet, TextField, Value, When
 from django.db.models.functions import Cast, Coalesce, Concat, NullIf
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
@@ -97,7 +97,10 @@ def _select_due_tables(viewer: Viewer, _now: datetime) -> QuerySet[Round]:
     is_unfinished = Q(target=Round.Target.FREE) | Exists(stops.exclude(outcome__in=SETTLED))
     tables = Round.objects.filter(closed_at=None, due_on__isnull=False).exclude(kind=Round.Kind.PAIRING)
     tables = tables.filter(is_unfinished, ~Exists(stops.filter(WAITING)))
-    return gate.filter_visible(tables.alias(keeper=Coalesce(NullIf("handler", Value("")), "made_by")), viewer, "list")
+
+    # A table that the office gave out is each community's to claim, and no task of its author.
+    keeper = Case(When(handler="", series=None, then="made_by"), default="handler")
+    return gate.filter_visible(tables.alias(keeper=keeper), viewer, "list")
 
 
 _VISIT = TaskType(

@@ -85,7 +85,7 @@ def _describe_column(key: str, reader: _ColumnReader) -> TableColumn:
     names = {"table": round_.title, "year": to_local_date(round_.made_at).year, "column": reader.question.title}
     return TableColumn(
         key=key,
-        label=_("登记表“%(table)s”（%(year)s）：%(column)s") % names,
+        label=_("%(column)s（登记表“%(table)s”，%(year)s）") % names,
         options=reader.question.options,
         of_household=round_.target != Round.Target.PEOPLE,
         load_values=reader.load_values,

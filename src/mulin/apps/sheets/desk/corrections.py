@@ -130,7 +130,7 @@ class SheetCorrections:
             lambda form: self._store(replace(self.setup, slots=form.assignments)),
             partial(ColumnsForm, opened=self.opened),
             button=_("保存"),
-            note=_("下载填好的表后，该设置将对所有社区生效。“统一填写”的内容仅用于本社区。"),
+            note=_("下载填好的表后，该设置将对所有社区生效。“统一填写”的内容和所选的登记表仅用于本社区。"),
             fields="sheets/columns_fields.html",
             icon="layout-list",
             edits=True,
