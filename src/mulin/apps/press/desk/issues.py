@@ -57,6 +57,7 @@ from mulin.core.workbench import (
     serve_record,
 )
 from mulin.core.workbench.action_pages import Text
+from mulin.core.workbench.day_pages import CORRECT_DAY
 
 STATES: dict[str, tuple[Text, str]] = {
     Issue.State.COLLECT: (gettext_lazy("组稿中"), "state"),
@@ -305,6 +306,8 @@ def show_issue_record(request: Request, uuid: UUID) -> HttpResponse:
     if issue.printed_at:
         public_link = Link(_("查看本期"), reverse("press:issue", args=[issue.place.code, issue.number]), "eye")
         links.insert(0, public_link)
+    if issue.sample_on:  # the menu leaves this out beside an action named "correct"
+        links.append(Link(_("更正日期"), f"?do={CORRECT_DAY}", "calendar-days"))
 
     next_step: str | Link
     if issue_actions["print"].offered:
