@@ -9,6 +9,9 @@ from django.utils import timezone
 from playwright.sync_api import Locator, Page, expect
 from pytest_django.live_server_helper import LiveServer
 
+from mulin.apps.rounds.actions.imports import import_table
+from mulin.apps.rounds.actions.rounds import RoundTerms
+from mulin.apps.rounds.rules.questions import RoundQuestion
 from mulin.core.gate import SYSTEM
 from mulin.core.people.actions.marks import set_resident_column
 from mulin.core.people.models import Dwelling, Mark, Person
@@ -149,7 +152,7 @@ def test_a_block_is_pasted_copied_and_undone_whole_or_refused_whole(table: Page)
         "亓025\t\t韩冬\n亓026\t邻居": "没有“邻居”这个选项",
         "亓025\t\t韩冬\n亓026\t\t\t有高血压": "本次全部未保存。 第 26 行 亓026 备注：居民档案不得登记疾病诊断。",
         "亓025\t\n" * 107: "有 107 行，从所选位置起只有 106 行",
-        "亓025\t\t韩冬\n" * 101: "一次最多修改 200 格，本次有 202 格",
+        "亓025\t\t韩冬\n" * 501: "一次最多修改 1000 格，本次有 1002 格",
         "亓025\t\t韩冬\t\t\t多": "有 6 列，从所选位置起只有 5 列",
     }
     for text, refusal in refusals.items():
@@ -208,3 +211,30 @@ def test_conflicting_edit_stays_in_its_cell_until_the_worker_confirms_it(table: 
     press(table, "Control+z")
     wait_for_status(table, "未撤销")
     expect(find_cell(table, 1, "mark.remark")).to_contain_text("同事又改了")
+
+
+def test_a_block_adds_free_rows_to_an_empty_table_and_past_the_last_row(table: Page, town: LiveServer) -> None:
+    questions = [RoundQuestion("day", "date", "日期"), RoundQuestion("thing", "text", "物品")]
+    terms = RoundTerms(title="借用登记", purpose="日常服务", questions=questions)
+    path = Place.objects.get(code="GH").path
+    log = import_table(community_path=path, target_kind="free", terms=terms, rows=[], by=SYSTEM, now=timezone.now())
+    table.goto(f"{town.url}/desk/rounds/{log.uuid}/")
+    things = table.locator('td[data-column="thing"] span:first-child')
+
+    paste(table, "12月9日\t梯子\n改天\t轮椅")
+    expect(table.locator("main")).to_contain_text("本次全部未保存。 第 2 行 日期：无法识别日期")
+    with table.expect_navigation():
+        paste(table, "12月9日\t梯子\n12/8\t轮椅")
+
+    find_cell(table, 2, "day").click()
+    with table.expect_navigation():
+        paste(table, "12/7\t拐杖\n12/6\t雨伞")
+    expect(things).to_have_text(["梯子", "拐杖", "雨伞"])
+    with table.expect_navigation():
+        press(table, "Control+z")
+
+    find_cell(table, 2, "thing").click()
+    press(table, "ArrowDown")
+    with table.expect_navigation():
+        paste(table, "推车")
+    expect(things).to_have_text(["梯子", "轮椅", "推车"])

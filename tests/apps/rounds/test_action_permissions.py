@@ -110,7 +110,8 @@ def test_handing_out(s: Scene) -> None:
         attempts.record_stop_outcomes: WORKER,
         attempts.record_stop_met: WORKER,
         corrections.set_answer: WORKER,
-        cell_undo.restore_cell: WORKER,
+        corrections.set_answers: WORKER,
+        cell_undo.restore_cells: WORKER,
         corrections.resolve_answer: WORKER,
         corrections.withdraw_attempt: WORKER,
     }
@@ -130,10 +131,11 @@ def test_answering(s: Scene) -> None:
     do(corrections.resolve_answer, answer=Answer.objects.get(), accept=False)
 
     cell = {"stop": stop, "question": round_.questions[0]}
-    before = cell_undo.take_cell_snapshot(**cell)
-    do(corrections.set_answer, **cell, value="不愿回答")
-    after = cell_undo.take_cell_snapshot(**cell)
-    do(cell_undo.restore_cell, **cell, before=before, after=after)
+    position = (stop, round_.questions[0])
+    (before,) = cell_undo.take_cell_snapshots([position])
+    do(corrections.set_answers, cells=[corrections.TypedCell(*position, AnswerInput("不愿回答"))])
+    (after,) = cell_undo.take_cell_snapshots([position])
+    do(cell_undo.restore_cells, cells=[cell_undo.EditedCell(*position, before, after)])
 
     do(corrections.set_answer, **cell, value="不愿回答")
     do(attempts.record_stop_met, stop=stop)
@@ -171,6 +173,7 @@ def test_importing(s: Scene) -> None:
         columns.restore_column: WORKER,
         columns.wipe_column: WORKER,
         row_editing.add_row: WORKER,
+        row_editing.add_free_rows: WORKER,
         row_editing.update_row: WORKER,
         row_editing.set_row_deleted: WORKER,
     }
@@ -185,6 +188,7 @@ def test_editing_columns_and_rows(s: Scene) -> None:
     do(columns.update_column, round_=round_, change=change)
     do(columns.set_column_hidden, round_=round_, key="remark", hidden=True)
     do(row_editing.add_row, round_=round_, target=Target(round_.place_path, typed_name="路人"), answers={})
+    do(row_editing.add_free_rows, round_=round_, count=1)
     do(row_editing.update_row, stop=stop, answers={"remark": AnswerInput("都好")})
     do(row_editing.set_row_deleted, stop=stop, deleted=True)
     for action in (columns.restore_column, columns.wipe_column):

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from datetime import date
+
 import pytest
 
-from mulin.apps.rounds.rules.answer_parsing import parse_answer
+from mulin.apps.rounds.rules.answer_parsing import find_yearless_day, parse_answer
 from mulin.apps.rounds.rules.column_changes import convert_value
 from mulin.apps.rounds.rules.column_types import compute_number
 from mulin.apps.rounds.rules.questions import RoundQuestion
@@ -82,3 +84,17 @@ def test_only_ticks_decide_what_an_option_causes() -> None:
 )
 def test_a_value_follows_its_column(old: str, new: str, value: str, converted: str | None) -> None:
     assert convert_value(value, build_column(old), build_column(new), {"面": "米", "盐": ""}) == converted
+
+
+@pytest.mark.parametrize(
+    ("label", "typed", "day"),
+    [
+        ("日期", "1月5日", date(2027, 1, 5)),
+        ("日期", "１１/３", date(2026, 11, 3)),
+        ("日期", "2/29", None),
+        ("日期", "26/1/5", None),
+        ("孩子出生日期", "1/5", None),
+    ],
+)
+def test_a_day_without_a_year_is_the_nearest_but_no_birth(label: str, typed: str, day: date | None) -> None:
+    assert find_yearless_day(RoundQuestion("key", "date", label), typed, date(2026, 12, 16)) == day

@@ -39,7 +39,7 @@ def test_a_block_that_is_too_large_or_contradicts_itself_leaves_nothing(street):
     page = street.open("/desk/people/", "worker")
     change = ("贺敏", "mark.remark", "楼道长", "")
 
-    assert save_block(page, *[change] * 201)[0] == {"error": "一次最多修改 200 格，请分批操作。"}
+    assert save_block(page, *[change] * 1001)[0] == {"error": "一次最多修改 1000 格，请分批操作。"}
     assert save_block(page, change, ("贺敏", "mark.remark", "组长", ""))[1]["value"] == ""
     assert not Mark.objects.exists()
 

@@ -6,8 +6,8 @@ Every change names the value that it replaces, so neither an edit nor its undo o
 from __future__ import annotations
 
 import json
-from collections import Counter, defaultdict
-from collections.abc import Callable
+from collections import Counter
+from collections.abc import Callable, Iterable
 from functools import partial
 from typing import Any, NamedTuple
 
@@ -15,23 +15,23 @@ from django import forms
 from django.contrib import messages
 from django.core.exceptions import BadRequest, ValidationError
 from django.db import transaction
-from django.db.models import Model
 from django.http import HttpRequest, HttpResponse, JsonResponse
 from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 
-from mulin.core.forms.concurrent_edits import describe_edit_conflict
-from mulin.core.refusals import Changed, Refusal, require
+from mulin.core.refusals import Refusal, require
 from mulin.core.workbench.action_pages import Action
-from mulin.core.workbench.columns import CellEditor, Column
+from mulin.core.workbench.cell_stores import CellConflict, CellWrite, Outcomes, write_cells
+from mulin.core.workbench.columns import CellEditor, CellOrder, Column
 from mulin.core.workbench.list_request import FILL_COLUMN, ListRequest
 from mulin.core.workbench.undo_offer import ListWithUndo
 from mulin.core.workbench.undo_tokens import open_snapshots, seal_snapshots
 
 SAVE_CELLS = "cells"
 AS_BLOCK = "block"  # posted with changes of which all or none are to be saved
-MAX_CHANGES = 1000  # enough to undo the largest 批量修改
-MAX_BLOCK_CELLS = 200  # on SQLite every other writer waits while a block is saved
+OFFER_UNDO = "offer"  # posted with changes that are not applied, but offered as the undo of a block that added rows
+NEW_ROW = "+"  # starts the key of a row that a block is to add
+MAX_CHANGES = 1000
 
 
 class CellChange(NamedTuple):
@@ -47,34 +47,6 @@ class CellChange(NamedTuple):
     token: str = ""
 
 
-class CellTarget(NamedTuple):
-    """Where a change is stored."""
-
-    column: Column
-    editor: CellEditor
-    subject: Model
-
-
-class CellWrite(NamedTuple):
-    """A cell's value before and after a change, and what its editor has to say about it.
-
-    `snapshots` are the editor's from before and after, if they differ.
-    """
-
-    old: str
-    stored: str
-    remark: str
-    snapshots: tuple[Any, Any] | None = None
-
-
-class CellConflict(Changed):
-    """Raised when a cell no longer holds the value that a change was to replace."""
-
-    def __init__(self, editor: CellEditor, stored: str, submitted: str) -> None:
-        super().__init__(describe_edit_conflict(editor.describe(stored), editor.describe(submitted)))
-        self.stored = stored
-
-
 def _build_value_field(column: Column, editor: CellEditor) -> forms.Field:
     if editor.choices:
         return forms.ChoiceField(
@@ -83,53 +55,9 @@ def _build_value_field(column: Column, editor: CellEditor) -> forms.Field:
     return forms.CharField(label=str(column.label), max_length=editor.max_length, required=False)
 
 
-def _lock_subject(subject: Model) -> Model:
-    """Lock and reload a cell's subject: the record that holds its value, which need not be the list's row."""
-    locked = type(subject)._base_manager.select_for_update(no_key=True).filter(pk=subject.pk).first()
-    if locked is None:
-        raise Refusal(_("该行已删除。"))
-    return locked
-
-
-def _write_cell(editor: CellEditor, subject: Model, value: str, expected_value: str | None) -> CellWrite:
-    """Store a value if the cell still holds `expected_value`, or with None in any case."""
-    with transaction.atomic():
-        locked = _lock_subject(subject)
-        old = editor.read(locked)
-        # A cell that already holds the new value is no conflict.
-        if expected_value is not None and old not in {expected_value, value}:
-            raise CellConflict(editor, old, value)
-
-        if old == value:
-            return CellWrite(old, old, "")
-
-        before = editor.snapshot(locked)
-        outcome = editor.write(locked, value)
-        remark = outcome if isinstance(outcome, str) else ""
-
-        written = _lock_subject(subject)  # read again, to see what the editor really stored
-        after = editor.snapshot(written)
-        return CellWrite(old, editor.read(written), remark, (before, after) if before != after else None)
-
-
-def _restore_cell(editor: CellEditor, subject: Model, change: CellChange, snapshots: tuple[Any, Any]) -> CellWrite:
-    """Take back the edit between two snapshots, if the cell still holds the value that the edit left."""
-    before, after = snapshots
-    with transaction.atomic():
-        locked = _lock_subject(subject)
-        old = editor.read(locked)
-        if old == change.value and editor.snapshot(locked) == before:  # the undo was sent twice
-            return CellWrite(old, old, "")
-        if old != change.was or editor.restore is None:
-            raise CellConflict(editor, old, change.value)
-
-        outcome = editor.restore(locked, change.value, before, after)
-        remark = outcome if isinstance(outcome, str) else ""
-        return CellWrite(old, editor.read(_lock_subject(subject)), remark)
-
-
-def _build_undo_token(list_request: ListRequest, key: str, column: Column, write: CellWrite) -> str:
-    return seal_snapshots(list_request, key, column.name, write.snapshots) if write.snapshots else ""
+def _build_undo(list_request: ListRequest, key: str, column: str, write: CellWrite) -> CellChange:
+    token = seal_snapshots(list_request, key, column, write.snapshots) if write.snapshots else ""
+    return CellChange(key, column, value=write.old, was=write.stored, token=token)
 
 
 def _parse_changes(text: str) -> list[CellChange]:
@@ -148,77 +76,102 @@ def _find_editable_column(list_request: ListRequest, name: str | None) -> Column
     return next((column for column in list_request.editable_columns if column.name == name), None)
 
 
-def _find_target(list_request: ListRequest, row: Any, column_name: str) -> CellTarget | None:
-    column = _find_editable_column(list_request, column_name)
-    if column is None or column.editor is None or row is None:
-        return None
+def _build_order(list_request: ListRequest, row: Any, change: CellChange) -> CellOrder:
+    column = _find_editable_column(list_request, change.column)
+    if column is None or column.editor is None or row is None or (subject := column.editor.subject(row)) is None:
+        raise Refusal(_("该单元格当前不可修改，请刷新页面。"))
 
-    subject = column.editor.subject(row)
-    return None if subject is None else CellTarget(column, column.editor, subject)
+    text = change.value.encode("utf-8", "replace").decode()  # JSON may hold lone surrogates
+    if change.token:
+        snapshots = open_snapshots(list_request, change.key, change.column, change.token)
+        return CellOrder(column.editor, subject, column.name, text, change.was, snapshots)
+
+    try:
+        value = _build_value_field(column, column.editor).clean(text)
+    except ValidationError as error:
+        raise Refusal(" ".join(error.messages)) from error
+    return CellOrder(column.editor, subject, column.name, value, change.was)
+
+
+def _write_changes(
+    list_request: ListRequest, changes: list[CellChange], rows_by_key: dict[str, Any], *, is_block: bool
+) -> tuple[dict[int, CellOrder], Outcomes]:
+    orders = {}
+    refusals: Outcomes = {}
+    for position, change in enumerate(changes):
+        try:
+            orders[position] = _build_order(list_request, rows_by_key.get(change.key), change)
+        except Refusal as refusal:
+            refusals[position] = refusal
+    return orders, refusals | write_cells(orders, is_block=is_block)
 
 
 def _describe_value(editor: CellEditor, value: str) -> dict[str, str]:
     return {"value": value, "text": editor.describe(value)}
 
 
-def _apply_change(list_request: ListRequest, target: CellTarget | None, change: CellChange) -> dict[str, str]:
-    """Apply one change; return the cell's value and text as they now are, or an error."""
-    if target is None:
-        return {"error": _("该单元格当前不可修改，请刷新页面。")}
+def _describe_outcomes(
+    list_request: ListRequest, keys: list[str], orders: dict[int, CellOrder], outcomes: Outcomes
+) -> list[dict[str, str]]:
+    """Return for each change the cell's value and text as they now are, or an error; nothing if it has no outcome."""
+    results: list[dict[str, str]] = [{} for _key in keys]
+    for position, outcome in outcomes.items():
+        result = results[position]
+        if isinstance(outcome, CellWrite | CellConflict):
+            result.update(_describe_value(orders[position].editor, outcome.stored))
+        if isinstance(outcome, Refusal):
+            result["error"] = str(outcome)
+            continue
 
-    column, editor, subject = target
-    try:
-        storable_text = change.value.encode("utf-8", "replace").decode()  # JSON may hold lone surrogates
-        if change.token:
-            snapshots = open_snapshots(list_request, change.key, change.column, change.token)
-            write = _restore_cell(editor, subject, change._replace(value=storable_text), snapshots)
-        else:
-            value = _build_value_field(column, editor).clean(storable_text)
-            write = _write_cell(editor, subject, value, expected_value=change.was)
-    except ValidationError as error:
-        return {"error": " ".join(error.messages)}
-    except CellConflict as conflict:
-        return {"error": str(conflict), **_describe_value(editor, conflict.stored)}
-    except Refusal as refusal:
-        return {"error": str(refusal)}
-
-    result = _describe_value(editor, write.stored)
-    if write.remark:
-        result["remark"] = write.remark
-    if token := _build_undo_token(list_request, change.key, column, write):
-        result["token"] = token
-    return result
+        if outcome.remark:
+            result["remark"] = outcome.remark
+        if token := _build_undo(list_request, keys[position], orders[position].column, outcome).token:
+            result["token"] = token
+    return results
 
 
-def _lock_in_order(subjects: list[Model]) -> None:
-    """Lock a block's subjects in a fixed order, so that blocks pasted into differently sorted lists cannot deadlock."""
-    keys_by_model = defaultdict(set)
-    for subject in subjects:
-        keys_by_model[type(subject)].add(subject.pk)
-
-    for model in sorted(keys_by_model, key=lambda model: model.__name__):
-        rows = model._base_manager.select_for_update(no_key=True).filter(pk__in=keys_by_model[model])
-        list(rows.order_by("pk").values_list("pk"))
+def _add_rows(list_request: ListRequest, keys: list[str]) -> dict[str, Any]:
+    """Create the rows that a block's keys ask for, if the list takes any, and return them by those keys."""
+    new_keys = [key for key in dict.fromkeys(keys) if key.startswith(NEW_ROW)]
+    add_rows = list_request.listing.add_rows
+    return dict(zip(new_keys, add_rows(len(new_keys)), strict=True)) if add_rows and new_keys else {}
 
 
 def _apply_block(
-    list_request: ListRequest, changes: list[tuple[CellTarget | None, CellChange]]
+    list_request: ListRequest, changes: list[CellChange], rows_by_key: dict[str, Any]
 ) -> list[dict[str, str]]:
     """Apply all changes or none; if any is refused, the results of the others are empty."""
+    keys = [change.key for change in changes]
     with transaction.atomic():
-        _lock_in_order([target.subject for target, _change in changes if target])
-        # A refusal does not end the loop, so that one attempt shows all of a colleague's changes.
-        results = [_apply_change(list_request, target, change) for target, change in changes]
-        if not any("error" in result for result in results):
-            return results
-        transaction.set_rollback(True)
+        new_rows = _add_rows(list_request, keys)
+        orders, outcomes = _write_changes(list_request, changes, rows_by_key | new_rows, is_block=True)
+        refusals: Outcomes = {
+            position: outcome for position, outcome in outcomes.items() if isinstance(outcome, Refusal)
+        }
+        if refusals:
+            transaction.set_rollback(True)
 
-    for (target, _change), result in zip(changes, results, strict=True):
-        if "error" not in result:
-            result.clear()
-        elif target and "value" in result:  # the value in the way may have been the block's own, which is now gone
-            result.update(_describe_value(target.editor, target.editor.read(target.subject)))
-    return results
+    if refusals:
+        for position, refusal in refusals.items():
+            if isinstance(refusal, CellConflict):  # the value in the way may have been the block's own, now gone
+                refusal.stored = orders[position].editor.read(orders[position].subject)
+        return _describe_outcomes(list_request, keys, orders, refusals)
+
+    keys = [list_request.get_row_key(new_rows[key]) if key in new_rows else key for key in keys]
+    results = _describe_outcomes(list_request, keys, orders, outcomes)
+    if not new_rows:
+        return results
+
+    # The script now loads the page anew, which shows these messages.
+    counts = {"rows": len(new_rows), "n": len(changes)}
+    messages.success(list_request.request, _("已新增 %(rows)s 行，共保存 %(n)s 格。") % counts)
+    _show_remarks(list_request.request, (result.get("remark", "") for result in results))
+    return [result | {"key": key} for result, key in zip(results, keys, strict=True)]
+
+
+def _show_remarks(request: HttpRequest, remarks: Iterable[str]) -> None:
+    for remark in dict.fromkeys(filter(None, remarks)):
+        messages.warning(request, remark)
 
 
 def _report_undo(request: HttpRequest, results: list[dict[str, str]]) -> None:
@@ -234,29 +187,32 @@ def _report_undo(request: HttpRequest, results: list[dict[str, str]]) -> None:
     for reason, count in counts_by_reason.items():
         messages.warning(request, _("%(n)s 项未撤销：%(reason)s") % {"n": count, "reason": reason})
 
-    for remark in dict.fromkeys(result["remark"] for result in results if "remark" in result):
-        messages.warning(request, remark)
+    _show_remarks(request, (result.get("remark", "") for result in results))
 
 
 def _apply_changes(list_request: ListRequest, changes: list[CellChange]) -> list[dict[str, str]]:
-    is_block = bool(list_request.request.POST.get(AS_BLOCK))
-    limit = MAX_BLOCK_CELLS if is_block else MAX_CHANGES
-    if len(changes) > limit:
-        return [{"error": _("一次最多修改 %(most)s 格，请分批操作。") % {"most": limit}}] * len(changes)
+    require(len(changes) <= MAX_CHANGES, _("一次最多修改 %(most)s 格，请分批操作。") % {"most": MAX_CHANGES})
 
-    rows_by_key = list_request.find_rows(change.key for change in changes)
-    targeted_changes = [
-        (_find_target(list_request, rows_by_key.get(change.key), change.column), change) for change in changes
-    ]
-    if is_block:
-        return _apply_block(list_request, targeted_changes)
-    return [_apply_change(list_request, target, change) for target, change in targeted_changes]
+    keys = [change.key for change in changes]
+    rows_by_key = list_request.find_rows(key for key in keys if not key.startswith(NEW_ROW))
+    if list_request.request.POST.get(AS_BLOCK):
+        return _apply_block(list_request, changes, rows_by_key)
+
+    orders, outcomes = _write_changes(list_request, changes, rows_by_key, is_block=False)
+    return _describe_outcomes(list_request, keys, orders, outcomes)
 
 
 def save_posted_cells(list_request: ListRequest) -> HttpResponse:
     """Apply the posted `changes`; the script gets the results, and the undo button a message."""
     request = list_request.request
-    results = _apply_changes(list_request, _parse_changes(request.POST.get("changes", "")))
+    changes = _parse_changes(request.POST.get("changes", ""))
+    if request.POST.get(OFFER_UNDO):
+        return ListWithUndo(request, list_request.build_query().urlencode(), json.dumps(changes))
+
+    try:
+        results = _apply_changes(list_request, changes)
+    except Refusal as refusal:
+        results = [{"error": str(refusal)}] * len(changes)
 
     if not request.accepts("text/html"):
         return JsonResponse({"results": results})
@@ -293,22 +249,23 @@ def _build_fill_action(list_request: ListRequest, column: Column, editor: CellEd
 
     def fill_cells(form: forms.Form) -> HttpResponse | None:
         require(key_by_subject, _("所选记录均不可修改此项。"))
-        undo = []
-        remarks: list[str] = []
+        value = form.cleaned_data["value"]
+        ordered_subjects = sorted(key_by_subject, key=lambda subject: subject.pk)
+        orders = dict(enumerate(CellOrder(editor, subject, column.name, value) for subject in ordered_subjects))
+        writes = {}
         with transaction.atomic():
-            for subject in sorted(key_by_subject, key=lambda subject: subject.pk):
-                write = _write_cell(editor, subject, form.cleaned_data["value"], expected_value=None)
-                if write.remark:
-                    remarks.append(write.remark)
+            for position, outcome in write_cells(orders, is_block=True).items():
+                if isinstance(outcome, Refusal):
+                    raise outcome
+                writes[key_by_subject[ordered_subjects[position]]] = outcome
 
-                key = key_by_subject[subject]
-                token = _build_undo_token(list_request, key, column, write)
-                if token or write.old != write.stored:
-                    undo.append(CellChange(key, column.name, value=write.old, was=write.stored, token=token))
-
+        undo = [
+            _build_undo(list_request, key, column.name, write)
+            for key, write in writes.items()
+            if write.snapshots or write.old != write.stored
+        ]
         messages.success(list_request.request, _("已修改 %(n)s 项。") % {"n": len(undo)})
-        for remark in dict.fromkeys(remarks):
-            messages.warning(list_request.request, remark)
+        _show_remarks(list_request.request, (write.remark for write in writes.values()))
         if skipped := subjects.count(None):
             messages.warning(list_request.request, _("%(n)s 条记录不可修改此项，已跳过。") % {"n": skipped})
         if not undo:

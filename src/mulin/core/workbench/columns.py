@@ -6,7 +6,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta
 from functools import cached_property
-from typing import Any
+from typing import Any, NamedTuple, Protocol
 
 from django.db.models import Model, QuerySet
 from django.utils.functional import Promise
@@ -15,6 +15,7 @@ from django.utils.translation import gettext_lazy, ngettext
 
 from mulin.core.db.natural_order import NaturalOrder, pad_numbers
 from mulin.core.i18n.language import format_short_date
+from mulin.core.refusals import Refusal
 from mulin.core.workbench.action_pages import Link, Text
 
 Rows = QuerySet[Any] | Sequence[Any]
@@ -93,6 +94,34 @@ class Cell:
         return str(value) if isinstance(value, (Promise, Model)) else value
 
 
+def _refuse_write(_subject: object, _value: str) -> None:
+    raise Refusal(_("此处不可修改。"))
+
+
+class CellOrder(NamedTuple):
+    """A value to store if the cell still holds `was`, or with None in any case. An undo has its edit's `snapshots`."""
+
+    editor: CellEditor
+    subject: Any
+    column: str
+    value: str
+    was: str | None = None
+    snapshots: tuple[Any, Any] | None = None
+
+
+class CellStore(Protocol):
+    """Reads and writes many different cells at once. Their subjects are locked, but not reloaded."""
+
+    def can_group(self, order: CellOrder, /) -> bool:
+        """Return whether a cell may come with others, because it changes none of them."""
+
+    def read(self, orders: Sequence[CellOrder]) -> list[tuple[str, Any]]:
+        """Return each cell's value and snapshot."""
+
+    def write(self, orders: Sequence[CellOrder]) -> list[str | Refusal]:
+        """Store new values, or else undo edits; return each cell's remark or refusal."""
+
+
 @dataclass(frozen=True)
 class CellEditor:
     """How the cells of a column are edited.
@@ -106,17 +135,20 @@ class CellEditor:
     An undo writes the earlier value again. If that is not enough, because `write` stores more than `read` returns,
     `snapshot` returns the rest as JSON. `restore` is then called in place of `write`, with the snapshots from before
     and after the edit as further arguments. It puts everything back, or raises `Refusal`.
+
+    A `store`, which the columns of a list share, takes the place of `write`, `snapshot` and `restore`.
     """
 
     subject: Callable[[Any], Model | None]
     read: Callable[[Any], str]
-    write: Callable[[Any, str], object]
+    write: Callable[[Any, str], object] = _refuse_write
     choices: Sequence[tuple[str, Text]] = ()
     max_length: int = 200
     snapshot: Callable[[Any], Any] = lambda _subject: None
     restore: Callable[[Any, str, Any, Any], object] | None = None
     styles: Mapping[str, str] = field(default_factory=dict)
     blank_label: Text = BLANK
+    store: CellStore | None = None
 
     @cached_property
     def _values_by_label(self) -> dict[str, str]:

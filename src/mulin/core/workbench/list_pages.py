@@ -18,7 +18,7 @@ from mulin.core.workbench.action_pages import (
     get_requested_action,
     serve_action,
 )
-from mulin.core.workbench.cell_editing import MAX_BLOCK_CELLS, SAVE_CELLS, find_fill_builder, save_posted_cells
+from mulin.core.workbench.cell_editing import MAX_CHANGES, SAVE_CELLS, find_fill_builder, save_posted_cells
 from mulin.core.workbench.further_rows import (
     LIST_KEYS,
     MAX_FETCHED_ROWS,
@@ -84,7 +84,7 @@ def render_list(request: HttpRequest, listing: Listing, template: str, context: 
         "row_button_url": first_button_url,
         "export_links": list_export_links(list_request, page.paginator.count),
         "undo_changes": get_undo_changes(request),
-        "sheet_limits": {"cells": MAX_BLOCK_CELLS, "rows": MAX_SCROLLED_ROWS, "fetched": MAX_FETCHED_ROWS},
+        "sheet_limits": {"cells": MAX_CHANGES, "rows": MAX_SCROLLED_ROWS, "fetched": MAX_FETCHED_ROWS},
     }
     return render(request, template, {**context, **list_context}, status=get_form_status_code(request))
 

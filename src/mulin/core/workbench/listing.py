@@ -69,7 +69,8 @@ class Listing:
     stand at the foot of the menu of columns. `toolbar` is the template above the table, inside its panel.
 
     An editable list whose `rows` are narrowed by the request needs `unfiltered_rows`, in which a row is still found
-    after an edit has taken it out of the filter.
+    after an edit has taken it out of the filter. `add_rows` creates so many empty rows for a block that is pasted past
+    the last one; undoing their cells must remove them.
     """
 
     title: Text
@@ -97,3 +98,9 @@ class Listing:
     per_page: int = 50
     layout: str = "desk.html"
     toolbar: str = "workbench/list_filters.html"
+    add_rows: Callable[[int], Sequence[Any]] | None = None
+
+    @property
+    def takes_new_rows(self) -> bool:
+        """Whether there is `add_rows`; a template that named it would call it."""
+        return self.add_rows is not None

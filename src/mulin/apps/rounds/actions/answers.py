@@ -7,7 +7,7 @@ the round.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime
 from uuid import UUID
@@ -21,8 +21,8 @@ from mulin.apps.rounds.models import Answer, Attempt, Channel, Photo, Round, Sto
 from mulin.apps.rounds.queries.named_people import NamedPerson, find_named_people
 from mulin.apps.rounds.queries.roll_values import is_shown_value
 from mulin.apps.rounds.queries.stops import load_people_at_stops, locate_visits
-from mulin.apps.rounds.rules.answer_parsing import LONGEST_ANSWER, parse_answer
-from mulin.apps.rounds.rules.column_types import HAS_PHOTO, PERSON, PHOTO, compute_number
+from mulin.apps.rounds.rules.answer_parsing import LONGEST_ANSWER, find_yearless_day, parse_answer
+from mulin.apps.rounds.rules.column_types import DATE, HAS_PHOTO, PERSON, PHOTO, compute_number
 from mulin.apps.rounds.rules.consequences import Consequence
 from mulin.apps.rounds.rules.questions import DECLINED_OR_UNSURE, NOTHING, UNCHANGED, RoundQuestion
 from mulin.apps.rounds.rules.typed_texts import mask_secret_numbers, omit_refused_subjects, require_allowed_subject
@@ -187,6 +187,10 @@ class AnswerWriter:
 
     def store(self, question: RoundQuestion, answer_input: AnswerInput, at: datetime) -> None:
         """Store an answer that holds from a time, and act on it."""
+        store_answers([self.prepare(question, answer_input, at)])
+
+    def prepare(self, question: RoundQuestion, answer_input: AnswerInput, at: datetime) -> PreparedAnswer:
+        """Check an answer for `store_answers`; a fact goes into the roll already."""
         answer = Answer(attempt=self.attempt, question=question.key, at=at)
         photo = b""
         try:
@@ -210,17 +214,25 @@ class AnswerWriter:
             self.remarks.append(_("“%(question)s”保存失败，已列入待办。") % {"question": question.title})
 
         self._set_call_for_help(question, answer)
-        answer.save()
-        if photo:
-            Photo.objects.create(answer=answer, content=photo)
+        # Words on a refused subject are read too, and whoever must deal with a danger gets them whole.
+        heard_value = _clean_note(answer_input.value) if question.kind == TEXT and not question.fact else answer.value
+        heard = replace(answer_input, value=heard_value, note=_clean_note(answer_input.note))
+        return PreparedAnswer(self, question, answer, heard, _read_danger_in_answer(question, heard), photo)
 
-        self.remarks += flag_doubtful_answers(self.attempt.stop.round, [answer], self.by.ref, self.now)
-        self._act_on_answer(question, answer, answer_input)
+    def _add_missing_year(self, question: RoundQuestion, typed: str, at: datetime) -> str:
+        day = find_yearless_day(question, typed, to_local_date(at))
+        if day is None:
+            return typed
+
+        self.remarks.append(_("未写年份的日期已按 %(year)s 年保存，请核对。") % {"year": day.year})
+        return day.isoformat()
 
     def _set_value(self, question: RoundQuestion, answer: Answer, given: AnswerInput) -> None:
         stop = self.attempt.stop
         fact = self.facts.get(question.fact)
-        whole_value = clean_answer(question, fact, given.value)
+        is_day = fact.type is FactType.DAY if fact else question.kind == DATE
+        typed = self._add_missing_year(question, given.value, answer.at) if is_day else given.value
+        whole_value = clean_answer(question, fact, typed)
         answer.value = _mask_answer(fact, whole_value)
         answer.number = compute_number(question, answer.value)
         if whole_value in DECLINED_OR_UNSURE:
@@ -299,7 +311,9 @@ class AnswerWriter:
                 _("档案中的“%(question)s”已被修改过，本次回答未写入档案，请核实。") % {"question": roll.question.title}
             )
 
-    def _act_on_answer(self, question: RoundQuestion, answer: Answer, given: AnswerInput) -> None:
+    def act_on_answer(
+        self, question: RoundQuestion, answer: Answer, heard: AnswerInput, sign: DangerSign | None
+    ) -> None:
         """Have a report registered if the answer names a fault or a sure danger, and ask about a possible one.
 
         A call for help normally raises an alarm for a resident. If the roll has nobody at the stop, it becomes an
@@ -309,18 +323,13 @@ class AnswerWriter:
         consequences = question.list_consequences(answer.value)
         is_call_for_help = answer.calls_for_help
         is_nameless_call = is_call_for_help and not load_people_at_stops([stop], to_local_date(answer.at))[stop.pk]
-
-        # Words on a refused subject are read too, and whoever must deal with a danger gets them whole.
-        heard_value = _clean_note(given.value) if question.kind == TEXT and not question.fact else answer.value
-        heard = replace(given, value=heard_value, note=_clean_note(given.note))
-        sign = _read_danger_in_answer(question, heard)
         sure_kind = sign.kind if sign and sign.is_sure else None
 
         if is_call_for_help and not is_nameless_call and not sure_kind:  # a report has its own message
             events.publish_event(events.HelpCalled(str(self.attempt.visit), stop.home.path, answer.at, self.now))
 
         if sure_kind or is_nameless_call or Consequence.FAULT in consequences:
-            reported = heard if sure_kind else replace(given, value=answer.value, note=answer.note)
+            reported = heard if sure_kind else replace(heard, value=answer.value, note=answer.note)
             self._report(question, answer, reported, danger=sure_kind, is_urgent=is_nameless_call)
         elif sign and not is_call_for_help:
             remark = _(
@@ -405,6 +414,39 @@ class AnswerWriter:
             raise AnswerRefusal(self.stop_uuid, question.key, caught.why)
         self.remarks.append(caught.why)
         return b""
+
+
+@dataclass(frozen=True)
+class PreparedAnswer:
+    """A checked answer that is not saved yet, with its words as they were `heard` and their `sign` of danger."""
+
+    writer: AnswerWriter
+    question: RoundQuestion
+    answer: Answer
+    heard: AnswerInput
+    sign: DangerSign | None
+    photo: bytes
+
+    @property
+    def raises_something(self) -> bool:
+        """Whether it leads to a request or an alarm."""
+        is_fault = Consequence.FAULT in self.question.list_consequences(self.answer.value)
+        return is_fault or self.answer.calls_for_help or bool(self.sign and self.sign.is_sure)
+
+
+def store_answers(prepared_answers: Sequence[PreparedAnswer]) -> None:
+    """Save what one person has entered into one table, and act on it; the writers get the remarks."""
+    if not prepared_answers:
+        return
+
+    answers = Answer.objects.bulk_create(prepared.answer for prepared in prepared_answers)
+    writer = prepared_answers[0].writer
+    writer.remarks += flag_doubtful_answers(writer.attempt.stop.round, answers, writer.by.ref, writer.now)
+
+    for prepared in prepared_answers:
+        if prepared.photo:
+            Photo.objects.create(answer=prepared.answer, content=prepared.photo)
+        prepared.writer.act_on_answer(prepared.question, prepared.answer, prepared.heard, prepared.sign)
 
 
 def on_fault_reported(event: events.FaultReported) -> None:

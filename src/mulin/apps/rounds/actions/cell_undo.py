@@ -1,4 +1,4 @@
-"""Undoing an edit of a cell in a round's table, from snapshots of the cell's answers.
+"""Undoing edits of cells in a round's table, from snapshots of each cell's answers.
 
 The text that the cell showed is not enough: it masks numbers, omits notes, and shows 不愿回答 in place of the roll's
 value. The snapshots hold only the round's own rows; what an answer changed in the roll is undone in its journal.
@@ -7,40 +7,55 @@ value. The snapshots hold only the round's own rows; what an answer changed in t
 from __future__ import annotations
 
 import json
+from collections.abc import Iterable, Sequence
 from datetime import datetime
-from typing import Any
+from typing import Any, NamedTuple
 
 from django.core import serializers
 from django.db import transaction
-from django.db.models import QuerySet
+from django.db.models import Model
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.corrections import (
     delete_emptied_table_attempts,
     describe_kept_reports,
     find_roll_field,
-    lock_stop,
+    lock_table_rows,
     require_editable_cell,
 )
 from mulin.apps.rounds.actions.projection import refresh_stops
 from mulin.apps.rounds.actions.roll_updates import RollField, is_edit_superseded, read_given_text
 from mulin.apps.rounds.models import Answer, Attempt, Stop
+from mulin.apps.rounds.queries.stops import load_progress
 from mulin.apps.rounds.rules.column_changes import compute_column_version
+from mulin.apps.rounds.rules.progress import StopProgress
 from mulin.apps.rounds.rules.questions import RoundQuestion
 from mulin.core.gate import Viewer
-from mulin.core.refusals import Changed
+from mulin.core.records.locking import bulk_save_locked_rows
+from mulin.core.refusals import Changed, Refusal
 
 Rows = list[dict[str, Any]]  # as Django serialises them
 CellSnapshot = dict[str, Rows]  # under "answers", "attempts" and "column"
+NEW_ROW = "new_row"  # a further key, in the snapshots of an edit that added the cell's row
 
 
-def _list_answers_in_force(stop: Stop, question: RoundQuestion) -> QuerySet[Answer]:
-    return Answer.objects.filter(attempt__stop=stop, question=question.key, replaced=False)
+class EditedCell(NamedTuple):
+    """A cell with its snapshots from before and after an edit."""
+
+    stop: Stop
+    question: RoundQuestion
+    before: CellSnapshot
+    after: CellSnapshot
 
 
-def _serialize_rows(rows: QuerySet[Any]) -> Rows:
+def _list_answers_in_force(progress: StopProgress, question: RoundQuestion) -> list[Answer]:
+    answers = (answer for answer in progress.answers if answer.question == question.key)
+    return sorted(answers, key=lambda answer: answer.pk)
+
+
+def _serialize_rows(rows: Iterable[Model]) -> Rows:
     # Django's JSON format would cut off the microseconds, by which answers are ordered.
-    as_json: Rows = json.loads(json.dumps(serializers.serialize("python", rows.order_by("pk")), default=str))
+    as_json: Rows = json.loads(json.dumps(serializers.serialize("python", rows), default=str))
     return as_json
 
 
@@ -52,22 +67,38 @@ def _list_keys(rows: Rows) -> list[int]:
     return [row["pk"] for row in rows]
 
 
+def _list_removed_rows(cell: EditedCell, part: str) -> Rows:
+    return [row for row in cell.before[part] if "fields" in row and row["pk"] not in _list_keys(cell.after[part])]
+
+
 def _save_rows(rows: Rows) -> None:
-    for row in serializers.deserialize("python", rows):
-        row.save()
+    if not rows:
+        return
+
+    distinct_rows = list({row["pk"]: row for row in rows}.values())
+    records = [row.object for row in serializers.deserialize("python", distinct_rows)]
+    bulk_save_locked_rows(records, list(rows[0]["fields"]))
 
 
 def _list_states(answers: Rows) -> list[tuple[int, str]]:
     return [(row["pk"], row["fields"]["state"]) for row in answers]
 
 
-def take_cell_snapshot(stop: Stop, question: RoundQuestion) -> CellSnapshot:
-    """Return what an edit of a cell may change in the round."""
-    return {
-        "answers": _serialize_rows(_list_answers_in_force(stop, question)),
-        "attempts": _serialize_rows(Attempt.objects.filter(stop=stop)),
-        "column": _serialize_column(question),
-    }
+def take_cell_snapshots(cells: Sequence[tuple[Stop, RoundQuestion]]) -> list[CellSnapshot]:
+    """Return for each cell what an edit of it may change in the round."""
+    progress = load_progress(list({stop for stop, _question in cells}))
+    snapshots = []
+    for stop, question in cells:
+        answers = _list_answers_in_force(progress[stop.pk], question)
+        own_attempt_ids = {answer.attempt_id for answer in answers}
+        attempts = [
+            _serialize_rows([attempt])[0] if attempt.pk in own_attempt_ids else {"pk": attempt.pk}
+            for attempt in progress[stop.pk].attempts
+        ]
+        snapshots.append(
+            {"answers": _serialize_rows(answers), "attempts": attempts, "column": _serialize_column(question)}
+        )
+    return snapshots
 
 
 def _apply_again(roll: RollField, answer: Answer) -> None:
@@ -79,43 +110,78 @@ def _apply_again(roll: RollField, answer: Answer) -> None:
     answer.save()
 
 
-def restore_cell(
-    *, stop: Stop, question: RoundQuestion, before: CellSnapshot, after: CellSnapshot, by: Viewer, now: datetime
-) -> list[str]:
-    """Take back the edit between two snapshots of a cell, or raise `Refusal`; return the remarks to show."""
-    with transaction.atomic():
-        stop = lock_stop(stop, by)
-        require_editable_cell(stop, question)
-        if before.get("column") != _serialize_column(question):  # the earlier value may not fit it any more
-            raise Changed(_("相关内容此后又被修改，无法恢复原值。"))
+def _require_restorable(cell: EditedCell, progress: StopProgress) -> None:
+    require_editable_cell(progress.stop, cell.question)
+    is_same_column = cell.before.get("column") == _serialize_column(cell.question)  # else the value may not fit
+    states = [(answer.pk, answer.state) for answer in _list_answers_in_force(progress, cell.question)]
 
-        answers = _list_answers_in_force(stop, question)
-        if _list_states(_serialize_rows(answers)) != _list_states(after["answers"]):
-            raise Changed(_("相关内容此后又被修改，无法恢复原值。"))
+    # An edit that empties a row deletes its attempt. One that a worker has withdrawn since must stay withdrawn.
+    attempt_ids = [attempt.pk for attempt in progress.attempts] + _list_keys(_list_removed_rows(cell, "attempts"))
+    is_withdrawn = any(row["fields"]["attempt"] not in attempt_ids for row in cell.before["answers"])
+    if is_withdrawn or not is_same_column or states != _list_states(cell.after["answers"]):
+        raise Changed(_("相关内容此后又被修改，无法恢复原值。"))
 
-        # An edit that empties a row deletes its attempt. One that a worker has withdrawn since must stay withdrawn.
-        _save_rows([row for row in before["attempts"] if row["pk"] not in _list_keys(after["attempts"])])
-        visits_by_attempt = dict(Attempt.objects.filter(stop=stop).values_list("pk", "visit"))
-        if any(row["fields"]["attempt"] not in visits_by_attempt for row in before["answers"]):
-            raise Changed(_("相关内容此后又被修改，无法恢复原值。"))
 
-        new_answers = answers.exclude(pk__in=_list_keys(before["answers"]))
-        earlier_reports = [row["fields"]["report_number"] for row in before["answers"]]
-        remarks = describe_kept_reports(new_answers.exclude(report_number__in=earlier_reports))
+def _restore_fact(roll: RollField, new_answers: Sequence[Answer], removed_rows: Rows) -> list[str]:
+    remarks = [roll.undo(answer) for answer in new_answers if answer.state == Answer.State.APPLIED]
+    Answer.objects.filter(pk__in=[answer.pk for answer in new_answers]).delete()
 
-        roll = find_roll_field(stop, question.key, by, now)
-        if roll:
-            remarks += [roll.undo(answer) for answer in new_answers.filter(state=Answer.State.APPLIED)]
-            new_answers.delete()
-        else:
-            new_answers.update(replaced=True)  # they still know their reports, so that none is registered twice
-
-        removed_rows = [row for row in before["answers"] if row["pk"] not in _list_keys(after["answers"])]
-        _save_rows(removed_rows)
-        if roll:
-            for answer in answers.filter(pk__in=_list_keys(removed_rows), state=Answer.State.APPLIED):
-                _apply_again(roll, answer)
-
-        delete_emptied_table_attempts(stop)
-        refresh_stops([stop.pk], now, set(visits_by_attempt.values()))
+    _save_rows(removed_rows)
+    for answer in Answer.objects.filter(pk__in=_list_keys(removed_rows), state=Answer.State.APPLIED):
+        _apply_again(roll, answer)
     return remarks
+
+
+def _restore_answers(cells: Sequence[tuple[EditedCell, StopProgress]], by: Viewer, now: datetime) -> list[list[str]]:
+    _save_rows([row for cell, _progress in cells for row in _list_removed_rows(cell, "attempts")])
+
+    remarks = []
+    replaced_ids = []
+    removed_rows = []
+    for cell, progress in cells:
+        answers = _list_answers_in_force(progress, cell.question)
+        new_answers = [answer for answer in answers if answer.pk not in _list_keys(cell.before["answers"])]
+        earlier_reports = [row["fields"]["report_number"] for row in cell.before["answers"]]
+        remarks.append(describe_kept_reports(new for new in new_answers if new.report_number not in earlier_reports))
+
+        if cell.question.fact and (roll := find_roll_field(progress.stop, cell.question.key, by, now)):
+            remarks[-1] += _restore_fact(roll, new_answers, _list_removed_rows(cell, "answers"))
+        else:
+            replaced_ids += [answer.pk for answer in new_answers]
+            removed_rows += _list_removed_rows(cell, "answers")
+
+    # They still know their reports, so that none is registered twice.
+    Answer.objects.filter(pk__in=replaced_ids).update(replaced=True)
+    _save_rows(removed_rows)
+    return remarks
+
+
+def restore_cells(*, cells: Sequence[EditedCell], by: Viewer, now: datetime) -> list[str | Refusal]:
+    """Take back edits of different cells; return for each its remarks, or why it stays. The roll's refusal is raised.
+
+    A row that the edits added goes too, unless something else was entered into it.
+    """
+    with transaction.atomic():
+        stops = lock_table_rows((cell.stop for cell in cells), by)
+        progress_by_stop = load_progress(list(stops.values()))
+
+        outcomes: dict[int, str | Refusal] = {}
+        restorable_cells = {}
+        for position, cell in enumerate(cells):
+            progress = progress_by_stop[stops[cell.stop.uuid].pk]
+            try:
+                _require_restorable(cell, progress)
+                restorable_cells[position] = (cell, progress)
+            except Refusal as refusal:
+                outcomes[position] = refusal
+
+        remarks = _restore_answers(list(restorable_cells.values()), by, now)
+        outcomes.update(zip(restorable_cells, map("".join, remarks), strict=True))
+
+        restored_stops = {progress.stop for _cell, progress in restorable_cells.values()}
+        visits = set(Attempt.objects.filter(stop__in=restored_stops).values_list("visit", flat=True))
+        delete_emptied_table_attempts(*restored_stops)
+        added_ids = {cell.stop.pk for cell, _progress in restorable_cells.values() if NEW_ROW in cell.before}
+        Stop.objects.filter(pk__in=added_ids, attempts=None).delete()
+        refresh_stops([stop.pk for stop in restored_stops], now, visits)
+    return [outcomes[position] for position in range(len(cells))]

@@ -11,7 +11,7 @@ from collections.abc import Collection, Iterable, Sequence
 from datetime import datetime
 from uuid import UUID
 
-from django.db.models import F
+from django.db.models import Exists, F, OuterRef, Q
 
 from mulin.apps.rounds.models import Answer, Attempt, Channel, Stop
 from mulin.apps.rounds.queries.stops import (
@@ -32,12 +32,20 @@ from mulin.core.records.locking import bulk_save_locked_rows
 _COMPUTED_FIELDS = ["outcome", "turn_outcome", "noted_at", "noted_by", "noted_place", "has_conflict", "receipt_count"]
 
 
+def share_rounds(stops: Collection[Stop]) -> None:
+    """Give the stops of a round one object for it, so that its questions are parsed once."""
+    rounds = {stop.round_id: stop.round for stop in stops}
+    for stop in stops:
+        stop.round = rounds[stop.round_id]
+
+
 def refresh_stops(stop_ids: Iterable[int], now: datetime, visits: Collection[UUID] = ()) -> None:
     """Compute these stops' columns, and the contacts of the `visits` that changed, in the caller's transaction."""
     locked_ids = (
         Stop.objects.filter(pk__in=list(stop_ids)).order_by("pk").select_for_update().values_list("pk", flat=True)
     )
     stops = list(Stop.objects.filter(pk__in=list(locked_ids)).select_related("round", "hand_out"))
+    share_rounds(stops)
 
     progress_by_stop = load_progress(stops)
     for stop in stops:
@@ -115,6 +123,13 @@ def _load_former_residents(visits: Collection[UUID]) -> defaultdict[tuple[UUID, 
 def _update_contacts(visits: Collection[UUID], now: datetime) -> None:
     """Write one contact for each person of a visit, however many rounds it served."""
     attempts = Attempt.objects.filter(visit__in=visits).exclude(outcome=Attempt.Outcome.SKIPPED)
+    # What is merely noted gets no record unless it calls for help, and a block of cells has many such attempts.
+    needs_record = (
+        ~Q(from_table=True, channel=Channel.NOTED)
+        | Exists(Answer.objects.filter(attempt=OuterRef("pk"), calls_for_help=True))
+        | Q(visit__in=ContactRecord.objects.filter(source_uuid__in=visits).values("source_uuid"))
+    )
+    attempts = attempts.filter(needs_record)
     stops = list(Stop.objects.filter(pk__in=attempts.values("stop")).select_related(*RELATED))
     progress = load_stored_progress(stops)  # a call for help outlasts its column
     days = {to_local_date(attempt.at) for attempt in attempts}

@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.rounds.actions.answers import AnswerInput, mark_emergency
 from mulin.apps.rounds.actions.corrections import describe_kept_reports, lock_stop, set_answer
 from mulin.apps.rounds.actions.doubts import flag_doubtful_lines
-from mulin.apps.rounds.actions.rounds import add_stop
+from mulin.apps.rounds.actions.rounds import add_stop, require_room
 from mulin.apps.rounds.models import ROUND_PERMISSION, Round, Stop
 from mulin.apps.rounds.queries.stops import MOST_STOPS, STAYING
 from mulin.apps.rounds.queries.targets import Target
@@ -69,6 +69,18 @@ def add_row(
         remarks = flag_doubtful_lines(table, [stop], by.ref, now)
         remarks += update_row(stop=stop, answers=answers, by=by, now=now)
     return list(dict.fromkeys(remarks))
+
+
+def add_free_rows(*, round_: Round, count: int, by: Viewer) -> list[Stop]:
+    """Add empty free rows, which the caller fills in its transaction."""
+    require_permission_at(by, ROUND_PERMISSION, round_.place_path)
+    with transaction.atomic():
+        table = lock_row_or_404(Round, pk=round_.pk)
+        require_running(table)
+        require_room(table.stops.filter(deleted_at=None).count() + count)
+
+        community = Place.objects.get(path=table.place_path)
+        return Stop.objects.bulk_create(Stop(round=table, place=community) for _row in range(count))
 
 
 def update_row(*, stop: Stop, answers: Mapping[str, AnswerInput], by: Viewer, now: datetime) -> list[str]:

@@ -21,15 +21,13 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
-from mulin.apps.rounds.actions.cell_undo import CellSnapshot, restore_cell, take_cell_snapshot
-from mulin.apps.rounds.actions.corrections import set_answer
+from mulin.apps.rounds.desk.cell_store import TableCellStore
 from mulin.apps.rounds.desk.counts import choose_tone
 from mulin.apps.rounds.desk.table_query import CONTACT, DOOR, HANDLER, MENU, NAME, SUMMED_TYPES, TableQuery
 from mulin.apps.rounds.models import Answer, Attempt, Round, Stop
 from mulin.apps.rounds.queries.roll_values import RollValues, load_roll_values
 from mulin.apps.rounds.queries.row_cells import is_contact
 from mulin.apps.rounds.queries.stops import (
-    RELATED,
     SETTLED,
     load_people_at_stops,
     load_progress,
@@ -67,7 +65,8 @@ def name_outcomes(round_: Round, way: str = "") -> dict[str, Text]:
     if (way or round_.way) == Round.Way.CALL:
         outcomes = {Outcome.REACHED: _("已接通本人"), Outcome.MISSED: _("未接通"), Outcome.SKIPPED: _("无需致电")}
     elif round_.questions:
-        outcomes = {Outcome.REACHED: _("无变化"), Outcome.MISSED: _("无人在家"), Outcome.SKIPPED: _("无需上门")}
+        missed = _("无人在家") if round_.visits_residents else _("未能进入")
+        outcomes = {Outcome.REACHED: _("无变化"), Outcome.MISSED: missed, Outcome.SKIPPED: _("无需上门")}
     else:
         outcomes = {Outcome.REACHED: _("已见到"), Outcome.MISSED: _("未见到"), Outcome.SKIPPED: _("无需上门")}
 
@@ -159,6 +158,7 @@ class RoundColumns:
         self.day = table.paper_day
         self.left_since = table.left_since
         self.facts = table.facts
+        self.store = TableCellStore(table)
         self.outcomes = name_outcomes(self.round)
         self._outcomes_by_way = {way: name_outcomes(self.round, way) for way in Round.Way.values}
         self._is_export = "save" in self.request.GET
@@ -268,26 +268,6 @@ class RoundColumns:
             self._build_column(DOOR, link_row(lambda stop: f"{stop.typed_door} {stop.typed_name}".strip() or stop.home))
         ]
 
-    def _read_cell(self, question: RoundQuestion, edited_stop: Stop) -> str:
-        """Return a cell's stored value; the cell editor calls this before and after it writes the cell."""
-        answer = Answer.objects.filter(shown_in=edited_stop, question=question.key).only("value").first()
-        if question.fact not in self.facts:
-            return answer.value if answer else ""
-
-        # The editor passes the stop without the related rows that the lookups below use.
-        stop = Stop.objects.select_related(*RELATED).get(pk=edited_stop.pk)
-        return load_roll_values([stop], self.viewer, self.now, log=False).get_cell_value(stop, question, answer)
-
-    def _write_cell(self, question: RoundQuestion, stop: Stop, value: str) -> str:
-        remarks = set_answer(stop=stop, question=question, value=value, day=self.day, by=self.viewer, now=self.now)
-        return "".join(remarks)
-
-    def _restore_cell(
-        self, question: RoundQuestion, stop: Stop, _value: str, before: CellSnapshot, after: CellSnapshot
-    ) -> str:
-        remarks = restore_cell(stop=stop, question=question, before=before, after=after, by=self.viewer, now=self.now)
-        return "".join(remarks)
-
     def _list_cell_choices(self, question: RoundQuestion) -> list[tuple[str, Text]]:
         """Return a cell's options followed by "unsure" and "declined" where allowed, or [] if the cell is typed."""
         if question.fact in self.facts:
@@ -296,13 +276,16 @@ class RoundColumns:
         else:
             options = question.options if question.kind in {ONE, YES_NO} else ()
             choices = [(option, translate_wording(option)) for option in options]
-            other_answers = [] if self.table.is_free else question.other_answers  # nobody is asked for a free row
+            is_nobody_asked = self.round.target in {Round.Target.FREE, Round.Target.BUILDINGS}
+            other_answers = [] if is_nobody_asked else question.other_answers
         if not choices:
             return []
         return [*choices, *((word, translate_wording(word)) for word in other_answers)]
 
     def _build_editor(self, question: RoundQuestion) -> CellEditor:
         def get_editable_stop(stop: Stop) -> Stop | None:
+            stop.round = self.table.rounds[stop.round_id]  # spares a query for each row
+
             # In a round that fills the gaps of a spreadsheet, `prefilled` has the keys of the questions that the sheet
             # already answers for this stop. Their cells are locked, except for facts, which can still be corrected.
             is_prefilled = not question.fact and question.key in stop.prefilled.split()
@@ -311,12 +294,10 @@ class RoundColumns:
 
         return CellEditor(
             subject=get_editable_stop,
-            read=partial(self._read_cell, question),
-            write=partial(self._write_cell, question),
+            read=lambda stop: self.store.read_values([(stop, question.key)])[0],
+            store=self.store,
             choices=self._list_cell_choices(question),
             max_length=LONGEST_ANSWER,
-            snapshot=lambda stop: take_cell_snapshot(stop, question),
-            restore=partial(self._restore_cell, question),
             styles={option: _choose_style(question, option) for option in question.options},
         )
 

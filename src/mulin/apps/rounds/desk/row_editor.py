@@ -157,7 +157,8 @@ class _RowPage:
         if self.round.stops.exclude(deleted_at=None).exists():
             subject = replace(subject, facts="rounds/deleted_rows.html", context=self._build_deleted_rows_context)
 
-        action = self._build_form_action(None, RowCells(questions, self.facts))
+        proposed_day = to_local_date(self.now) if self.round.target == Round.Target.FREE else None
+        action = self._build_form_action(None, RowCells(questions, self.facts, proposed_day=proposed_day))
         return serve_action(self.request, subject, replace(action, alternatives="rounds/row_paste_link.html"))
 
     def serve_edit(self, stop: Stop) -> HttpResponse:

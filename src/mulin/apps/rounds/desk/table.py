@@ -160,6 +160,7 @@ class RoundPage:
             export=Export(lambda stops: Disclosure(iter_named_people(stops), "dealings", EXPORTED)),
             per_page=ROWS_PER_PAGE,
             toolbar="rounds/table_tools.html",
+            add_rows=self.columns.store.add_rows if table.is_free and not table.is_joined else None,
         )
 
     @property

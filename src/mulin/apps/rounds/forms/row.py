@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
+from datetime import date
 from typing import Any
 
 from django import forms
@@ -12,8 +13,8 @@ from django.utils.translation import gettext as _
 from mulin.apps.rounds.actions.answers import AnswerInput
 from mulin.apps.rounds.forms.answers import MOST_BUTTONS, TypedAnswerField, build_photo_field, build_typed_field
 from mulin.apps.rounds.models import Round
-from mulin.apps.rounds.rules.answer_parsing import LONGEST_ANSWER
-from mulin.apps.rounds.rules.column_types import HAS_PHOTO, PERSON, PHOTO
+from mulin.apps.rounds.rules.answer_parsing import LONGEST_ANSWER, asks_for_birth
+from mulin.apps.rounds.rules.column_types import DATE, HAS_PHOTO, PERSON, PHOTO
 from mulin.apps.rounds.rules.option_lists import SEPARATOR
 from mulin.apps.rounds.rules.questions import RoundQuestion, translate_wording
 from mulin.core.forms.fields import TickedKeysField, TokenForm
@@ -34,6 +35,7 @@ class RowCells:
     facts: Mapping[str, Fact]
     values: Mapping[str, str] = field(default_factory=dict)
     notes: Mapping[str, str] = field(default_factory=dict)
+    proposed_day: date | None = None  # for the first date column of a new row
 
 
 def format_cell_name(key: str) -> str:
@@ -52,6 +54,15 @@ class RowForm(TokenForm):
         self._add_target_fields(target_kind)
         for question in cells.questions:
             self._add_cell_fields(question)
+
+        # A form that was sent compares with the empty cell, so that the day is saved although she has left it alone.
+        if cells.proposed_day and not self.is_bound:
+            self._propose_day(cells.proposed_day)
+
+    def _propose_day(self, day: date) -> None:
+        question = next((question for question in self.cells.questions if question.kind == DATE), None)
+        if question and not asks_for_birth(question):
+            self.initial[format_cell_name(question.key)] = day.isoformat()
 
     def _add_target_fields(self, target_kind: str) -> None:
         if target_kind in {Round.Target.PEOPLE, Round.Target.HOUSEHOLDS}:

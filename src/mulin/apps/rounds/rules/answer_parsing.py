@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import re
+from contextlib import suppress
+from datetime import date
 from fractions import Fraction
 
 from django.utils.translation import gettext as _
@@ -21,6 +23,26 @@ from mulin.core.refusals import Refusal, require
 LONGEST_ANSWER = 200
 _LONGEST_QUOTE = 20
 _SIGN = re.compile("^¥?[-−负]")
+_MONTH_AND_DAY = re.compile(r"(\d\d?) ?[-./月] ?(\d\d?) ?[日号]?")
+_BIRTH = re.compile("出生|生日|birth", re.IGNORECASE)
+
+
+def asks_for_birth(question: RoundQuestion) -> bool:
+    """Return whether a column's days are births, which need not be near today."""
+    return bool(_BIRTH.search(f"{question.label} {question.fact}"))
+
+
+def find_yearless_day(question: RoundQuestion, typed: str, today: date) -> date | None:
+    """Return the nearest day that a text such as 1月5日 or 1/5 can mean; None for other texts, and for a birth."""
+    match = _MONTH_AND_DAY.fullmatch(parsing.normalize_for_parsing(typed))
+    if match is None or asks_for_birth(question):
+        return None
+
+    days = []
+    for year in (today.year - 1, today.year, today.year + 1):
+        with suppress(ValueError):
+            days.append(date(year, int(match[1]), int(match[2])))
+    return min(days, key=lambda day: abs(day - today), default=None)
 
 
 def parse_answer(question: RoundQuestion, typed: str) -> str:

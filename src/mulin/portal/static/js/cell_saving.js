@@ -1,8 +1,44 @@
 // Saving and undoing the changes made with cells.js; see core/workbench/cell_editing.py.
 // They are sent one after another, so she need not wait. An entry is a position with the `text` typed or pasted for it.
 "use strict";
+// Fills the {names} in one of the page's sentences.
+function fillSentence(sentence, values) {
+  return sentence.replace(/\{(\w+)\}/g, (_match, key) => values[key]);
+}
+
+function listBlockEntries(block, { row, column }) {
+  return block.flatMap((line, down) => (
+    line.map((text, right) => ({ row: row + down, column: column + right, text: text.trim() }))
+  ));
+}
+
+function buildCellChange({ row, column, text }, was, columns, settings) {
+  const { choices } = columns[column];
+  const choice = choices.find(([, label]) => label === text) || choices.find(([value]) => value === text);
+  if (choices.length && !choice && text !== was) {
+    const labels = choices.map(([, label]) => label).join(" / ");
+    return { row, column, error: fillSentence(settings.noChoice, { text, labels }) };
+  }
+  return { row, column, was, value: choice ? choice[0] : text };
+}
+
+function readCsrfToken(settings) {
+  const cookie = document.cookie.match(/(?:^|; )(?:__Host-)?csrf=([^;]+)/); // newer than the page's if she has signed in again
+  return cookie ? cookie[1] : settings.token;
+}
+
+async function postCellChanges(changes, columns, settings, { asBlock }) {
+  const lines = changes.map(({ key, column, value, was, token }) => [key, columns[column].name, value, was, token || ""]);
+  const headers = { "X-CSRFToken": readCsrfToken(settings), Accept: "application/json" };
+  const body = new URLSearchParams({ do: "cells", changes: JSON.stringify(lines), block: asBlock ? "1" : "" });
+
+  const response = await fetch(settings.url, { method: "POST", headers, body });
+  return (await response.json()).results;
+}
+
 class CellSaver {
-  constructor(rows, columns, settings, { say, onChange }) {
+  constructor(rows, columns, settings, { say, onChange, adder }) {
+    this.adder = adder; // null if the list takes no new rows
     this.rows = rows;
     this.columns = columns;
     this.settings = settings;
@@ -17,14 +53,15 @@ class CellSaver {
     this.refreshTimer = 0;
   }
 
-  // Fills the {names} in one of the page's sentences.
   format(name, values) {
-    return this.settings[name].replace(/\{(\w+)\}/g, (_match, key) => values[key]);
+    return fillSentence(this.settings[name], values);
   }
 
   describe({ row, column }) {
-    const name = this.rows.readText({ row, column: 0 });
-    return this.format("position", { row: this.rows.offset + row + 1, name, column: this.columns[column].label });
+    const number = this.rows.offset + row + 1;
+    const title = this.rows.readText({ row, column: 0 });
+    const name = title === String(number) ? "" : title;
+    return this.format("position", { row: number, name, column: this.columns[column].label });
   }
 
   describeRefusal(position, reason) {
@@ -73,35 +110,22 @@ class CellSaver {
   buildChange({ row, column, text }) {
     const position = { row, column };
     const cell = this.rows.findCell(position);
-    const { name, choices } = this.columns[column];
+    const { name } = this.columns[column];
     if (!this.rows.isEditable(position)) return { row, column, error: this.settings.locked };
     // A colleague has added or moved a column between the page and this row.
     if (cell.dataset.column !== name) return { row, column, error: this.settings.outdated };
 
-    const was = cell.dataset.value;
-    const choice = choices.find(([, label]) => label === text) || choices.find(([value]) => value === text);
-    if (choices.length && !choice && text !== was) {
-      const labels = choices.map(([, label]) => label).join(" / ");
-      return { row, column, error: this.format("noChoice", { text, labels }) };
-    }
-    return { row, column, was, value: choice ? choice[0] : text };
+    return buildCellChange({ row, column, text }, cell.dataset.value, this.columns, this.settings);
   }
 
-  // The residents of one flat share its cell, and so this key.
+  // The residents of one flat share its cell, and so this key. A change of a new row brings its own `key`.
   getSubjectKey(position) {
-    return `${position.column} ${this.rows.findCell(position).dataset.subject}`;
+    return `${position.column} ${position.key || this.rows.findCell(position).dataset.subject}`;
   }
 
   async post(changes, { asBlock }) {
-    const lines = changes.map(({ row, column, value, was, token }) => (
-      [this.rows.keys[row], this.columns[column].name, value, was, token || ""]
-    ));
-    const cookie = document.cookie.match(/(?:^|; )(?:__Host-)?csrf=([^;]+)/); // newer than the page's if she has signed in again
-    const headers = { "X-CSRFToken": cookie ? cookie[1] : this.settings.token, Accept: "application/json" };
-    const body = new URLSearchParams({ do: "cells", changes: JSON.stringify(lines), block: asBlock ? "1" : "" });
-
-    const response = await fetch(this.settings.cells, { method: "POST", headers, body });
-    const { results } = await response.json();
+    const keyedChanges = changes.map((change) => ({ key: this.rows.keys[change.row], ...change }));
+    const results = await postCellChanges(keyedChanges, this.columns, this.settings, { asBlock });
     this.takeStoredValues(changes, results);
     return results;
   }
@@ -153,9 +177,14 @@ class CellSaver {
       return [];
     }
 
-    const results = await this.post(changes, { asBlock: changes.length > 1 });
+    const addsRows = changes.some((change) => change.key);
+    const results = await this.post(changes, { asBlock: addsRows || changes.length > 1 });
     const refusals = this.listRefusals(changes, results);
     if (refusals.length) return refusals;
+    if (addsRows) {
+      this.adder.showSavedRows(changes, results);
+      return [];
+    }
 
     const undoChanges = changes.map((change, index) => (
       { ...change, value: change.was, was: results[index].value, token: results[index].token }
@@ -184,6 +213,10 @@ class CellSaver {
     });
   }
 
+  get canAddRows() {
+    return Boolean(this.adder) && !this.adder.isSaved && !this.rows.hasLaterPages;
+  }
+
   refuseBlock(reason) {
     this.blockRefusal = `${this.settings.nothingSaved} ${reason}`;
     this.say("");
@@ -204,19 +237,21 @@ class CellSaver {
       if (editedCount > settings.maxCells) return this.refuseBlock(this.format("tooMany", { most: settings.maxCells, n: editedCount }));
 
       await rows.loadKeys();
-      if (lastRow >= rows.length) {
+      if (lastRow >= rows.length && !this.canAddRows) {
         return this.refuseBlock(this.format("tooLong", { n: lastRow - firstRow + 1, room: rows.length - firstRow }));
       }
 
       this.say(settings.saving);
       await rows.load(firstRow, lastRow);
-      const misfit = !isFill && entries.find((entry) => !rows.isEditable(entry) && rows.readText(entry) !== entry.text);
+      const oldEntries = entries.filter((entry) => entry.row < rows.length);
+      const misfit = !isFill && oldEntries.find((entry) => !rows.isEditable(entry) && rows.readText(entry) !== entry.text);
       if (misfit) {
         const reason = rows.findCell(misfit) ? this.format("misfit", misfit) : settings.rowGone;
         return this.refuseBlock(this.describeRefusal(misfit, reason));
       }
 
       const changes = entries.filter((entry) => rows.isEditable(entry)).map((entry) => this.buildChange(entry));
+      if (lastRow >= rows.length) changes.push(...this.adder.buildChanges(entries.slice(oldEntries.length)));
       const refusals = await this.saveChanges(changes);
       if (refusals.length) return this.refuseBlock(this.describeRefusals(refusals));
 
@@ -226,9 +261,10 @@ class CellSaver {
   }
 
   describeRefusals(refusals) {
-    const NAMED = 3;
-    const sentences = refusals.slice(0, NAMED).map((refusal) => this.describeRefusal(refusal, refusal.error));
-    if (refusals.length > NAMED) sentences.push(this.format("moreRefused", { n: refusals.length - NAMED }));
+    const hasOneReason = refusals.length > 3 && refusals.every(({ error }) => error === refusals[0].error);
+    const namedCount = hasOneReason ? 1 : 3;
+    const sentences = refusals.slice(0, namedCount).map((refusal) => this.describeRefusal(refusal, refusal.error));
+    if (refusals.length > namedCount) sentences.push(this.format("moreRefused", { n: refusals.length - namedCount }));
     return sentences.join(" ");
   }
 

@@ -2,11 +2,20 @@
 // other parts. Without these scripts the list has pages, and each cell links to a form.
 "use strict";
 (() => {
-  // After 批量修改 the list is the answer to a form, which a reload must not send again.
+  // After 批量修改 or new rows the list is the answer to a form, which a reload must not send again.
   const undoForm = document.querySelector("[data-undo-form]");
   if (undoForm) history.replaceState(null, "", undoForm.elements.back.value);
 
+  // Nothing is selected on such a page yet, so the cells' field does not get the key.
+  document.addEventListener("keydown", ({ key, ctrlKey, metaKey, target }) => {
+    const isUntouched = !target.matches("input, textarea") && !document.querySelector("[data-undo]:not([hidden])");
+    if (undoForm && isUntouched && (ctrlKey || metaKey) && key === "z") undoForm.querySelector("button").click();
+  });
+
   const bar = document.querySelector("[data-cells]");
+  const adderNote = document.querySelector("[data-row-adder]");
+  const adder = adderNote && new RowAdder(adderNote);
+  if (adder && !bar) adder.listenOnEmptyList();
   if (!bar) return;
 
   const MAX_TICKS = 80; // their keys must fit into an address
@@ -21,7 +30,7 @@
   const undoButton = bar.querySelector("[data-undo]");
   const refusedButton = bar.querySelector("[data-refused]");
   const rows = new CellRows(table, settings, { onDraw: paint, onFailure: () => say(settings.notLoaded, true) });
-  const saver = new CellSaver(rows, columns, settings, { say, onChange: () => rows.draw() });
+  const saver = new CellSaver(rows, columns, settings, { say, adder, onChange: () => rows.draw() });
   const input = new CellInput(rows.box);
   const { field } = input;
   const tickedBoxes = new Set();
@@ -30,6 +39,7 @@
   let corner = null; // the opposite corner of the selected block
   let returnColumn = null; // where a run of Tab began, to which Enter returns
   let isPastEnd = false; // she has tried to go on from the last cell, so her next value is not meant for it
+  let newRowStart = null; // while `isPastEnd`: the position below the last row, at which a paste adds rows
   let mayTabOut = false;
   let isDragging = false;
   let isComposing = false;
@@ -84,7 +94,8 @@
     const refusedEntries = saver.unsaved.filter((entry) => entry.error);
     const shownEntry = findRefused(active) || refusedEntries[refusedEntries.length - 1];
     const sentences = saver.blockRefusal ? [saver.blockRefusal] : [];
-    if (isPastEnd) sentences.push(rows.hasLaterPages && active.row ? settings.pageEnd : settings.end);
+    if (isPastEnd && newRowStart) sentences.push(adder.settings.belowEnd);
+    else if (isPastEnd) sentences.push(rows.hasLaterPages && active.row ? settings.pageEnd : settings.end);
     if (shownEntry) sentences.push(saver.describeRefusal(shownEntry, shownEntry.error));
     if (warning.textContent !== sentences.join(" ")) warning.textContent = sentences.join(" ");
     bar.classList.toggle("cells--warned", sentences.length > 0);
@@ -142,6 +153,7 @@
     } else {
       finishTyping();
       isPastEnd = true;
+      newRowStart = saver.canAddRows && position.row >= rows.length ? position : null;
       rows.draw();
     }
   }
@@ -244,7 +256,8 @@
     if (key === "F2" || opensChoices) {
       openCell();
     } else if (destination) {
-      if (isPastEnd && key in ARROWS && !withControl) advanceTo(destination);
+      const mayLeaveRows = isPastEnd || (saver.canAddRows && key === "ArrowDown" && !shiftKey);
+      if (mayLeaveRows && key in ARROWS && !withControl) advanceTo(destination);
       else select(destination, { extend: shiftKey });
     } else if (key === "Delete" || key === "Backspace") {
       fillSelection("");
@@ -317,18 +330,17 @@
   }
 
   function pasteBlock(block) {
-    const top = Math.min(active.row, corner.row);
-    const left = Math.min(active.column, corner.column);
+    const top = isPastEnd ? newRowStart.row : Math.min(active.row, corner.row);
+    const left = isPastEnd ? newRowStart.column : Math.min(active.column, corner.column);
     const width = block.reduce((widest, line) => Math.max(widest, line.length), 0);
     if (left + width > columns.length) {
       saver.enqueue(() => saver.refuseBlock(saver.format("tooWide", { n: width, room: columns.length - left })));
       return;
     }
 
-    const entries = block.flatMap((line, down) => (
-      line.map((text, right) => ({ row: top + down, column: left + right, text: text.trim() }))
-    ));
-    saver.saveBlock(entries, { isFill: false });
+    saver.saveBlock(listBlockEntries(block, { row: top, column: left }), { isFill: false });
+    if (isPastEnd) return;
+
     active = { row: top, column: left };
     corner = { row: clamp(top + block.length - 1, rows.length), column: left + width - 1 };
     rows.draw();
@@ -362,7 +374,7 @@
       if (input.isOpen && !input.labels.length) return;
       event.preventDefault();
       input.close();
-      if (!isPastEnd) handle(event.clipboardData);
+      if (!isPastEnd || (newRowStart && type === "paste")) handle(event.clipboardData);
       paintInput();
     });
   }
@@ -374,7 +386,7 @@
     if (!text) return;
 
     const block = parseCellBlock(text);
-    if (block.length === 1 && block[0].length === 1) fillSelection(block[0][0].trim());
+    if (!isPastEnd && block.length === 1 && block[0].length === 1) fillSelection(block[0][0].trim());
     else pasteBlock(block);
   });
 
@@ -461,7 +473,8 @@
   undoButton.addEventListener("click", () => { saver.undo(); input.focus(); });
   refusedButton.addEventListener("click", () => select(saver.unsaved.find((entry) => entry.error) || active));
   addEventListener("beforeunload", (event) => {
-    if (saver.unsaved.length || saver.waitingCount || input.isChanged) { event.preventDefault(); event.returnValue = ""; }
+    const isSaving = saver.waitingCount > (adder && adder.isSaved ? 1 : 0); // the block that added rows leaves the page
+    if (saver.unsaved.length || isSaving || input.isChanged) { event.preventDefault(); event.returnValue = ""; }
   });
 
   warning.setAttribute("role", "alert");

@@ -1,0 +1,120 @@
+"""A block of cells is written and undone at once, and may add free rows."""
+
+from __future__ import annotations
+
+import json
+from itertools import count
+
+import pytest
+from django.db import connection
+from django.test.utils import CaptureQueriesContext
+
+from mulin.apps.rounds.models import Answer, Stop
+from mulin.apps.rounds.queries.import_plan import RowChange
+from mulin.apps.rounds.queries.targets import list_person_targets
+from mulin.apps.rounds.rules.questions import RoundQuestion
+from mulin.core.people.models import Mark, Person
+from tests.apps.rounds.test_table_page import ALONE, REMARK, create_table
+from tests.browsing import Page
+from tests.new_street import NewStreet, street
+
+__all__ = ["street"]
+
+COLUMNS = [
+    RoundQuestion("day", "date", "日期"),
+    RoundQuestion("who", "person", "经手人"),
+    RoundQuestion("state", "one", "状况", ("完好", "损坏"), reported=("损坏",)),
+    REMARK,
+]
+Lines = list[list[str]]
+Results = list[dict[str, str]]
+
+
+@pytest.fixture
+def log(street: NewStreet) -> Page:
+    return street.open(create_table(street, "巡查记录", "free", COLUMNS, []))
+
+
+def send(table: Page, lines: Lines, block: str = "1") -> Results:
+    data = {"do": "cells", "changes": json.dumps(lines), "block": block}
+    return table.client.post(table.url, data, headers={"Accept": "application/json"}).json()["results"]
+
+
+def undo(table: Page, lines: Lines, results: Results) -> Results:
+    undo_lines = [
+        [result.get("key", key), column, was, result["value"], result["token"]]
+        for (key, column, _value, was), result in zip(lines, results, strict=True)
+    ]
+    return send(table, undo_lines, block="")
+
+
+def build_new_rows(row_count: int, **values: str) -> Lines:
+    return [[f"+{row}", key, value, ""] for row in range(row_count) for key, value in values.items()]
+
+
+def list_cells() -> list[str]:
+    return list(Answer.objects.exclude(shown_in=None).order_by("shown_in", "question").values_list("value", flat=True))
+
+
+@pytest.mark.both_databases
+def test_a_thousand_cells_add_their_rows_and_are_undone_in_few_queries(log: Page) -> None:
+    lines = build_new_rows(250, day="1月5日", who="高立群", state="完好", remark="已巡查")
+
+    with CaptureQueriesContext(connection) as queries:
+        results = send(log, lines)
+    assert len(queries) < 150  # SQLite takes some 60 rows in a statement
+    assert list_cells() == ["2027-01-05", "已巡查", "完好", "高立群"] * 250
+    assert results[0]["remark"] == "未写年份的日期已按 2027 年保存，请核对。"
+    assert Answer.objects.filter(person__name="高立群").count() == 250
+
+    send(log, [[results[0]["key"], "remark", "同事改的", "已巡查"]])
+    with CaptureQueriesContext(connection) as queries:
+        undo(log, lines, results)
+    assert len(queries) < 150
+    assert (Stop.objects.count(), list_cells()) == (1, ["同事改的"])
+
+
+def test_a_refused_block_adds_no_row(log: Page) -> None:
+    results = send(log, build_new_rows(2, remark="已巡查", day="改天"))
+    assert ["error" in result for result in results] == [False, True, False, True]
+
+    results = send(log, build_new_rows(51, state="损坏"))
+    assert results[0] == {"error": "其中 51 格会生成诉求或紧急提醒，一次最多 50 格，请分批操作。"}
+    assert not Stop.objects.exists()
+
+
+def test_a_new_free_row_is_dated_today(log: Page) -> None:
+    log.follow("新增一行").submit(cell_remark="已巡查")
+    assert list_cells() == ["2026-12-28", "已巡查"]
+
+
+@pytest.fixture
+def residents(street: NewStreet) -> Page:
+    rows = [RowChange(target, []) for target in list_person_targets(Person.objects.all())]
+    return street.open(create_table(street, "走访", "people", [REMARK, ALONE], rows))
+
+
+@pytest.mark.both_databases
+def test_filling_emptying_and_undoing_take_no_query_per_resident(residents: Page) -> None:
+    keys = [str(stop.uuid) for stop in Stop.objects.all()]
+
+    def count_queries(row_keys: list[str]) -> int:
+        statements = []
+        with connection.execute_wrapper(lambda execute, sql, *rest: statements.append(sql) or execute(sql, *rest)):
+            send(residents, [[key, "remark", "在家", ""] for key in row_keys])
+            lines = [[key, "remark", "", "在家"] for key in row_keys]
+            undo(residents, lines, send(residents, lines))
+        return len(statements)
+
+    assert count_queries(keys[:1]) >= count_queries(keys[1:7])
+    assert list_cells() == ["在家"] * 7
+
+
+@pytest.mark.once
+def test_facts_that_would_outlast_the_lock_are_refused_early(residents: Page, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("mulin.core.workbench.cell_stores.monotonic", count(step=2).__next__)
+
+    results = send(residents, [[str(stop.uuid), "alone", "yes", ""] for stop in Stop.objects.all()])
+
+    assert "请分批操作，每批约 1 格" in results[0]["error"]
+    assert not Mark.objects.filter(kind="alone").exists()
