@@ -190,7 +190,7 @@ def test_an_export_has_the_visible_columns_with_numbers_as_numbers(street: NewSt
     assert list(sheet.iter_rows(max_col=6, values_only=True)) == [
         ("姓名", "门牌", "缴费情况", "应缴金额", "备注", "年龄"),
         ("高立群", "3幢101", "已缴费", 400, "=1+1", 76),
-        ("程嘉敏", "3幢201", None, None, None, None),
+        ("程嘉敏", "3幢201", None, None, None, 76),
     ]
     assert sheet["E2"].data_type == "s"
     assert "米、油" in table.follow("显示隐藏的列").submit().text
