@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import random
 from datetime import timedelta
 from math import ceil
 
@@ -25,6 +26,7 @@ from mulin.core.people.models import Person
 from mulin.core.places.actions import add_place
 from mulin.core.places.models import Kind, Place
 from mulin.core.questions import NUMBER, ONE, TEXT
+from mulin.demo.names import NameGenerator
 
 TITLE = "全社区信息核对"
 STOP_COUNT = 3000
@@ -33,7 +35,8 @@ SMALL_TABLE_ROWS = 50
 COLUMN_TYPES = (ONE, MONEY, TEXT, YES_NO, DATE, TEXT, ONE, NUMBER, TEXT, PERSON) * 3
 OPTIONS = ("已缴费", "异地参保", "未缴费", "承诺缴费")
 DOORS_PER_BUILDING = 30
-NAMES = ("赵东", "钱西")  # at every door
+RESIDENTS_PER_DOOR = 2
+BIRTH_YEAR = 1950
 
 
 def _add_community() -> Place:
@@ -42,19 +45,22 @@ def _add_community() -> Place:
         parent=street, kind=Kind.COMMUNITY, code="RD", name="五千人社区", by=SYSTEM, now=timezone.now()
     )
 
-    building_count = ceil(TABLE_ROWS / (DOORS_PER_BUILDING * len(NAMES)))
+    names = NameGenerator(random.Random(1))
+    building_count = ceil(TABLE_ROWS / (DOORS_PER_BUILDING * RESIDENTS_PER_DOOR))
     for number in range(1, building_count + 1):
-        _add_building(community, number)
+        _add_building(community, number, names)
     return community
 
 
-def _add_building(community: Place, number: int) -> None:
+def _add_building(community: Place, number: int, names: NameGenerator) -> None:
     now = timezone.now()
     building = add_place(parent=community, kind=Kind.BUILDING, code=str(number), name=f"{number}幢", by=SYSTEM, now=now)
     for code in range(101, 101 + DOORS_PER_BUILDING):
         door = add_place(parent=building, kind=Kind.DOOR, code=str(code), name=f"{number}幢{code}", by=SYSTEM, now=now)
-        for name in NAMES:
-            add_person(name=name, place=door, birth_year=1950, phone=f"138{number:04}{code:04}", by=SYSTEM, now=now)
+        phone = f"138{number:04}{code:04}"
+        for position in range(RESIDENTS_PER_DOOR):
+            name = names.pick_full_name(BIRTH_YEAR, woman=position == 0)
+            add_person(name=name, place=door, birth_year=BIRTH_YEAR, phone=phone, by=SYSTEM, now=now)
 
 
 def create_large_round() -> Round:
@@ -86,11 +92,11 @@ def _build_column(position: int, kind: str) -> RoundQuestion:
     )
 
 
-def _build_cell(question: RoundQuestion, row_number: int, person_id: int | None) -> CellChange:
+def _build_cell(question: RoundQuestion, row_number: int, person: Person) -> CellChange:
     if question.options:
         return CellChange(question, question.options[row_number % len(question.options)])
     if question.kind == PERSON:
-        return CellChange(question, NAMES[row_number % len(NAMES)], person_id)
+        return CellChange(question, person.name, person.pk)
 
     values = {
         MONEY: f"{row_number % 400}.50",
@@ -108,9 +114,11 @@ def create_full_table(community_path: str, row_count: int) -> Round:
         return existing_table
 
     questions = [_build_column(position, kind) for position, kind in enumerate(COLUMN_TYPES, start=1)]
-    targets = list_person_targets(Person.objects.filter(place_path__startswith=community_path).order_by("pk"))
+    residents = Person.objects.filter(place_path__startswith=community_path).order_by("pk")
+    people = residents.in_bulk()
+    targets = list_person_targets(residents)
     rows = [
-        RowChange(target, [_build_cell(question, number, target.person_id) for question in questions])
+        RowChange(target, [_build_cell(question, number, people[target.person_id]) for question in questions])
         for number, target in enumerate(targets[:row_count])
     ]
     terms = RoundTerms(title=title, purpose="提醒按时缴费", questions=questions)
