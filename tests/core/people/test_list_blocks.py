@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 import json
+from itertools import count
 
 import lxml.html
 import pytest
+from django.db import connection
 
 from mulin.core.people.desk import resident_list
 from mulin.core.people.models import Dwelling, Mark
 from mulin.core.workbench import further_rows
+from tests.new_street import MEMBERS
 from tests.new_street import street as street  # noqa: PLC0414 - a fixture
 from tests.roll_pages import add_neighbouring_community, get_person, read_columns, save_cell
 from tests.round_pages import get_stop, start_round
@@ -41,6 +44,30 @@ def test_a_block_that_is_too_large_or_contradicts_itself_leaves_nothing(street):
 
     assert save_block(page, *[change] * 1001)[0] == {"error": "一次最多修改 1000 格，请分批操作。"}
     assert save_block(page, change, ("贺敏", "mark.remark", "组长", ""))[1]["value"] == ""
+    assert not Mark.objects.exists()
+
+
+def test_a_column_costs_one_statement_a_cell_and_each_cell_is_undone_alone(street, monkeypatch):
+    monkeypatch.setattr("mulin.core.workbench.cell_stores.monotonic", count(step=60).__next__)
+    page = street.open("/desk/people/", "worker")
+
+    def count_statements(names):
+        lines = [[str(street.people[name].uuid), "mark.remark", "楼道长", ""] for name in names]
+        statements = []
+        with connection.execute_wrapper(lambda execute, sql, *rest: statements.append(sql) or execute(sql, *rest)):
+            page.client.post(page.url, {"do": "cells", "changes": json.dumps(lines), "block": "1"})
+        return len(statements)
+
+    assert count_statements(MEMBERS[:1]) + 5 >= count_statements(MEMBERS[1:])
+
+    page.open(f"{get_person('贺敏').uuid}/changes/").follow("撤销").submit()
+    assert (read_columns("贺敏"), Mark.objects.count()) == ({}, 6)
+
+
+def test_a_refused_contact_leaves_no_number_behind(street):
+    result = save_cell(street.open("/desk/people/", "worker"), "贺敏", "mark.contact", "基督教教友 13900001111")
+
+    assert result["error"]
     assert not Mark.objects.exists()
 
 

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from datetime import date, datetime, timedelta
 
-from django.db.models import Q, QuerySet
+from django.db.models import Q
 from django.utils.translation import gettext as _
 
 from mulin.core.dates import add_months, to_local_date
@@ -65,9 +67,9 @@ def _refuse_duplicate_resident_mark(mark: Mark, kind: MarkKind, today: date) -> 
         require(not duplicates.exists(), _("已有“%(name)s”标签。如情况有变，请修改原标签。") % {"name": kind.title})
 
 
-def _get_kind_in_use(code: str, person: Person) -> MarkKind:
-    for kind in list_mark_kinds_for_places([person.place_path]):
-        if kind.code == code:
+def _get_kind_in_use(code: str, person: Person, kinds: Sequence[MarkKind]) -> MarkKind:
+    for kind in kinds:
+        if kind.code == code and person.place_path.startswith(kind.place_path):
             return kind
     raise Refusal(_("本社区未启用该标签。"))
 
@@ -96,7 +98,7 @@ def add_resident_mark(
         require_permission_at(by, SENSITIVE, resident.place_path)
         require(resident.merged_into_id is None, _("该档案已合并或删除，请刷新页面。"))
 
-        mark_kind = _get_kind_in_use(kind, resident)
+        mark_kind = _get_kind_in_use(kind, resident, list_mark_kinds_for_places([resident.place_path]))
         _validate_date_order(starts_on, ends_on)
         mark = Mark(
             person=resident,
@@ -160,75 +162,94 @@ def set_resident_column(
 
     `on` is the day on which that was learnt, if not today. A yes/no mark holds or ceases from that day.
     """
-    today = to_local_date(now)
-    day = on or today
-    with journal.record_edit(Edit.Source.FORM, [person], by=by, now=now, on=on):
-        resident = Person.records.select_for_update(no_key=True).get(pk=person.pk)
-        require_permission_at(by, SENSITIVE, resident.place_path)
+    with open_column_writer([person], by=by, now=now, on=on) as writer:
+        writer.write(person, value, code=kind)
 
-        if kind == mark_kinds.CONTACT:  # lists show the contact's name, and never the number
+
+@contextmanager
+def open_column_writer(
+    people: Sequence[Person], *, by: Viewer, now: datetime, on: date | None = None
+) -> Iterator[ColumnWriter]:
+    """Lock some residents and yield the writer of their columns; the caller rolls back after a refusal."""
+    with journal.record_edit(Edit.Source.FORM, people, by=by, now=now, on=on):
+        writer = ColumnWriter(people, on or to_local_date(now), by, now)
+        yield writer
+        if writer.households_to_review:
+            reviews.review_households(writer.households_to_review, now, reasons=())
+
+
+class ColumnWriter:
+    """The writer of locked residents' tags and columns. It reads them all at the start, so it writes each only once."""
+
+    def __init__(self, people: Sequence[Person], day: date, viewer: Viewer, now: datetime) -> None:
+        self.households_to_review: set[int | None] = set()
+        self._day = day
+        self._today = to_local_date(now)
+        self._viewer = viewer
+        self._residents = Person.records.in_bulk([person.pk for person in people])
+        self._kinds = list_mark_kinds_for_places(resident.place_path for resident in self._residents.values())
+
+        self._marks = defaultdict[tuple[int, str], list[Mark]](list)
+        for mark in Mark.objects.filter(person__in=list(self._residents)).order_by("-checked_on", "-pk"):
+            self._marks[mark.person_id, mark.kind].append(mark)
+
+    def write(self, person: Person, value: str, *, code: str) -> None:
+        """Store one value, as `set_resident_column` describes it."""
+        resident = self._residents.get(person.pk)
+        if resident is None:
+            raise Refusal(_("该档案已合并或删除，请刷新页面。"))
+        require_permission_at(self._viewer, SENSITIVE, resident.place_path)
+        require(resident.merged_into_id is None, _("该档案已合并或删除，请刷新页面。"))
+        kind = _get_kind_in_use(code, resident, self._kinds)
+
+        if code == mark_kinds.CONTACT:  # lists show the contact's name, and never the number
             value, phone = split_off_phone(value)
             if phone:
-                set_resident_column(person=resident, kind=mark_kinds.CONTACT_PHONE, value=phone, on=on, by=by, now=now)
+                self.write(resident, phone, code=mark_kinds.CONTACT_PHONE)
+        if code == mark_kinds.ALONE:
+            self.households_to_review.add(resident.household_id)
 
-        marks = Mark.objects.filter(person=resident, kind=kind).order_by("checked_on", "pk")
-        mark = marks.in_force_on(day).last() or marks.in_force_on(today).last()
+        marks = self._marks[resident.pk, code]
+        mark = _find_mark_in_force(marks, self._day) or _find_mark_in_force(marks, self._today)
+        if not kind.is_flag:
+            self._set_text(mark or Mark(person=resident, kind=code), kind, value)
+        elif value and mark is None:
+            self._give_flag(resident, kind)
+        elif mark and not value:
+            self._end_flag(mark, kind)
 
-        if _get_kind_in_use(kind, resident).is_flag:
-            _set_resident_flag(resident, kind, mark, holds=bool(value), day=day, by=by, now=now)
+    def _set_text(self, mark: Mark, kind: MarkKind, value: str) -> None:
+        if not value.strip():
+            if mark.pk:
+                mark.delete()
+        elif value != mark.value:
+            mark.value = clean_resident_mark_detail(kind, value)
+            self._save(mark, kind)
+
+    def _give_flag(self, resident: Person, kind: MarkKind) -> None:
+        """Give a yes/no mark; one that has just ended is reopened, so that a slip leaves no trace in the dates."""
+        day_before = self._day - timedelta(days=1)
+        ended_marks = [mark for mark in self._marks[resident.pk, kind.code] if mark.ends_on == day_before]
+        mark = ended_marks[0] if ended_marks else Mark(person=resident, kind=kind.code, starts_on=self._day)
+        mark.ends_on = None
+        self._save(mark, kind)
+
+    def _end_flag(self, mark: Mark, kind: MarkKind) -> None:
+        mark.ends_on = self._day - timedelta(days=1)
+        if mark.starts_on and mark.starts_on > mark.ends_on:  # it cannot end before it began
+            mark.delete()
         else:
-            _set_resident_text(resident, kind, mark, value=value, by=by, now=now)
+            self._save(mark, kind)
 
-        if day < today:
-            _date_new_reviews(marks, mark, day, by, now)
+    def _save(self, mark: Mark, kind: MarkKind) -> None:
+        if any(other is not mark for other in self._marks[mark.person_id, mark.kind]):
+            _refuse_duplicate_resident_mark(mark, kind, self._today)
 
-
-def _date_new_reviews(marks: QuerySet[Mark], earlier: Mark | None, day: date, by: Viewer, now: datetime) -> None:
-    """Count the marks that were just written as reviewed on an earlier day, unless `earlier` was reviewed since."""
-    last_review_day = max(day, earlier.checked_on) if earlier else day
-    written_marks = list(marks.filter(checked_on=to_local_date(now)))
-    confirm_resident_marks_still_true(marks=written_marks, on=last_review_day, by=by, now=now)
-
-
-def _set_resident_text(person: Person, kind: str, mark: Mark | None, *, value: str, by: Viewer, now: datetime) -> None:
-    """Add, delete or update the mark of a text column; if the value stays the same, nothing is written."""
-    is_empty = not value.strip()
-    if mark is None:
-        if not is_empty:
-            add_resident_mark(person=person, kind=kind, value=value, by=by, now=now)
-    elif is_empty:
-        delete_resident_mark(mark=mark, by=by, now=now)
-    elif value != mark.value:
-        update_resident_mark(mark=mark, value=value, starts_on=mark.starts_on, ends_on=mark.ends_on, by=by, now=now)
+        # What was learnt on an earlier day does not take back a later review.
+        review_day = max(self._day, mark.checked_on) if mark.pk else self._day
+        set_resident_mark_reviewed(mark, kind, self._viewer, min(review_day, self._today))
+        mark.save()
 
 
-def _set_resident_flag(
-    person: Person, kind: str, mark: Mark | None, *, holds: bool, day: date, by: Viewer, now: datetime
-) -> None:
-    """Give or end a yes/no mark from a day on; `mark` is the one in force, if any.
-
-    A mark is ended as of the day before. A slip can be put right on the same day without leaving a trace in the dates:
-    giving the mark again reopens the one that just ended, and ending one that was given on that day deletes it.
-    """
-    if holds and mark is None:
-        _give_resident_flag(person, kind, day, by=by, now=now)
-    elif not holds and mark is not None:
-        _end_resident_flag(mark, day, by=by, now=now)
-
-
-def _give_resident_flag(person: Person, kind: str, day: date, *, by: Viewer, now: datetime) -> None:
-    just_ended = person.marks.filter(kind=kind, ends_on=day - timedelta(days=1)).order_by("pk").last()
-    if just_ended is None:
-        add_resident_mark(person=person, kind=kind, starts_on=day, by=by, now=now)
-    else:  # reopen it
-        update_resident_mark(
-            mark=just_ended, value=just_ended.value, starts_on=just_ended.starts_on, ends_on=None, by=by, now=now
-        )
-
-
-def _end_resident_flag(mark: Mark, day: date, *, by: Viewer, now: datetime) -> None:
-    last_day = day - timedelta(days=1)
-    if mark.starts_on and mark.starts_on > last_day:  # it cannot end before it began
-        delete_resident_mark(mark=mark, by=by, now=now)
-    else:
-        update_resident_mark(mark=mark, value=mark.value, starts_on=mark.starts_on, ends_on=last_day, by=by, now=now)
+def _find_mark_in_force(marks: Sequence[Mark], day: date) -> Mark | None:
+    return next((mark for mark in marks if (mark.starts_on or day) <= day <= (mark.ends_on or day)), None)

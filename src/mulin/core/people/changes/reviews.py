@@ -64,9 +64,12 @@ def _find_doubts_in_households(household_ids: Sequence[int], today: date) -> dic
 
 
 def _review_household_batch(household_ids: Sequence[int], reasons: Collection[str], now: datetime) -> None:
-    doubts = _find_doubts_in_households(household_ids, to_local_date(now))
+    open_reviews = list(RecordReview.objects.filter(person__household__in=household_ids, reason__in=HOUSEHOLD_REASONS))
+    if not open_reviews and not reasons:
+        return
 
-    for review in RecordReview.objects.filter(person__household__in=household_ids, reason__in=HOUSEHOLD_REASONS):
+    doubts = _find_doubts_in_households(household_ids, to_local_date(now))
+    for review in open_reviews:
         if doubts.get(review.person_id) == review.reason:
             del doubts[review.person_id]  # it has its review already
         else:

@@ -2,27 +2,25 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from dataclasses import replace
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager, nullcontext
+from functools import partial
 from typing import Any
 
-from django.db.models import QuerySet
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
-from mulin.core.people import journal
 from mulin.core.people.actions.dwellings import update_dwelling
-from mulin.core.people.actions.journal import undo_change
-from mulin.core.people.actions.marks import LONGEST_VALUE, set_resident_column
+from mulin.core.people.actions.marks import LONGEST_VALUE, open_column_writer
 from mulin.core.people.changes.fact_editing import write_fact
+from mulin.core.people.desk.cell_store import RollCellStore, ValueWriter
 from mulin.core.people.facts import YES, Fact
-from mulin.core.people.models import SENSITIVE, Change, DwellingChange, Edit, MarkKind, Person
+from mulin.core.people.models import SENSITIVE, MarkKind, Person
 from mulin.core.people.models.residence import Dwelling
 from mulin.core.people.queries.marks import read_column_values
 from mulin.core.people.rules.choices import DoorUse
 from mulin.core.places.models import Kind, Place
-from mulin.core.refusals import Refusal
 from mulin.core.workbench import CellEditor
 
 
@@ -33,42 +31,22 @@ def _get_editable_resident(person: Person, viewer: Viewer, verb: str) -> Person 
     return None
 
 
-def _select_standing_changes(subject: Person | Place) -> QuerySet[Change] | QuerySet[DwellingChange]:
-    if isinstance(subject, Place):
-        return DwellingChange.objects.filter(dwelling__door=subject, undone=None)
-    return subject.changes.standing()
-
-
-def _find_last_edit_id(subject: Person | Place) -> int:
-    change = _select_standing_changes(subject).order_by("pk").last()
-    return change.edit_id if change else 0
-
-
-def _add_journal(editor: CellEditor, viewer: Viewer) -> CellEditor:
-    """Return an editor of a resident's or a door's fact whose edits are acts in the journal, and are undone as such."""
-
-    def write(subject: Person | Place, value: str) -> None:
-        with journal.record_edit(Edit.Source.TABLE, by=viewer, now=timezone.now()):
-            editor.write(subject, value)
-
-    def restore(subject: Person | Place, _value: str, _earlier_edit_id: int, edit_id: int) -> None:
-        change = _select_standing_changes(subject).filter(edit=edit_id).first()
-        if change is None:
-            raise Refusal(_("已无法撤销，请直接修改。"))
-        undo_change(change=change, by=viewer, now=timezone.now())
-
-    return replace(editor, write=write, snapshot=_find_last_edit_id, restore=restore)
-
-
 def build_detail_editor(fact: Fact, viewer: Viewer) -> CellEditor:
     """Build the editor of a personal detail that has choices."""
-    editor = CellEditor(
+
+    def load_details(people: Sequence[Person]) -> dict[int, str]:
+        return dict(Person.records.filter(pk__in=[person.pk for person in people]).values_list("pk", fact.column))
+
+    def write_detail(person: Person, value: str) -> None:
+        write_fact(person, fact, value, viewer, timezone.now())
+
+    store = RollCellStore(viewer, load_details, lambda _people: nullcontext(write_detail))
+    return CellEditor(
         subject=lambda person: _get_editable_resident(person, viewer, "people.edit"),
-        read=lambda person: str(getattr(person, fact.column)),
-        write=lambda person, value: write_fact(person, fact, value, viewer, timezone.now()),
+        read=store.read_value,
+        store=store,
         choices=[(choice.code, choice.label) for choice in fact.choices],
     )
-    return _add_journal(editor, viewer)
 
 
 def build_mark_editor(kind: MarkKind, viewer: Viewer) -> CellEditor:
@@ -78,19 +56,18 @@ def build_mark_editor(kind: MarkKind, viewer: Viewer) -> CellEditor:
         is_in_use = person.place_path.startswith(kind.place_path)
         return _get_editable_resident(person, viewer, SENSITIVE) if is_in_use else None
 
-    def read_mark(person: Person) -> str:
-        values_by_person = read_column_values([person], [kind], viewer=viewer, now=timezone.now())
-        value = values_by_person[person.pk].get(kind.code)
-        if value is None:
-            return ""
-        return YES if kind.is_flag else value
+    def load_marks(people: Sequence[Person]) -> dict[int, str]:
+        values_by_person = read_column_values(people, [kind], viewer=viewer, now=timezone.now())
+        return {pk: YES if kind.is_flag else values[kind.code] for pk, values in values_by_person.items() if values}
 
-    def write_mark(person: Person, value: str) -> None:
-        set_resident_column(person=person, kind=kind.code, value=value, by=viewer, now=timezone.now())
+    @contextmanager
+    def open_writer(people: Sequence[Person]) -> Iterator[ValueWriter]:
+        with open_column_writer(people, by=viewer, now=timezone.now()) as writer:
+            yield partial(writer.write, code=kind.code)
 
+    store = RollCellStore(viewer, load_marks, open_writer)
     choices = [(YES, _("是"))] if kind.is_flag else ()
-    editor = CellEditor(get_subject, read=read_mark, write=write_mark, choices=choices, max_length=LONGEST_VALUE)
-    return _add_journal(editor, viewer)
+    return CellEditor(get_subject, read=store.read_value, store=store, choices=choices, max_length=LONGEST_VALUE)
 
 
 def build_door_use_editor(get_door: Callable[[Any], Place | None], viewer: Viewer) -> CellEditor:
@@ -102,10 +79,11 @@ def build_door_use_editor(get_door: Callable[[Any], Place | None], viewer: Viewe
             return None
         return door if viewer.can("people.edit", door.path) else None
 
-    editor = CellEditor(
-        subject=get_subject,
-        read=lambda door: Dwelling.objects.filter(door=door).values_list("use", flat=True).first() or "",
-        write=lambda door, use: update_dwelling(door=door, use=use, by=viewer, now=timezone.now()),
-        choices=DoorUse.choices,
-    )
-    return _add_journal(editor, viewer)
+    def load_uses(doors: Sequence[Place]) -> dict[int, str]:
+        return dict(Dwelling.objects.filter(door__in=doors).values_list("door", "use"))
+
+    def write_use(door: Place, use: str) -> None:
+        update_dwelling(door=door, use=use, by=viewer, now=timezone.now())
+
+    store = RollCellStore(viewer, load_uses, lambda _doors: nullcontext(write_use))
+    return CellEditor(get_subject, read=store.read_value, store=store, choices=DoorUse.choices)

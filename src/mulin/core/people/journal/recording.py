@@ -55,6 +55,8 @@ class EditRecorder:
         self._undone: list[Change] = []
         self._undone_dwelling_facts: set[tuple[int, str]] = set()
         self._undated_end_ids: set[int] = set()
+        self._is_split = False
+        self._edits_by_record: dict[tuple[type, int], Edit] = {}
 
     @cached_property
     def _edit(self) -> Edit:
@@ -68,6 +70,24 @@ class EditRecorder:
     @property
     def _is_late(self) -> bool:
         return self.day < to_local_date(self._now)
+
+    def split_by_record(self) -> None:
+        """Make what changes in each resident's or flat's record an act of its own, which can be undone alone."""
+        self._is_split = True
+
+    def _assign_edits(self, changes: Sequence[Change | DwellingChange]) -> None:
+        new_edits = []
+        for change in changes:
+            if not self._is_split:
+                change.edit = self._edit
+                continue
+
+            record = type(change), change.person_id if isinstance(change, Change) else change.dwelling_id
+            if record not in self._edits_by_record:
+                self._edits_by_record[record] = Edit(source=self.source, by=self._ref, at=self._now)
+                new_edits.append(self._edits_by_record[record])
+            change.edit = self._edits_by_record[record]
+        Edit.objects.bulk_create(new_edits)
 
     def watch(self, person_ids: Iterable[int]) -> None:
         """Lock and remember records that are about to be written; a new resident's details are no changes."""
@@ -189,11 +209,11 @@ class EditRecorder:
                     if (change.dwelling_id, change.field) not in self._undone_dwelling_facts:
                         self._settle_dwelling_change(change, is_first=not before.pk)
                         changes.append(change)
+            self._assign_edits(changes)
             DwellingChange.objects.bulk_create(changes)
 
     def _settle_dwelling_change(self, change: DwellingChange, *, is_first: bool) -> None:
-        """Give a flat's change its act and its day, and fit it into its fact's history."""
-        change.edit = self._edit
+        """Give a flat's change its day, and fit it into its fact's history."""
         change.day_unknown = self.source == Edit.Source.IMPORT
 
         # What a list first says of a flat holds for earlier days too, as the details of its new residents do.
@@ -205,8 +225,7 @@ class EditRecorder:
             self.is_overtaken = True
 
     def _save_changes(self, changes: Sequence[Change]) -> None:
-        for change in changes:
-            change.edit = self._edit
+        self._assign_edits(changes)
         Change.objects.bulk_create(changes)
 
     def _settle(self, change: Change, comparison: RecordComparison) -> bool:
