@@ -7,7 +7,8 @@ from typing import Any
 
 from django.utils import timezone
 
-from mulin.apps.rounds.actions.corrections import set_answer
+from mulin.apps.rounds.actions.answers import AnswerInput
+from mulin.apps.rounds.actions.cells import TypedCell, set_answers
 from mulin.apps.rounds.actions.rounds import RoundTerms, create_rounds
 from mulin.apps.rounds.models import Round, Stop
 from mulin.apps.rounds.policies import RESULTS
@@ -39,6 +40,11 @@ def create_table(target: str = "people", selection: str = "mark=alone", **change
     targets = find_targets(target, selection, (), KEEPER, timezone.now())
     (table,) = create_rounds(kind="table", terms=RoundTerms(**terms | changed_terms), targets=targets, **act_now())
     return table
+
+
+def set_answer(*, stop: Stop, question: RoundQuestion, value: str, **act: Any) -> None:
+    """Fill one cell."""
+    set_answers(cells=[TypedCell(stop, question, AnswerInput(value))], **act)
 
 
 def type_payment(stop: Stop, value: str) -> None:

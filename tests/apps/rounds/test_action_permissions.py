@@ -14,6 +14,7 @@ from functools import partial
 from mulin.apps.rounds.actions import (
     attempts,
     cell_undo,
+    cells,
     columns,
     corrections,
     doubts,
@@ -109,8 +110,7 @@ def test_handing_out(s: Scene) -> None:
         attempts.record_door_visit: WORKER,
         attempts.record_stop_outcomes: WORKER,
         attempts.record_stop_met: WORKER,
-        corrections.set_answer: WORKER,
-        corrections.set_answers: WORKER,
+        cells.set_answers: WORKER,
         cell_undo.restore_cells: WORKER,
         corrections.resolve_answer: WORKER,
         corrections.withdraw_attempt: WORKER,
@@ -130,14 +130,13 @@ def test_answering(s: Scene) -> None:
     do(attempts.record_door_visit, visit=visit)
     do(corrections.resolve_answer, answer=Answer.objects.get(), accept=False)
 
-    cell = {"stop": stop, "question": round_.questions[0]}
     position = (stop, round_.questions[0])
     (before,) = cell_undo.take_cell_snapshots([position])
-    do(corrections.set_answers, cells=[corrections.TypedCell(*position, AnswerInput("不愿回答"))])
+    do(cells.set_answers, cells=[cells.TypedCell(*position, AnswerInput("不愿回答"))])
     (after,) = cell_undo.take_cell_snapshots([position])
     do(cell_undo.restore_cells, cells=[cell_undo.EditedCell(*position, before, after)])
 
-    do(corrections.set_answer, **cell, value="不愿回答")
+    do(cells.set_answers, cells=[cells.TypedCell(*position, AnswerInput("不愿回答"))])
     do(attempts.record_stop_met, stop=stop)
 
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 import pytest
 from django.utils import timezone
 
-from mulin.apps.rounds.actions.corrections import set_answer
 from mulin.apps.rounds.actions.doubts import flag_doubtful_wording, settle_doubts
 from mulin.apps.rounds.actions.imports import update_table
 from mulin.apps.rounds.actions.matching import match_rows
@@ -18,7 +17,7 @@ from mulin.apps.rounds.rules.questions import RoundQuestion, dump_questions
 from mulin.core.access.viewers import build_login_viewer
 from mulin.core.records.tasks import list_open_tasks
 from mulin.core.refusals import Refusal
-from tests.apps.rounds.running_tables import act_now
+from tests.apps.rounds.running_tables import act_now, set_answer
 from tests.new_street import NOW, NewStreet, street
 
 __all__ = ["street"]

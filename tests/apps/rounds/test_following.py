@@ -18,7 +18,6 @@ from mulin.apps.rounds.actions import following
 from mulin.apps.rounds.actions.answers import AnswerInput
 from mulin.apps.rounds.actions.attempts import DoorVisit, StopInput, VisitTime, record_door_visit, record_stop_outcomes
 from mulin.apps.rounds.actions.columns import ColumnChange, add_column, update_column
-from mulin.apps.rounds.actions.corrections import set_answer
 from mulin.apps.rounds.actions.rounds import add_stop, set_round_closed
 from mulin.apps.rounds.desk.row_changes import describe_row_changes
 from mulin.apps.rounds.models import Round
@@ -36,7 +35,15 @@ from mulin.core.people.journal.announcing import gather_edits
 from mulin.core.people.models import Change, ContactRecord, Mark, Person
 from mulin.core.places.actions import get_or_create_door
 from mulin.core.refusals import Refusal
-from tests.apps.rounds.running_tables import KEEPER, PAID, act_now, create_table, list_counted_rows, type_payment
+from tests.apps.rounds.running_tables import (
+    KEEPER,
+    PAID,
+    act_now,
+    create_table,
+    list_counted_rows,
+    set_answer,
+    type_payment,
+)
 from tests.contact_pages import add_resident, mark_as_alone
 from tests.new_street import NOW, NewStreet, street
 from tests.roll_pages import add_neighbouring_community, get_person

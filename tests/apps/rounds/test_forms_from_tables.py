@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from django.utils import timezone
 
-from mulin.apps.rounds.actions.corrections import set_answer
 from mulin.apps.rounds.models import Stop
 from mulin.apps.rounds.queries.form_columns import list_table_columns
 from mulin.apps.sheets.rules.setup import FormSetup, SlotAssignment
@@ -12,6 +11,7 @@ from mulin.core.access.actions import create_staff_login, grant_role
 from mulin.core.access.viewers import build_login_viewer
 from mulin.core.gate import SYSTEM
 from mulin.core.places.actions import add_place
+from tests.apps.rounds.running_tables import set_answer
 from tests.apps.sheets.form_filling import Desk, build_sheet, read_rows
 from tests.new_street import NOW, NewStreet, street
 from tests.roll_pages import get_person

@@ -12,7 +12,6 @@ from django.test import RequestFactory
 from django.utils import timezone
 
 from mulin.apps.rounds.actions.attempts import DoorVisit, StopInput, VisitTime, record_door_visit
-from mulin.apps.rounds.actions.corrections import set_answer
 from mulin.apps.rounds.actions.hand_outs import HandOutTerms, hand_out_rows, withdraw_hand_out
 from mulin.apps.rounds.desk.hand_outs import redirect_to_walk
 from mulin.apps.rounds.models import Round
@@ -24,7 +23,7 @@ from mulin.core.people.history import list_person_history
 from mulin.core.people.models import ContactRecord
 from mulin.core.records.tasks import list_open_tasks
 from mulin.core.refusals import Refusal
-from tests.apps.rounds.running_tables import KEEPER, act_now, create_table, type_payment
+from tests.apps.rounds.running_tables import KEEPER, act_now, create_table, set_answer, type_payment
 from tests.contact_pages import mark_as_alone
 from tests.new_street import NOW, NewStreet, street
 from tests.roll_pages import get_person

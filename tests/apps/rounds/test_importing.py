@@ -12,11 +12,11 @@ from django.urls import reverse
 from django.utils import timezone
 from openpyxl import Workbook, load_workbook
 
-from mulin.apps.rounds.actions.corrections import set_answer
 from mulin.apps.rounds.models import Answer, Doubt, Round, Stop
 from mulin.apps.rounds.rules.questions import dump_questions
 from mulin.core.access.viewers import build_login_viewer
 from mulin.core.people.models import ContactRecord, Edit, Person
+from tests.apps.rounds.running_tables import set_answer
 from tests.browsing import Page
 from tests.new_street import NewStreet, street
 from tests.roll_pages import import_list

@@ -6,7 +6,6 @@ from datetime import date, datetime, timedelta
 
 import pytest
 
-from mulin.apps.rounds.actions.corrections import set_answer
 from mulin.apps.rounds.actions.rounds import RoundTerms, create_rounds, set_round_closed
 from mulin.apps.rounds.models import Round, SavedTemplate
 from mulin.apps.rounds.queries.stops import select_stops
@@ -20,6 +19,7 @@ from mulin.core.gate import Viewer
 from mulin.core.people.facts import Condition
 from mulin.core.people.models import Person
 from mulin.core.people.rules.choices import Arrival
+from tests.apps.rounds.running_tables import set_answer
 from tests.browsing import Page
 from tests.contact_pages import mark_as_alone
 from tests.new_street import NOW, NewStreet, street

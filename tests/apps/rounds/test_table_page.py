@@ -11,7 +11,6 @@ import pytest
 from django.utils import timezone
 from openpyxl import load_workbook
 
-from mulin.apps.rounds.actions.corrections import set_answer
 from mulin.apps.rounds.actions.imports import import_table
 from mulin.apps.rounds.actions.rounds import RoundTerms, create_rounds
 from mulin.apps.rounds.models import Round, Stop
@@ -25,6 +24,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.people.actions import add_person
 from mulin.core.people.models import Person
 from mulin.core.questions import MANY, NUMBER, ONE, TEXT
+from tests.apps.rounds.running_tables import set_answer
 from tests.browsing import Page
 from tests.contact_pages import mark_as_alone
 from tests.new_street import NewStreet, street

@@ -27,8 +27,8 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.rounds.models import ROUND_PERMISSION, Reply, Round, Stop
 from mulin.apps.rounds.queries.stops import (
+    LISTED,
     SETTLED,
-    STAYING,
     WAITING,
     select_counted_stops,
     select_open_stops,
@@ -93,7 +93,7 @@ def _select_due_stops(viewer: Viewer, _now: datetime) -> QuerySet[Stop]:
 
 def _select_due_tables(viewer: Viewer, _now: datetime) -> QuerySet[Round]:
     """Return the unfinished tables with a deadline in which nobody waits to be contacted; free rows never finish."""
-    stops = Stop.objects.filter(round=OuterRef("pk"), change__in=STAYING, deleted_at=None, person__merged_into=None)
+    stops = Stop.objects.filter(LISTED, round=OuterRef("pk"), person__merged_into=None)
     is_unfinished = Q(target=Round.Target.FREE) | Exists(stops.exclude(outcome__in=SETTLED))
     tables = Round.objects.filter(closed_at=None, due_on__isnull=False).exclude(kind=Round.Kind.PAIRING)
     tables = tables.filter(is_unfinished, ~Exists(stops.filter(WAITING)))

@@ -6,7 +6,7 @@ attempt at each stop that it served. The roll is the register of residents.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta
 from uuid import UUID, uuid4
@@ -16,11 +16,12 @@ from django.db.models import Q
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.answers import AnswerInput, AnswerWriter
+from mulin.apps.rounds.actions.locks import lock_stops
 from mulin.apps.rounds.actions.projection import refresh_stops
 from mulin.apps.rounds.actions.roll_updates import confirm_marks
-from mulin.apps.rounds.models import ROUND_PERMISSION, Attempt, Channel, Round, Stop
+from mulin.apps.rounds.models import Attempt, Channel, Round, Stop
 from mulin.apps.rounds.queries.roll_values import get_asked_facts
-from mulin.apps.rounds.queries.stops import RELATED, UNREACHED, find_kept_stop, load_people_at_stops, load_progress
+from mulin.apps.rounds.queries.stops import RELATED, UNREACHED, load_people_at_stops, load_progress
 from mulin.apps.rounds.rules.progress import NOON, require_running
 from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
@@ -28,7 +29,6 @@ from mulin.core.people.changes.contacts import choose_channel
 from mulin.core.people.changes.fact_editing import get_mark_code
 from mulin.core.people.models import Person
 from mulin.core.people.rules.presence import describe_departure, has_departed, require_present
-from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
 from mulin.core.refusals import require
 
@@ -82,28 +82,6 @@ class DoorVisit:
     uuid: UUID = field(default_factory=uuid4)
 
 
-def lock_stops(stop_uuids: Iterable[UUID], viewer: Viewer) -> dict[UUID, Stop]:
-    """Lock stops with their people, and return the stop to write to for each uuid.
-
-    When two records of one person are merged, one of them is kept. If both had a stop in the round, the uuid of the
-    other's stop leads to that of the kept record. People are locked before stops, in the same order as in a merge, so
-    that the two cannot deadlock.
-    """
-    stops = Stop.objects.filter(uuid__in=list(stop_uuids))
-    people = Person.records.filter(pk__in=stops.values("person"))
-    kept_people = Person.records.filter(pk__in=people.values("merged_into"))
-    # Evaluated only to take the locks.
-    list((people | kept_people).order_by("pk").select_for_update(no_key=True).values_list("pk"))
-
-    kept_stops = {stop.uuid: find_kept_stop(stop) for stop in stops.select_related(*RELATED)}
-    for stop in kept_stops.values():
-        require_permission_at(viewer, ROUND_PERMISSION, stop.round.place_path)
-
-    stops_to_lock = Stop.objects.filter(pk__in=[stop.pk for stop in kept_stops.values()])
-    list(stops_to_lock.order_by("pk").select_for_update().values_list("pk"))
-    return kept_stops
-
-
 def _choose_attempt_channel(way: str, outcome: str, people: Sequence[Person], *, met: bool) -> str:
     if outcome != Outcome.REACHED:
         return way
@@ -122,8 +100,7 @@ def record_door_visit(*, visit: DoorVisit, by: Viewer, now: datetime, strict: bo
         if is_repeat or Attempt.objects.filter(visit=visit.uuid).exists():
             return []
 
-        stops_now = Stop.objects.filter(uuid__in=[stop.uuid for stop in stops.values()])
-        receipts_before = dict(stops_now.values_list("pk", "receipt_count"))
+        receipts_before = {stop.pk: stop.receipt_count for stop in stops.values()}
 
         remarks = []
         for entry in visit.stops:

@@ -16,13 +16,9 @@ from django.db import transaction
 from django.db.models import Model
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.actions.corrections import (
-    delete_emptied_table_attempts,
-    describe_kept_reports,
-    find_roll_field,
-    lock_table_rows,
-    require_editable_cell,
-)
+from mulin.apps.rounds.actions.cells import require_editable_cell
+from mulin.apps.rounds.actions.corrections import delete_emptied_table_attempts, describe_kept_reports, find_roll_field
+from mulin.apps.rounds.actions.locks import lock_table_rows
 from mulin.apps.rounds.actions.projection import refresh_stops
 from mulin.apps.rounds.actions.roll_updates import RollField, is_edit_superseded, read_given_text
 from mulin.apps.rounds.models import Answer, Attempt, Stop

@@ -16,8 +16,9 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.answers import AnswerWriter
 from mulin.apps.rounds.actions.doubts import flag_doubtful_wording
+from mulin.apps.rounds.actions.locks import lock_running_table, lock_stop_ids, lock_table
 from mulin.apps.rounds.actions.projection import refresh_stops
-from mulin.apps.rounds.models import ROUND_PERMISSION, Answer, Attempt, Round
+from mulin.apps.rounds.models import ROUND_PERMISSION, Answer, Attempt, Round, Stop
 from mulin.apps.rounds.queries.column_use import find_column, list_column_facts, list_tables_sharing_column
 from mulin.apps.rounds.queries.named_people import find_named_people
 from mulin.apps.rounds.queries.roll_values import get_asked_facts
@@ -31,7 +32,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.changes.fact_editing import is_editable_fact
 from mulin.core.places.permission import require_permission_at
-from mulin.core.records.locking import bulk_save_locked_rows, lock_row_or_404
+from mulin.core.records.locking import bulk_save_locked_rows
 from mulin.core.refusals import Changed, Refusal, require
 
 MOST_LATE_REPORTS = 100
@@ -53,22 +54,14 @@ class ColumnChange:
     reports_filled_rows: bool = False
 
 
-def _lock_table(round_: Round, by: Viewer) -> Round:
-    require_permission_at(by, ROUND_PERMISSION, round_.place_path)
-    return lock_row_or_404(Round, pk=round_.pk)
-
-
 def _lock_tables_sharing_column(round_: Round, key: str, by: Viewer) -> list[Round]:
     require_permission_at(by, ROUND_PERMISSION, round_.place_path)
     tables = list_tables_sharing_column(round_, key)
     may_change_all = all(by.can(ROUND_PERMISSION, table.place_path) for table in tables)
     require(may_change_all, _("此列由街道统一下发，只能由街道修改。您可以隐藏此列，或另加一列。"))
 
-    locked_tables = [_lock_table(table, by) for table in tables]
-    for table in locked_tables:
-        require_running(table)
-        # An answer that is being written must not slip past the change.
-        list(table.stops.order_by("pk").select_for_update().values_list("pk"))
+    locked_tables = [lock_running_table(table, by) for table in tables]
+    lock_stop_ids(Stop.objects.filter(round__in=tables))  # an answer that is being written must not slip past
     return locked_tables
 
 
@@ -88,6 +81,7 @@ def _select_answers(round_: Round, key: str) -> QuerySet[Answer]:
 
 
 def _store_columns(round_: Round, questions: Sequence[RoundQuestion], by: Viewer, now: datetime) -> None:
+    require(len(questions) <= MOST_COLUMNS, _("每张登记表最多 %(n)s 列。") % {"n": MOST_COLUMNS})
     Round.objects.filter(pk=round_.pk).update(stored_questions=dump_questions(questions))
     flag_doubtful_wording(Round.objects.get(pk=round_.pk), by.ref, now)
 
@@ -119,9 +113,7 @@ def _clean_column(round_: Round, question: RoundQuestion, by: Viewer) -> RoundQu
 def add_column(*, round_: Round, change: ColumnChange, by: Viewer, now: datetime) -> None:
     """Add a column, by default as the last; one that must be filled reopens the rows that were complete."""
     with transaction.atomic():
-        table = _lock_table(round_, by)
-        require_running(table)
-        require(len(table.questions) < MOST_COLUMNS, _("每张登记表最多 %(n)s 列。") % {"n": MOST_COLUMNS})
+        table = lock_running_table(round_, by)
         require(find_column(table, change.question.key) is None, _("已有同名的列。"))
         question = _clean_column(table, change.question, by)
 
@@ -224,7 +216,7 @@ def update_column(*, round_: Round, change: ColumnChange, by: Viewer, now: datet
 def set_column_hidden(*, round_: Round, key: str, hidden: bool, by: Viewer) -> None:
     """Leave a column out of the table's page, or show it again; its cells stay."""
     with transaction.atomic():
-        table = _lock_table(round_, by)
+        table = lock_table(round_, by)
         column = replace(_get_column(table, key), hidden=hidden)
         questions = [column if question.key == key else question for question in table.questions]
         Round.objects.filter(pk=table.pk).update(stored_questions=dump_questions(questions))
@@ -259,6 +251,7 @@ def _lock_tables_with_deleted_column(round_: Round, key: str, by: Viewer) -> lis
 
     may_change_all = all(by.can(ROUND_PERMISSION, table.place_path) for table in tables)
     require(may_change_all, _("此列由街道统一下发，只能由街道恢复或彻底删除。"))
+    lock_stop_ids(Stop.objects.filter(round__in=tables))
     return tables
 
 
@@ -269,7 +262,6 @@ def _forget_deleted_column(table: Round, key: str) -> None:
 def _restore_column_of_table(table: Round, key: str, by: Viewer, now: datetime) -> None:
     question, former_key, position = table.deleted_columns[key]
     questions = list(table.questions)
-    require(len(questions) < MOST_COLUMNS, _("每张登记表最多 %(n)s 列。") % {"n": MOST_COLUMNS})
     for other in questions:
         require(not other.fact or other.fact != question.fact, _("表中已有这项档案信息。"))
         require(other.label != question.label, _("表中已有同名的列，请先将其改名，再恢复此列。"))

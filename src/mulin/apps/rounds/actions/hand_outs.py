@@ -12,19 +12,16 @@ from django.db import transaction
 from django.db.models import Max, QuerySet
 from django.utils.translation import gettext as _
 
+from mulin.apps.rounds.actions.locks import lock_running_table
 from mulin.apps.rounds.actions.projection import refresh_stops
-from mulin.apps.rounds.actions.rounds import MAX_ROUND_DURATION
-from mulin.apps.rounds.models import ROUND_PERMISSION, HandOut, Round, Stop
+from mulin.apps.rounds.actions.rounds import MAX_ROUND_DURATION, validate_handler
+from mulin.apps.rounds.models import HandOut, Round, Stop
 from mulin.apps.rounds.queries.stops import STAYING
-from mulin.apps.rounds.rules.progress import require_running
 from mulin.apps.rounds.tasks import list_stop_task_hashes
-from mulin.core.access.grid_workers import list_grid_worker_candidates
 from mulin.core.access.models import Login, TakenTask
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
-from mulin.core.records.locking import lock_row_or_404
 from mulin.core.refusals import require
 
 WAYS = (Round.Way.CALL, Round.Way.VISIT)
@@ -56,23 +53,14 @@ def compute_next_hand_out_number(round_: Round) -> int:
     return (find_last_hand_out_number(round_) or planned_count) + 1
 
 
-def _lock_running_table(round_: Round, by: Viewer) -> Round:
-    require_permission_at(by, ROUND_PERMISSION, round_.place_path)
-    locked_round = lock_row_or_404(Round, pk=round_.pk)
-    require_running(locked_round)
-    return locked_round
-
-
-def _validate_terms(round_: Round, terms: HandOutTerms, today: date) -> None:
+def _validate_terms(round_: Round, terms: HandOutTerms, by: Viewer, today: date) -> None:
     require(can_hand_out(round_), _("本表不能安排上门或电话联系。"))
     require(terms.way in WAYS, _("请从列表中选择。"))
     require(today <= terms.due_on <= today + MAX_ROUND_DURATION, _("完成期限须在今天起一年以内。"))
 
     is_kept_until_then = round_.keep_until is None or terms.due_on <= round_.keep_until
     require(is_kept_until_then, _("该日期已超过本表的保存期限，请先延长本表的截止日期。"))
-    if terms.handler:
-        colleagues = list_grid_worker_candidates([round_.place_path], today)[round_.place_path]
-        require(terms.handler in colleagues, _("该同事目前不在本社区工作，请另选他人。"))
+    validate_handler(terms.handler, round_.place_path, by, today)
 
 
 def _remove_claims(stops: QuerySet[Stop], now: datetime) -> str:
@@ -100,10 +88,10 @@ def hand_out_rows(
 ) -> None:
     """Have some rows contacted again, complete or not."""
     with transaction.atomic():
-        locked_round = _lock_running_table(round_, by)
+        locked_round = lock_running_table(round_, by)
         if idempotency.claim_form_token(key, now=now) is not None:
             return
-        _validate_terms(locked_round, terms, to_local_date(now))
+        _validate_terms(locked_round, terms, by, to_local_date(now))
 
         stops = locked_round.stops.filter(pk__in=stop_ids, change__in=STAYING)
         stop_ids_by_previous = defaultdict[int | None, list[int]](list)
@@ -133,7 +121,7 @@ def hand_out_rows(
 def withdraw_hand_out(*, round_: Round, number: int, by: Viewer, now: datetime) -> None:
     """Take a table's latest hand-out back, so that its rows have their earlier way, handler and deadline."""
     with transaction.atomic():
-        locked_round = _lock_running_table(round_, by)
+        locked_round = lock_running_table(round_, by)
         require(number == find_last_hand_out_number(locked_round), _("该记录已被处理，请刷新页面。"))
 
         hand_outs = locked_round.hand_outs.filter(number=number)

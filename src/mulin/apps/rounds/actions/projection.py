@@ -13,6 +13,7 @@ from uuid import UUID
 
 from django.db.models import Exists, F, OuterRef, Q
 
+from mulin.apps.rounds.actions.locks import load_locked_stops
 from mulin.apps.rounds.models import Answer, Attempt, Channel, Stop
 from mulin.apps.rounds.queries.stops import (
     RELATED,
@@ -32,20 +33,9 @@ from mulin.core.records.locking import bulk_save_locked_rows
 _COMPUTED_FIELDS = ["outcome", "turn_outcome", "noted_at", "noted_by", "noted_place", "has_conflict", "receipt_count"]
 
 
-def share_rounds(stops: Collection[Stop]) -> None:
-    """Give the stops of a round one object for it, so that its questions are parsed once."""
-    rounds = {stop.round_id: stop.round for stop in stops}
-    for stop in stops:
-        stop.round = rounds[stop.round_id]
-
-
 def refresh_stops(stop_ids: Iterable[int], now: datetime, visits: Collection[UUID] = ()) -> None:
     """Compute these stops' columns, and the contacts of the `visits` that changed, in the caller's transaction."""
-    locked_ids = (
-        Stop.objects.filter(pk__in=list(stop_ids)).order_by("pk").select_for_update().values_list("pk", flat=True)
-    )
-    stops = list(Stop.objects.filter(pk__in=list(locked_ids)).select_related("round", "hand_out"))
-    share_rounds(stops)
+    stops = load_locked_stops(stop_ids, "hand_out")
 
     progress_by_stop = load_progress(stops)
     for stop in stops:

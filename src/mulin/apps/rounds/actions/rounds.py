@@ -17,9 +17,10 @@ from django.db import transaction
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.doubts import flag_doubtful_lines, flag_doubtful_wording
+from mulin.apps.rounds.actions.locks import lock_running_table, lock_stop_ids, lock_table
 from mulin.apps.rounds.actions.projection import refresh_stops
 from mulin.apps.rounds.models import ROUND_PERMISSION, Answer, Attempt, Round, Stop
-from mulin.apps.rounds.queries.stops import MOST_STOPS, STAYING
+from mulin.apps.rounds.queries.stops import LISTED, MOST_STOPS
 from mulin.apps.rounds.queries.targets import Target, TargetList
 from mulin.apps.rounds.rules.kinds import PERIODS, TEMPLATES
 from mulin.apps.rounds.rules.progress import require_running
@@ -37,7 +38,6 @@ from mulin.core.places.normalization import build_natural_sort_key
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import get_community_path
 from mulin.core.records import idempotency
-from mulin.core.records.locking import lock_row_or_404
 from mulin.core.refusals import require
 
 LONGEST_TITLE = 40
@@ -136,7 +136,8 @@ def require_room(row_count: int) -> None:
     require(row_count <= MOST_STOPS, message)
 
 
-def _validate_handler(handler: str, community_path: str, by: Viewer, today: date) -> None:
+def validate_handler(handler: str, community_path: str, by: Viewer, today: date) -> None:
+    """Refuse to give work to a colleague who is not of the community."""
     if handler in {"", by.ref}:
         return
 
@@ -230,7 +231,7 @@ def create_rounds(
 
         rounds = []
         for community_path, own_targets in by_community.items():
-            _validate_handler(terms.handler, community_path, by, today)
+            validate_handler(terms.handler, community_path, by, today)
             round_ = Round.objects.create(
                 kind=kind,
                 place_path=community_path,
@@ -251,16 +252,12 @@ def create_rounds(
     return rounds
 
 
-def _lock_round(round_: Round, by: Viewer) -> Round:
-    require_permission_at(by, ROUND_PERMISSION, round_.place_path)
-    return lock_row_or_404(Round, pk=round_.pk)
-
-
 def _replace_questions(round_: Round, questions: Sequence[RoundQuestion]) -> None:
     require_running(round_)
     require(round_.series is None, _("页面已过期，请刷新后重试。"))  # its columns change in all its tables at once
     _validate_columns(questions, round_.target)
 
+    lock_stop_ids(round_.stops.all())
     new_kinds = {question.key: question.kind for question in questions}
     answers = Answer.objects.filter(attempt__stop__round=round_)
     answered_keys = set(answers.filter(replaced=False).values_list("question", flat=True))
@@ -277,11 +274,11 @@ def update_round(*, round_: Round, terms: RoundTerms, by: Viewer, now: datetime)
     """Change a round's terms. A question that has answers stays; a new one reopens the stops that were done."""
     today = to_local_date(now)
     with transaction.atomic():
-        locked_round = _lock_round(round_, by)
+        locked_round = lock_table(round_, by)
         if terms.due_on != locked_round.due_on:
             _validate_deadline(terms.due_on, today, locked_round.form_url)
         if terms.handler != locked_round.handler:
-            _validate_handler(terms.handler, locked_round.place_path, by, today)
+            validate_handler(terms.handler, locked_round.place_path, by, today)
 
         columns = _clean_terms(terms, locked_round.target)
         if (terms.due_on, terms.keep_months) != (locked_round.due_on, locked_round.keep_months):
@@ -305,7 +302,7 @@ def update_round(*, round_: Round, terms: RoundTerms, by: Viewer, now: datetime)
 def turn_calls_into_visits(*, round_: Round, terms: RoundTerms, by: Viewer, now: datetime) -> None:
     """Turn a round of calls into one of visits, for those who were not reached."""
     with transaction.atomic():
-        require(_lock_round(round_, by).way == Round.Way.CALL, _("该任务已改为上门。"))
+        require(lock_table(round_, by).way == Round.Way.CALL, _("该任务已改为上门。"))
         Round.objects.filter(pk=round_.pk, kind=Round.Kind.CALL).update(kind=Round.Kind.VISIT)
         update_round(round_=round_, terms=replace(terms, way=Round.Way.VISIT), by=by, now=now)
 
@@ -313,8 +310,7 @@ def turn_calls_into_visits(*, round_: Round, terms: RoundTerms, by: Viewer, now:
 def add_stop(*, round_: Round, target: Target, by: Viewer) -> Stop:
     """Return a round's stop for a target, adding it if the round was made without it."""
     with transaction.atomic():
-        locked_round = _lock_round(round_, by)
-        require_running(locked_round)
+        locked_round = lock_running_table(round_, by)
         require(target.path.startswith(locked_round.place_path), _("该对象不属于本社区。"))
 
         matching_stops = locked_round.stops.filter(
@@ -326,7 +322,7 @@ def add_stop(*, round_: Round, target: Target, by: Viewer) -> Stop:
                 stop.refresh_from_db()
             return stop
 
-        require_room(locked_round.stops.filter(deleted_at=None, change__in=STAYING).count() + 1)
+        require_room(locked_round.stops.filter(LISTED).count() + 1)
         stop = build_stop(locked_round, target)
         require_not_departed(stop.person)
         stop.save()
@@ -337,7 +333,7 @@ def set_round_closed(*, round_: Round, closed: bool, by: Viewer, now: datetime) 
     """End a round, or go on with it, which also answers the yearly review."""
     today = to_local_date(now)
     with transaction.atomic():
-        locked_round = _lock_round(round_, by)
+        locked_round = lock_table(round_, by)
         if closed and locked_round.closed_at:
             return
 
@@ -351,7 +347,7 @@ def set_round_closed(*, round_: Round, closed: bool, by: Viewer, now: datetime) 
 def set_round_link(*, round_: Round, enabled: bool, by: Viewer) -> None:
     """Give a round the link through which residents answer, unless it has one, or end that link."""
     with transaction.atomic():
-        locked_round = _lock_round(round_, by)
+        locked_round = lock_table(round_, by)
         require(locked_round.takes_replies or not enabled, _("本表不支持居民自行填写。"))
         if not enabled:
             locked_round.link_code = ""
@@ -369,6 +365,6 @@ def has_results(round_: Round) -> bool:
 def delete_round(*, round_: Round, by: Viewer) -> None:
     """Delete a round that was created by mistake; one with results can only be closed."""
     with transaction.atomic():
-        locked_round = _lock_round(round_, by)
+        locked_round = lock_table(round_, by)
         require(not has_results(locked_round), _("本表已有登记结果，不能删除，可以结束本表。"))
         locked_round.delete()

@@ -4,34 +4,30 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from datetime import datetime
+from itertools import chain
 
 from django.db import transaction
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.answers import AnswerInput, mark_emergency
-from mulin.apps.rounds.actions.corrections import describe_kept_reports, lock_stop, set_answer
+from mulin.apps.rounds.actions.cells import TypedCell, set_answers
+from mulin.apps.rounds.actions.corrections import describe_kept_reports
 from mulin.apps.rounds.actions.doubts import flag_doubtful_lines
+from mulin.apps.rounds.actions.locks import lock_running_table, lock_stop, lock_table
 from mulin.apps.rounds.actions.rounds import add_stop, require_room
-from mulin.apps.rounds.models import ROUND_PERMISSION, Round, Stop
-from mulin.apps.rounds.queries.stops import MOST_STOPS, STAYING
+from mulin.apps.rounds.models import Round, Stop
+from mulin.apps.rounds.queries.stops import LISTED
 from mulin.apps.rounds.queries.targets import Target
 from mulin.apps.rounds.rules.answer_parsing import parse_free_text
 from mulin.apps.rounds.rules.progress import require_running
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
-from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
-from mulin.core.records.locking import lock_row_or_404
 from mulin.core.refusals import require
 
 
-def _require_room_for_row(round_: Round) -> None:
-    row_count = round_.stops.filter(deleted_at=None, change__in=STAYING).count()
-    require(row_count < MOST_STOPS, _("本表已有 %(n)s 行，不能再增加。请另建一张登记表。") % {"n": MOST_STOPS})
-
-
 def _create_stop(round_: Round, target: Target, by: Viewer) -> Stop:
-    _require_room_for_row(round_)
+    require_room(round_.stops.filter(LISTED).count() + 1)
     if target.person_id or target.place_id:
         same_rows = round_.stops.filter(person=target.person_id, place=target.place_id, household=target.household_id)
         # Its cells would be overwritten unseen.
@@ -57,10 +53,9 @@ def add_row(
     key: str = "",
 ) -> list[str]:
     """Add a row for a target, or without one a free row, with its cells; return the remarks to show."""
-    require_permission_at(by, ROUND_PERMISSION, round_.place_path)
-    require(target or answers, _("请至少填写一项。"))
     with transaction.atomic():
-        table = lock_row_or_404(Round, pk=round_.pk)
+        table = lock_table(round_, by)
+        require(target or answers, _("请至少填写一项。"))
         if idempotency.claim_form_token(key, now=now) is not None:
             return [_("这份表单已提交过，未重复新增。")]
 
@@ -73,11 +68,9 @@ def add_row(
 
 def add_free_rows(*, round_: Round, count: int, by: Viewer) -> list[Stop]:
     """Add empty free rows, which the caller fills in its transaction."""
-    require_permission_at(by, ROUND_PERMISSION, round_.place_path)
     with transaction.atomic():
-        table = lock_row_or_404(Round, pk=round_.pk)
-        require_running(table)
-        require_room(table.stops.filter(deleted_at=None).count() + count)
+        table = lock_running_table(round_, by)
+        require_room(table.stops.filter(LISTED).count() + count)
 
         community = Place.objects.get(path=table.place_path)
         return Stop.objects.bulk_create(Stop(round=table, place=community) for _row in range(count))
@@ -89,13 +82,9 @@ def update_row(*, stop: Stop, answers: Mapping[str, AnswerInput], by: Viewer, no
         locked_stop = lock_stop(stop, by)
         questions = [question for question in locked_stop.round.questions if question.key in answers]
         marked_answers = mark_emergency(questions, answers)
-
-        remarks = []
-        # The request that an option registers quotes the other cells of a free row, so those come first.
-        for question in sorted(questions, key=lambda question: bool(question.consequences)):
-            value = marked_answers[question.key]
-            remarks += set_answer(stop=locked_stop, question=question, value=value, by=by, now=now)
-    return list(dict.fromkeys(remarks))
+        cells = [TypedCell(locked_stop, question, marked_answers[question.key]) for question in questions]
+        remarks_by_cell = set_answers(cells=cells, by=by, now=now)
+    return list(dict.fromkeys(chain.from_iterable(remarks_by_cell)))
 
 
 def set_row_deleted(*, stop: Stop, deleted: bool, by: Viewer, now: datetime) -> list[str]:
@@ -104,6 +93,6 @@ def set_row_deleted(*, stop: Stop, deleted: bool, by: Viewer, now: datetime) -> 
         locked_stop = lock_stop(stop, by)
         require_running(locked_stop.round)
         if not deleted:
-            _require_room_for_row(locked_stop.round)
+            require_room(locked_stop.round.stops.filter(LISTED).count() + 1)
         Stop.objects.filter(pk=locked_stop.pk).update(deleted_at=now if deleted else None)
     return describe_kept_reports(locked_stop.cells.all()) if deleted else []

@@ -9,14 +9,12 @@ from django.db import transaction
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.following import follow_roll
+from mulin.apps.rounds.actions.locks import lock_running_table
 from mulin.apps.rounds.actions.rounds import require_room
-from mulin.apps.rounds.models import ROUND_PERMISSION, Round
-from mulin.apps.rounds.queries.stops import STAYING
+from mulin.apps.rounds.models import Round
+from mulin.apps.rounds.queries.stops import LISTED
 from mulin.apps.rounds.queries.targets import RowRule, describe_rule, find_targets
-from mulin.apps.rounds.rules.progress import require_running
 from mulin.core.gate import Viewer
-from mulin.core.places.permission import require_permission_at
-from mulin.core.records.locking import lock_row_or_404
 from mulin.core.refusals import Changed, require
 
 
@@ -27,10 +25,8 @@ def compute_rule_version(round_: Round) -> str:
 
 def set_round_rule(*, round_: Round, rule: RowRule | None, by: Viewer, now: datetime, based_on: str = "") -> None:
     """Give a round another rule and apply it; without one, its present rows stay and nobody joins."""
-    require_permission_at(by, ROUND_PERMISSION, round_.place_path)
     with transaction.atomic():
-        locked_round = lock_row_or_404(Round, pk=round_.pk)
-        require_running(locked_round)
+        locked_round = lock_running_table(round_, by)
         if based_on not in {"", compute_rule_version(locked_round)}:
             message = _("同事刚修改了名单条件或范围（现有条件：%(rule)s）。再次保存将以您填写的为准。")
             raise Changed(message % {"rule": describe_rule(locked_round, by, now) or _("（空）")})
@@ -44,7 +40,7 @@ def set_round_rule(*, round_: Round, rule: RowRule | None, by: Viewer, now: date
         require(all(area.startswith(locked_round.place_path) for area in areas), _("该对象不属于本社区。"))
 
         targets = find_targets(rule.target, rule.selection, areas, by, now, matches_any=rule.matches_any).targets
-        picked_stops = locked_round.stops.filter(matched_at=None, deleted_at=None, change__in=STAYING)
+        picked_stops = locked_round.stops.filter(LISTED, matched_at=None)
         picked_rows = list(picked_stops.values_list("person", "place", "household"))
         chosen_rows = {(target.person_id, target.place_id, target.household_id) for target in targets}
         require_room(len(picked_rows) + len(chosen_rows.difference(picked_rows)))

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from mulin.apps.rounds.actions.answers import AnswerInput
 from mulin.apps.rounds.actions.cell_undo import NEW_ROW, CellSnapshot, EditedCell, restore_cells, take_cell_snapshots
-from mulin.apps.rounds.actions.corrections import BlockRefusal, TypedCell, set_answers
+from mulin.apps.rounds.actions.cells import BlockRefusal, TypedCell, set_answers
 from mulin.apps.rounds.actions.row_editing import add_free_rows
 from mulin.apps.rounds.desk.table_query import TableQuery
 from mulin.apps.rounds.models import Answer, Stop

@@ -22,9 +22,9 @@ from mulin.apps.rounds.queries.roll_values import describe_answers, get_asked_fa
 from mulin.apps.rounds.queries.stops import (
     COUNTED,
     DEPARTED,
+    LISTED,
     MOST_STOPS,
     RELATED,
-    STAYING,
     load_progress,
     log_row_access,
 )
@@ -86,7 +86,7 @@ def describe_row_changes(round_: Round, viewer: Viewer, now: datetime) -> str:
         sentences.append(_("近 7 天名单变动：%(changes)s。") % {"changes": _("；").join(clauses)})
     elif changed_count:
         sentences.append(_("建表以来名单变动：%(n)s 行。") % {"n": changed_count})
-    if round_.selection is not None and round_.stops.filter(change__in=STAYING, deleted_at=None).count() >= MOST_STOPS:
+    if round_.selection is not None and round_.stops.filter(LISTED).count() >= MOST_STOPS:
         sentences.append(_("本表已满 %(n)s 行，新符合条件的对象不再加入。") % {"n": MOST_STOPS})
     return " ".join(sentences)
 

@@ -34,6 +34,7 @@ MOST_STOPS = MOST_ROWS
 SETTLED = (Stop.Outcome.REACHED, Stop.Outcome.SKIPPED)
 RELATED = ("round", "person__place", "place", "noted_place", "household", "hand_out")
 STAYING = ("", Stop.Change.JOINED, Stop.Change.MOVED)
+LISTED = Q(deleted_at=None, change__in=STAYING)  # the rows of which a table may have `MOST_STOPS`
 DEPARTED = (Stop.Change.LEFT, Stop.Change.DIED, Stop.Change.MERGED)
 
 _LIVES_HERE = Q(person__place_path__startswith=F("round__place_path"))
@@ -82,15 +83,15 @@ def select_open_stops(viewer: Viewer) -> QuerySet[Stop]:
     return select_stops(viewer).filter(RUNNING, Q(is_open=True))
 
 
-def build_resident_filter(person: Person, prefix: str = "") -> Q:
+def build_resident_filter(person: Person) -> Q:
     """Return a `Q` for the stops about a resident: the person's own, the household's and the door's."""
-    of_person = Q((f"{prefix}person", person))
+    of_person = Q(person=person)
     if person.left_on or person.place.kind != PlaceKind.DOOR:
         return of_person
 
-    of_household = Q((f"{prefix}household", None)) | Q((f"{prefix}household", person.household_id))
-    of_former_family = Q((f"{prefix}change__in", DEPARTED))  # the next family at a door may get the same household
-    return of_person | (Q((f"{prefix}place", person.place_id)) & of_household & ~of_former_family)
+    of_household = Q(household=None) | Q(household=person.household_id)
+    of_former_family = Q(change__in=DEPARTED)  # the next family at a door may get the same household
+    return of_person | (Q(place=person.place_id) & of_household & ~of_former_family)
 
 
 def find_kept_stop(stop: Stop) -> Stop:

@@ -13,7 +13,7 @@ from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.models import ROUND_PERMISSION, Round, Stop
-from mulin.apps.rounds.queries.stops import STAYING
+from mulin.apps.rounds.queries.stops import LISTED
 from mulin.apps.rounds.rules.questions import require_no_ethnic_group
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -221,7 +221,7 @@ def follow_places(paths: Sequence[str]) -> list[str]:
 def find_repeated_targets(earlier: Round, viewer: Viewer, now: datetime) -> TargetList:
     """Return an earlier round's hand-picked targets as far as they are still here, and its unmatched lines."""
     (community_path,) = follow_places([earlier.place_path])
-    stops = list(earlier.stops.filter(deleted_at=None, change__in=STAYING).order_by("pk"))
+    stops = list(earlier.stops.filter(LISTED).order_by("pk"))
 
     # A household is the same one wherever it lives now.
     def identify(row: Stop | Target) -> tuple[int | None, ...]:
