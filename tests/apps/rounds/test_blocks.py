@@ -8,11 +8,14 @@ from itertools import count
 import pytest
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
+from django.utils import timezone
 
-from mulin.apps.rounds.models import Answer, Stop
+from mulin.apps.rounds.models import Answer, Doubt, Stop
 from mulin.apps.rounds.queries.import_plan import RowChange
 from mulin.apps.rounds.queries.targets import list_person_targets
 from mulin.apps.rounds.rules.questions import RoundQuestion
+from mulin.core.gate import SYSTEM
+from mulin.core.people.changes.erasure import erase_person
 from mulin.core.people.models import Mark, Person
 from tests.apps.rounds.test_table_page import ALONE, REMARK, create_table
 from tests.browsing import Page
@@ -81,6 +84,19 @@ def test_a_refused_block_adds_no_row(log: Page) -> None:
     results = send(log, build_new_rows(51, state="损坏"))
     assert results[0] == {"error": "其中 51 格会生成诉求或紧急提醒，一次最多 50 格，请分批操作。"}
     assert not Stop.objects.exists()
+
+
+def test_an_undo_brings_back_no_erased_name_and_skips_no_review(log: Page) -> None:
+    keys = [result["key"] for result in send(log, [*build_new_rows(2, who="高立群"), ["+2", "remark", "陪同看病", ""]])]
+    lines = [[keys[0], "who", "贺敏", "高立群"], [keys[1], "who", "", "高立群"], [keys[2], "remark", "", "陪同看病"]]
+    results = send(log, lines)
+    erase_person(person=Person.objects.get(name="高立群"), by=SYSTEM, now=timezone.now())
+
+    outcomes = [undo(log, [line], [result])[0] for line, result in zip(lines, results, strict=True)]
+
+    assert outcomes[1] == {"error": "相关内容此后又被修改，无法恢复原值。"}
+    assert list_cells() == ["某人", "陪同看病"]
+    assert Doubt.objects.get().answer.value == "陪同看病"
 
 
 def test_a_new_free_row_is_dated_today(log: Page) -> None:

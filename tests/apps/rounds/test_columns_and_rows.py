@@ -184,6 +184,19 @@ def test_a_deleted_column_is_restored_with_its_cells_or_wiped(street: NewStreet,
     assert (Round.objects.get().deleted_columns, Answer.objects.count()) == ({}, 0)
 
 
+def test_a_call_for_help_arrives_after_its_column_was_deleted(street: NewStreet, worker: dict[str, Any]) -> None:
+    table = create_table(GAS, REMARK)
+    door = open_stop_door(street, "高立群")
+    delete_column(round_=table, key="gas", **worker)
+
+    assert "“燃气情况”列已删除" in answer_door(door, {"燃气情况": "要人来"}).text
+    assert (count_alarms(), read_cells()) == (1, {})
+
+    (key,) = Round.objects.get().deleted_columns
+    restore_column(round_=table, key=key, **worker)
+    assert read_cells() == {"gas": "要人来"}
+
+
 def test_a_later_column_does_not_inherit_deleted_cells(worker: dict[str, Any]) -> None:
     table = create_table(REMARK)
     record_visit(worker, build_answers(remark="先填的"))

@@ -111,6 +111,14 @@ class Round(models.Model):
         return {column.question.key: column for column in load_deleted_columns(self.stored_deleted_columns)}
 
     @property
+    def columns_by_sent_key(self) -> dict[str, RoundQuestion]:
+        """The columns by the key under which an answer may arrive; it can wait on a phone while one is deleted."""
+        columns = {question.key: question for question in self.questions}
+        for column in self.deleted_columns.values():
+            columns.setdefault(column.former_key, column.question)
+        return columns
+
+    @property
     def purpose_text(self) -> str:
         """The round's purpose, or the label of its kind if it has none.
 

@@ -143,9 +143,19 @@ def _record_attempt(
 
     facts = get_asked_facts(stop.round.questions)
     writer = AnswerWriter(attempt, entry.stop_uuid, facts, known_at=visit.time.known_at, by=by, now=now, strict=strict)
-    for question in stop.round.questions:
-        if question.key in entry.answers:
-            writer.store(question, entry.answers[question.key], visit.time.at)
+    for key, question in stop.round.columns_by_sent_key.items():
+        if key not in entry.answers:
+            continue
+
+        is_deleted = question.key != key
+        if is_deleted and question.fact:
+            writer.remarks.append(_("“%(question)s”列已删除，回答未写入档案。") % {"question": question.title})
+            continue
+        if is_deleted:
+            writer.remarks.append(
+                _("“%(question)s”列已删除，恢复该列后可看到本次回答。") % {"question": question.title}
+            )
+        writer.store(question, entry.answers[key], visit.time.at)
     return writer.remarks
 
 

@@ -18,6 +18,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.cells import require_editable_cell
 from mulin.apps.rounds.actions.corrections import delete_emptied_table_attempts, describe_kept_reports, find_roll_field
+from mulin.apps.rounds.actions.doubts import flag_doubtful_answers
 from mulin.apps.rounds.actions.locks import lock_table_rows
 from mulin.apps.rounds.actions.projection import refresh_stops
 from mulin.apps.rounds.actions.roll_updates import RollField, is_edit_superseded, read_given_text
@@ -27,6 +28,7 @@ from mulin.apps.rounds.rules.column_changes import compute_column_version
 from mulin.apps.rounds.rules.progress import StopProgress
 from mulin.apps.rounds.rules.questions import RoundQuestion
 from mulin.core.gate import Viewer
+from mulin.core.people.models import Person
 from mulin.core.records.locking import bulk_save_locked_rows
 from mulin.core.refusals import Changed, Refusal
 
@@ -67,13 +69,26 @@ def _list_removed_rows(cell: EditedCell, part: str) -> Rows:
     return [row for row in cell.before[part] if "fields" in row and row["pk"] not in _list_keys(cell.after[part])]
 
 
-def _save_rows(rows: Rows) -> None:
-    if not rows:
-        return
-
+def _deserialize_rows(rows: Rows) -> list[Any]:
     distinct_rows = list({row["pk"]: row for row in rows}.values())
-    records = [row.object for row in serializers.deserialize("python", distinct_rows)]
-    bulk_save_locked_rows(records, list(rows[0]["fields"]))
+    return [row.object for row in serializers.deserialize("python", distinct_rows)]
+
+
+def _bring_back_answers(rows: Rows) -> list[Answer]:
+    """Put answers in force again, and return those that had been deleted.
+
+    One that was only replaced keeps what an erasure or a merge has made of it since.
+    """
+    answers = _deserialize_rows(rows)
+    stored_ids = set(Answer.objects.filter(pk__in=_list_keys(rows)).values_list("pk", flat=True))
+    deleted_answers = [answer for answer in answers if answer.pk not in stored_ids]
+
+    named_ids = {answer.person_id for answer in deleted_answers if answer.person_id}
+    if Person.objects.filter(pk__in=named_ids).count() < len(named_ids):
+        raise Changed(_("相关内容此后又被修改，无法恢复原值。"))
+
+    bulk_save_locked_rows(answers, ["replaced"])
+    return deleted_answers
 
 
 def _list_states(answers: Rows) -> list[tuple[int, str]]:
@@ -122,14 +137,15 @@ def _restore_fact(roll: RollField, new_answers: Sequence[Answer], removed_rows: 
     remarks = [roll.undo(answer) for answer in new_answers if answer.state == Answer.State.APPLIED]
     Answer.objects.filter(pk__in=[answer.pk for answer in new_answers]).delete()
 
-    _save_rows(removed_rows)
+    _bring_back_answers(removed_rows)
     for answer in Answer.objects.filter(pk__in=_list_keys(removed_rows), state=Answer.State.APPLIED):
         _apply_again(roll, answer)
     return remarks
 
 
 def _restore_answers(cells: Sequence[tuple[EditedCell, StopProgress]], by: Viewer, now: datetime) -> list[list[str]]:
-    _save_rows([row for cell, _progress in cells for row in _list_removed_rows(cell, "attempts")])
+    attempt_rows = [row for cell, _progress in cells for row in _list_removed_rows(cell, "attempts")]
+    Attempt.objects.bulk_create(_deserialize_rows(attempt_rows), ignore_conflicts=True)
 
     remarks = []
     replaced_ids = []
@@ -148,12 +164,14 @@ def _restore_answers(cells: Sequence[tuple[EditedCell, StopProgress]], by: Viewe
 
     # They still know their reports, so that none is registered twice.
     Answer.objects.filter(pk__in=replaced_ids).update(replaced=True)
-    _save_rows(removed_rows)
+    if deleted_answers := _bring_back_answers(removed_rows):  # their doubts went with them
+        _cell, progress = cells[0]
+        flag_doubtful_answers(progress.stop.round, deleted_answers, by.ref, now)
     return remarks
 
 
 def restore_cells(*, cells: Sequence[EditedCell], by: Viewer, now: datetime) -> list[str | Refusal]:
-    """Take back edits of different cells; return for each its remarks, or why it stays. The roll's refusal is raised.
+    """Take back edits of different cells; return for each its remarks, or why it stays. Other refusals are raised.
 
     A row that the edits added goes too, unless something else was entered into it.
     """

@@ -164,7 +164,8 @@ class SentDoor:
         facts = get_asked_facts(question for stop in stops for question in stop.round.questions)
         self.sections = []
         for stop in stops:
-            sheet = AnswerSheet(questions=stop.round.questions, facts=facts)
+            questions = [replace(question, key=key) for key, question in stop.round.columns_by_sent_key.items()]
+            sheet = AnswerSheet(questions=questions, facts=facts)
             self.sections.append(DoorSection(stop, AnswersForm(data, files, sheet=sheet, prefix=stop.uuid.hex)))
 
     def is_valid(self) -> bool:
