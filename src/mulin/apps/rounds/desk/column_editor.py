@@ -8,11 +8,11 @@ from uuid import UUID
 from django.contrib import messages
 from django.http import HttpResponse
 from django.shortcuts import redirect, render
-from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.columns import add_column, delete_column, update_column
+from mulin.apps.rounds.desk.rounds import build_table_subject
 from mulin.apps.rounds.forms.answers import AnswersForm, AnswerSheet
 from mulin.apps.rounds.forms.column import TICKS, ColumnDeletionForm, ColumnForm
 from mulin.apps.rounds.models import ROUND_PERMISSION, Round
@@ -27,7 +27,7 @@ from mulin.apps.rounds.rules.questions import RoundQuestion
 from mulin.core import gate
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import INVALID_FORM_STATUS, refusal_as_form_error
-from mulin.core.workbench import Action, ActionSubject, Link, serve_action
+from mulin.core.workbench import Action, serve_action
 from mulin.core.workbench.action_pages import get_requested_action
 
 
@@ -35,12 +35,7 @@ def _serve_deletion(request: Request, round_: Round, column: RoundQuestion, row_
     def delete(form: ColumnDeletionForm) -> None:
         delete_column(round_=round_, key=column.key, by=request.viewer, now=timezone.now(), **form.cleaned_data)
 
-    subject = ActionSubject(
-        title=round_.title,
-        url=reverse("rounds:round", args=[round_.uuid]),
-        number=column.title,
-        parent=Link(_("登记表"), reverse("rounds:list")),
-    )
+    subject = build_table_subject(round_, column.title)
     action = Action(
         _("删除此列"),
         delete,

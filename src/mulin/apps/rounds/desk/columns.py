@@ -19,7 +19,7 @@ from uuid import UUID
 from django.db.models import QuerySet
 from django.urls import reverse
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy, ngettext
+from django.utils.translation import gettext_lazy, gettext_noop, ngettext
 
 from mulin.apps.rounds.desk.cell_store import TableCellStore
 from mulin.apps.rounds.desk.counts import choose_tone
@@ -42,13 +42,14 @@ from mulin.apps.rounds.rules.questions import DECLINED, UNSURE, RoundQuestion, t
 from mulin.apps.rounds.tasks import load_handler_names
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.dates import to_local_date
+from mulin.core.exports.disclosure import Disclosure
 from mulin.core.i18n.language import format_short_date
 from mulin.core.people.changes.fact_editing import is_editable_fact, list_fact_choices
 from mulin.core.people.desk.call_button import build_call_cell
 from mulin.core.people.models import Person
 from mulin.core.people.queries.absences import describe_absences
 from mulin.core.questions import ONE
-from mulin.core.workbench import Cell, CellEditor, Column, HeadMenu, Link
+from mulin.core.workbench import Cell, CellEditor, Column, Export, HeadMenu, Link
 from mulin.core.workbench.action_pages import Text
 
 Outcome = Attempt.Outcome
@@ -85,6 +86,9 @@ def iter_named_people(stops: QuerySet[Stop]) -> Iterator[UUID]:
 
     answers = Answer.objects.filter(shown_in__in=stops.order_by().values("pk"), person__isnull=False)
     yield from filter(None, answers.values_list("person__uuid", flat=True))
+
+
+ROW_EXPORT = Export(lambda stops: Disclosure(iter_named_people(stops), "dealings", gettext_noop("导出走访或电话名单")))
 
 
 def _to_exported_value(question: RoundQuestion, value: str) -> object:

@@ -22,14 +22,12 @@ from mulin.apps.rounds.desk.starting import build_created_url, build_initial_ter
 from mulin.apps.rounds.forms.first_columns import OfferedQuestion
 from mulin.apps.rounds.forms.rounds import RoundChoices, RoundForm
 from mulin.apps.rounds.models import ROUND_PERMISSION, Round, Stop
-from mulin.apps.rounds.queries.form_columns import list_table_columns
+from mulin.apps.rounds.queries.form_columns import is_no_answer, list_table_columns
 from mulin.apps.rounds.queries.stops import load_progress, select_stops
 from mulin.apps.rounds.queries.targets import Target, TargetList, require_permitted_selection
 from mulin.apps.rounds.rules.kinds import TEMPLATES
 from mulin.apps.rounds.rules.questions import (
-    DECLINED,
     NOTHING,
-    UNSURE,
     RoundQuestion,
     explain_refused_subject,
     require_no_ethnic_group,
@@ -185,9 +183,7 @@ def _list_rounds(form_key: str, place_path: str, viewer: Viewer) -> list[GapRoun
 
 def _convert_for_form(question: RoundQuestion, value: str) -> str | bool | None:
     """Return what an answer writes into the form's cell if the roll leaves that cell empty, or None for nothing."""
-    # "Unsure" is a real answer only if the form's column lists it among its own options.
-    is_no_answer = value == DECLINED or (value == UNSURE and value not in question.options)
-    if is_no_answer:
+    if is_no_answer(question, value):
         return _ASKED_WITHOUT_ANSWER
     if not question.fact:
         return value

@@ -11,7 +11,7 @@ from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.matching import can_match_row, match_rows
-from mulin.apps.rounds.desk.round_actions import is_round_of_places, resolve_target
+from mulin.apps.rounds.desk.typed_targets import is_round_of_places, resolve_target
 from mulin.apps.rounds.forms.imports import MatchForm
 from mulin.apps.rounds.forms.rounds import TargetForm
 from mulin.apps.rounds.models import Round, Stop

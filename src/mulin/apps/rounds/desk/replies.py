@@ -19,7 +19,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import pgettext
 
 from mulin.apps.rounds.actions.replies import assign_reply, confirm_reply, discard_reply, read_reply
-from mulin.apps.rounds.desk.round_actions import is_round_of_places, resolve_target
+from mulin.apps.rounds.desk.typed_targets import is_round_of_places, resolve_target
 from mulin.apps.rounds.forms.rounds import TargetForm
 from mulin.apps.rounds.models import ROUND_PERMISSION, Reply, Stop
 from mulin.apps.rounds.queries.roll_values import RollValues, get_asked_facts, load_roll_values

@@ -1,4 +1,4 @@
-"""The actions under a round's 更多操作, and the page of its link for the group."""
+"""The actions under a round's 更多操作."""
 
 from __future__ import annotations
 
@@ -6,62 +6,27 @@ from dataclasses import replace
 from datetime import datetime
 from functools import partial
 from typing import Any
-from uuid import UUID
 
-from django.contrib import messages
-from django.http import HttpResponse
-from django.shortcuts import redirect, render
 from django.urls import reverse
-from django.utils import translation
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions import rounds as actions
 from mulin.apps.rounds.actions.row_rules import compute_rule_version, set_round_rule
 from mulin.apps.rounds.actions.saved_templates import save_template
+from mulin.apps.rounds.desk.typed_targets import is_round_of_places, resolve_target
 from mulin.apps.rounds.forms.first_columns import OfferedQuestion
 from mulin.apps.rounds.forms.rounds import RoundChoices, RoundForm, TargetForm, TemplateForm
 from mulin.apps.rounds.forms.row_rules import BY_HAND, BY_RULE, SOURCES, RowChoices, RuleForm
-from mulin.apps.rounds.models import ROUND_PERMISSION, Round
-from mulin.apps.rounds.queries.targets import RowRule, Target, follow_places
+from mulin.apps.rounds.models import Round
+from mulin.apps.rounds.queries.targets import RowRule, follow_places
 from mulin.apps.rounds.retention import REVIEW_NOTICE
 from mulin.apps.rounds.rules.kinds import TEMPLATES
-from mulin.core import gate
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.access.grid_workers import list_grid_worker_candidates
-from mulin.core.access.qr import render_qr_svg
 from mulin.core.dates import add_months, to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_short_date
 from mulin.core.people.facts import list_facts
-from mulin.core.people.forms.person_field import resolve_person_field
-from mulin.core.places.models import Kind
-from mulin.core.places.queries import find_place_by_address, get_community_title
-from mulin.core.refusals import Refusal, require
-from mulin.core.web.pages import Request, declare_page_access
-from mulin.core.web.public_links import has_public_address, to_public_url
-from mulin.core.web.submit import refusal_as_message
-from mulin.core.workbench import Action, get_posted_action
-
-
-def is_round_of_places(round_: Round) -> bool:
-    """Return whether a round's targets are named by an address rather than by a resident."""
-    return round_.target not in {Round.Target.PEOPLE, Round.Target.HOUSEHOLDS}
-
-
-def resolve_target(round_: Round, form: TargetForm, viewer: Viewer) -> Target:
-    """Return the target that a worker typed; if that is uncertain, the form asks."""
-    if is_round_of_places(round_):
-        kind = Kind.BUILDING if round_.target == Round.Target.BUILDINGS else Kind.DOOR
-        place = find_place_by_address(round_.place_path, form.cleaned_data["target"])
-        if place is None or place.kind != kind:
-            raise Refusal(_("未找到该地点。请核对，或先登记门牌。"))
-        return Target(place.path, place_id=place.pk)
-
-    person = resolve_person_field(form, "target", viewer)
-    if round_.target == Round.Target.PEOPLE:
-        return Target(person.place_path, person_id=person.pk)
-    require(person.place.kind == Kind.DOOR, _("请先登记门牌。"))
-    return Target(person.place_path, place_id=person.place_id, household_id=person.household_id)
+from mulin.core.workbench import Action
 
 
 def _build_edit_form(round_: Round, viewer: Viewer, now: datetime, data: Any = None, files: Any = None) -> RoundForm:
@@ -204,31 +169,3 @@ def build_round_actions(round_: Round, viewer: Viewer, now: datetime, *, waiting
     round_actions = _build_editing_actions(round_, viewer, now, waiting)
     round_actions |= _build_ending_actions(round_, viewer, now, tried)
     return {name: replace(action, in_menu=False) for name, action in round_actions.items()}
-
-
-def _write_group_message(round_: Round, link: str) -> str:
-    with translation.override("zh-hans"):
-        community = get_community_title(round_.place_path)
-        deadline = f"在{format_short_date(round_.due_on)}前" if round_.due_on else ""
-        invitation = f"{community}请您{deadline}点击链接回答几个问题，填写后我们就不再上门打扰。"
-        return f"{invitation}\n用途：{round_.purpose_text}。\n{link}"
-
-
-@declare_page_access(verb=ROUND_PERMISSION, post=True)
-def show_group_link(request: Request, uuid: UUID) -> HttpResponse:
-    """Show the text and link through which residents answer, or on POST make or end that link."""
-    round_ = gate.get_visible_or_404(Round.objects.all(), request.viewer, "read", uuid=uuid)
-    if request.method == "POST":
-        with refusal_as_message(request, messages.WARNING):
-            actions.set_round_link(round_=round_, enabled=get_posted_action(request) != "end", by=request.viewer)
-        return redirect("rounds:link", uuid)
-
-    if not has_public_address() or not to_public_url(request.build_absolute_uri()):
-        messages.warning(request, _("系统未设置对外网址，居民无法打开链接。请上门或电话询问。"))
-        return redirect("rounds:round", uuid)
-
-    context: dict[str, object] = {"round": round_}
-    if round_.link_code:
-        link = to_public_url(request.build_absolute_uri(reverse("rounds:reply_by_link", args=[round_.link_code])))
-        context |= {"text": _write_group_message(round_, link), "qr": render_qr_svg(link, _("二维码"))}
-    return render(request, "rounds/link.html", context)

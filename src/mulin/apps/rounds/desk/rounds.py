@@ -34,6 +34,7 @@ from mulin.core.questions import ONE
 from mulin.core.web.charts import render_meter
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
+    ActionSubject,
     Cell,
     ChoiceFilter,
     Column,
@@ -214,3 +215,9 @@ def list_rounds(request: Request) -> HttpResponse:
         empty=_("暂无登记表"),
     )
     return serve_list(request, listing, "rounds/list.html", {"tiles": list_tiles(request)})
+
+
+def build_table_subject(round_: Round, part: str = "") -> ActionSubject:
+    """Return the head of an action's page for a table, or for one of its rows or columns."""
+    url = reverse("rounds:round", args=[round_.uuid])
+    return ActionSubject(title=round_.title, url=url, number=part, parent=Link(TITLE, reverse("rounds:list")))

@@ -11,9 +11,8 @@ from django.db.models import Count, Q, QuerySet
 from django.http import HttpResponse
 from django.urls import reverse
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_noop
 
-from mulin.apps.rounds.desk.columns import iter_named_people
+from mulin.apps.rounds.desk.columns import ROW_EXPORT
 from mulin.apps.rounds.desk.table_query import JOINED, SUMMED_TYPES, TableQuery
 from mulin.apps.rounds.models import Answer, Round, Stop
 from mulin.apps.rounds.policies import RESULTS
@@ -33,13 +32,11 @@ from mulin.apps.rounds.rules.progress import StopProgress
 from mulin.apps.rounds.rules.questions import DECLINED
 from mulin.core import gate
 from mulin.core.dates import to_local_date
-from mulin.core.exports.disclosure import Disclosure
 from mulin.core.gate import Viewer
-from mulin.core.workbench import ChoiceFilter, Column, Export, Link, Listing, serve_list
+from mulin.core.workbench import ChoiceFilter, Column, Link, Listing, serve_list
 
 RECENT = timedelta(days=7)
 _LEFT_WITH_RECEIPT = Q(change__in=DEPARTED, receipt_count__gt=0, counts_after_leaving=False)
-_EXPORTED = gettext_noop("导出走访或电话名单")
 
 
 class ChangedRow(NamedTuple):
@@ -166,7 +163,7 @@ def list_row_changes(table: TableQuery) -> HttpResponse:
         prepare=partial(_build_changed_rows, table),
         filters=[receipt_filter] if any(other.hands_out for other in table.rounds.values()) else [],
         columns=columns,
-        export=Export(lambda rows: Disclosure(iter_named_people(rows), "dealings", _EXPORTED)),
+        export=ROW_EXPORT,
         empty=_("名单暂无变动"),
     )
     return serve_list(table.request, listing)

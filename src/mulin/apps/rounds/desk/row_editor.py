@@ -11,13 +11,14 @@ from uuid import UUID
 from django.contrib import messages
 from django.core.paginator import Paginator
 from django.http import Http404, HttpResponse
-from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.answers import AnswerInput, AnswerRefusal
 from mulin.apps.rounds.actions.row_editing import add_row, set_row_deleted, update_row
 from mulin.apps.rounds.desk.matching import build_match_action
+from mulin.apps.rounds.desk.rounds import build_table_subject
+from mulin.apps.rounds.desk.typed_targets import build_resident_target, resolve_target
 from mulin.apps.rounds.forms.answers import is_read_only
 from mulin.apps.rounds.forms.row import RowCells, RowForm, format_cell_name
 from mulin.apps.rounds.models import ROUND_PERMISSION, Photo, Round, Stop
@@ -34,11 +35,9 @@ from mulin.core.parsing import parse_uuid
 from mulin.core.people.forms.person_field import resolve_person_or_guest
 from mulin.core.people.matching.typed_person import read_typed_person
 from mulin.core.people.models import Person
-from mulin.core.places.models import Kind
-from mulin.core.places.queries import find_place_by_address
 from mulin.core.refusals import FieldRefusal, require
 from mulin.core.web.pages import Request, declare_page_access
-from mulin.core.workbench import Action, ActionSubject, Link, serve_action
+from mulin.core.workbench import Action, serve_action
 from mulin.core.workbench.action_pages import get_requested_action
 
 DELETED_ROWS_PER_PAGE = 20
@@ -64,31 +63,17 @@ class _RowPage:
         self.round = round_
         self.facts = get_asked_facts(round_.questions)
         self.questions = [question for question in round_.questions if not is_read_only(question, self.facts)]
-        self.subject = ActionSubject(
-            title=round_.title,
-            url=reverse("rounds:round", args=[round_.uuid]),
-            parent=Link(_("登记表"), reverse("rounds:list")),
-        )
+        self.subject = build_table_subject(round_)
 
     def _show_remarks(self, remarks: Iterable[str]) -> None:
         for remark in remarks:
             messages.warning(self.request, remark)
 
-    def _resolve_place(self, form: RowForm) -> Target:
-        typed = form.cleaned_data["target"]
-        kind = Kind.BUILDING if self.round.target == Round.Target.BUILDINGS else Kind.DOOR
-        place = find_place_by_address(self.round.place_path, typed)
-        if place and place.kind == kind:
-            return Target(place.path, place_id=place.pk)
-
-        require(form.cleaned_data["unlisted"], _("未找到该地点。请核对，或先登记门牌。"))
-        return Target(self.round.place_path, typed_door=typed)
-
     def _resolve_target(self, form: RowForm) -> Target | None:
         if self.round.target == Round.Target.FREE:
             return None
         if "unlisted" in form.fields:
-            return self._resolve_place(form)
+            return resolve_target(self.round, form, self.viewer)
 
         path = self.round.place_path
         person = resolve_person_or_guest(form, "target", self.viewer, within=path)
@@ -96,11 +81,7 @@ class _RowPage:
             require(self.round.kind != Round.Kind.FORM, _("上级表格只能填入有档案的居民，请先新增居民。"))
             address = read_typed_person(form.cleaned_data["target"], path).mention.address
             return Target(path, typed_name=person.name, typed_door=address)
-        if self.round.target == Round.Target.PEOPLE:
-            return Target(person.place_path, person_id=person.pk)
-
-        require(person.place.kind == Kind.DOOR, _("请先登记门牌。"))
-        return Target(person.place_path, place_id=person.place_id, household_id=person.household_id)
+        return build_resident_target(self.round, person)
 
     def _read_answers(self, form: RowForm) -> dict[str, AnswerInput]:
         """Return the changed cells; the form asks who is meant by a doubtful name."""

@@ -15,14 +15,13 @@ from django.shortcuts import redirect
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_noop
 
 from mulin.apps.rounds.actions.attempts import record_stop_met, record_stop_outcomes
 from mulin.apps.rounds.actions.corrections import withdraw_attempt
 from mulin.apps.rounds.actions.hand_outs import can_hand_out
 from mulin.apps.rounds.desk.cards import list_cards
 from mulin.apps.rounds.desk.column_menus import build_unhide_action, serve_column_menu
-from mulin.apps.rounds.desk.columns import MET, RoundColumns, iter_named_people, name_outcomes
+from mulin.apps.rounds.desk.columns import MET, ROW_EXPORT, RoundColumns, name_outcomes
 from mulin.apps.rounds.desk.counts import CountStrip
 from mulin.apps.rounds.desk.deleted_columns import build_deleted_column_actions
 from mulin.apps.rounds.desk.doubts import build_review_action
@@ -43,7 +42,6 @@ from mulin.apps.rounds.queries.stops import load_progress
 from mulin.apps.rounds.queries.targets import describe_rule
 from mulin.core import gate, parsing
 from mulin.core.dates import to_local_date
-from mulin.core.exports.disclosure import Disclosure
 from mulin.core.i18n.language import format_short_date
 from mulin.core.people.journal.announcing import gather_edits
 from mulin.core.refusals import Refusal
@@ -53,7 +51,6 @@ from mulin.core.workbench import (
     Action,
     ActionSubject,
     BulkAction,
-    Export,
     Link,
     Listing,
     redirect_for_empty_selection,
@@ -67,7 +64,6 @@ from mulin.core.workbench.further_rows import LIST_KEYS, SHOW_ROWS
 from mulin.core.workbench.list_pages import MAX_ROWS_BESIDE_FORM
 from mulin.core.workbench.list_request import ListRequest
 
-EXPORTED = gettext_noop("导出走访或电话名单")
 HOMES = ["person__place", "place", "noted_place"]
 ROWS_PER_PAGE = 25
 TICK = "id"
@@ -157,7 +153,7 @@ class RoundPage:
             key="uuid",
             bulk={"note": BulkAction(_("登记结果"), self._build_bulk_action, icon="check")} if offers_results else {},
             actions=self._build_actions(),
-            export=Export(lambda stops: Disclosure(iter_named_people(stops), "dealings", EXPORTED)),
+            export=ROW_EXPORT,
             per_page=ROWS_PER_PAGE,
             toolbar="rounds/table_tools.html",
             add_rows=self.columns.store.add_rows if table.is_free and not table.is_joined else None,

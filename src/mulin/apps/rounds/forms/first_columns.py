@@ -9,8 +9,8 @@ from uuid import uuid4
 
 from django import forms
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 
+from mulin.apps.rounds.forms.column import TICKS
 from mulin.apps.rounds.rules.column_types import TYPE_LABELS, YES_NO, YES_NO_OPTIONS
 from mulin.apps.rounds.rules.option_lists import split_options
 from mulin.apps.rounds.rules.questions import MOST_COLUMNS, RoundQuestion, translate_wording
@@ -23,13 +23,7 @@ from mulin.core.workbench.action_pages import Text
 
 OPTION_SEPARATOR = " / "
 FROM_ROLL = "fact"  # in place of a type: the column is the fact of the roll that has its name
-# By the field of `RoundQuestion` that lists the ticked options: the tick's label and the tone of its tag.
-TICKS = {
-    "urgent": (gettext_lazy("紧急"), "urgent"),
-    "reported": (gettext_lazy("生成诉求"), "lake"),
-    "unfinished": (gettext_lazy("算未完成"), "gold"),
-    "receipts": (gettext_lazy("算已领取"), "brand"),
-}
+_TICK_TONES = {"urgent": "urgent", "reported": "lake", "unfinished": "gold", "receipts": "brand"}
 
 
 @dataclass(frozen=True)
@@ -119,7 +113,7 @@ class ColumnFields:
         # An option that is reworded must not lose its alarm unnoticed.
         errors = {"invalid_choice": _("选项“%(value)s”已修改，请核对各选项的勾选后再次提交。")}
         _kind, options = self._read_kind_and_options(question)
-        for part, (label, _tone) in TICKS.items():
+        for part, (label, _hint) in TICKS.items():
             ticks = forms.MultipleChoiceField(
                 label=label,
                 choices=[(option, option) for option in options],
@@ -199,8 +193,8 @@ class ColumnFields:
         options = []
         for option in question.options[:MOST_OPTIONS]:
             ticks = [
-                OptionTick(names[part], option, label, tone, is_ticked=option in getattr(question, part))
-                for part, (label, tone) in TICKS.items()
+                OptionTick(names[part], option, label, _TICK_TONES[part], is_ticked=option in getattr(question, part))
+                for part, (label, _hint) in TICKS.items()
             ]
             options.append((translate_wording(option), ticks))
 

@@ -25,8 +25,13 @@ _ROW_KEY_FIELDS: dict[str, tuple[str, ...]] = {
 }
 
 
+def is_no_answer(question: RoundQuestion, text: str) -> bool:
+    """Return whether an answer leaves a form's cell empty; 不清楚 does, unless it is one of the column's options."""
+    return text == DECLINED or (text == UNSURE and text not in question.options)
+
+
 def _convert_cell(question: RoundQuestion, text: str) -> TableValue | None:
-    if text == DECLINED or (text == UNSURE and text not in question.options):
+    if is_no_answer(question, text):
         return None
     if question.kind == YES_NO and text in YES_NO_OPTIONS:
         return text == YES_NO_OPTIONS[0]
