@@ -7,6 +7,7 @@ from datetime import date
 from typing import Any
 
 import pytest
+from django.db import connection
 from django.utils import timezone
 
 from mulin.apps.rounds.actions.answers import AnswerInput
@@ -195,6 +196,21 @@ def test_a_call_for_help_arrives_after_its_column_was_deleted(street: NewStreet,
     (key,) = Round.objects.get().deleted_columns
     restore_column(round_=table, key=key, **worker)
     assert read_cells() == {"gas": "要人来"}
+
+
+@pytest.mark.postgresql
+def test_a_column_that_is_wiped_while_a_visit_waits_for_its_row_gets_no_answer(worker: dict[str, Any]) -> None:
+    tables = [create_table(REMARK, COUNT)]
+
+    def wipe_before_lock(execute: Any, sql: str, *arguments: Any) -> Any:
+        if tables and sql.endswith("FOR UPDATE"):
+            delete_column(round_=tables.pop(), key="remark", with_cells=True, **worker)
+        return execute(sql, *arguments)
+
+    with connection.execute_wrapper(wipe_before_lock):
+        record_visit(worker, build_answers(remark="居住证明", count="2"))
+
+    assert read_cells() == {"count": "2"}
 
 
 def test_a_later_column_does_not_inherit_deleted_cells(worker: dict[str, Any]) -> None:

@@ -84,7 +84,7 @@ def _bring_back_answers(rows: Rows) -> list[Answer]:
     deleted_answers = [answer for answer in answers if answer.pk not in stored_ids]
 
     named_ids = {answer.person_id for answer in deleted_answers if answer.person_id}
-    if Person.objects.filter(pk__in=named_ids).count() < len(named_ids):
+    if Person.with_guests.filter(pk__in=named_ids).count() < len(named_ids):
         raise Changed(_("相关内容此后又被修改，无法恢复原值。"))
 
     bulk_save_locked_rows(answers, ["replaced"])
