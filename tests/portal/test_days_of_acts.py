@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from datetime import date, timedelta
+import re
+from datetime import date, datetime, timedelta
 from importlib import import_module
 from types import SimpleNamespace
 
@@ -11,15 +12,17 @@ from django.db import connection
 from django.urls import reverse
 from django.utils import timezone
 
-from mulin.apps.care.models import Assessment, Helper
+from mulin.apps.care.models import Ask, Assessment, Contact, Helper
 from mulin.apps.culture.models import Association, SignUp
 from mulin.apps.diary.models import DiaryEntry
 from mulin.apps.governance.models import Demand
 from mulin.apps.mediation.models import Case
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.actions import appoint_to_office, end_office_term
+from mulin.core.meetings import actions as meetings
 from mulin.core.people.models import DataRequest, Delegation
 from mulin.core.people.queries import has_consented
+from mulin.core.places.models import Facility
 from tests.apps.culture.activity_setup import Class
 from tests.new_street import NewStreet, list_verify_findings, street
 from tests.roll_pages import get_person, open_record
@@ -217,7 +220,75 @@ def test_a_sign_up_and_a_units_end_are_entered_with_their_days(street: NewStreet
     course = Class(street.community, day=-2)
     street.open(f"/desk/activities/{course.number}/sign-ups/?do=come").submit(who="贺敏", signed_on="2026-12-27")
     assert SignUp.objects.values_list("signed_at__date", flat=True).get() == date(2026, 12, 27)
+    assert "12月28日补记" in street.open(f"/desk/activities/{course.number}/sign-ups/").text
 
     street.add_members("贺敏")
     street.open(reverse("group-end", args=[street.branch.uuid]), "office").submit(on="2026-12-20")
     assert street.branch.memberships.get().ends_on == date(2026, 12, 20)
+    assert "12月20日撤销 · 12月28日补记" in street.open(reverse("group", args=[street.branch.uuid])).text
+
+
+def test_a_call_back_typed_late_counts_by_its_hour_and_shows_as_late(street: NewStreet) -> None:
+    place = street.community
+    contact = Contact.objects.create(place=place, place_path=place.path, name="周敏", starts_on=date(2026, 1, 1))
+    asked_at = datetime.fromisoformat("2026-12-20T10:00+08:00")
+    Ask.objects.create(contact=contact, person=get_person("高立群"), asked_at=asked_at)
+    form = street.open("/desk/care/asks/").follow("补记回电")
+    assert "回电时间须在" in form.send(at="2026-12-20 09:59").text
+
+    assert "暂无待回电" in form.submit(at="2026-12-21 09:00").text
+    assert "已被处理" in form.send(at="2026-12-20 11:00").text
+    assert Ask.objects.get().answered_at == asked_at + timedelta(hours=23)
+
+    record = open_record(street, "高立群").follow("已回电").submit(answered_at="2026-12-21 11:00")
+    assert re.search(r"2026年12月28日 \d\d:\d\d补记", record.text)
+    assert "更正为 2026年12月21日 11:00" in record.text
+
+
+def test_a_return_home_and_a_dismissed_report_show_as_late(street: NewStreet) -> None:
+    form = open_record(street, "高立群").follow("登记外出或住院")
+    form.submit(reason="away", starts_on="2026-12-01")
+    assert "已回家 12月20日 12月28日补记" in form.open("?do=home").submit(on="2026-12-20").text
+
+    report = street.open("/must-report/", "worker").submit(
+        kind="child", place=street.community.path, text="没人照看", on="2026-12-10"
+    )
+    form = street.open(report.url).follow("核实后撤销")
+    assert "日期须在 12月10日" in form.send(text="记重了", on="2026-12-09").text
+    report = form.submit(text="记重了", on="2026-12-11")
+    assert "核实后撤销 · 12月28日补记" in report.text
+    assert "原为 2026年12月11日" in report.follow("更正日期").submit(checked_on="2026-12-12").text
+
+
+def test_a_notice_and_an_invitations_answer_show_as_late(street: NewStreet) -> None:
+    earlier = {"by": SYSTEM, "now": timezone.now() - timedelta(days=10)}
+    number = meetings.create_meeting(title="停车", place=street.community, kind="talk", **earlier).thread.number
+    meetings.add_agenda_item(number=number, title="划车位", **earlier)
+    meetings.call_meeting(number=number, starts_at=timezone.now() + timedelta(days=1), room="活动室", **earlier)
+    invitation = meetings.invite_to_meeting(number=number, unit=street.branch, **earlier)
+
+    street.open(f"/desk/meetings/{number}/posted/").submit(where="公开栏", posted_at="2026-12-19 09:00")
+    page = street.open(reverse("meetings:answer", args=[number, invitation.uuid])).submit(
+        answer="comes", on="2026-12-21"
+    )
+
+    assert "12月19日 · 12月28日补记" in page.text
+    assert "12月21日 · 12月28日补记" in page.text
+    page.follow("更正日期").submit(invitation_answered_0="2026-12-22")
+    assert list_verify_findings() == []
+
+
+def test_a_facility_is_checked_and_closed_on_earlier_days(street: NewStreet) -> None:
+    path = street.community.path
+    facility = Facility.objects.create(need="market", name="菜场", place_path=path, starts_on=date(2026, 1, 1))
+    for days_ago in (10, 1):
+        facility.reports.create(place_path=path, what="hours", at=timezone.now() - timedelta(days=days_ago))
+
+    page = street.open(reverse("nearby:keep", args=[facility.uuid]), "office")
+    page = page.follow("核实报错").submit(right="1", on="2026-12-20").follow("停用设施").submit(on="2026-12-21")
+
+    assert "情况属实 · 12月20日 · 12月28日补记" in page.text
+    assert "12月21日 · 12月28日补记" in page.text
+    assert Facility.objects.get(pk=facility.pk).checked_on == date(2026, 12, 20)
+    assert facility.reports.filter(looked_at=None).count() == 1
+    assert list_verify_findings() == []

@@ -156,7 +156,8 @@ def test_full_helper_takes_an_extra_household_only_while_standing_in(world: Worl
     assert begun_count == 1
     assert not list(checks.run_integrity_checks())
 
-    absence.cancel_helper_absence(helper=pair.helper, by=world.worker, now=later(days=5))
+    absence.cancel_helper_absence(helper=pair.helper, by=world.worker, now=later(days=25), on=date(2026, 3, 20))
+    assert Pair.objects.filter(pk=stand_in_pair.pk, ended_at__date=date(2026, 3, 20)).exists()
     full_helper.refresh_from_db()
     assert full_helper.capacity == 1
     assert full_helper.pairs.filter(state="active").count() == 1

@@ -10,7 +10,7 @@ the arguments that its actions share. The `town` fixture is a `Poll` whose list 
 
 from __future__ import annotations
 
-from datetime import timedelta
+from datetime import date, timedelta
 
 import pytest
 
@@ -18,6 +18,7 @@ from mulin.apps.election.actions import ballot_boxes, candidates, counting, resu
 from mulin.apps.election.models import Custody, Pledge
 from mulin.apps.election.queries import count, public, voter_register
 from mulin.apps.voice.models import Matter
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.actions import appoint_to_office
 from mulin.core.groups.models import Group
@@ -389,3 +390,14 @@ def test_the_calendar_holds_an_election_from_its_first_moment_and_not_at_its_las
     assert count_elections(poll.now, poll.now + second) == 1
     assert count_elections(poll.now - second, poll.now) == 0
     assert count_elections(poll.now + second, poll.now + 2 * second) == 0
+
+
+def test_totals_typed_late_count_from_the_day_they_were_read_out(small_poll):
+    small_poll.print_ballots().open(issued=3).count([ALL_WIN] * 3)
+    typed_late = small_poll.how | {"now": small_poll.now + timedelta(days=3)}
+    with expect_refusal("日期须在 12月20日"):
+        results.announce_vote_result(on=date(2026, 12, 19), **typed_late)
+
+    results.announce_vote_result(on=date(2026, 12, 20), **typed_late)
+
+    assert to_local_date(small_poll.state.votes[0].ended_at) == date(2026, 12, 20)

@@ -75,7 +75,8 @@ def test_a_sign_that_has_become_wrong_is_listed_until_a_new_one_hangs(street: Wo
     assert "桂花菜场已无法步行到达或已停用" in reasons
     assert "牌面为" in reasons
 
-    renewed_sign = street_signs.record_sign_installed(sign=sign, by=street.worker, now=LATER)
+    renewed_sign = street_signs.record_sign_installed(sign=sign, by=street.worker, now=LATER, on=NOON.date())
+    assert renewed_sign.installed_on == NOON.date()
     assert renewed_sign.state == SignState.STANDING
     assert not list_outdated_signs(all_signs, LATER)
 

@@ -321,6 +321,11 @@ def test_a_submitted_figure_changes_only_with_a_visible_correction(desk: Desk) -
     assert f"月底逾期 1 0 不再计入 {number}" in resubmitted.text
     assert "4月1日上报后，以下数字" in resubmitted.follow("撤销上报标记").submit().text
 
+    desk.go_to(date(2026, 4, 9))
+    form = desk.open(MARCH, "office-1").follow("标为已重新上报")
+    assert "日期须在 4月1日" in form.send(on="2026-03-31").text
+    assert "4月3日已上报，此后数字没有变化。 2026年4月9日补记" in form.submit(on="2026-04-03").text
+
 
 @pytest.mark.both_databases
 def test_days_that_were_left_at_today_can_be_corrected(desk: Desk) -> None:

@@ -12,6 +12,7 @@ from datetime import date, timedelta
 
 import pytest
 from django.urls import reverse
+from time_machine import TimeMachineFixture
 
 from mulin.apps.timebank.actions import (
     accounts,
@@ -277,3 +278,21 @@ def test_a_redemption_is_entered_with_its_day_and_shows_as_late(world: World, ca
     )
 
     assert to_local_date(Help.objects.get(state="asked").asked_at) == date(2026, 3, 12)
+
+
+def test_an_objection_and_its_answer_keep_their_days(
+    world: World, booked_help: Help, time_machine: TimeMachineFixture
+) -> None:
+    record_signed_help(world, booked_help)
+    time_machine.move_to("2026-03-20T10:00+08:00")
+    page = Page(signed_in("office-1", "worker", world.gh), f"/desk/hours/{booked_help.uuid}/")
+
+    form = page.follow("登记异议").submit(objection="no", on="2026-03-10").follow("处理异议")
+    assert "日期须在 3月10日" in form.send(counts="no", answer="问过了", on="2026-03-09").text
+    page = form.submit(counts="no", answer="问过了", on="2026-03-12")
+
+    assert page.text.count("3月20日补记") == 2
+    assert "与其他记录冲突" in page.follow("更正日期").send(objected_on="2026-03-13").text
+    page.follow("更正日期").submit(objected_on="2026-03-11")
+    booked_help.refresh_from_db()
+    assert (booked_help.objected_on, booked_help.answered_on) == (date(2026, 3, 11), date(2026, 3, 12))

@@ -1,4 +1,4 @@
-"""Correcting the typed days of care: a visit's times, an assessment, the end of a pair, a follow-up's result."""
+"""Correcting the typed days of care: a visit's times, an assessment, a pair's end, a follow-up, a call back."""
 
 from __future__ import annotations
 
@@ -11,10 +11,11 @@ from typing import Any
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.care.actions.assessments import CARE_PERMISSION
+from mulin.apps.care.actions.contacts import require_answer_time
 from mulin.apps.care.actions.follow_ups import is_involved_in_follow_up
 from mulin.apps.care.actions.visit_contacts import update_visit_contacts
 from mulin.apps.care.actions.visits import CHECK_OUT_LIMIT, require_no_overlapping_visit, update_next_visit_due
-from mulin.apps.care.models import Assessment, FollowUp, Pair, Visit
+from mulin.apps.care.models import Ask, Assessment, FollowUp, Pair, Visit
 from mulin.apps.care.rules.participants import get_actor_uuid, is_actor_among_people
 from mulin.core import gate
 from mulin.core.dates import start_of_day, to_local_date
@@ -157,8 +158,25 @@ def _save_follow_up_day(follow_up: FollowUp, _was: Mapping[str, Any], writer: Re
     follow_up.save(update_fields=["done_on"])
 
 
+def _list_call_back_time(ask: Ask) -> list[CorrectableDate]:
+    if ask.answered_at is None:
+        return []
+    return [
+        CorrectableDate(
+            "answered_at", _("回电时间"), ask.answered_at, typed_at=ask.answer_recorded_at or ask.answered_at
+        )
+    ]
+
+
+def _save_call_back_time(ask: Ask, was: Mapping[str, Any], writer: RegisterWriter) -> None:
+    require_answer_time(ask, ask.answered_at or writer.now, writer.now)
+    ask.answer_recorded_at = ask.answer_recorded_at or was["answered_at"]
+    ask.save(update_fields=["answered_at", "answer_recorded_at"])
+
+
 _source = partial(CorrectableDateSource, may_correct=lambda row, by: gate.has_permission(by, CARE_PERMISSION, row))
 register(Assessment, _source(list_days=_list_assessment_days, follow=_save_assessment_days))
+register(Ask, _source(list_days=_list_call_back_time, follow=_save_call_back_time, shown_on=attrgetter("person")))
 register(Pair, _source(list_days=_list_pair_end, follow=_save_pair_end))
 register(FollowUp, _source(list_days=_list_follow_up_day, follow=_save_follow_up_day))
 register(

@@ -13,7 +13,7 @@ from mulin.core.i18n.language import format_short_date
 from mulin.core.meetings import entry_text as meetings_entry_text
 from mulin.core.parsing import amounts
 from mulin.core.records import entry_text
-from mulin.core.records.day_corrections import describe_late_entry
+from mulin.core.records.day_corrections import append_late_entry
 from mulin.core.records.writing import EntryData
 
 Fact = dict[str, Any]
@@ -108,7 +108,7 @@ def describe_deliberation_entry(line: EntryData) -> tuple[str, str]:
         return meetings_entry_text.describe_meeting_entry(line)
 
     headline, text = describe(line.payload)
-    return headline, " · ".join(filter(None, (text, describe_late_entry(line))))
+    return headline, append_late_entry(text, line)
 
 
 def register_entry_text() -> None:

@@ -93,6 +93,7 @@ def _list_correctable_days(election: Election) -> Iterator[CorrectableDate]:
         "candidate_nominated": ("on", _("提名日期")),
         "candidate_checked": ("on", _("审查日期")),
         "voters_changed": ("on", _("变更日期")),
+        "result_announced": ("on", _("当场公布日期")),
         "recount_ordered": ("on", _("决定日期")),
         "election_annulled": ("on", _("决定日期")),
         "list_ruled": ("on", _("处理日期")),

@@ -25,6 +25,7 @@ def _verify_facilities() -> Iterator[int | Finding]:
     entries = Entry.objects.filter(thread__kind=KIND, verb__in=FACILITY_EVENTS).order_by("seq")
     for payload_json in entries.annotate(shown=SHOWN_PAYLOAD).values_list("shown", flat=True):
         payload = json.loads(payload_json)
+        payload.pop("on", None)  # the day of the act is no detail of the facility
         payloads_by_uuid[payload["place"]] = payload  # a later entry replaces an earlier one
         yield 1  # one more row for the progress bar
 

@@ -13,6 +13,7 @@ from mulin.apps.nearby.rules.siting import ROOMS, SITING
 from mulin.core.places.models import EditKind
 from mulin.core.places.queries import FACILITY_NAMES
 from mulin.core.records import entry_text
+from mulin.core.records.day_corrections import append_late_entry
 from mulin.core.records.writing import EntryData
 
 Fact = dict[str, Any]
@@ -81,7 +82,8 @@ def describe_map_or_facility_entry(line: EntryData) -> tuple[str, str]:
     payload = line.payload
     if "name" in payload:
         payload = {**payload, "name": FACILITY_NAMES.translate_name(payload["name"])}
-    return ENTRY_TEXTS[line.verb](payload)
+    sentence, detail = ENTRY_TEXTS[line.verb](payload)
+    return sentence, append_late_entry(detail, line)
 
 
 def register_entry_text() -> None:

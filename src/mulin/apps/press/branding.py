@@ -20,6 +20,7 @@ from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.places.queries import get_community_path
 from mulin.core.records import checks, entry_text
 from mulin.core.records.checks import Finding
+from mulin.core.records.day_corrections import append_late_entry
 from mulin.core.records.models import Entry
 from mulin.core.records.writing import EntryData
 from mulin.engines import typeset
@@ -58,7 +59,8 @@ ENTRY_TEXTS: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
 
 def describe_branding_entry(line: EntryData) -> tuple[str, str]:
     """Return the sentence and detail text for a register entry about a logo, home photo or sign."""
-    return ENTRY_TEXTS[line.verb](line.payload)
+    sentence, detail = ENTRY_TEXTS[line.verb](line.payload)
+    return sentence, append_late_entry(detail, line)
 
 
 def _verify_logos() -> Iterator[int | Finding]:

@@ -13,6 +13,7 @@ from uuid import UUID
 from django.db import transaction
 from django.http import Http404
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
 
 from mulin import canon
 from mulin.apps.privacy import queries
@@ -23,6 +24,7 @@ from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records import idempotency
+from mulin.core.records.day_corrections import record_date_correction
 from mulin.core.refusals import require
 
 
@@ -112,3 +114,5 @@ def record_audit_filing(*, uuid: UUID, authority: str, on: date, by: Viewer, now
         sheet.filed_with = authority
         sheet.filed_on = on
         sheet.save()
+        # The deadline must not be met by backdating unseen.
+        record_date_correction(sheet, gettext_noop("报送日期"), to_local_date(now), on, ref=by.ref, now=now)

@@ -18,7 +18,7 @@ from mulin.apps.reporting.policies import CARE_WORK_PERMISSION
 from mulin.apps.reporting.rules import AUTHORITIES
 from mulin.core import gate
 from mulin.core.access.past_places import find_home_community, locate_place_on
-from mulin.core.dates import to_local_date
+from mulin.core.dates import to_act_moment, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.matching.cells import resolve_cells
 from mulin.core.people.matching.mention import Mention
@@ -27,6 +27,7 @@ from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.places.queries import find_successor_on, get_current_community_path
 from mulin.core.records import idempotency
+from mulin.core.records.act_days import require_day_since
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.sealed_texts import store_sealed_text
 from mulin.core.refusals import require
@@ -115,9 +116,12 @@ def record_report_to_authority(
         _close_report(report, text, by, now)
 
 
-def dismiss_mandatory_report(*, uuid: UUID, text: str, by: Viewer, now: datetime) -> None:
+def dismiss_mandatory_report(*, uuid: UUID, text: str, by: Viewer, now: datetime, on: date | None = None) -> None:
     """Close a mandatory report as a mistake or duplicate; the person who recorded it may not do this."""
     with transaction.atomic():
         report = _lock_open_report(uuid, CARE_WORK_PERMISSION, by)
         require(report.noted_by != by.ref, _("该记录由您登记，须由其他同事核实后撤销。"))
+        require_day_since(on, to_act_moment(report.seen_on, report.noted_at), now)
+
+        report.checked_on = on or to_local_date(now)
         _close_report(report, text, by, now)

@@ -48,3 +48,4 @@ class DismissReportForm(forms.Form):
     """The form for the reason why a recorded incident needs no report."""
 
     text = forms.CharField(label=_("核实情况"), max_length=300, help_text=_("情况存疑的，也须报告。"))
+    on = ActDayField(label=_("核实日期"))

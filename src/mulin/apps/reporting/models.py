@@ -45,5 +45,6 @@ class Report(models.Model):
     authority = models.CharField(max_length=10, choices=CurrentChoices(Authority), blank=True)
     reported_at = models.DateTimeField(null=True)
     outcome = models.OneToOneField("records.Sealed", on_delete=models.PROTECT, null=True, related_name="+")
+    checked_on = models.DateField(null=True, blank=True)  # when it was found that there is nothing to report
     closed_by = models.CharField(max_length=60, blank=True)
     closed_at = models.DateTimeField(null=True)

@@ -8,6 +8,7 @@ from typing import Any
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
+from mulin.core.records.day_corrections import append_late_entry
 from mulin.core.records.writing import EntryData
 
 
@@ -26,4 +27,5 @@ ENTRY_DESCRIBERS: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
 
 def describe_brief_entry(line: EntryData) -> tuple[str, str]:
     """Return the headline and detail text of a brief's register entry."""
-    return ENTRY_DESCRIBERS[line.verb](line.payload)
+    headline, detail = ENTRY_DESCRIBERS[line.verb](line.payload)
+    return headline, append_late_entry(detail, line)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import hashlib
 import json
 import uuid
+from datetime import datetime
 from typing import Any
 
 from django.db import models
@@ -13,6 +14,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.reports.rules.brief import serialize_brief_content
 from mulin.apps.voice.models.matters import Matter
 from mulin.apps.voice.models.voices import Voice
+from mulin.core.dates import to_act_moment
 from mulin.core.db.choices import CurrentChoices
 from mulin.core.places.queries import NAMES
 
@@ -99,7 +101,13 @@ class MonthSubmission(models.Model):
     place_path = models.CharField(max_length=120)
     numbers = models.JSONField()  # by figure, the register numbers of the rows that it counted
     by = models.CharField(max_length=60)
-    at = models.DateTimeField()
+    at = models.DateTimeField()  # when it was marked, and the numbers were taken
+    submitted_on = models.DateField(null=True, blank=True)  # earlier versions did not ask for it
+
+    @property
+    def submitted_at(self) -> datetime:
+        """Return when the report was handed in, as far as that is known."""
+        return to_act_moment(self.submitted_on, self.at)
 
 
 class Topic(models.Model):

@@ -8,6 +8,7 @@ from mulin.apps.sharing.actions.stations import KIND
 from mulin.core.groups.queries import NAMES
 from mulin.core.places.queries import FACILITY_NAMES
 from mulin.core.records import entry_text
+from mulin.core.records.day_corrections import describe_late_entry
 from mulin.core.records.writing import EntryData
 
 TRANSLATED_NAMES = {"name": FACILITY_NAMES, "source": FACILITY_NAMES, "target": FACILITY_NAMES, "group": NAMES}
@@ -23,14 +24,14 @@ ENTRY_TEXTS = {
 
 
 def describe_station_entry(line: EntryData) -> tuple[str, str]:
-    """Return the sentence for one register entry of a lending station, and an empty detail."""
+    """Return the sentence for one register entry of a lending station, and its days if it was typed late."""
     names = {
         key: known_names.translate_name(line.payload[key])
         for key, known_names in TRANSLATED_NAMES.items()
         if key in line.payload
     }
     sentence = str(ENTRY_TEXTS[line.verb]) % {**line.payload, **names}
-    return sentence, ""
+    return sentence, describe_late_entry(line)
 
 
 def register_entry_text() -> None:

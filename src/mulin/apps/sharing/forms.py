@@ -112,6 +112,13 @@ class ScanForm(forms.Form):
         return cleaned_data | {"scans": scans}
 
 
+class CounterScanForm(ScanForm):
+    """The form of the lending counter, where loans that were noted on paper take their day."""
+
+    # The page may stay open overnight, so it must not name today's date.
+    on = ActDayField(label=_("借还日期"), initial=None)
+
+
 class BulkScanForm(ScanForm):
     """The form for many scans at once, one per line, so that the scanner's Enter does not submit it."""
 
@@ -267,6 +274,7 @@ class RenewalForm(forms.Form):
     """The form for renewing a loan, optionally overriding the rules."""
 
     anyway = forms.BooleanField(label=_("超出规则，仍然续借"), required=False)
+    on = ActDayField(label=_("续借日期"))
 
 
 class DeclineReasonForm(forms.Form):

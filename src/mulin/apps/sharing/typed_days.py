@@ -1,4 +1,4 @@
-"""Correction of a loan's dates, for loans that were noted on paper and scanned later."""
+"""Correction of a loan's dates, and of when a book box that is on its way was sent."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.sharing.actions import reminders
-from mulin.apps.sharing.models import LENT_STATES, Loan
+from mulin.apps.sharing.models import LENT_STATES, Box, Loan
 from mulin.apps.sharing.queries.due_dates import compute_due_date
 from mulin.apps.sharing.queries.stations import get_lending_terms, is_station_keeper
 from mulin.core.dates import to_local_date
@@ -74,5 +74,13 @@ register(
         follow=_apply_date_correction,
         note=_("如图书未续借过，到期日将按更正后的借出时间重新计算。"),
         parent=attrgetter("item"),
+    ),
+)
+register(
+    Box,
+    CorrectableDateSource(
+        may_correct=lambda box, by: is_station_keeper(by, box.station, timezone.now()),
+        list_days=lambda box: list_column_dates(box, sent_at=_("发出时间")),
+        follow=lambda box, _was, _writer: box.save(update_fields=["sent_at"]),
     ),
 )

@@ -167,10 +167,15 @@ def dissolve_group(*, group: Group, by: Viewer, now: datetime, on: date | None =
             locked_group.memberships.filter(start_unknown=True, starts_on__gt=day).update(starts_on=day)
 
         locked_group.ended_on = day
-        locked_group.save(update_fields=["ended_on"])
+        locked_group.end_recorded_at = now
+        locked_group.save(update_fields=["ended_on", "end_recorded_at"])
         # Check constraints allow a membership to end on its first day, but a term of office only on a later one.
-        Membership.objects.filter(group=locked_group, ends_on=None, starts_on__lte=day).update(ends_on=day)
-        Office.objects.filter(group=locked_group, ends_on=None, starts_on__lt=day).update(ends_on=day)
+        Membership.objects.filter(group=locked_group, ends_on=None, starts_on__lte=day).update(
+            ends_on=day, end_recorded_at=now
+        )
+        Office.objects.filter(group=locked_group, ends_on=None, starts_on__lt=day).update(
+            ends_on=day, end_recorded_at=now
+        )
 
         # `fill_vacancy` closes a task to find a successor, which a dissolved group no longer needs.
         # The empty title stands for a vacant seat among delegates, who are members without an office.

@@ -60,6 +60,7 @@ class Group(models.Model):
     phone = models.CharField(max_length=40, blank=True)
     hours = models.CharField(max_length=80, blank=True)  # opening hours, as free text
     ended_on = models.DateField(null=True, blank=True)
+    end_recorded_at = models.DateTimeField(null=True, blank=True)  # when the dissolution was typed, if known
 
     def __str__(self) -> str:
         return self.title

@@ -30,4 +30,4 @@ def delete_unused_groups(*, groups: Sequence[Group], by: Viewer, now: datetime) 
 def reopen_group(*, group: Group, by: Viewer, now: datetime) -> None:
     """Undo a group's dissolution; memberships and offices that ended with it stay ended."""
     require_permission_at(by, "places.edit", group.place_path)
-    Group.objects.filter(pk=group.pk).update(ended_on=None)
+    Group.objects.filter(pk=group.pk).update(ended_on=None, end_recorded_at=None)

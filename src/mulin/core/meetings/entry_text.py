@@ -8,7 +8,7 @@ from typing import Any
 from django.utils.translation import gettext as _
 
 from mulin.core.meetings.rules.powers import SUBJECTS
-from mulin.core.records.day_corrections import describe_late_entry
+from mulin.core.records.day_corrections import append_late_entry
 from mulin.core.records.writing import EntryData
 
 _MATERIAL_EXCERPT_LENGTH = 200
@@ -69,4 +69,4 @@ _ENTRY_DESCRIBERS: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
 def describe_meeting_entry(line: EntryData) -> tuple[str, str]:
     """Return the headline and the detail text of one register entry of a meeting."""
     headline, text = _ENTRY_DESCRIBERS[line.verb](line.payload)
-    return headline, " · ".join(filter(None, (text, describe_late_entry(line))))
+    return headline, append_late_entry(text, line)

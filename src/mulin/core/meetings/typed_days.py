@@ -1,4 +1,4 @@
-"""Correctable dates of a meeting that has not begun: when its notice was posted and its papers handed out."""
+"""Correctable dates of a meeting that has not begun: its notice, its papers and the answers to invitations."""
 
 from __future__ import annotations
 
@@ -20,7 +20,11 @@ from mulin.core.records.day_corrections import (
 )
 from mulin.core.records.writing import RegisterWriter, load_thread_entries
 
-DAYS = {"notice_posted": ("posted_at", _("张贴时间")), "material_sent": ("handed_at", _("纸质材料送达时间"))}
+DAYS = {
+    "notice_posted": ("posted_at", _("张贴时间")),
+    "material_sent": ("handed_at", _("纸质材料送达时间")),
+    "invitation_answered": ("on", _("答复日期")),
+}
 
 
 def _list_correctable_dates(meeting: Meeting) -> list[CorrectableDate]:

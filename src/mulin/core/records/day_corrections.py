@@ -34,6 +34,7 @@ from mulin.core.registry import Registry
 Text = str | Promise
 FIRST_YEAR = 1900
 _VERSION_LENGTH = 16
+_DAY_FACTS = ("on", "posted_at", "handed_at")  # under which an entry may say when its act happened
 
 
 @dataclass(frozen=True)
@@ -146,11 +147,19 @@ def mark_late_entry(text: Text, happened: date, typed_at: datetime | None) -> st
 
 
 def describe_late_entry(line: EntryData) -> str:
-    """Return the day of an entry's act (its fact "on") and the day of typing, or "" if they are the same."""
-    if "on" not in line.payload:
+    """Return the day of an entry's act and the day of typing, or "" if they are the same."""
+    fact = next(filter(None, map(line.payload.get, _DAY_FACTS)), None)
+    if fact is None:
         return ""
-    day = date.fromisoformat(line.payload["on"])
+
+    happened = parse_iso_date_or_datetime(fact)
+    day = to_local_date(happened) if isinstance(happened, datetime) else happened
     return mark_late_entry(format_short_date(day), day, line.at) if day < to_local_date(line.at) else ""
+
+
+def append_late_entry(detail: str, line: EntryData) -> str:
+    """Return an entry's detail text, followed by both of its days if it was typed late."""
+    return " · ".join(filter(None, (detail, describe_late_entry(line))))
 
 
 def compute_dates_version(days: Iterable[CorrectableDate]) -> str:

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
+from datetime import date
 
 from django.utils.translation import gettext as _
 
 from mulin.core.access import actor_names
 from mulin.core.parsing import amounts
 from mulin.core.records import entry_text, money
+from mulin.core.records.day_corrections import mark_late_entry
 from mulin.core.records.models import Thread
 from mulin.core.records.writing import DAY_CORRECTED, EntryData, parse_entry_rows
 from mulin.core.workbench.action_pages import Text
@@ -21,7 +23,11 @@ def _describe_money_sums(entry: EntryData) -> str:
     for label, incoming in ((_("收入"), True), (_("支出"), False)):
         total = sum(line["fen"] for line in entry.payload["lines"] if line["in"] == incoming)
         sums[label] = abs(total)
-    return " · ".join(f"{label} {amounts.format_amount(fen)}" for label, fen in sums.items() if fen)
+    text = " · ".join(f"{label} {amounts.format_amount(fen)}" for label, fen in sums.items() if fen)
+
+    # A reversal repeats the day of its line, and a budget's line has not happened.
+    paid_days = [line["day"] for line in entry.payload["lines"] if not line["planned"] and not line["counters"]]
+    return mark_late_entry(text, date.fromisoformat(min(paid_days)), entry.at) if paid_days else text
 
 
 def build_register_timeline(

@@ -20,6 +20,7 @@ from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people.rules.presence import require_not_departed
 from mulin.core.places.permission import require_permission_at
+from mulin.core.records.act_days import require_day_since
 from mulin.core.refusals import require
 
 MAX_ABSENCE = timedelta(days=183)
@@ -149,13 +150,16 @@ def propose_stand_in(*, pair: Pair, helper: Helper, by: Viewer, now: datetime, e
         )
 
 
-def cancel_helper_absence(*, helper: Helper, by: Viewer, now: datetime) -> None:
-    """End a helper's absence early, or cancel one that has not begun."""
+def cancel_helper_absence(*, helper: Helper, by: Viewer, now: datetime, on: date | None = None) -> None:
+    """End a helper's absence early, or cancel one that has not begun. The stand-ins end `on` that day."""
     with transaction.atomic():
-        _end_absence(_lock_helper(helper, by), now)
+        locked_helper = _lock_helper(helper, by)
+        if locked_helper.away_from:
+            require_day_since(on, start_of_day(locked_helper.away_from), now)
+        _end_absence(locked_helper, now, on)
 
 
-def _end_absence(helper: Helper, now: datetime) -> None:
+def _end_absence(helper: Helper, now: datetime, on: date | None = None) -> None:
     """Clear a helper's absence, end the stand-ins and tell both sides that the pairs go on."""
     updated_count = Helper.objects.filter(pk=helper.pk, away_until__isnull=False).update(
         away_from=None, away_until=None
@@ -165,7 +169,7 @@ def _end_absence(helper: Helper, now: datetime) -> None:
 
     helper.away_from = helper.away_until = None
     for stand_in_pair in Pair.objects.filter(covers__helper=helper, covers__state=Pair.State.ACTIVE, state__in=OPEN):
-        close_pair(stand_in_pair, Pair.End.COVERED, now)
+        close_pair(stand_in_pair, Pair.End.COVERED, now, on=on)
     for pair in helper.pairs.filter(state=Pair.State.ACTIVE, last_on=None):
         notices.notify_pair_resumed(pair, now)
 

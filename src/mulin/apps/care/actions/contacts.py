@@ -21,6 +21,7 @@ from mulin.core.people.models import Person
 from mulin.core.people.rules.presence import require_not_departed
 from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at
+from mulin.core.records.day_corrections import format_date_with_year
 from mulin.core.refusals import require
 
 
@@ -117,7 +118,18 @@ def create_contact_request(*, contact: Contact, person: Person, by: Viewer, now:
     return contact_request
 
 
-def mark_contact_request_answered(*, asked: Ask, by: Viewer, now: datetime) -> None:
-    """Record that somebody got in touch with the resident who asked for contact."""
+def require_answer_time(asked: Ask, at: datetime, now: datetime) -> None:
+    """Refuse a call back in the future, or before the minute in which it was asked for."""
+    message = _("回电时间须在 %(first)s 至现在之间。") % {"first": format_date_with_year(asked.asked_at)}
+    require(asked.asked_at.replace(second=0, microsecond=0) <= at <= now, message)
+
+
+def mark_contact_request_answered(*, asked: Ask, by: Viewer, now: datetime, at: datetime | None = None) -> None:
+    """Record that somebody got in touch with the resident who asked for contact, now or `at` an earlier time."""
     gate.require_permission(by, CARE_PERMISSION, asked)
-    Ask.objects.filter(pk=asked.pk, answered_at=None).update(answered_at=now, answered_by=by.ref)
+    if at:
+        require_answer_time(asked, at, now)
+
+    Ask.objects.filter(pk=asked.pk, answered_at=None).update(
+        answered_at=at or now, answer_recorded_at=now if at else None, answered_by=by.ref
+    )

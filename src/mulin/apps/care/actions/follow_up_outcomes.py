@@ -60,10 +60,12 @@ def report_resident_missing(
         return follow_ups.save_assigned_follow_up(FollowUp(**cause, kind=kind, owner=owner, raised_at=now))
 
 
-def report_resident_in_hospital(*, row: FollowUp, until: date, by: Viewer, now: datetime) -> None:
+def report_resident_in_hospital(
+    *, row: FollowUp, until: date, by: Viewer, now: datetime, on: date | None = None
+) -> None:
     """Close a follow-up because the resident is in hospital, note the stay, and pause any visits."""
     with transaction.atomic():
-        person = _close_urgent_follow_up(row, Result.HOSPITAL, by, now).person
+        person = _close_urgent_follow_up(row, Result.HOSPITAL, by, now, on).person
         if person.left_on:
             return
 
@@ -112,17 +114,17 @@ def pause_visits(*, person: Person, until: date, by: Viewer, now: datetime) -> N
             notices.notify_visits_paused(pair, now)
 
 
-def resume_visits(*, person: Person, by: Viewer, now: datetime) -> None:
-    """Resume a resident's paused visits: the next is due within days, and both sides are notified."""
+def resume_visits(*, person: Person, by: Viewer, now: datetime, on: date | None = None) -> None:
+    """Resume a resident's paused visits: the next is due within days of her return, and both sides are notified."""
     with transaction.atomic():
         assessment = _lock_assessment(person, by)
         require(assessment.paused_until, _("走访未暂停，可能已由同事恢复。"))
         assessment.paused_until = None
         assessment.save(update_fields=["paused_until"])
-        end_time_away(person=person, by=by, now=now)
+        end_time_away(person=person, by=by, now=now, on=on)
 
         pairs = Pair.objects.filter(person=person, state=Pair.State.ACTIVE)
         due_in = min(VISIT_DUE_AFTER_PAUSE, timedelta(days=assessment.every))
-        pairs.update(next_due=to_local_date(now) + due_in)
+        pairs.update(next_due=(on or to_local_date(now)) + due_in)
         for pair in pairs:
             notices.notify_pair_resumed(pair, now)

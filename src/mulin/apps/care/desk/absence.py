@@ -20,6 +20,7 @@ from mulin.apps.care.queries.proposals import round_up_to_minutes
 from mulin.apps.care.queries.stand_ins import StandInCandidate, list_stand_in_candidates
 from mulin.core import gate
 from mulin.core.dates import to_local_date
+from mulin.core.forms.act_day import ActDayForm
 from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, get_posted_action, serve_action
@@ -45,7 +46,8 @@ def build_absence_actions(request: Request, helper: Helper) -> dict[str, Action]
         ),
         "back": Action(
             _("销假"),
-            lambda _form: absence.cancel_helper_absence(helper=helper, by=by, now=now),
+            lambda form: absence.cancel_helper_absence(helper=helper, by=by, now=now, **form.cleaned_data),
+            ActDayForm,
             offered=helper.away_until is not None and not helper.person.has_stopped_taking_part,
             note=_("替班随即结束，并通知双方恢复结对。"),
             success=_("已销假，结对已恢复。"),

@@ -24,7 +24,7 @@ from mulin.apps.care.desk.action_subjects import (
     log_care_access,
 )
 from mulin.apps.care.desk.lists import build_place_filters
-from mulin.apps.care.forms.contacts import ContactForm, EmergencyAccessForm
+from mulin.apps.care.forms.contacts import ContactForm, EmergencyAccessForm, PastCallBackForm
 from mulin.apps.care.models import Ask, Contact, Emergency
 from mulin.apps.care.queries import contacts as queries
 from mulin.apps.care.queries.my_care import list_current_helpers
@@ -35,8 +35,11 @@ from mulin.core import gate
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.exports.disclosure import NOBODY, Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
+from mulin.core.parsing import parse_uuid
 from mulin.core.people.models import Person
 from mulin.core.places.queries import list_communities, list_permitted_communities
+from mulin.core.records.day_corrections import format_date_with_year
+from mulin.core.refusals import require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import (
@@ -56,6 +59,8 @@ from mulin.core.workbench import (
     serve_list,
     serve_record,
 )
+from mulin.core.workbench.action_pages import get_requested_action
+from mulin.core.workbench.day_pages import CORRECT_DAY, build_date_correction_action
 
 ROWS = 20
 CONTACTS = gettext_lazy("公示联系人")
@@ -140,6 +145,27 @@ def remove_household_contact(request: Request, uuid: UUID) -> HttpResponse:
     return serve_action(request, ActionSubject(title=contact.name, url=url, parent=Link(CONTACTS, url)), action)
 
 
+def _serve_call_back_time(request: Request, action_name: str) -> HttpResponse:
+    """Serve the form that gives a call back its time afterwards, or the one that corrects that time."""
+    viewer = request.viewer
+    asks = Ask.objects.select_related("person")
+    ask = gate.get_visible_or_404(asks, viewer, "read", uuid=parse_uuid(request.GET.get("ask", "")))
+    gate.require_permission(viewer, CARE_PERMISSION, ask)
+
+    subject = ActionSubject(title=ask.person.name, url=reverse("people:person", args=[ask.person.uuid]))
+    if action_name == CORRECT_DAY and (correction := build_date_correction_action(ask, viewer)):
+        return serve_action(request, subject, correction, action_name)
+
+    def record_call_back(form: PastCallBackForm) -> str:
+        require(ask.answered_at is None, _("该记录已被处理，请刷新页面。"))
+        actions.mark_contact_request_answered(asked=ask, by=viewer, now=timezone.now(), **form.cleaned_data)
+        return request.path
+
+    note = _("居民于 %(when)s 申请回电。居民档案中会标明补记。") % {"when": format_date_with_year(ask.asked_at)}
+    action = Action(_("补记回电"), record_call_back, PastCallBackForm, note=note, success=_("已登记回电。"))
+    return serve_action(request, subject, action, action_name)
+
+
 def _find_open_contact_request(viewer: Viewer, request_uuid: str | None) -> Ask | None:
     open_requests = queries.select_open_contact_requests(viewer)
     return next((ask for ask in open_requests if str(ask.uuid) == request_uuid), None)
@@ -150,6 +176,10 @@ def list_contact_requests(request: Request) -> HttpResponse:
     """List the residents waiting to be contacted; their waiting time feeds a public indicator."""
     viewer = request.viewer
     now = timezone.now()
+    action_name = get_requested_action(request)
+    if action_name in {"past", CORRECT_DAY}:
+        return _serve_call_back_time(request, action_name)
+
     if request.method == "POST":
         contact_request = _find_open_contact_request(viewer, request.POST.get("ask") or request.GET.get("ask"))
         if contact_request is not None:
@@ -170,6 +200,10 @@ def list_contact_requests(request: Request) -> HttpResponse:
             Column(_("联系人"), "contact__name", sort="contact__name"),
             Column(_("时间"), "asked_at", sort="asked_at"),
             Column(_("操作"), lambda ask: Cell(_("已联系"), post=f"{request.path}?ask={ask.uuid}")),
+            Column(
+                _("此前已联系"),
+                lambda ask: Cell(_("补记回电"), href=f"{request.path}?do=past&ask={ask.uuid}", style="button"),
+            ),
         ],
         export=Export(
             lambda rows: Disclosure(

@@ -22,8 +22,8 @@ from mulin.apps.care.desk.pairs import list_follow_up_history
 from mulin.apps.care.forms.visits import (
     DeathForm,
     FollowUpResultForm,
+    HospitalStayForm,
     LateCheckOutForm,
-    PauseVisitsForm,
     ReassignVisitForm,
 )
 from mulin.apps.care.models import URGENT, FollowUp, Visit
@@ -103,7 +103,7 @@ def _build_hospital_and_death_actions(
     today = to_local_date(now)
     parent_url = _build_parent_link(follow_up).href
 
-    def report_hospital_stay(form: PauseVisitsForm) -> str:
+    def report_hospital_stay(form: HospitalStayForm) -> str:
         follow_up_outcomes.report_resident_in_hospital(row=follow_up, by=by, now=now, **form.cleaned_data)
         return parent_url
 
@@ -126,7 +126,7 @@ def _build_hospital_and_death_actions(
         "hospital": Action(
             _("登记住院"),
             report_hospital_stay,
-            partial(PauseVisitsForm, initial={"until": today + timedelta(days=7)}),
+            partial(HospitalStayForm, initial={"until": today + timedelta(days=7)}),
             offered=offered,
             note=hospital_note,
             success=hospital_success,

@@ -22,7 +22,7 @@ from mulin.apps.care.desk.absence import build_absence_actions
 from mulin.apps.care.desk.action_subjects import build_care_overview_link, format_pair_title, log_care_access
 from mulin.apps.care.desk.existing_pairs import build_existing_pair_action
 from mulin.apps.care.forms.assessments import CONSENT_WORDING, AssessmentForm, HelperOfferForm, build_form_initial
-from mulin.apps.care.forms.visits import EndDayForm, PauseVisitsForm
+from mulin.apps.care.forms.visits import EndDayForm, PauseVisitsForm, ResumeVisitsForm
 from mulin.apps.care.models import OPEN, Assessment, Ban, Helper, Pair
 from mulin.apps.care.queries.contacts import list_nearest_contacts
 from mulin.apps.care.queries.my_care import list_current_helpers
@@ -62,7 +62,8 @@ def build_visit_pause_actions(request: Request, person: Person, assessment: Asse
         ),
         "resume": Action(
             _("恢复走访"),
-            lambda _form: follow_up_outcomes.resume_visits(person=person, by=by, now=now),
+            lambda form: follow_up_outcomes.resume_visits(person=person, by=by, now=now, **form.cleaned_data),
+            ResumeVisitsForm,
             offered=is_paused,
             note=_("双方都会收到通知，三天内须走访一次。如情况有变，请重新评估。"),
             success=_("已恢复走访。"),

@@ -80,6 +80,18 @@ class PauseVisitsForm(forms.Form):
     until = DayField(label=_("下次询问日期"), help_text=_("填写预计回家的日期；如不确定，可填一周后。"))
 
 
+class HospitalStayForm(PauseVisitsForm):
+    """A form for closing a follow-up because the resident is in hospital."""
+
+    on = ActDayField(label=_("处理日期"))
+
+
+class ResumeVisitsForm(forms.Form):
+    """A form for the day on which a resident whose visits are paused came home."""
+
+    on = ActDayField(label=_("回家日期"))
+
+
 class DeathForm(forms.Form):
     """A form for the date of a death."""
 

@@ -58,6 +58,7 @@ class Ask(models.Model):
     person = models.ForeignKey("people.Person", on_delete=models.CASCADE, related_name="+")
     asked_at = models.DateTimeField()
     answered_at = models.DateTimeField(null=True, blank=True)
+    answer_recorded_at = models.DateTimeField(null=True, blank=True)  # set only if the call was typed afterwards
     answered_by = models.CharField(max_length=60, blank=True)
 
     class Meta:

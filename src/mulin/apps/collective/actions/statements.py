@@ -109,7 +109,9 @@ def record_statement_posting(
         statement.where = where
         statement.objections_on = on + timedelta(days=LocalRule.get_in_force(on).objection_days)
         statement.thread.state = "posted"
-        locked.save_with_entry(statement, "statement_posted", sha256=statement.sha256, photo=statement.photo.sha256)
+        locked.save_with_entry(
+            statement, "statement_posted", sha256=statement.sha256, photo=statement.photo.sha256, on=on.isoformat()
+        )
 
         old_next_on = books.next_on
         _advance_next_posting_date(books)

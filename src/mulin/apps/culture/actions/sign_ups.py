@@ -76,7 +76,13 @@ def _build_sign_up(
 
     writer = locked.writer
     return SignUp(
-        activity=locked.activity, person=person, name=name, signed_at=writer.now, recorded_by=writer.by.ref, **fields
+        activity=locked.activity,
+        person=person,
+        name=name,
+        signed_at=writer.now,
+        recorded_at=writer.now,
+        recorded_by=writer.by.ref,
+        **fields,
     )
 
 

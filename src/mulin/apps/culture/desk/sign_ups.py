@@ -18,9 +18,11 @@ from mulin.apps.culture.models import SignUp
 from mulin.apps.culture.queries import activities, sign_up_lists
 from mulin.apps.culture.rules.codes import parse_sign_up_code
 from mulin.core import gate
+from mulin.core.dates import drop_unknown_time
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
 from mulin.core.people.desk.call_button import build_call_cell
+from mulin.core.records.day_corrections import mark_late_entry
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
@@ -51,6 +53,10 @@ STATES = {
     "full": (_("已满，未计入"), ENDED),
 }
 TITLE = _("报名名单")
+
+
+def _build_sign_up_time_cell(sign_up: SignUp) -> Cell:
+    return Cell(drop_unknown_time(sign_up.signed_at), note=mark_late_entry("", sign_up.signed_at, sign_up.recorded_at))
 
 
 def _build_sign_up_state_cell(sign_up: SignUp) -> Cell:
@@ -171,7 +177,7 @@ def _build_sign_up_columns(desk: ActivityDesk, own_column: Column) -> list[Colum
         Column(_("报名号"), "code", sort="code"),
         Column(_("状态"), _build_sign_up_state_cell, sort="state"),
         own_column,
-        Column(_("报名时间"), "signed_at", sort="signed_at"),
+        Column(_("报名时间"), _build_sign_up_time_cell, sort="signed_at"),
     ]
     if viewer.can_somewhere("people.edit"):
         columns.append(Column(_("电话"), lambda sign_up: build_call_cell(sign_up.person, viewer), exported=False))

@@ -173,6 +173,7 @@ class SignUp(models.Model):
     secret_mac = models.CharField(max_length=64, blank=True, default="", db_default="")
     unchecked = models.BooleanField(default=False, db_default=False)
     signed_at = models.DateTimeField()
+    recorded_at = models.DateTimeField(null=True, blank=True)  # when it was typed, if known
     recorded_by = models.CharField(max_length=60)
 
     class Meta:

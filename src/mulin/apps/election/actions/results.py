@@ -188,6 +188,7 @@ def announce_vote_result(
     number: str,
     by: Viewer,
     now: datetime,
+    on: date | None = None,
     women: Collection[str] = (),
     barred: Collection[str] = (),
     joins: Sequence[tuple[str, str]] = (),
@@ -213,7 +214,7 @@ def announce_vote_result(
             totals = TableGroupTotals(tables, count.compute_vote_totals(locked, vote, tables))
             pooled_totals.append(voting.serialize_table_group_totals(totals))
 
-        payload: dict[str, Any] = {"piles": pooled_totals, "written": write_in_payloads}
+        payload: dict[str, Any] = {"piles": pooled_totals, "written": write_in_payloads, **build_day_fact(on, now)}
         if vote.write_in_merges:
             payload["joined"] = vote.write_in_merges
         if photo_digests := _store_tally_sheet_photos(locked, vote, photos or {}):

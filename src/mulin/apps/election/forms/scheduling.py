@@ -109,6 +109,7 @@ class AnnounceResultForm(StepForm):
     barred = forms.MultipleChoiceField(
         label=_("另选人中没有被选举权的人员"), required=False, widget=forms.CheckboxSelectMultiple
     )
+    on = ActDayField(label=_("当场公布日期"))
 
     def adapt_fields(self) -> None:
         """Offer the similar spellings and the write-ins that could matter; add a photo field for each tally sheet."""

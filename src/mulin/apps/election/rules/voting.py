@@ -28,7 +28,8 @@ from mulin.apps.election.rules.state import (
     TableGroupTotals,
     Vote,
 )
-from mulin.core.dates import to_local_date
+from mulin.core.dates import start_of_day, to_local_date
+from mulin.core.records.act_days import compute_act_moment, read_day_fact
 from mulin.core.refusals import Refusal, require
 from mulin.engines import tally
 
@@ -344,6 +345,14 @@ def _parse_write_in_candidate(vote: Vote, write_in: Fact) -> CandidateState:
     )
 
 
+def _date_announcement(state: ElectionState, fact: Fact, at: datetime) -> datetime:
+    """Return when totals were read out: not before election day, an earlier vote or the order to recount."""
+    earlier_steps = [state.starts_at]
+    earlier_steps += [vote.ended_at for vote in state.votes if vote.ended_at]
+    earlier_steps += [start_of_day(vote.set_aside.on) for vote in state.votes if vote.set_aside]
+    return compute_act_moment(read_day_fact(fact), since=max(earlier_steps), now=at)
+
+
 def apply_result_announced(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Record a vote's published totals and compute the winners from them; no entry stores the winners."""
     vote = get_running_vote(state, "counting")
@@ -383,4 +392,11 @@ def apply_result_announced(state: ElectionState, fact: Fact, at: datetime) -> El
 
     # When this vote is read again later, its write-in names are matched only to the first `candidate_count` candidates.
     # That leaves out anybody who was nominated afterwards.
-    return _replace_last_vote(state, vote, phase="counted", result=result, candidate_count=len(candidates), ended_at=at)
+    return _replace_last_vote(
+        state,
+        vote,
+        phase="counted",
+        result=result,
+        candidate_count=len(candidates),
+        ended_at=_date_announcement(state, fact, at),
+    )

@@ -2,18 +2,19 @@
 
 from __future__ import annotations
 
-from datetime import datetime
+from datetime import date, datetime
 
 from django.utils.translation import gettext as _
 
 from mulin.apps.nearby.actions.map_thread import map_transaction
 from mulin.apps.nearby.models import Report, ReportedProblem
-from mulin.core.dates import to_local_date
+from mulin.core.dates import end_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Facility
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
+from mulin.core.records.act_days import build_day_fact, compute_act_moment
 from mulin.core.refusals import Refusal
 
 MAX_OPEN_REPORTS = 5  # per facility; more open reports would add nothing
@@ -47,13 +48,22 @@ def report_facility_error(
         entry_writer.add_entry("place_reported", place=str(facility.uuid), name=facility.name, what=what)
 
 
-def record_facility_error_check(*, facility: Facility, right: bool, by: Viewer, now: datetime) -> None:
-    """Record whether the open reports on a facility proved right on site, and erase their text."""
+def record_facility_error_check(
+    *, facility: Facility, right: bool, by: Viewer, now: datetime, on: date | None = None
+) -> None:
+    """Record whether the open reports on a facility proved right on site, and erase their text.
+
+    Reports made after the day of the check stay open.
+    """
     require_permission_at(by, "map.edit", facility.place_path)
     with map_transaction(facility.place_path, by=by, now=now) as entry_writer:
         open_reports = Report.objects.filter(facility=facility, looked_at=None)
-        checked_count = open_reports.update(looked_at=now, right=right, words="")
-        if checked_count:
-            entry_writer.add_entry("report_looked_at", place=str(facility.uuid), name=facility.name, right=right)
+        day = on or to_local_date(now)
+        if first_report := open_reports.order_by("at").first():
+            checked_at = compute_act_moment(on, since=first_report.at, now=now)
+            open_reports.filter(at__lt=end_of_day(day)).update(looked_at=checked_at, right=right, words="")
+            entry_writer.add_entry(
+                "report_looked_at", place=str(facility.uuid), name=facility.name, right=right, **build_day_fact(on, now)
+            )
 
-        Facility.objects.filter(pk=facility.pk).update(checked_on=to_local_date(now))
+        Facility.objects.filter(pk=facility.pk).exclude(checked_on__gt=day).update(checked_on=day)

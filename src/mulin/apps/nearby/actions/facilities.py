@@ -18,6 +18,7 @@ from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.places.optimistic_locking import compute_row_fingerprint
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
+from mulin.core.records.act_days import build_day_fact
 from mulin.core.refusals import Changed, Refusal
 
 MAP_EDIT_PERMISSION = "map.edit"
@@ -119,7 +120,7 @@ def close_facility(*, facility: Facility, by: Viewer, now: datetime, on: date | 
             closed_on = on or to_local_date(now)
             locked_facility.ends_on = max(closed_on - timedelta(days=1), locked_facility.starts_on)
             locked_facility.save(update_fields=["ends_on"])
-            entry_writer.add_entry("place_closed", **build_facility_payload(locked_facility))
+            entry_writer.add_entry("place_closed", **build_facility_payload(locked_facility), **build_day_fact(on, now))
 
 
 def reopen_facility(*, facility: Facility, by: Viewer, now: datetime) -> None:

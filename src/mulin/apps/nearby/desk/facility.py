@@ -104,7 +104,7 @@ def _build_facility_actions(request: Request, facility: Facility) -> dict[str, A
             lambda form: facilities.close_facility(**action_arguments, on=form.cleaned_data["on"]),
             ActDayForm,
             offered=is_open,
-            note=_("自今天起，该设施不再显示在地图和搜索结果中，步行时间将重新计算。停用后可恢复。"),
+            note=_("该设施不再显示在地图和搜索结果中，步行时间将重新计算。停用后可恢复。"),
             icon="circle-x",
         ),
         "reopen": Action(

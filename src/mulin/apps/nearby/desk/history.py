@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from typing import Any
 
 from django.utils.translation import gettext as _
@@ -12,7 +11,9 @@ from mulin.apps.nearby.actions.map_thread import KIND
 from mulin.apps.nearby.models import ReportedProblem
 from mulin.core.access import actor_names
 from mulin.core.places.models import Facility
+from mulin.core.records.day_corrections import append_late_entry
 from mulin.core.records.models import Entry
+from mulin.core.records.writing import parse_entry_rows
 from mulin.core.workbench import TimelineItem
 
 # By verb: the title, the icon, and the key of the payload value that is shown under the title.
@@ -40,13 +41,13 @@ def _describe_facility_history_detail(key: str, payload: dict[str, Any]) -> str:
 def list_facility_history(facility: Facility) -> list[TimelineItem]:
     """Return a facility's timeline, newest first; an imported facility's begins with its source."""
     facility_entries = Entry.objects.filter(thread__kind=KIND, verb__in=STEPS, payload__contains=str(facility.uuid))
-    entries = list(facility_entries.order_by("-seq")[:MAX_ENTRIES])
+    entries = parse_entry_rows(facility_entries.order_by("-seq")[:MAX_ENTRIES])
     names = actor_names.get_public_actor_names(entry.actor for entry in entries)
 
     items = []
     for entry in entries:
         title, icon, detail_key = STEPS[entry.verb]
-        text = _describe_facility_history_detail(detail_key, json.loads(entry.shown_payload))
+        text = append_late_entry(_describe_facility_history_detail(detail_key, entry.payload), entry)
         tone = "gold" if entry.verb == "place_reported" else ""
         items.append(TimelineItem(entry.at, title, names.get(entry.actor, ""), text, icon=icon, tone=tone))
 

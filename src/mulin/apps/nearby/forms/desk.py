@@ -10,6 +10,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.nearby.rules.points import parse_map_points
 from mulin.core import parsing
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import DayField, ParsedTextField, PhoneField, TokenForm, WholeNumberField
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.places.form_mixins import CommunityChoicesMixin
@@ -133,6 +134,7 @@ class ReportCheckForm(forms.Form):
         coerce=lambda value: value == "1",
         widget=forms.RadioSelect,
     )
+    on = ActDayField(label=_("核实日期"))
 
 
 class ErrandForm(TokenForm):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import datetime
+from datetime import date, datetime
 from uuid import UUID
 
 from django.http import Http404
@@ -20,6 +20,7 @@ from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.walking_network import WalkingMap, load_walking_map
 from mulin.core.records import idempotency
+from mulin.core.records.act_days import build_day_fact
 from mulin.core.refusals import Refusal
 
 MAP_EDIT_PERMISSION = "map.edit"
@@ -88,8 +89,8 @@ def _lock_street_sign(uuid: UUID, by: Viewer) -> Sign:
     return sign
 
 
-def record_sign_installed(*, sign: Sign, by: Viewer, now: datetime) -> Sign:
-    """Record that a street sign was installed today, with its arrows computed afresh.
+def record_sign_installed(*, sign: Sign, by: Viewer, now: datetime, on: date | None = None) -> Sign:
+    """Record that a street sign was installed today or `on` a day, with its arrows computed afresh.
 
     Also used when a new panel replaces the old one.
     """
@@ -105,18 +106,20 @@ def record_sign_installed(*, sign: Sign, by: Viewer, now: datetime) -> Sign:
 
         is_renewal = locked_sign.state == SignState.STANDING
         locked_sign.state = SignState.STANDING
-        locked_sign.installed_on = to_local_date(now)
+        locked_sign.installed_on = on or to_local_date(now)
         locked_sign.arrows = dump_sign_arrows(arrows)
         locked_sign.computed_at = now
         locked_sign.network = walking_map.version
         locked_sign.save()
         verb = "sign_renewed" if is_renewal else "sign_put_up"
-        writer.add_entry(verb, sign=str(locked_sign.uuid), name=locked_sign.name, kind=locked_sign.kind)
+        writer.add_entry(
+            verb, sign=str(locked_sign.uuid), name=locked_sign.name, kind=locked_sign.kind, **build_day_fact(on, now)
+        )
 
     return locked_sign
 
 
-def record_sign_removed(*, sign: Sign, by: Viewer, now: datetime) -> None:
+def record_sign_removed(*, sign: Sign, by: Viewer, now: datetime, on: date | None = None) -> None:
     """Record that a street sign was taken down; a second call does nothing."""
     with branding_transaction(sign.place_path, by=by, now=now) as writer:
         locked_sign = _lock_street_sign(sign.uuid, by)
@@ -124,5 +127,9 @@ def record_sign_removed(*, sign: Sign, by: Viewer, now: datetime) -> None:
             locked_sign.state = SignState.GONE
             locked_sign.save(update_fields=["state"])
             writer.add_entry(
-                "sign_taken_down", sign=str(locked_sign.uuid), name=locked_sign.name, kind=locked_sign.kind
+                "sign_taken_down",
+                sign=str(locked_sign.uuid),
+                name=locked_sign.name,
+                kind=locked_sign.kind,
+                **build_day_fact(on, now),
             )

@@ -26,12 +26,15 @@ from mulin.core.access import actor_names
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.exports.pdf_response import build_pdf_unavailable_response, render_pdf_response
+from mulin.core.forms.act_day import ActDayForm
 from mulin.core.gate import Viewer
 from mulin.core.places.list_filters import build_community_filter
 from mulin.core.places.models import Need
 from mulin.core.places.queries import get_community_title, list_permitted_communities
 from mulin.core.places.walking_network import build_in_force_filter, has_walking_network
+from mulin.core.records.day_corrections import describe_late_entry
 from mulin.core.records.models import Entry
+from mulin.core.records.writing import parse_entry_rows
 from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
@@ -166,9 +169,12 @@ def _get_sign_or_404(request: Request, uuid: UUID) -> Sign:
 
 
 def _build_sign_timeline(sign: Sign) -> list[TimelineItem]:
-    entries = list(Entry.objects.filter(verb__in=STEPS, payload__contains=str(sign.uuid)).order_by("-seq"))
+    entries = parse_entry_rows(Entry.objects.filter(verb__in=STEPS, payload__contains=str(sign.uuid)).order_by("-seq"))
     actor_names_by_ref = actor_names.get_public_actor_names(entry.actor for entry in entries)
-    return [TimelineItem(entry.at, STEPS[entry.verb], actor_names_by_ref.get(entry.actor, "")) for entry in entries]
+    return [
+        TimelineItem(entry.at, STEPS[entry.verb], actor_names_by_ref.get(entry.actor, ""), describe_late_entry(entry))
+        for entry in entries
+    ]
 
 
 def _list_outdated_reasons(sign: Sign) -> list[str]:
@@ -202,14 +208,16 @@ def _build_sign_actions(viewer: Viewer, sign: Sign) -> dict[str, Action]:
     return {
         "up": Action(
             STEPS[installing_verb],
-            lambda _form: street_signs.record_sign_installed(**action_kwargs),
+            lambda form: street_signs.record_sign_installed(**action_kwargs, **form.cleaned_data),
+            ActDayForm,
             offered=is_in_use,
             icon="check",
-            note=_("安装日期将记为今天，并存档当前牌面上的方向和步行时间。"),
+            note=_("将存档当前牌面上的方向和步行时间。"),
         ),
         "down": Action(
             STEPS["sign_taken_down"],
-            lambda _form: street_signs.record_sign_removed(**action_kwargs),
+            lambda form: street_signs.record_sign_removed(**action_kwargs, **form.cleaned_data),
+            ActDayForm,
             offered=is_in_use,
             icon="trash-2",
             note=_("该标牌将记为已拆除。如需重新安装，须重新登记。"),

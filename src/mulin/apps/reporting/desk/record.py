@@ -43,7 +43,9 @@ def _list_report_history(report: Report) -> list[TimelineItem]:
             title = _("核实后撤销")
             icon = "undo-2"
 
-        closing = TimelineItem(report.closed_at, title, names.get(report.closed_by, ""), report.outcome.text, icon=icon)
+        done_at = drop_unknown_time(report.reported_at or to_act_moment(report.checked_on, report.closed_at))
+        title = mark_late_entry(title, done_at, report.closed_at)
+        closing = TimelineItem(done_at, title, names.get(report.closed_by, ""), report.outcome.text, icon=icon)
         items.insert(0, closing)  # latest first
 
     return items

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime
+from datetime import date, datetime
 
 from django.db import transaction
 from django.http import Http404
@@ -12,7 +12,9 @@ from mulin.apps.reports.models import MonthNote, MonthSubmission
 from mulin.apps.reports.queries.submissions import collect_counted_numbers, list_month_submissions
 from mulin.apps.reports.rules.month import LONGEST_NOTE, SECTIONS
 from mulin.apps.voice.rules.month import Month
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
+from mulin.core.records.act_days import require_day_since
 from mulin.core.refusals import Changed, Refusal, require
 
 
@@ -54,7 +56,9 @@ def save_monthly_report_comment(
     return note
 
 
-def mark_month_report_submitted(*, month: Month, within: str, by: Viewer, now: datetime) -> None:
+def mark_month_report_submitted(
+    *, month: Month, within: str, by: Viewer, now: datetime, on: date | None = None
+) -> None:
     """Keep what a month's report counts as it is handed in; doing so again with the same figures changes nothing."""
     if not by.can("community.see", within):
         raise Http404
@@ -63,7 +67,15 @@ def mark_month_report_submitted(*, month: Month, within: str, by: Viewer, now: d
     numbers = collect_counted_numbers(month, now)
     last_submission = list_month_submissions(month).last()
     if last_submission is None or last_submission.numbers != numbers:
-        MonthSubmission.objects.create(month=month.number, place_path=month.place, numbers=numbers, by=by.ref, at=now)
+        require_day_since(on, last_submission.submitted_at if last_submission else month.end, now)
+        MonthSubmission.objects.create(
+            month=month.number,
+            place_path=month.place,
+            numbers=numbers,
+            by=by.ref,
+            at=now,
+            submitted_on=on or to_local_date(now),
+        )
 
 
 def undo_month_report_submission(*, month: Month, within: str, by: Viewer, now: datetime) -> None:

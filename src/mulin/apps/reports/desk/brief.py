@@ -23,6 +23,7 @@ from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.places.queries import list_permitted_places
+from mulin.core.records.day_corrections import mark_late_entry
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import update_form_version
 from mulin.core.workbench import (
@@ -129,7 +130,9 @@ def _build_brief_timeline(brief: Brief) -> list[TimelineItem]:
     if brief.published_at:
         items.append(TimelineItem(brief.published_at, pgettext_lazy("history", "公布建议"), icon="send"))
     if brief.answered_on:
-        items.append(TimelineItem(brief.answered_on, _("收到答复"), who=brief.asked, quote=brief.answer))
+        typed_at = brief.thread.entries.filter(verb="brief_answered").values_list("at", flat=True).first()
+        title = mark_late_entry(_("收到答复"), brief.answered_on, typed_at)
+        items.append(TimelineItem(brief.answered_on, title, who=brief.asked, quote=brief.answer))
     return items[::-1]
 
 

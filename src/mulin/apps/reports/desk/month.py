@@ -49,6 +49,7 @@ from mulin.core.dates import choose_default_month
 from mulin.core.exports.disclosure import NOBODY, mark_as_download
 from mulin.core.exports.spreadsheets import build_csv
 from mulin.core.exports.word import DOCX_CONTENT_TYPE
+from mulin.core.forms.act_day import ActDayForm
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import COMMUNITIES, get_community_path, list_path_prefixes
@@ -182,7 +183,8 @@ def _serve_submission_form(request: Request, month: Month, place: Place, action_
     actions = {
         _SUBMIT: Action(
             _("标为已上报"),
-            lambda _form: mark_month_report_submitted(**arguments),
+            lambda form: mark_month_report_submitted(**arguments, **form.cleaned_data),
+            ActDayForm,
             note=_("系统保存现在的数字，供以后对照。不会向上级发送月报。"),
         ),
         _UNDO_SUBMISSION: Action(

@@ -68,6 +68,7 @@ class Correction(NamedTuple):
     since: datetime
     until: datetime | None
     changes: list[FigureChange]
+    marked_at: datetime  # later than `since` if the handing in was typed afterwards
 
 
 def list_month_submissions(month: Month) -> QuerySet[MonthSubmission]:
@@ -123,7 +124,9 @@ def list_month_corrections(month: Month, now: datetime) -> list[Correction]:
     versions: list[tuple[NumbersByFigure, datetime | None]] = [(row.numbers, row.at) for row in submissions]
     versions.append((collect_counted_numbers(month, now), None))
     corrections = [
-        Correction(submission.at, until, list(_compare_figures(month, submission.numbers, later)))
+        Correction(
+            submission.submitted_at, until, list(_compare_figures(month, submission.numbers, later)), submission.at
+        )
         for submission, (later, until) in zip(submissions, versions[1:], strict=True)
     ]
     return corrections[::-1]

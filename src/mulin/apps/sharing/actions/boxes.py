@@ -3,20 +3,24 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import datetime
+from datetime import date, datetime
 from typing import Literal
 
 from django.db import transaction
 from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
 
 from mulin.apps.sharing.actions.stations import allocate_barcodes, open_lending_register_transaction
 from mulin.apps.sharing.actions.waiting_list import assign_copies_to_waiting_readers
 from mulin.apps.sharing.models import WAITING_STATES, Box, Copy, ItemKind, Loan, Station
 from mulin.apps.sharing.queries.catalogue import is_taken
 from mulin.apps.sharing.queries.stations import require_station_keeper
+from mulin.core.dates import to_act_moment, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records import idempotency
+from mulin.core.records.act_days import build_day_fact, compute_act_moment
+from mulin.core.records.day_corrections import record_date_correction
 from mulin.core.records.locking import lock_row
 from mulin.core.refusals import require
 
@@ -108,10 +112,10 @@ def set_box_destination(*, box: Box, target: Station, by: Viewer, now: datetime)
         box.save(update_fields=["target"])
 
 
-def _dispatch_box(box: Box, now: datetime) -> int:
+def _dispatch_box(box: Box, sent_at: datetime) -> int:
     """Put a box and its books in transit, and return their number. The caller saves the box."""
     book_count = box.copies.update(state=Copy.State.TRAVELLING)
-    box.sent_at = now
+    box.sent_at = sent_at
     require(book_count, _("书箱为空，请先装箱。"))
     return book_count
 
@@ -146,7 +150,9 @@ def _classify_box_scan(box: Box, station: Station) -> Literal["departure", "arri
     return "repeat" if was_sent_from_here or was_received_here else "departure"
 
 
-def send_or_receive_book_box(*, box: Box, station: Station, by: Viewer, now: datetime) -> tuple[Box, int]:
+def send_or_receive_book_box(
+    *, box: Box, station: Station, by: Viewer, now: datetime, on: date | None = None
+) -> tuple[Box, int]:
     """Handle the scan of a book box: dispatch it if scanned at its current station, else record its arrival.
 
     Return the box and its number of books. Books that are lent or held for somebody stay behind. Scanning
@@ -166,12 +172,16 @@ def send_or_receive_book_box(*, box: Box, station: Station, by: Viewer, now: dat
         is_leaving = scan == "departure"
         destination = box.target if is_leaving else station
         route = {"source": box.station.facility.name, "target": destination.facility.name}  # type: ignore[union-attr]
-        book_count = _dispatch_box(box, now) if is_leaving else _receive_box(box, station, now)
+        moved_at = compute_act_moment(on, since=box.sent_at, now=now) if box.sent_at else to_act_moment(on, now)
+        label = gettext_noop("发出日期") if is_leaving else gettext_noop("到站日期")
+        record_date_correction(box, label, to_local_date(now), to_local_date(moved_at), ref=by.ref, now=now)
+
+        book_count = _dispatch_box(box, moved_at) if is_leaving else _receive_box(box, station, now)
         box.save()
 
         # Either way the stock of these titles has changed, so their queues are matched with the free copies again.
         assign_copies_to_waiting_readers(box.copies.values_list("item", flat=True), now)
         verb = "box_sent" if is_leaving else "box_arrived"
-        entries.add_entry(verb, count=book_count, **route)
+        entries.add_entry(verb, count=book_count, **route, **build_day_fact(on, now))
 
     return box, book_count

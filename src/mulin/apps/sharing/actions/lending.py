@@ -7,7 +7,7 @@ from datetime import date, datetime, timedelta
 from typing import NamedTuple
 
 from django.db import transaction
-from django.db.models import Q
+from django.db.models import Max, Q
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
@@ -26,7 +26,7 @@ from mulin.apps.sharing.queries import loans
 from mulin.apps.sharing.queries.due_dates import compute_due_date, fit_due_date_around_reservations
 from mulin.apps.sharing.queries.stations import get_lending_terms, require_station_keeper
 from mulin.apps.sharing.rules.lending_terms import LendingTerms, get_requested_loan_period
-from mulin.core.dates import end_of_day, start_of_day, to_deadline_day, to_local_date
+from mulin.core.dates import end_of_day, start_of_day, to_act_moment, to_deadline_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.people.rules.presence import describe_departure, has_departed
@@ -102,7 +102,7 @@ def _is_reserved_for_later(loan: Loan, now: datetime) -> bool:
     return starts_at > now
 
 
-def _end_loan(loan: Loan, now: datetime) -> None:
+def _end_loan(loan: Loan, by: Viewer, now: datetime, on: date | None) -> None:
     """Close a returned loan; a room's key returned before the booked time leaves the room reserved."""
     if loan.item.kind == ItemKind.ROOM and _is_reserved_for_later(loan, now):
         _starts_at, ends_at = get_requested_loan_period(loan)
@@ -112,7 +112,9 @@ def _end_loan(loan: Loan, now: datetime) -> None:
         loan.due_on = to_deadline_day(ends_at)
         loan.save()
     else:
+        returned_at = compute_act_moment(on, since=loan.out_at or now, now=now)
         close_loan(loan, State.BACK, now)
+        _date_loan_end_back(loan, gettext_noop("归还时间"), returned_at, by, now)
 
     reminders.withdraw_loan_reminder(loan, now)
 
@@ -126,7 +128,7 @@ def _was_just_lent(loan: Loan, now: datetime) -> bool:
     return loan.out_at is not None and now - loan.out_at < SIMULTANEOUS_SCAN_WINDOW
 
 
-def return_copy(*, copy: Copy, station: Station, by: Viewer, now: datetime) -> ReturnResult:
+def return_copy(*, copy: Copy, station: Station, by: Viewer, now: datetime, on: date | None = None) -> ReturnResult:
     """Record that a copy is back at a station; repeating the scan, or scanning a copy not on loan, is harmless."""
     require_station_keeper(by, station, now)
     with transaction.atomic():
@@ -135,7 +137,7 @@ def return_copy(*, copy: Copy, station: Station, by: Viewer, now: datetime) -> R
         was_lost = copy.state == Copy.State.LOST
         loan = _find_current_loan(copy, open_loans)
         if loan:
-            _end_loan(loan, now)
+            _end_loan(loan, by, now, on)
 
         _put_copy_on_shelf(copy, station, now)
         if not any(open_loan.state in WAITING_STATES for open_loan in open_loans):
@@ -153,8 +155,8 @@ def _list_item_and_borrower_loans(item: Item, person: Person) -> list[Loan]:
     return list(open_loans.order_by("asked_at", "pk"))
 
 
-def _renew_scanned_loan(loan: Loan, now: datetime, *, override: bool) -> LendResult:
-    objections = _try_loan_renewal(loan, now, override=override)
+def _renew_scanned_loan(loan: Loan, by: Viewer, now: datetime, on: date | None, *, override: bool) -> LendResult:
+    objections = _try_loan_renewal(loan, by, now, on, override=override)
     renewed_loan = None if objections else loan
     return LendResult(renewed_loan, already_borrowed=True, objections=objections)
 
@@ -172,6 +174,17 @@ def _is_recorded_in_stock_at(copy: Copy, station: Station) -> bool:
     return copy.station_id == station.pk and copy.state == Copy.State.KEPT
 
 
+def _compute_lending_time(copy: Copy, on: date | None, now: datetime) -> datetime:
+    """Return when a copy was lent, which cannot be before it last came back."""
+    lent_at = to_act_moment(on, now)
+    if lent_at == now:
+        return now
+
+    returned_at = copy.loans.filter(state=State.BACK).aggregate(last=Max("closed_at"))["last"] or lent_at
+    require(to_local_date(returned_at) <= to_local_date(lent_at), _("该时段内此件已记为借给他人，请先更正那条记录。"))
+    return compute_act_moment(on, since=returned_at, now=now)
+
+
 def lend_copy(
     *,
     copy: Copy,
@@ -179,13 +192,14 @@ def lend_copy(
     station: Station,
     by: Viewer,
     now: datetime,
+    on: date | None = None,
     override: bool = False,
     condition_note: str = "",
 ) -> LendResult:
     """Lend a copy that a keeper has scanned at the counter for `person`.
 
     If the copy is still recorded as on loan, the scan is a renewal, a clash with a scan at another counter, or else
-    a return followed by a new loan.
+    a return followed by a new loan. With `on`, all of that happened on an earlier day.
     """
     require_station_keeper(by, station, now)
     with transaction.atomic():
@@ -195,10 +209,11 @@ def lend_copy(
         was_on_loan = current_loan is not None
         if current_loan:
             if _is_renewal_scan(current_loan, copy.item, person, open_loans, now):
-                return _renew_scanned_loan(current_loan, now, override=override)
-            if current_loan.person_id != person.pk and _was_just_lent(current_loan, now):
+                return _renew_scanned_loan(current_loan, by, now, on, override=override)
+            is_happening_now = to_act_moment(on, now) == now
+            if is_happening_now and current_loan.person_id != person.pk and _was_just_lent(current_loan, now):
                 return _handle_simultaneous_scan(copy.item, person, station, open_loans, now)
-            _end_loan(current_loan, now)
+            _end_loan(current_loan, by, now, on)
 
         # The copy is at the counter, so records that place it anywhere else are corrected before it is lent.
         if was_on_loan or not _is_recorded_in_stock_at(copy, station):
@@ -207,9 +222,12 @@ def lend_copy(
             # Reload the loans, because one may have ended and the copy may now be held for a waiting reader.
             open_loans = _list_item_and_borrower_loans(copy.item, person)
 
+        lent_at = _compute_lending_time(copy, on, now)
         lend_result = _check_out_copy(
-            copy, person, station, open_loans, now, override=override, condition_note=condition_note
+            copy, person, station, open_loans, now, lent_at=lent_at, override=override, condition_note=condition_note
         )
+        if lend_result.loan:
+            record_date_correction(lend_result.loan, gettext_noop("借出时间"), now, lent_at, ref=by.ref, now=now)
         lend_result.was_returned_first = was_on_loan
         return lend_result
 
@@ -294,13 +312,13 @@ def _get_last_reserved_day(reservation: Loan) -> date:
 
 
 def _save_as_checked_out(
-    loan: Loan, copy: Copy, station: Station, now: datetime, *, due_on: date, condition_note: str, overruled: bool
+    loan: Loan, copy: Copy, station: Station, lent_at: datetime, *, due_on: date, condition_note: str, overruled: bool
 ) -> None:
     loan.state = State.OUT
     loan.copy = copy
     loan.station = station
     loan.from_path = copy.place_path
-    loan.out_at = now
+    loan.out_at = lent_at
     loan.due_on = due_on
     loan.look_out = collapse_whitespace(condition_note)
     loan.overruled = loan.overruled or overruled
@@ -365,6 +383,7 @@ def _check_out_copy(
     open_loans: list[Loan],
     now: datetime,
     *,
+    lent_at: datetime,
     override: bool,
     condition_note: str,
 ) -> LendResult:
@@ -374,11 +393,11 @@ def _check_out_copy(
     For anything else, it is the `reservation` itself, which is one approved date.
     """
     item = copy.item
-    today = to_local_date(now)
-    terms = get_lending_terms(item, station, today)
-    reservation = _find_due_reservation(item, person, open_loans, now)
+    lent_on = to_local_date(lent_at)
+    terms = get_lending_terms(item, station, lent_on)
+    reservation = _find_due_reservation(item, person, open_loans, lent_at)
 
-    age_objection = terms.describe_age_objection(person.birth_year, today, person.birth_date)
+    age_objection = terms.describe_age_objection(person.birth_year, lent_on, person.birth_date)
     if age_objection and item.kind == ItemKind.VEHICLE:  # a child might be hurt, so no keeper may override this
         return LendResult(objections=[age_objection], cannot_override=True)
     if item.kind == ItemKind.ROOM and reservation is None:
@@ -391,18 +410,19 @@ def _check_out_copy(
 
     fulfilled_request = _find_request_to_fulfil(item, person, open_loans, reservation)
     other_loans = [other for other in open_loans if other.item_id == item.pk and other is not fulfilled_request]
-    period = _plan_loan_period(item, station, terms, now, reservation=reservation, other_loans=other_loans)
+    period = _plan_loan_period(item, station, terms, lent_at, reservation=reservation, other_loans=other_loans)
     if period.is_taken_today:
         objections.append(_("今天已被他人预约。"))
     if objections and not override:
         return LendResult(objections=objections)
 
     loan = fulfilled_request or build_loan_request(item, person, station, now)
+    loan.asked_at = min(loan.asked_at, lent_at)
     if item.kind in _KINDS_RESERVED_BY_DAY:
-        loan.starts_at = now
+        loan.starts_at = lent_at
         loan.ends_at = end_of_day(period.last_day)
     _save_as_checked_out(
-        loan, copy, station, now, due_on=period.due_on, condition_note=condition_note, overruled=bool(objections)
+        loan, copy, station, lent_at, due_on=period.due_on, condition_note=condition_note, overruled=bool(objections)
     )
     # A notice that the book awaits collection is out of date now. A reservation's notices are kept: several dates can
     # be reserved at once, and the notices are about all of them.
@@ -435,20 +455,21 @@ def _fit_longer_period(loan: Loan, other_loans: list[Loan], last_day: date, now:
     return _LoanPeriod(last_day=fitted_last_day, due_on=fitted_due_on) if fitted_due_on > loan.due_on else None
 
 
-def _try_loan_renewal(loan: Loan, now: datetime, *, override: bool) -> list[str]:
-    """Restart a loan's period from today, or return the objections to that.
+def _try_loan_renewal(loan: Loan, by: Viewer, now: datetime, on: date | None, *, override: bool) -> list[str]:
+    """Restart a loan's period from today or an earlier day, or return the objections to that.
 
     An empty list means only that nothing objects. The loan may be unchanged: a room, a loan made today, and one whose
     due day would not move later (as on a second renewal that day) are not renewed.
     """
     item = loan.item
-    today = to_local_date(now)
-    terms = get_lending_terms(item, loan.station, today)
-    last_day = terms.compute_last_day(today)
-    due_on = compute_due_date(loan.station, last_day, now)
+    renewed_at = compute_act_moment(on, since=loan.out_at or now, now=now)
+    day = to_local_date(renewed_at)
+    terms = get_lending_terms(item, loan.station, day)
+    last_day = terms.compute_last_day(day)
+    due_on = compute_due_date(loan.station, last_day, renewed_at)
 
-    was_lent_today = loan.out_at and to_local_date(loan.out_at) == today
-    if due_on <= loan.due_on or item.kind == ItemKind.ROOM or was_lent_today:
+    was_lent_that_day = loan.out_at and to_local_date(loan.out_at) == day
+    if due_on <= loan.due_on or item.kind == ItemKind.ROOM or was_lent_that_day:
         return []  # nothing to renew, and nothing to object to
 
     other_loans = [other for other in loans.list_open_loans(item) if other.pk != loan.pk]
@@ -463,7 +484,7 @@ def _try_loan_renewal(loan: Loan, now: datetime, *, override: bool) -> list[str]
         objections.append(_("已有其他读者预约此书。"))
 
     if not item.is_book:
-        if fitted_period := _fit_longer_period(loan, other_loans, last_day, now):
+        if fitted_period := _fit_longer_period(loan, other_loans, last_day, renewed_at):
             last_day, due_on = fitted_period.last_day, fitted_period.due_on
         else:
             objections.append(_("后续时段已被他人预约。"))
@@ -478,23 +499,26 @@ def _try_loan_renewal(loan: Loan, now: datetime, *, override: bool) -> list[str]
     loan.ends_at = None if item.is_book else end_of_day(last_day)
     loan.reminder = Loan.Reminder.NONE
     loan.save()
+    record_date_correction(loan, gettext_noop("续借日期"), to_local_date(now), day, ref=by.ref, now=now)
     if any(other.state in WAITING_STATES for other in other_loans):
         recheck_item_reservations(item, now)
 
     return []
 
 
-def renew_loan(*, loan: Loan, by: Viewer, now: datetime, override: bool = False) -> Loan:
+def renew_loan(*, loan: Loan, by: Viewer, now: datetime, on: date | None = None, override: bool = False) -> Loan:
     """Extend a loan; only a keeper may `override` the objections."""
     with transaction.atomic():
         loan = lock_loan(loan, by, now, allow_borrower=not override)
         require(loan.state == State.OUT, _("当前未借出，无需续借。"))
-        objections = _try_loan_renewal(loan, now, override=override)
+        objections = _try_loan_renewal(loan, by, now, on, override=override)
         require(not objections, " ".join(objections))
     return loan
 
 
-def hand_over_reservation(*, loan: Loan, copy: Copy, by: Viewer, now: datetime, condition_note: str = "") -> None:
+def hand_over_reservation(
+    *, loan: Loan, copy: Copy, by: Viewer, now: datetime, on: date | None = None, condition_note: str = ""
+) -> None:
     """Lend a reserved copy to the borrower or to whoever delivers it, without the borrower's card."""
     with transaction.atomic():
         loan = lock_loan(loan, by, now)
@@ -503,7 +527,7 @@ def hand_over_reservation(*, loan: Loan, copy: Copy, by: Viewer, now: datetime, 
 
         require(loan.state == State.READY and loan.person and copy.item_id == loan.item_id, _("当前不能办理借出。"))
         assert loan.person  # noqa: S101 - checked above; narrows the type
-        may_collect = loan.item.is_book or _find_due_reservation(loan.item, loan.person, [loan], now)
+        may_collect = loan.item.is_book or _find_due_reservation(loan.item, loan.person, [loan], to_act_moment(on, now))
         require(may_collect, _("今天不在预约的借用时间内，最早可在借用前一天领取。"))
         lend_result = lend_copy(
             copy=copy,
@@ -511,6 +535,7 @@ def hand_over_reservation(*, loan: Loan, copy: Copy, by: Viewer, now: datetime, 
             station=loan.station,
             by=by,
             now=now,
+            on=on,
             override=True,
             condition_note=condition_note,
         )
@@ -519,7 +544,9 @@ def hand_over_reservation(*, loan: Loan, copy: Copy, by: Viewer, now: datetime, 
 
 def _date_loan_end_back(loan: Loan, label: str, ended_at: datetime, by: Viewer, now: datetime) -> None:
     """Give a loan that has just ended an earlier moment, visibly: it may decide whether the loan was overdue."""
-    if Loan.objects.filter(pk=loan.pk, state__in=(State.BACK, State.LOST)).update(closed_at=ended_at):
+    if ended_at < now:
+        loan.closed_at = ended_at
+        loan.save(update_fields=["closed_at"])
         record_date_correction(loan, label, now, ended_at, ref=by.ref, now=now)
 
 
@@ -550,9 +577,7 @@ def record_return_condition(
         if broken:  # a copy in good order is KEPT even while on loan; a lost or withdrawn one keeps its state
             Copy.objects.filter(pk=loan.copy.pk, state=Copy.State.KEPT).update(state=Copy.State.BROKEN)
         if loan.state == State.OUT:
-            returned_at = compute_act_moment(on, since=loan.out_at or now, now=now)
-            return_copy(copy=loan.copy, station=loan.station, by=by, now=now)
-            _date_loan_end_back(loan, gettext_noop("归还时间"), returned_at, by, now)
+            return_copy(copy=loan.copy, station=loan.station, by=by, now=now, on=on)
 
         Loan.objects.filter(pk=loan.pk).update(**changes)
         assign_free_copies(loan.item, now)

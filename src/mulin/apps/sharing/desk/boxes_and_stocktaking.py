@@ -23,8 +23,9 @@ from mulin.apps.sharing.models import WAITING_STATES, Box, Copy, Item, Station, 
 from mulin.apps.sharing.queries import scanning, stations
 from mulin.apps.sharing.queries import stocktaking as stocktaking_queries
 from mulin.core import gate
-from mulin.core.dates import to_local_date
+from mulin.core.dates import drop_unknown_time, to_local_date
 from mulin.core.exports.disclosure import NOBODY
+from mulin.core.forms.act_day import ActDayForm
 from mulin.core.notifications.arrangements_desk import add_dependency_check
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
@@ -102,7 +103,11 @@ def list_book_boxes(request: Request, uuid: UUID) -> HttpResponse:
             Column(gettext_lazy("所在借用点"), lambda box: str(box.station)),
             Column(gettext_lazy("送往"), lambda box: str(box.target or "")),
             Column(gettext_lazy("册数"), "count", sort="count", numeric=True),
-            Column(gettext_lazy("发出时间"), "sent_at", sort="sent_at"),
+            Column(
+                gettext_lazy("发出时间"),
+                lambda box: Cell(drop_unknown_time(box.sent_at) if box.sent_at else ""),
+                sort="sent_at",
+            ),
         ],
         export=Export(NOBODY),
         actions={"new": create_action},
@@ -153,8 +158,10 @@ def show_book_box(request: Request, uuid: UUID) -> HttpResponse:
         form.set_queryset("fill", None)  # None removes the field; only a new box is filled with books automatically
         return form
 
-    def dispatch_or_receive_box(_form: object) -> str:
-        moved_box, book_count = boxes.send_or_receive_book_box(box=box, station=station, by=viewer, now=now)
+    def dispatch_or_receive_box(form: ActDayForm) -> str:
+        moved_box, book_count = boxes.send_or_receive_book_box(
+            box=box, station=station, by=viewer, now=now, **form.cleaned_data
+        )
         messages.success(request, describe_box_status(moved_box, book_count))
         return list_url
 
@@ -162,6 +169,7 @@ def show_book_box(request: Request, uuid: UUID) -> HttpResponse:
         "move": Action(
             _("签收书箱") if box.sent_at else _("发出书箱"),
             dispatch_or_receive_box,
+            ActDayForm,
             offered=acting_end in managed_ends and box.target is not None,
             success="",
             icon="send",
@@ -205,6 +213,7 @@ def show_book_box(request: Request, uuid: UUID) -> HttpResponse:
         layout=choose_base_template(viewer),
         template="sharing/box.html",
         facts="sharing/box_facts.html",
+        dated=box,
         context=lambda: {"box": box, "copies": list(copies), "state": _build_box_state_cell(box)},
     )
     links = [build_station_pdf_link(_("打印标签"), station, "labels", box=box.barcode)]

@@ -8,23 +8,24 @@ from __future__ import annotations
 
 from contextlib import suppress
 from dataclasses import dataclass, field
-from datetime import datetime, timedelta
+from datetime import date, datetime, timedelta
 from urllib.parse import urlencode
 from uuid import UUID
 
 from django.contrib import messages
 from django.core import signing
-from django.http import Http404, HttpResponse
+from django.http import Http404, HttpResponse, QueryDict
 from django.shortcuts import redirect, render
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.sharing.actions import boxes, lending
 from mulin.apps.sharing.desk.loan_list import build_loan_state_cell
-from mulin.apps.sharing.forms import ScanForm
+from mulin.apps.sharing.forms import CounterScanForm
 from mulin.apps.sharing.models import OPEN_STATES, Box, Copy, ItemKind, Loan, Station
 from mulin.apps.sharing.queries import loans, scanning, stations
 from mulin.core.dates import to_local_date
+from mulin.core.forms.act_day import ActDayForm
 from mulin.core.i18n.language import format_short_date
 from mulin.core.parsing import parse_uuid
 from mulin.core.people.models import Person
@@ -59,6 +60,7 @@ class LendingCounter:
 
     `choices` are the copies to choose from, or the one copy to which `objections` apply.
     `loan_to_inspect` is a loan of a thing just returned, whose condition the keeper is invited to record.
+    `earlier_day` is set while loans from paper are typed.
     """
 
     request: Request
@@ -68,6 +70,7 @@ class LendingCounter:
     choices: list[Copy] = field(default_factory=list)
     objections: list[str] = field(default_factory=list)
     loan_to_inspect: Loan | None = None
+    earlier_day: date | None = None
 
     def handle_scan(self, text: str) -> None:
         """Handle one scanned text, which may be a copy, a box, or a reader's card or name."""
@@ -99,7 +102,13 @@ class LendingCounter:
         by = self.request.viewer
         placeholders = {"thing": copy.item, "name": self.reader.name}
         outcome = lending.lend_copy(
-            copy=copy, person=self.reader, station=self.station, by=by, now=self.now, override=override
+            copy=copy,
+            person=self.reader,
+            station=self.station,
+            by=by,
+            now=self.now,
+            override=override,
+            on=self.earlier_day,
         )
 
         if outcome.was_returned_first:
@@ -122,7 +131,9 @@ class LendingCounter:
             messages.success(self.request, message % (placeholders | {"day": format_short_date(outcome.loan.due_on)}))
 
     def _return_copy(self, copy: Copy) -> None:
-        outcome = lending.return_copy(copy=copy, station=self.station, by=self.request.viewer, now=self.now)
+        outcome = lending.return_copy(
+            copy=copy, station=self.station, by=self.request.viewer, now=self.now, on=self.earlier_day
+        )
         placeholders = {"thing": copy.item}
         if outcome.loan:
             messages.success(self.request, _("已归还：%(thing)s。") % placeholders)
@@ -150,16 +161,20 @@ class LendingCounter:
 
     def handle_box_scan(self, box: Box) -> None:
         """Send a scanned box off, or receive it."""
-        box, count = boxes.send_or_receive_book_box(box=box, station=self.station, by=self.request.viewer, now=self.now)
+        box, count = boxes.send_or_receive_book_box(
+            box=box, station=self.station, by=self.request.viewer, now=self.now, on=self.earlier_day
+        )
         messages.success(self.request, describe_box_status(box, count))
 
     def build_query_string(self) -> str:
-        """Return the query string that carries the station and reader to the next request."""
+        """Return the query string that carries the station, reader and day to the next request."""
         query = {"at": str(self.station.uuid)}
         if self.reader:
             query["reader"] = _build_reader_token_signer(self.request).sign(str(self.reader.uuid))
         if self.loan_to_inspect:
             query["look"] = str(self.loan_to_inspect.uuid)
+        if self.earlier_day:
+            query["on"] = self.earlier_day.isoformat()
         return urlencode(query)
 
     def _handle_keeper_answer(self, copy_uuid: UUID) -> None:
@@ -211,12 +226,20 @@ def _choose_station_or_404(request: Request, managed_stations: list[Station]) ->
     raise Http404
 
 
+def _read_earlier_day(values: QueryDict) -> date | None:
+    form = ActDayForm(values)
+    day: date | None = form.cleaned_data["on"] if form.is_valid() else None
+    return None if day == timezone.localdate() else day
+
+
 def _submit_scans(request: Request, counter: LendingCounter) -> list[str]:
     """Let the counter process the posted scans, and return the error messages."""
-    form = ScanForm(request.POST, request.FILES)
+    form = CounterScanForm(request.POST, request.FILES)
     errors = []
     try:
         if form.is_valid():
+            if "on" in request.POST:  # the buttons that answer a question keep the day of the address
+                counter.earlier_day = _read_earlier_day(request.POST)
             counter.process_scans(form.cleaned_data["scans"])
     except Refusal as refusal:
         errors.append(str(refusal))
@@ -237,6 +260,7 @@ def show_lending_counter(request: Request) -> HttpResponse:
 
     station = _choose_station_or_404(request, managed_stations)
     counter = LendingCounter(request, station, now, reader=find_scanned_reader(request, READER_TOKEN_LIFETIME))
+    counter.earlier_day = _read_earlier_day(request.GET)
     errors = []
     if request.method == "POST":
         errors = _submit_scans(request, counter)
@@ -261,7 +285,8 @@ def show_lending_counter(request: Request) -> HttpResponse:
         "others": [other for other in managed_stations if other != station],
         "counter": counter,
         "action": f"{request.path}?{counter.build_query_string()}",
-        "form": ScanForm(),  # always empty, or the next scan would be added to the last
+        # The code is always empty, or the next scan would be added to the last.
+        "form": CounterScanForm(initial={"on": request.POST.get("on", counter.earlier_day)}),
         "wrong": errors,
         "hers": reader_rows,
         "look": parse_uuid(request.GET.get("look", "")),

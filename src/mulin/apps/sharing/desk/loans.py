@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime
+from datetime import date, datetime
 from functools import partial
 from typing import Any
 from uuid import UUID
@@ -29,13 +29,11 @@ from mulin.apps.sharing.models import WAITING_STATES, Copy, ItemKind, Loan
 from mulin.apps.sharing.queries import loans, scanning
 from mulin.apps.sharing.rules.lending_terms import get_requested_loan_period
 from mulin.core import gate, storage
-from mulin.core.dates import drop_unknown_time, to_act_moment, to_local_date
+from mulin.core.dates import drop_unknown_time, to_local_date
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids, mark_as_download
 from mulin.core.i18n.language import format_short_date
 from mulin.core.notifications.arrangements_desk import add_dependency_check
 from mulin.core.places.queries import get_community_title
-from mulin.core.records.day_corrections import correct_record_dates
-from mulin.core.records.writing import write_to_register
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
@@ -186,12 +184,9 @@ def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekl
 
     def hand_over_reserved_item(form: HandOverForm) -> None:
         values = form.cleaned_data
-        by, now = action_kwargs["by"], action_kwargs["now"]
-        lent_at = to_act_moment(values["on"], now)
-        with write_to_register(by=by, now=now):
-            lending.hand_over_reservation(copy=values["copy"], condition_note=values["look"], **action_kwargs)
-            if lent_at < now:
-                correct_record_dates(row=loan, days={"out_at": lent_at}, by=by, now=now)
+        lending.hand_over_reservation(
+            copy=values["copy"], condition_note=values["look"], on=values["on"], **action_kwargs
+        )
 
     def confirm_reservation(_form: object) -> None:
         day = format_short_date(reservations.confirm_weekly_reservation(**action_kwargs))
@@ -255,8 +250,8 @@ def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str
     action_kwargs: dict[str, Any] = {"loan": loan, "by": request.viewer, "now": now}
     is_out = loan.state == State.OUT
 
-    def renew_and_flash_due_date(*, override: bool) -> None:
-        day = format_short_date(lending.renew_loan(override=override, **action_kwargs).due_on)
+    def renew_and_flash_due_date(*, override: bool, on: date | None = None) -> None:
+        day = format_short_date(lending.renew_loan(override=override, on=on, **action_kwargs).due_on)
         messages.success(request, _("%(thing)s已续借至%(day)s。") % {"thing": loan.item, "day": day})
 
     def record_returned_item_condition(form: ReturnConditionForm) -> None:
@@ -280,7 +275,7 @@ def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str
         ),
         "renew": Action(
             _("续借"),
-            lambda form: renew_and_flash_due_date(override=form.cleaned_data["anyway"]),
+            lambda form: renew_and_flash_due_date(override=form.cleaned_data["anyway"], on=form.cleaned_data["on"]),
             RenewalForm,
             offered=is_out and loan.item.kind != ItemKind.ROOM,
             success="",

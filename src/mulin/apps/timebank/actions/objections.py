@@ -6,7 +6,7 @@ CREDITED in the ledger, or HELD there if the ledger wants the credit reviewed fi
 
 from __future__ import annotations
 
-from datetime import datetime
+from datetime import date, datetime
 
 from django.db import transaction
 from django.utils.translation import gettext as _
@@ -17,9 +17,11 @@ from mulin.apps.timebank.actions.corrections import RECORDED, require_impartial_
 from mulin.apps.timebank.actions.helping import lock_help_session
 from mulin.apps.timebank.models import Help
 from mulin.apps.timebank.rules.participants import get_actor_ledger_id
+from mulin.core.dates import to_local_date
 from mulin.core.events import HelpReviewed, VisitDenied, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.places.normalization import collapse_whitespace
+from mulin.core.records.act_days import compute_act_moment, require_day_since
 from mulin.core.refusals import require
 
 State = Help.State
@@ -39,7 +41,14 @@ def can_object_to_help(help_session: Help, now: datetime) -> bool:
     )
 
 
-def object_to_help(*, row: Help, objection: str, by: Viewer, now: datetime, words: str = "") -> Help:
+def get_help_start(help_session: Help) -> datetime:
+    """Return when help began or was to begin; no objection to it can be older."""
+    return help_session.began or help_session.planned_from or help_session.asked_at
+
+
+def object_to_help(
+    *, row: Help, objection: str, by: Viewer, now: datetime, on: date | None = None, words: str = ""
+) -> Help:
     """Record a recipient's objection, even after signing or crediting; the help is blocked until answered."""
     actor_is_recipient = row.served is not None and str(row.served.uuid) == by.person
     with transaction.atomic():
@@ -53,7 +62,9 @@ def object_to_help(*, row: Help, objection: str, by: Viewer, now: datetime, word
 
         row.objection = objection
         row.objection_words = collapse_whitespace(words)[:200]
-        row.objected_at = now
+        row.objected_at = compute_act_moment(on, since=get_help_start(row), now=now)
+        row.objected_on = to_local_date(row.objected_at)
+        row.objection_recorded_at = now
         row.answer = ""
         row.answered_by = ""
         row.save()
@@ -64,7 +75,9 @@ def object_to_help(*, row: Help, objection: str, by: Viewer, now: datetime, word
     return row
 
 
-def answer_help_objection(*, row: Help, counts: bool, why: str, by: Viewer, now: datetime) -> Help:
+def answer_help_objection(
+    *, row: Help, counts: bool, why: str, by: Viewer, now: datetime, on: date | None = None
+) -> Help:
     """Decide whether a disputed session of help counts, and tell both sides why.
 
     Wrong times or people are put right in `corrections`. Disputed help is never paid from the recipient's
@@ -76,9 +89,12 @@ def answer_help_objection(*, row: Help, counts: bool, why: str, by: Viewer, now:
         require(row.objected_at, _("该记录已被处理，请刷新页面。"))
         require_impartial_worker(row, by)
         require(collapse_whitespace(why), _("请填写核查情况，双方均可见。"))
+        require_day_since(on, row.objected_at or now, now)
 
         row.answer = collapse_whitespace(why)[:200]
         row.answered_by = get_actor_ledger_id(by)
+        row.answered_on = on or to_local_date(now)
+        row.answer_recorded_at = now
         row.objected_at = None
 
         if not counts:
@@ -134,4 +150,11 @@ def _renew_help_request(help_session: Help, now: datetime) -> None:
 def on_visit_denied(event: VisitDenied) -> None:
     """Record the denial of a care visit as an objection to its hours."""
     help_sessions = Help.objects.filter(uuid=event.help, state__in=RECORDED)
-    help_sessions.update(objection=Objection.NO, objected_at=event.at, answer="", answered_by="")
+    help_sessions.update(
+        objection=Objection.NO,
+        objected_at=event.at,
+        objected_on=to_local_date(event.at),
+        objection_recorded_at=event.at,
+        answer="",
+        answered_by="",
+    )

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from datetime import datetime
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+from datetime import date, datetime
 from functools import partial
 from typing import Any
 from uuid import UUID
@@ -23,12 +24,12 @@ from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION
 from mulin.apps.timebank.desk.help_list import format_helper_and_recipient
 from mulin.apps.timebank.desk.labels import HELP_STATES, build_help_state_cell, build_timebank_link, with_staff_labels
 from mulin.apps.timebank.forms.helps import (
+    CounterObjectionForm,
     HelpPeopleForm,
     HelpSlipForm,
     HelpTimesForm,
     LateHelpSlipForm,
     ObjectionAnswerForm,
-    ObjectionForm,
     RejectHelpForm,
 )
 from mulin.apps.timebank.models import Help
@@ -38,7 +39,7 @@ from mulin.apps.timebank.rules.participants import is_viewer_among_participants
 from mulin.core import gate
 from mulin.core.access import actor_names
 from mulin.core.access.participants import resolve_participant_field
-from mulin.core.dates import drop_unknown_time, to_local_date
+from mulin.core.dates import drop_unknown_time, to_act_moment, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.forms.person_field import resolve_person_field
 from mulin.core.places.queries import get_community_title
@@ -66,6 +67,31 @@ STEPS_DONE: dict[str, int] = {
     State.CREDITED: 4,
 }
 _EARLIER_SESSIONS_SHOWN = 5
+
+
+def _date_step(step: TimelineItem, day: date | None, typed_at: datetime | None) -> TimelineItem:
+    """Put a step on its day; earlier versions kept none."""
+    if day is None or typed_at is None:
+        return step
+    at = drop_unknown_time(to_act_moment(day, typed_at))
+    return replace(step, at=at, title=mark_late_entry(step.title, day, typed_at))
+
+
+def _list_objection_steps(help_session: Help, answerer: str) -> Iterator[TimelineItem]:
+    if help_session.objection:
+        objection = TimelineItem(
+            help_session.objected_at,
+            _("点名册已更正") if help_session.is_denied_by_attendance else _("服务对象提出异议"),
+            text=help_session.get_objection_display(),
+            quote=help_session.objection_words,
+            icon="triangle-alert",
+            tone="warm",
+        )
+        yield _date_step(objection, help_session.objected_on, help_session.objection_recorded_at)
+
+    if help_session.answer:
+        answer = TimelineItem(None, pgettext("history", "处理异议"), answerer, help_session.answer, icon="scale")
+        yield _date_step(answer, help_session.answered_on, help_session.answer_recorded_at)
 
 
 def _list_help_timeline(help_session: Help) -> list[TimelineItem]:
@@ -109,7 +135,7 @@ def _list_help_timeline(help_session: Help) -> list[TimelineItem]:
             )
         )
 
-    if help_session.confirmer:  # the moments of confirmation and answer are not kept
+    if help_session.confirmer:  # the moment of confirmation is not kept
         items.append(TimelineItem(None, _("对方确认"), names.get(help_session.confirmer, "")))
 
     # Help that is reopened keeps the time of the approval that was reversed.
@@ -121,28 +147,7 @@ def _list_help_timeline(help_session: Help) -> list[TimelineItem]:
         reason = "" if help_session.why.isascii() else help_session.why
         items.append(TimelineItem(help_session.decided_at, state_label, approver, reason, icon="list-checks"))
 
-    if help_session.objection:
-        items.append(
-            TimelineItem(
-                help_session.objected_at,
-                _("点名册已更正") if help_session.is_denied_by_attendance else _("服务对象提出异议"),
-                text=help_session.get_objection_display(),
-                quote=help_session.objection_words,
-                icon="triangle-alert",
-                tone="warm",
-            )
-        )
-
-    if help_session.answer:
-        items.append(
-            TimelineItem(
-                None,
-                pgettext("history", "处理异议"),
-                names.get(help_session.answered_by, ""),
-                help_session.answer,
-                icon="scale",
-            )
-        )
+    items += _list_objection_steps(help_session, answerer=names.get(help_session.answered_by, ""))
 
     return items[::-1]
 
@@ -306,7 +311,10 @@ def _build_help_correction_actions(viewer: Viewer, help_session: Help, now: date
         "answer": Action(
             _("处理异议"),
             lambda form: objections.answer_help_objection(
-                counts=form.cleaned_data["counts"] == "yes", why=form.cleaned_data["answer"], **action_kwargs
+                counts=form.cleaned_data["counts"] == "yes",
+                why=form.cleaned_data["answer"],
+                on=form.cleaned_data["on"],
+                **action_kwargs,
             ),
             with_staff_labels(ObjectionAnswerForm),
             offered=help_session.objected_at is not None and corrections.may_answer_objection(help_session, viewer),
@@ -317,7 +325,7 @@ def _build_help_correction_actions(viewer: Viewer, help_session: Help, now: date
         "object": Action(
             _("登记异议"),
             lambda form: objections.object_to_help(**form.cleaned_data, **action_kwargs),
-            with_staff_labels(ObjectionForm),
+            with_staff_labels(CounterObjectionForm),
             offered=help_session.objected_at is None and objections.can_object_to_help(help_session, now),
             icon="triangle-alert",
             group=group,
@@ -409,7 +417,7 @@ def show_help_record(request: Request, uuid: UUID) -> HttpResponse:
         ]
 
     # A record's action "correct" usually leads on to its dates, but here it corrects the hours worked.
-    if help_session.was_asked_for:
+    if help_session.was_asked_for or help_session.objection:
         links.append(Link(_("更正日期"), f"{record.url}?do={CORRECT_DAY}", "calendar-days"))
 
     next_step: str | Link = action_key

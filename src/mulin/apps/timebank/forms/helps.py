@@ -14,6 +14,7 @@ from mulin.apps.timebank.actions.helping import MAX_HELP_DURATION
 from mulin.apps.timebank.models import Help, Service
 from mulin.core.access.person_lookup import AnybodyField
 from mulin.core.dates import ZONE
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import ClockField, DayField, TokenField
 from mulin.core.people.forms.person_field import PersonField
 
@@ -87,6 +88,12 @@ class ObjectionForm(forms.Form):
     words = forms.CharField(label=_("实际情况"), max_length=200, required=False, help_text=_("仅社工可见"))
 
 
+class CounterObjectionForm(ObjectionForm):
+    """A form for an objection that a worker writes down for the recipient."""
+
+    on = ActDayField(label=_("收到日期"))
+
+
 class ObjectionAnswerForm(forms.Form):
     """A form for the decision on an objection, after both sides were asked."""
 
@@ -96,6 +103,7 @@ class ObjectionAnswerForm(forms.Form):
         widget=forms.RadioSelect,
     )
     answer = forms.CharField(label=_("核查情况"), max_length=200, help_text=_("双方均可见"))
+    on = ActDayField(label=_("答复日期"))
 
 
 class HelpPeopleForm(forms.Form):

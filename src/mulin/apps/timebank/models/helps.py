@@ -123,7 +123,11 @@ class Help(models.Model):
     objection = models.CharField(max_length=10, choices=CurrentChoices(Objection), blank=True)
     objection_words = models.CharField(max_length=200, blank=True)
     objected_at = models.DateTimeField(null=True, db_index=True)  # empty again once it is answered
+    objected_on = models.DateField(null=True, blank=True)  # stays after the answer
+    objection_recorded_at = models.DateTimeField(null=True, blank=True)
     answer = models.CharField(max_length=200, blank=True)  # the reply to the objection
+    answered_on = models.DateField(null=True, blank=True)
+    answer_recorded_at = models.DateTimeField(null=True, blank=True)
     answered_by = models.CharField(max_length=60, blank=True)
     reported = models.PositiveIntegerField(default=0)  # the minutes entered in the national volunteer system
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import uuid
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
-from datetime import datetime, timedelta
+from datetime import date, datetime, timedelta
 
 from django.http import Http404
 from django.utils.translation import gettext as _
@@ -26,6 +26,7 @@ from mulin.core.people.models import Person
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import get_current_community_path
+from mulin.core.records.act_days import build_day_fact
 from mulin.core.records.sealed_texts import erase_sealed_text, store_sealed_text
 from mulin.core.refusals import Refusal
 
@@ -224,7 +225,15 @@ def invite_to_meeting(
 
 
 def answer_invitation(
-    *, number: str, invited: uuid.UUID, answer: str, by: Viewer, now: datetime, words: str = "", key: str = ""
+    *,
+    number: str,
+    invited: uuid.UUID,
+    answer: str,
+    by: Viewer,
+    now: datetime,
+    on: date | None = None,
+    words: str = "",
+    key: str = "",
 ) -> Invitation:
     """Record the public answer to a meeting invitation: comes, sends somebody or declines."""
     clean_words = clean_long_text(words, LONGEST_ANSWER)
@@ -253,7 +262,9 @@ def answer_invitation(
         # Personal words must stay erasable, so they are stored in a row of their own (`sealed_text`). The register
         # entry holds only the `seal`: that row's uuid and a checksum of the words.
         sealed_text, seal = store_sealed_text(clean_words) if clean_words else (None, None)
-        locked.apply_entry("invitation_answered", {"invited": str(invited), "answer": answer, "words": seal})
+        locked.apply_entry(
+            "invitation_answered", {"invited": str(invited), "answer": answer, "words": seal, **build_day_fact(on, now)}
+        )
 
         invitation = invitations.get()
         earlier_words = invitation.words

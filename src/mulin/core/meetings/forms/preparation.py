@@ -10,6 +10,7 @@ from django.db.models import QuerySet
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import ngettext
 
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import MomentField, TokenForm
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.groups.models import Group, Office
@@ -134,6 +135,12 @@ class InvitationAnswerForm(TokenForm):
     words = PublicTextField(
         label=_("答复内容（公开）"), required=False, max_length=1000, widget=forms.Textarea(attrs={"rows": 2})
     )
+
+
+class RelayedAnswerForm(InvitationAnswerForm):
+    """Form for an invitee's answer that staff write down."""
+
+    on = ActDayField(label=_("答复日期"))
 
 
 class NoticePostedForm(TokenForm):

@@ -12,7 +12,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.core.meetings import actions, queries
-from mulin.core.meetings.forms.preparation import InvitationAnswerForm, MeetingInvitationForm
+from mulin.core.meetings.forms.preparation import MeetingInvitationForm, RelayedAnswerForm
 from mulin.core.meetings.views.page_context import get_managed_meeting_or_404, list_groups_in_meeting_area
 from mulin.core.meetings.views.record import build_meeting_subject
 from mulin.core.web.pages import Request, declare_page_access
@@ -67,7 +67,7 @@ def record_invitation_answer(request: Request, number: str, invited: UUID) -> Ht
     action = Action(
         _("登记答复"),
         lambda form: actions.answer_invitation(number=number, invited=invited, by=by, now=now, **form.cleaned_data),
-        partial(InvitationAnswerForm, initial={"answer": invitee.row.answer, "words": invitee.words}),
+        partial(RelayedAnswerForm, initial={"answer": invitee.row.answer, "words": invitee.words}),
         note=_("答复会显示在会议的公开页面上。"),
         success=_("答复已登记。"),
         edits=True,  # the form opens with the stored answer, and only the fields that the user changes are applied

@@ -68,6 +68,6 @@ def end_time_away(
                 require_day_since(on, start_of_day(absence.starts_on), now)
 
             ended_at = to_act_moment(on, now)
-            absences.update(ended_at=ended_at)
+            absences.update(ended_at=ended_at, end_recorded_at=now)
             if ended_at < now:  # contacts that failed since then are no longer excused
                 publish_event(ContactsChanged((str(person.uuid),), now))

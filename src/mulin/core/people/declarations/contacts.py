@@ -83,6 +83,14 @@ def _list_contact_history(person: Person, viewer: Viewer, limit: int) -> Iterato
         )
 
 
+def _list_returns_home(person: Person, viewer: Viewer, limit: int) -> Iterator[HistoryItem]:
+    absences = gate.filter_visible(TimeAway.objects.filter(person=person).exclude(ended_at=None), viewer, "list")
+    for absence in absences.order_by("-ended_at", "-pk")[:limit]:
+        if absence.ended_at:
+            text = mark_late_entry("", absence.ended_at, absence.end_recorded_at)
+            yield HistoryItem(at=absence.ended_at, what=_("已回家"), text=text, icon="house")
+
+
 class _CountedContact(NamedTuple):
     """What counts once: one worker's visits to one door on one day, or her calls to one resident."""
 
@@ -199,5 +207,6 @@ def register_contact_record() -> None:
         since=contacts.build_visited_filter,  # builds the `Q` for "visited since a given time"
     )
     history.register("contacts", _list_contact_history, history.Topic.VISITS)
+    history.register("returns", _list_returns_home, history.Topic.VISITS)
     work_summary.register("contacts", _list_summary_parts)
     register_count_source("contacts", _prepare_contact_count)

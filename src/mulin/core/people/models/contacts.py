@@ -85,6 +85,7 @@ class TimeAway(models.Model):
     starts_on = models.DateField()
     ends_on = models.DateField()
     ended_at = models.DateTimeField(null=True, blank=True)
+    end_recorded_at = models.DateTimeField(null=True, blank=True)  # when the return was typed, if known
     recorded_at = models.DateTimeField()
     recorded_by = models.CharField(max_length=60)
 
