@@ -24,6 +24,7 @@ from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wro
 from mulin.core.imports.quantities import append_column_measurement_unit, format_measurement_unit_key
 from mulin.core.imports.questions import ImportDraft, ImportQuestion
 from mulin.core.imports.steps.states import ENDED as ENDED_STATUS_KEY
+from mulin.core.parsing.check_digits import has_luhn_check_digit
 from mulin.core.people.matching.cells import resolve_cells
 from mulin.core.people.matching.mention import Mention
 from mulin.core.people.matching.remarks import describe_remarks, list_mention_remarks
@@ -53,15 +54,6 @@ def detect_shares_in_ten_thousands(draft: ImportDraft) -> None:
             draft.set_text(row.number, format_measurement_unit_key("shares"), "万")
 
 
-def _passes_luhn(digits: str) -> bool:
-    """Return whether a bank card number has a valid Luhn check digit."""
-    total = 0
-    for position, digit in enumerate(reversed(digits)):
-        weighted = int(digit) * (1 + position % 2)  # every second digit from the right is doubled
-        total += weighted // 10 + weighted % 10
-    return total % 10 == 0
-
-
 def ask_about_rounded_bank_accounts(draft: ImportDraft) -> None:
     """Ask about bank accounts with only zeros from the 16th digit on, which a spreadsheet may have rounded."""
     accounts = {row.number: draft.get_row_text(row, "account") for row in draft.sheet.lines}
@@ -81,7 +73,7 @@ def ask_about_rounded_bank_accounts(draft: ImportDraft) -> None:
     suspect_row_numbers = []
     for row_number, account in ending_in_zeros.items():
         zero_count = len(account) - SPREADSHEET_PRECISION
-        if zero_count > 2 or (all_end_in_zeros and not _passes_luhn(account)):
+        if zero_count > 2 or (all_end_in_zeros and not has_luhn_check_digit(account)):
             suspect_row_numbers.append(row_number)
 
     if not suspect_row_numbers:

@@ -9,13 +9,12 @@ from uuid import UUID
 from django.db import transaction
 from django.utils.translation import gettext as _
 
+from mulin.apps.rounds.actions.locks import lock_table
 from mulin.apps.rounds.actions.projection import refresh_stops
-from mulin.apps.rounds.models import ROUND_PERMISSION, Answer, Doubt, Round, Stop
+from mulin.apps.rounds.models import Answer, Doubt, Round, Stop
 from mulin.apps.rounds.rules.typed_texts import omit_doubtful_words
 from mulin.core.gate import Viewer
 from mulin.core.people.rules.forbidden_topics import find_topic_sign
-from mulin.core.places.permission import require_permission_at
-from mulin.core.records.locking import lock_row_or_404
 from mulin.core.refusals import require
 
 
@@ -67,9 +66,8 @@ def settle_doubts(
     *, round_: Round, passed: Collection[UUID], refused: Collection[UUID], by: Viewer, now: datetime
 ) -> None:
     """Pass some doubts, and delete the doubtful words of refused ones. A wording is changed in its own form."""
-    require_permission_at(by, ROUND_PERMISSION, round_.place_path)
     with transaction.atomic():
-        locked_round = lock_row_or_404(Round, pk=round_.pk)
+        locked_round = lock_table(round_, by)
         doubts = locked_round.doubts.filter(uuid__in=[*passed, *refused], passed_by="")
         require(not doubts.filter(made_by=by.ref).exists(), _("本人填写的内容须由另一位同事复核。"))
 

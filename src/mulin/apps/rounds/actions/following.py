@@ -12,9 +12,11 @@ from datetime import datetime, timedelta
 from django.db import transaction
 from django.db.models import Exists, F, OuterRef, Q, QuerySet
 
+from mulin.apps.rounds.actions.locks import lock_stop_ids
+from mulin.apps.rounds.actions.rounds import build_stop
 from mulin.apps.rounds.models import Round, Stop
 from mulin.apps.rounds.queries.row_changes import HouseholdMove, RowComparison
-from mulin.apps.rounds.queries.stops import MOST_STOPS, SETTLED, STAYING, UNREACHED
+from mulin.apps.rounds.queries.stops import LISTED, MOST_STOPS, SETTLED, STAYING, UNREACHED
 from mulin.apps.rounds.queries.targets import Target
 from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.events import RollEdited
@@ -49,25 +51,16 @@ def _select_unended_tables() -> QuerySet[Round]:
 
 def _save_changed_stops(stops: set[Stop]) -> None:
     if stops:
-        stored_stops = Stop.objects.filter(pk__in=[stop.pk for stop in stops]).order_by("pk")
-        locked_ids = set(stored_stops.select_for_update().values_list("pk", flat=True))
+        locked_ids = set(lock_stop_ids(Stop.objects.filter(pk__in=[stop.pk for stop in stops])))
         bulk_save_locked_rows([stop for stop in stops if stop.pk in locked_ids], _FOLLOWED_FIELDS)
 
 
 def _add_newcomers(round_: Round, newcomers: Sequence[Target], now: datetime) -> None:
-    room = MOST_STOPS - round_.stops.filter(change__in=STAYING, deleted_at=None).count()
+    room = MOST_STOPS - round_.stops.filter(LISTED).count()
     in_walking_order = sorted(newcomers, key=lambda target: build_natural_sort_key(target.path))
 
     stops = [
-        Stop(
-            round=round_,
-            person_id=target.person_id,
-            place_id=target.place_id,
-            household_id=target.household_id,
-            change=Stop.Change.JOINED,
-            changed_at=now,
-            matched_at=now,
-        )
+        build_stop(round_, target, change=Stop.Change.JOINED, changed_at=now, matched_at=now)
         for target in in_walking_order[: max(room, 0)]
     ]
     Stop.objects.bulk_create(stops, ignore_conflicts=True)  # a colleague may be adding the same resident by hand

@@ -16,12 +16,13 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.corrections import delete_emptied_table_attempts
 from mulin.apps.rounds.actions.doubts import flag_doubtful_answers, flag_doubtful_lines, flag_doubtful_wording
+from mulin.apps.rounds.actions.locks import lock_running_table, lock_stop_ids, lock_table
 from mulin.apps.rounds.actions.projection import refresh_stops
 from mulin.apps.rounds.actions.rounds import RoundTerms, build_stop, create_rounds, require_room
 from mulin.apps.rounds.models import ROUND_PERMISSION, Answer, Attempt, Channel, Round, Stop
 from mulin.apps.rounds.queries.cells import NO_ROWS
 from mulin.apps.rounds.queries.import_plan import CellChange, RowChange
-from mulin.apps.rounds.queries.stops import STAYING
+from mulin.apps.rounds.queries.stops import LISTED
 from mulin.apps.rounds.queries.targets import TargetList
 from mulin.apps.rounds.queries.update_plan import find_last_update_time, get_target_key, load_cell_values
 from mulin.apps.rounds.rules.column_types import compute_number
@@ -84,9 +85,8 @@ def _build_attempt(stop_id: int, by: Viewer, now: datetime) -> Attempt:
 
 
 def _create_stops(round_: Round, rows: Sequence[RowChange], by: Viewer, now: datetime) -> list[Stop]:
-    stops = [build_stop(round_, row.target) for row in rows if row.stop_id is None]
-    for stop in stops:
-        stop.changed_at = now  # by which `undo_update` knows the rows that an update has added
+    # By `changed_at`, `undo_update` knows the rows that an update has added.
+    stops = [build_stop(round_, row.target, changed_at=now) for row in rows if row.stop_id is None]
     Stop.objects.bulk_create(stops)
     flag_doubtful_lines(round_, stops, by.ref, now)
     return stops
@@ -169,7 +169,7 @@ def _require_unchanged_rows(round_: Round, rows: Sequence[RowChange]) -> None:
         elif row.target.person_id or row.target.path != round_.place_path:
             require(get_target_key(row.target) not in stored_keys, changed)
 
-    kept_count = sum(stop.deleted_at is None and stop.change in STAYING for stop in stops.values())
+    kept_count = round_.stops.filter(LISTED).count()
     require_room(kept_count + sum(row.stop_id is None for row in rows))
 
 
@@ -183,11 +183,10 @@ def update_table(
     key: str = "",
 ) -> None:
     """Add `questions` to a table, and write rows that were computed from `round_` as it was loaded."""
-    require_permission_at(by, ROUND_PERMISSION, round_.place_path)
     doubtful_values = _find_doubtful_values(rows)
 
     with transaction.atomic():
-        locked_round = lock_row_or_404(Round, pk=round_.pk)
+        locked_round = lock_table(round_, by)
         if idempotency.claim_form_token(key, now=now) is not None:
             return
 
@@ -206,15 +205,13 @@ def update_table(
 
 def undo_update(*, round_: Round, updated_at: datetime, by: Viewer, now: datetime) -> None:
     """Take back the cells and rows that a table's last update wrote; what was entered since stays."""
-    require_permission_at(by, ROUND_PERMISSION, round_.place_path)
     with transaction.atomic():
-        locked_round = lock_row_or_404(Round, pk=round_.pk)
-        require_running(locked_round)
+        locked_round = lock_running_table(round_, by)
         require(find_last_update_time(locked_round) == updated_at, _("该记录已被处理，请刷新页面。"))
 
         attempts = Attempt.objects.filter(Attempt.IMPORTED, stop__round=locked_round, at=updated_at)
         stops = locked_round.stops.filter(Q(pk__in=attempts.values("stop")) | Q(changed_at=updated_at))
-        stop_ids = list(stops.order_by("pk").select_for_update().values_list("pk", flat=True))
+        stop_ids = lock_stop_ids(stops)
         for start in range(0, len(stop_ids), _BATCH_ROWS):
             batch = stop_ids[start : start + _BATCH_ROWS]
             attempts.filter(stop__in=batch).delete()

@@ -8,14 +8,12 @@ from datetime import datetime
 from django.db import transaction
 from django.utils.translation import gettext as _
 
+from mulin.apps.rounds.actions.locks import lock_running_table
 from mulin.apps.rounds.actions.projection import refresh_stops
-from mulin.apps.rounds.models import ROUND_PERMISSION, Answer, Attempt, Round, Stop
+from mulin.apps.rounds.models import Answer, Attempt, Round, Stop
 from mulin.apps.rounds.queries.targets import Target
 from mulin.apps.rounds.queries.update_plan import get_target_key
-from mulin.apps.rounds.rules.progress import require_running
 from mulin.core.gate import Viewer
-from mulin.core.places.permission import require_permission_at
-from mulin.core.records.locking import lock_row_or_404
 from mulin.core.refusals import require
 
 
@@ -46,10 +44,8 @@ def _set_target(stop: Stop, target: Target) -> None:
 
 def match_rows(*, round_: Round, targets: Mapping[Stop, Target], by: Viewer, now: datetime) -> None:
     """Give some rows their targets. They keep their cells, and the visits made meanwhile reach the records."""
-    require_permission_at(by, ROUND_PERMISSION, round_.place_path)
     with transaction.atomic():
-        locked_round = lock_row_or_404(Round, pk=round_.pk)
-        require_running(locked_round)
+        locked_round = lock_running_table(round_, by)
 
         stop_ids = [stop.pk for stop in targets]
         for stop in locked_round.stops.filter(pk__in=stop_ids).order_by("pk").select_for_update():

@@ -145,7 +145,7 @@ def validate_handler(handler: str, community_path: str, by: Viewer, today: date)
     require(handler in colleagues, _("该同事目前不在本社区工作，请另选他人。"))
 
 
-def build_stop(round_: Round, target: Target) -> Stop:
+def build_stop(round_: Round, target: Target, **fields: Any) -> Stop:
     """Return a target's unsaved stop."""
     return Stop(
         round=round_,
@@ -155,19 +155,18 @@ def build_stop(round_: Round, target: Target) -> Stop:
         prefilled=target.prefilled,
         typed_name=target.typed_name,
         typed_door=target.typed_door,
+        **fields,
     )
 
 
 def _create_stops(round_: Round, targets: Sequence[Target]) -> None:
-    stops = [build_stop(round_, target) for target in targets]
+    matched_at = None if round_.selection is None else round_.made_at
+    stops = [build_stop(round_, target, matched_at=matched_at) for target in targets]
     if placeless_stops := [stop for stop in stops if not (stop.person_id or stop.place_id)]:
         community = Place.objects.only("pk").get(path=round_.place_path)
         for stop in placeless_stops:
             stop.place = community
 
-    if round_.selection is not None:
-        for stop in stops:
-            stop.matched_at = round_.made_at
     Stop.objects.bulk_create(stops)
     flag_doubtful_lines(round_, stops, round_.made_by, round_.made_at)
 

@@ -6,6 +6,7 @@ import re
 
 from django.utils.translation import gettext as _
 
+from mulin.core.parsing.check_digits import has_luhn_check_digit
 from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
 from mulin.core.people.rules.forbidden_topics import find_topic_sign
 from mulin.core.people.rules.marks import find_forbidden_topic_in_text
@@ -19,16 +20,10 @@ _UNIONPAY = "62"
 _OTHER_ISSUERS = ("4", "5", "6", "9")
 
 
-def _has_luhn_check_digit(digits: str) -> bool:
-    plain_sum = sum(int(digit) for digit in digits[-1::-2])
-    doubled_sum = sum(sum(divmod(2 * int(digit), 10)) for digit in digits[-2::-2])
-    return (plain_sum + doubled_sum) % 10 == 0
-
-
 def _mask_card_number(match: re.Match[str]) -> str:
     # Tickets and meters have numbers of the same length, and those must stay whole.
     digits = "".join(str(int(sign)) for sign in match[0] if sign.isdecimal())
-    is_other_card = digits.startswith(_OTHER_ISSUERS) and _has_luhn_check_digit(digits)
+    is_other_card = digits.startswith(_OTHER_ISSUERS) and has_luhn_check_digit(digits)
     if digits.startswith(_UNIONPAY) or is_other_card:
         return f"{digits[:4]}********{digits[-4:]}"
     return match[0]

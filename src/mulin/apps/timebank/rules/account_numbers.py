@@ -2,18 +2,10 @@
 
 from __future__ import annotations
 
+from mulin.core.parsing.check_digits import compute_luhn_digit
+
 ACCOUNT_NUMBER_BASE = 10_000
 REPLACEMENT_CARD_BASE = 8_000_000  # replacement cards are numbered from here, far above any account
-
-
-def _compute_luhn_digit(digits: str) -> int:
-    """Return the Luhn digit (ISO/IEC 7812-1), which detects every wrong digit and nearly every swapped pair."""
-    total = 0
-    for position, digit in enumerate(reversed(digits)):
-        weight = 2 if position % 2 == 0 else 1
-        weighted = int(digit) * weight
-        total += weighted - 9 if weighted > 9 else weighted  # the sum of its digits
-    return -total % 10  # what is missing to the next multiple of ten
 
 
 def compute_account_number(row_id: int) -> int:
@@ -23,7 +15,7 @@ def compute_account_number(row_id: int) -> int:
     (100016, 100024)
     """
     digits = str(ACCOUNT_NUMBER_BASE + row_id)
-    return int(f"{digits}{_compute_luhn_digit(digits)}")
+    return int(f"{digits}{compute_luhn_digit(digits)}")
 
 
 def is_account_number(text: str) -> bool:
@@ -38,4 +30,4 @@ def is_account_number(text: str) -> bool:
         return False
 
     check_digit = int(digits[-1])
-    return _compute_luhn_digit(digits[:-1]) == check_digit
+    return compute_luhn_digit(digits[:-1]) == check_digit
