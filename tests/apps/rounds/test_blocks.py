@@ -134,3 +134,12 @@ def test_facts_that_would_outlast_the_lock_are_refused_early(residents: Page, mo
 
     assert "请分批操作，每批约 1 格" in results[0]["error"]
     assert not Mark.objects.filter(kind="alone").exists()
+
+
+@pytest.mark.postgresql
+def test_a_cell_locks_its_resident_before_its_row_as_a_visit_does(residents: Page) -> None:
+    with CaptureQueriesContext(connection) as queries:
+        send(residents, [[str(Stop.objects.earliest("pk").uuid), "remark", "在家", ""]])
+
+    first_lock = next(query["sql"] for query in queries if query["sql"].endswith(" UPDATE"))
+    assert first_lock.startswith('SELECT "people_person"')

@@ -71,12 +71,16 @@ class _OneCellStore:
 def _lock_subjects(orders: Iterable[CellOrder]) -> None:
     """Lock in a fixed order, so that blocks pasted into differently sorted lists cannot deadlock."""
     keys_by_model = defaultdict(set)
+    first_locks = {}
     for order in orders:
         keys_by_model[type(order.subject)].add(order.subject.pk)
+        first_locks[type(order.subject)] = order.editor.lock_first
 
     for model in sorted(keys_by_model, key=lambda model: model.__name__):
-        rows = model._base_manager.select_for_update(no_key=True).filter(pk__in=keys_by_model[model])
-        list(rows.order_by("pk").values_list("pk"))
+        rows = model._base_manager.filter(pk__in=keys_by_model[model])
+        if lock_first := first_locks[model]:
+            lock_first(rows)
+        list(rows.order_by("pk").select_for_update(no_key=True).values_list("pk"))
 
 
 def _write_to_store(store: CellStore, orders: dict[int, CellOrder]) -> Outcomes:

@@ -137,6 +137,7 @@ class CellEditor:
     and after the edit as further arguments. It puts everything back, or raises `Refusal`.
 
     A `store`, which the columns of a list share, takes the place of `write`, `snapshot` and `restore`.
+    `lock_first` gets the subjects before they are locked, to lock what every other writer locks before them.
     """
 
     subject: Callable[[Any], Model | None]
@@ -149,6 +150,7 @@ class CellEditor:
     styles: Mapping[str, str] = field(default_factory=dict)
     blank_label: Text = BLANK
     store: CellStore | None = None
+    lock_first: Callable[[QuerySet[Any]], None] | None = None
 
     @cached_property
     def _values_by_label(self) -> dict[str, str]:

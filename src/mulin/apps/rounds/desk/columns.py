@@ -21,6 +21,7 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop, ngettext
 
+from mulin.apps.rounds.actions.locks import lock_people_at
 from mulin.apps.rounds.desk.cell_store import TableCellStore
 from mulin.apps.rounds.desk.counts import choose_tone
 from mulin.apps.rounds.desk.table_query import CONTACT, DOOR, HANDLER, MENU, NAME, SUMMED_TYPES, TableQuery
@@ -300,6 +301,7 @@ class RoundColumns:
             subject=get_editable_stop,
             read=lambda stop: self.store.read_values([(stop, question.key)])[0],
             store=self.store,
+            lock_first=lock_people_at,
             choices=self._list_cell_choices(question),
             max_length=LONGEST_ANSWER,
             styles={option: _choose_style(question, option) for option in question.options},
