@@ -21,9 +21,11 @@ from mulin.apps.rounds.actions.columns import ColumnChange, add_column, update_c
 from mulin.apps.rounds.actions.rounds import add_stop, set_round_closed
 from mulin.apps.rounds.desk.row_changes import describe_row_changes
 from mulin.apps.rounds.models import Round
+from mulin.apps.rounds.queries.own import list_own_stops
 from mulin.apps.rounds.queries.targets import Target
 from mulin.apps.rounds.rules.questions import RoundQuestion
-from mulin.core.gate import SYSTEM
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.people.actions import add_person
 from mulin.core.people.actions.dwellings import update_dwelling
 from mulin.core.people.actions.households import move_household_members
 from mulin.core.people.actions.journal import undo_change
@@ -33,6 +35,7 @@ from mulin.core.people.actions.undoing import delete_unused_people
 from mulin.core.people.history import list_person_history
 from mulin.core.people.journal.announcing import gather_edits
 from mulin.core.people.models import Change, ContactRecord, Mark, Person
+from mulin.core.people.personal_data import collect_personal_data
 from mulin.core.places.actions import get_or_create_door
 from mulin.core.refusals import Refusal
 from tests.apps.rounds.running_tables import (
@@ -243,3 +246,23 @@ def test_who_left_an_earlier_round_untried_stays_out_of_its_counts(table: Round)
 
     assert [stop.change for stop in table.stops.order_by("pk")] == ["", "died", ""]
     assert list_counted_rows(households) == ["3幢103"]
+
+
+@pytest.mark.both_databases
+@pytest.mark.parametrize("is_ended", [True, False])
+def test_the_next_family_reads_nothing_of_a_table_that_is_over(street: NewStreet, *, is_ended: bool) -> None:
+    mark_as_alone("贺敏")
+    former_tenant = get_person("贺敏")
+    type_payment(create_table("households").stops.get(), "已缴费")
+    if is_ended:
+        Round.objects.update(closed_at=timezone.now())
+    else:
+        Round.objects.update(due_on=NOW.date() - timedelta(days=1))
+    assert "已缴费" in str(collect_personal_data(former_tenant))
+
+    record_departure(person=former_tenant, died=True, **act_now())
+    tenant = add_person(name="方晓梅", place=former_tenant.place, **act_now())
+
+    assert tenant.household_id == former_tenant.household_id
+    assert "已缴费" not in str(collect_personal_data(tenant))
+    assert list_own_stops(Viewer(ref="login:tenant", person=tenant.uuid)) == []

@@ -5,7 +5,7 @@ from __future__ import annotations
 from django.db.models import Exists, OuterRef, Q, QuerySet
 
 from mulin.apps.rounds.models import ROUND_PERMISSION, Reply, Round, SavedTemplate, Stop
-from mulin.apps.rounds.queries.stops import DEPARTED
+from mulin.apps.rounds.queries.stops import build_former_family_filter
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.queries import list_current_residents
@@ -48,8 +48,7 @@ class StopPolicy:
         )
         is_own_door = Q(household=None) & Exists(viewer_at_door)
         is_own_household = Exists(viewer_at_door.filter(household=OuterRef("household")))
-        is_of_former_family = Q(change__in=DEPARTED)
-        return Q(person__uuid=viewer.person) | is_own_door | (is_own_household & ~is_of_former_family)
+        return Q(person__uuid=viewer.person) | is_own_door | (is_own_household & ~build_former_family_filter())
 
     def may(self, viewer: Viewer, verb: str, row: Stop) -> bool:
         """Allow anything to the workers who see the stop."""

@@ -10,6 +10,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 from decimal import Decimal
+from uuid import UUID
 
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
@@ -75,6 +76,7 @@ class TableColumn:
     options: tuple[str, ...]
     of_household: bool
     load_values: Callable[[Sequence[Person]], Mapping[int, TableValue | None]]
+    list_named_people: Callable[[Sequence[Person]], set[UUID]]  # whom those cells name, for the access log
 
 
 @dataclass(frozen=True)

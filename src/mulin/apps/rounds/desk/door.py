@@ -32,12 +32,12 @@ from mulin.apps.rounds.queries.doors import Walk, build_door_filter, read_channe
 from mulin.apps.rounds.queries.roll_values import RollValues, describe_answers, load_roll_values
 from mulin.apps.rounds.queries.shops import load_shop_names
 from mulin.apps.rounds.queries.stops import (
-    DEPARTED,
     RELATED,
+    build_former_family_filter,
     find_kept_stop,
     load_people_at_stops,
     load_progress,
-    log_round_access,
+    log_row_access,
 )
 from mulin.apps.rounds.rules.consequences import Consequence
 from mulin.apps.rounds.rules.progress import is_receipt
@@ -164,7 +164,7 @@ class DoorPage:
             return []
 
         stops = Stop.objects.filter(build_door_filter(self.stop), receipt_count__gt=0, deleted_at=None)
-        stops = stops.exclude(person=None, change__in=DEPARTED)  # a former family's
+        stops = stops.exclude(build_former_family_filter())
         answers = Answer.objects.filter(attempt__stop__in=stops, replaced=False, at__gte=self.now - RECENT_RECEIPTS)
         answers = answers.select_related("attempt__stop__round", "attempt__stop__person").order_by("at", "pk")
         return [answer for answer in answers if is_receipt(answer.attempt.stop.round, answer)]
@@ -184,7 +184,7 @@ class DoorPage:
         visit_form = self._build_visit_form(data)
         if refusal:
             _add_refusal(refusal, sections, visit_form)
-        log_round_access([*self.people, *(stop.person for stop in self.stops if stop.person)], self.viewer, self.now)
+        log_row_access([self.stop, *self.stops], self.viewer, self.now)
 
         today = to_local_date(self.now)
         previous = parse_uuid(self.request.GET.get("previous", ""))

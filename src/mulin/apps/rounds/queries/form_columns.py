@@ -5,11 +5,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import date
 from decimal import Decimal
+from typing import Any
+from uuid import UUID
 
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.models import Answer, Round
-from mulin.apps.rounds.queries.stops import DEPARTED, select_counted_stops
+from mulin.apps.rounds.queries.stops import build_former_family_filter, select_counted_stops
 from mulin.apps.rounds.rules.column_types import DATE, PHOTO, YES_NO, YES_NO_OPTIONS, compute_number
 from mulin.apps.rounds.rules.questions import DECLINED, UNSURE, RoundQuestion
 from mulin.core import gate
@@ -50,19 +52,22 @@ class _ColumnReader:
         self.viewer = viewer
         self.rounds: list[Round] = []
 
-    def load_values(self, people: Sequence[Person]) -> dict[int, TableValue | None]:
-        """Return by resident the cell of her own row, her household's or her flat's."""
+    def _load_cells(self, people: Sequence[Person], field: str) -> dict[int, Any]:
+        """Return by resident a field of the answer in her own row, her household's or her flat's."""
         stops = select_counted_stops(self.viewer).filter(round__in=self.rounds, typed_name="", typed_door="")
-        # The next family at a door may get the same household.
-        stops = stops.exclude(person=None, change__in=DEPARTED)
+        stops = stops.exclude(build_former_family_filter())
         answers = Answer.objects.filter(shown_in__in=stops.values("pk"), question=self.question.key)
 
         target = self.rounds[0].target
-        cells = answers.order_by("at", "pk").values_list("value", *_ROW_KEY_FIELDS[target])
-        texts = {tuple(row_key): text for text, *row_key in cells}
-        return {
-            person.pk: _convert_cell(self.question, texts.get(_build_row_key(target, person), "")) for person in people
-        }
+        cells = answers.order_by("at", "pk").values_list(field, *_ROW_KEY_FIELDS[target])
+        values = {tuple(row_key): value for value, *row_key in cells}
+        return {person.pk: values.get(_build_row_key(target, person)) for person in people}
+
+    def load_values(self, people: Sequence[Person]) -> dict[int, TableValue | None]:
+        return {pk: _convert_cell(self.question, text or "") for pk, text in self._load_cells(people, "value").items()}
+
+    def list_named_people(self, people: Sequence[Person]) -> set[UUID]:
+        return set(filter(None, self._load_cells(people, "person__uuid").values()))
 
 
 def _build_row_key(target: str, person: Person) -> tuple[int | None, ...]:
@@ -94,4 +99,5 @@ def _describe_column(key: str, reader: _ColumnReader) -> TableColumn:
         options=reader.question.options,
         of_household=round_.target != Round.Target.PEOPLE,
         load_values=reader.load_values,
+        list_named_people=reader.list_named_people,
     )

@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from datetime import date, datetime
 from typing import Any
 
-from django.db.models import BooleanField, Case, F, Q, QuerySet, When
+from django.db.models import BooleanField, Case, Exists, F, OuterRef, Q, QuerySet, When
 from django.db.models.functions import Coalesce
 from django.utils import timezone
 from django.utils.translation import gettext_noop
@@ -21,7 +21,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people import profile
 from mulin.core.people.access_log import log_person_access
-from mulin.core.people.models import Person
+from mulin.core.people.models import Change, Person
 from mulin.core.people.past.roll import Home, PastRoll, build_absence_filter
 from mulin.core.people.queries import list_current_residents
 from mulin.core.people.queries.act_places import Act, locate_acts
@@ -83,6 +83,25 @@ def select_open_stops(viewer: Viewer) -> QuerySet[Stop]:
     return select_stops(viewer).filter(RUNNING, Q(is_open=True))
 
 
+def build_former_family_filter() -> Q:
+    """Return a `Q` for the rows of families that have gone, since the next one at a door may get the same household.
+
+    A table that is over is not told of that, so there it is a household whose members have all come since.
+    """
+
+    def read_row(column: str) -> OuterRef:
+        return OuterRef(OuterRef(column))
+
+    is_after_work = Q(edit__at__date__gt=read_row("round__due_on"), edit__at__gt=read_row("noted_at"))
+    is_after_move = Q(edit__at__gt=Coalesce(read_row("changed_at"), read_row("noted_at")))
+    is_late = Q(edit__at__gt=read_row("round__closed_at")) | (is_after_work & is_after_move)
+    arrivals = Change.objects.standing().filter(
+        is_late, person=OuterRef("pk"), field__in=(Change.REGISTRATION, Change.PLACE)
+    )
+    earlier_members = list_current_residents().filter(~Exists(arrivals), household=OuterRef("household"))
+    return Q(person=None, change__in=DEPARTED) | (Q(household__isnull=False) & ~Exists(earlier_members))
+
+
 def build_resident_filter(person: Person) -> Q:
     """Return a `Q` for the stops about a resident: the person's own, the household's and the door's."""
     of_person = Q(person=person)
@@ -90,8 +109,7 @@ def build_resident_filter(person: Person) -> Q:
         return of_person
 
     of_household = Q(household=None) | Q(household=person.household_id)
-    of_former_family = Q(change__in=DEPARTED)  # the next family at a door may get the same household
-    return of_person | (Q(place=person.place_id) & of_household & ~of_former_family)
+    return of_person | (Q(place=person.place_id) & of_household & ~build_former_family_filter())
 
 
 def find_kept_stop(stop: Stop) -> Stop:

@@ -206,15 +206,18 @@ def _add_table_values(opened: OpenForm, subjects: Sequence[RowSubject], sources:
         return
 
     residents = [(subject.person, subject) for subject in subjects if subject.person]
+    people = [person for person, _subject in residents]
     for source in table_sources:
         column = opened.table_columns[source]
-        values = column.load_values([person for person, _subject in residents])
+        values = column.load_values(people)
         for person, subject in residents:
             value = values[person.pk]
             subject.values[source] = Word(str(value)) if value in column.options else value
 
     if log:
         uuids = {uuid for subject in subjects for uuid in subject.people}
+        for source in table_sources:
+            uuids |= opened.table_columns[source].list_named_people(people)
         log_person_access(uuids, field="dealings", purpose=PURPOSE, viewer=opened.viewer, now=opened.now)
 
 
