@@ -6,16 +6,20 @@ from django.utils import timezone
 
 from mulin.apps.rounds.models import Stop
 from mulin.apps.rounds.queries.form_columns import list_table_columns
+from mulin.apps.rounds.rules.questions import RoundQuestion
 from mulin.apps.sheets.rules.setup import FormSetup, SlotAssignment
 from mulin.core.access.actions import create_staff_login, grant_role
+from mulin.core.access.models import Look
 from mulin.core.access.viewers import build_login_viewer
 from mulin.core.gate import SYSTEM
+from mulin.core.people.actions import add_person
 from mulin.core.places.actions import add_place
-from tests.apps.rounds.running_tables import set_answer
+from tests.apps.rounds.running_tables import act_now, create_table, set_answer
 from tests.apps.sheets.form_filling import Desk, build_sheet, read_rows
+from tests.contact_pages import mark_as_alone
 from tests.new_street import NOW, NewStreet, street
 from tests.roll_pages import get_person
-from tests.round_pages import get_stop, read_table, start_round
+from tests.round_pages import get_stop, open_stop_door, read_table, start_round
 
 __all__ = ["street"]
 
@@ -82,3 +86,18 @@ def test_a_remembered_form_lends_no_table_to_other_communities() -> None:
 def test_a_table_shows_an_age_from_the_birth_year_alone(street: NewStreet) -> None:
     table = start_round(street, "pension", "高立群", label_new1="年龄", kind_new1="fact")
     assert read_table(table)["高立群"].startswith("3幢101 76 ")
+
+
+def test_a_form_and_a_door_log_whom_their_cells_name(street: NewStreet) -> None:
+    mark_as_alone("高立群")
+    stop = create_table(questions=[RoundQuestion("payer", "person", "代缴人")]).stops.get()
+    payer = add_person(name="方晓梅", place=get_person("贺敏").place, birth_year=1990, **act_now())
+    fill_row(street, stop, "方晓梅")
+    looks = Look.objects.filter(subject=payer.uuid, field="dealings")
+
+    sheet = build_sheet("60周岁以上老年人花名册", "姓名 性别 代缴")
+    choose_sources(street, sheet, source_2="代缴人（登记表“医保催缴”，2026）").download()
+    look_count = looks.count()
+    open_stop_door(street, "高立群", "colleague")
+
+    assert 0 < look_count < looks.count()
