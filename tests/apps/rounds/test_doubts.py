@@ -66,7 +66,7 @@ def test_a_wording_is_reviewed_once_and_only_while_the_table_has_it() -> None:
 
 @pytest.mark.both_databases
 def test_words_beside_an_unmatched_name_are_reviewed_until_it_is_matched(street: NewStreet) -> None:
-    names = ("周小妹（去年中风）", "吴大中风", "老贺 中风", "郑三")
+    names = ("周小妹（去年中风）", "吴大去年中风", "老贺 中风", "郑三")
     targets = TargetList("people", [Target("BG/GH/", typed_name=name) for name in names])
     terms = RoundTerms(title="春节慰问", purpose="发放", due_on=None)
     (table,) = create_rounds(kind="table", terms=terms, targets=targets, **act_now())
@@ -81,8 +81,10 @@ def test_words_beside_an_unmatched_name_are_reviewed_until_it_is_matched(street:
     page = street.open(f"/desk/rounds/{table.uuid}/?do=review", "colleague")
     assert "删减为“周小妹”" in page.text
     fields = [f"verdict-{doubt.uuid.hex}" for doubt in Doubt.objects.order_by("pk")]
-    page.submit(**dict(zip(fields, ("delete", "delete", "delete", "keep"), strict=True)))
+    verdicts = dict(zip(fields, ("delete", "delete", "delete", "keep"), strict=True))
+    assert "删减为“吴大去年”" in page.text
+    page.submit(**verdicts, **{page.find_field("删减后的姓名"): "吴大"})
 
     lines = table.stops.filter(person=None).order_by("pk").values_list("typed_name", "typed_door")
-    assert list(lines) == [("周小妹", ""), ("（已略去）", ""), ("郑三", ""), ("冯四", "9-101"), ("陈中风", "")]
+    assert list(lines) == [("周小妹", ""), ("吴大", ""), ("郑三", ""), ("冯四", "9-101"), ("陈中风", "")]
     assert not Doubt.objects.filter(passed_by="").exists()

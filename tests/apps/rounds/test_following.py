@@ -217,13 +217,14 @@ def test_an_ended_table_is_frozen(street: NewStreet, table: Round) -> None:
         record_stop_outcomes(stops=[get_stop("高立群")], outcome="missed", **act_now())
 
 
-def test_a_complete_table_takes_nobody_in_after_its_deadline(table: Round) -> None:
+def test_a_complete_table_takes_nobody_in_after_its_deadline(street: NewStreet, table: Round) -> None:
     record_stop_outcomes(stops=list(table.stops.all()), outcome="skipped", **act_now())
     Round.objects.update(due_on=date(2026, 12, 27))
 
     mark_as_alone("程嘉敏")
 
     assert table.stops.count() == 3
+    assert "名单不再随档案更新" in street.open(f"/desk/rounds/{table.uuid}/").text
 
 
 def test_a_full_table_takes_nobody_in(table: Round, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+from datetime import date
+
 import pytest
 
 from mulin.apps.rounds.rules.imported_cells import clean_row_label, propose_type, read_column
-from mulin.apps.rounds.rules.questions import RoundQuestion
+from mulin.apps.rounds.rules.questions import RoundQuestion, dump_questions, load_questions, tells_ethnic_group
 from mulin.apps.rounds.rules.row_pairing import PairedRow, pair_rows
+from mulin.apps.rounds.rules.yearless_days import propose_year_span
 from mulin.core.spreadsheet import SheetCell
 
 
@@ -29,6 +32,15 @@ def build_cells(texts: str) -> list[SheetCell]:
         ("柜号", "001|12|13", "text"),
         ("子女电话", "13800000001|13800000002", "text"),
         ("办卡", "是||否", "yesno"),
+        ("领取", "√|✓||×", "yesno"),
+        ("出勤", "√|请假", "one"),
+        ("实缴", "120|未交|未交", "number"),
+        ("面积（㎡）", "89.5㎡|76㎡", "number"),
+        ("楼栋", "1幢|2幢", "text"),
+        ("检查", "11月3日|11月3日（周二）", "date"),
+        ("日期", "3.5|11.28", "date"),
+        ("服务时间", "1.5|2.5", "number"),
+        ("生日", "3月5日|4月1日", "text"),
         ("方式", "堂食|自取|堂食", "one"),
         ("备注", "少盐|周末不送|", "text"),
         ("签名", "||", "text"),
@@ -65,3 +77,32 @@ def test_equal_rows_are_paired_first_and_rivals_not_at_all() -> None:
 def test_a_line_goes_to_the_row_that_was_typed_like_it_before_a_namesake() -> None:
     stored_rows = {10: PairedRow(["namesake"], ("1",)), 11: PairedRow(["typed"], ("2",))}
     assert pair_rows([PairedRow(["typed", "namesake"], ("9",))], stored_rows) == {0: 11}
+
+
+@pytest.mark.parametrize(
+    ("title", "texts", "days"),
+    [
+        ("调解台账", "3月5日|11月28日", "2026-03-05|2026-11-28"),
+        ("春节值班", "2月5日|2月30日", "2027-02-05|2月30日"),
+        ("2027年元旦值班", "12月31日|1月1日", "2026-12-31|2027-01-01"),
+        ("2025年台账 2026年1月4日", "3.1|3.5", "3.1|2025-03-05"),
+        ("2025年台账", "3.1|3.10", "2025-03-01|2025-03-10"),
+    ],
+)
+def test_days_without_a_year_get_one_together(title: str, texts: str, days: str) -> None:
+    span = propose_year_span(texts.split("|"), title, date(2026, 12, 1))
+    column = read_column(RoundQuestion("day", "date", "日期"), build_cells(texts), [2, 3], span)
+    assert column.values == days.split("|")
+
+
+@pytest.mark.parametrize(("texts", "values"), [("2袋|3", "2|3"), ("2袋|3箱", "2袋|3箱")])
+def test_only_a_common_unit_is_dropped(texts: str, values: str) -> None:
+    assert read_column(RoundQuestion("rice", "number", "米"), build_cells(texts), [2, 3]).values == values.split("|")
+
+
+def test_only_a_column_of_ethnic_groups_is_taken_for_one_and_loses_its_old_ticks() -> None:
+    labels = ("民族舞", "住民族路", "藏族舞", "是否少数民族", "本人民族", "回族老人需要帮助")
+    questions = load_questions(dump_questions(RoundQuestion("key", "yesno", label, urgent=("是",)) for label in labels))
+
+    assert list(map(tells_ethnic_group, questions)) == [False, False, False, True, True, True]
+    assert [question.label for question in questions if not question.urgent] == ["是否少数民族", "本人民族"]

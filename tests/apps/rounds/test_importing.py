@@ -272,3 +272,17 @@ def test_an_identity_number_decides_among_namesakes(street: NewStreet) -> None:
 def test_doubtful_words_go_to_a_second_person(street: NewStreet) -> None:
     assert "另一位同事复核" in create(paste(street, "姓名\t备注\n贺敏\t陪同看病\n段建军\t少盐")).text
     assert Doubt.objects.get().answer.value == "陪同看病"
+
+
+def test_a_sheet_for_each_building_becomes_one_table_in_the_year_she_chooses(street: NewStreet) -> None:
+    workbook = Workbook()
+    for name in ("3幢", "4幢"):
+        sheet = workbook.create_sheet(name)
+        sheet.append(["序号", "房号", "备注", "已缴", "缴费日期"])
+        sheet.append([1, 101, None, "√", "6月2日"])
+
+    preview = upload(street, workbook)
+    assert "第 102、202 行 未写年份，按 2026 年读取" in preview.text
+    create(preview, year="2025-1")
+
+    assert read_rows() == ["3幢101||是|2025-06-02", "?4幢101||是|2025-06-02"]

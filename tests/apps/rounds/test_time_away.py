@@ -19,7 +19,7 @@ from mulin.core.people.actions.absences import end_time_away, record_time_away
 from tests.apps.rounds.running_tables import KEEPER, act_now, create_table
 from tests.contact_pages import mark_as_alone
 from tests.new_street import NewStreet, street
-from tests.roll_pages import get_person
+from tests.roll_pages import get_person, import_list
 from tests.round_pages import get_stop, open_stop_door
 
 __all__ = ["street"]
@@ -95,3 +95,12 @@ def test_a_return_that_is_typed_late_counts_from_its_day(table: Round) -> None:
     end_time_away(person=person, on=date(2026, 12, 29), **act_now() | {"now": timezone.now() + timedelta(days=3)})
 
     assert FollowUp.objects.get().done_at is None
+
+
+def test_a_door_shows_the_remark_and_leads_to_a_departure(street: NewStreet, table: Round) -> None:
+    import_list(street, "姓名,门牌,备注\n高立群,3幢101,养大型犬\n")
+
+    door = open_stop_door(street, "高立群")
+
+    assert "高立群 养大型犬" in door.text
+    assert reverse("people:left", args=[get_person("高立群").uuid]) in door.main.xpath(".//a/@href")

@@ -22,7 +22,8 @@ LONGEST_COUNT = 60
 # 王小计 is a name; 第三组小计 and 本页小计 are not
 _TOTAL_LABEL = re.compile(
     r"((.{0,12}(组|队|村|区|幢|栋|楼|单元|网格|页|街道|以上))?(合计|总计|小计|共计|累计|汇总|总和|总数|总?[人户]数)"
-    r"|(以上)?(共|共计|总计|合计)|(grand)?total)([(（].{1,8}[)）])?[:：]?"
+    r"|.{1,12}(月份?|年度?|季度|[本一二三四五\d]周|类)(合计|总计|小计|累计)|本[周日期](合计|小计|累计)"
+    r"|(以上)?(共|共计|总计|合计)|(grand)?total|[合总]计(金额|人民币))([(（].{1,8}[)）])?[:：]?"
     r"([,，、]?[男女]?[\d.]++[万千]?[人户名个条件本册种项份家处股亩元]?)*+",
     re.IGNORECASE,
 )
@@ -121,6 +122,7 @@ class ExtractedRows(NamedTuple):
     messages_by_skip_reason: dict[str, str]
     totals: list[SheetRow]
     notes: list[str]
+    sections: dict[int, str]
 
 
 def extract_data_rows(grid: RawGrid, heads: slice, known: Collection[str]) -> ExtractedRows:
@@ -167,21 +169,22 @@ def extract_data_rows(grid: RawGrid, heads: slice, known: Collection[str]) -> Ex
 
     totals = [line for reason, line in skipped_rows if reason == "total"]
     notes = [" ".join(_list_filled_texts(line)) for reason, line in skipped_rows if reason in {"note", "part"}]
-    return ExtractedRows(data_rows, _build_messages_by_reason(skipped_rows), totals, notes)
+    sections = {line.number: _list_filled_texts(line)[0] for reason, line in skipped_rows if reason == "part"}
+    return ExtractedRows(data_rows, describe_skipped_rows(skipped_rows), totals, notes, sections)
 
 
 def _list_filled_texts(line: SheetRow) -> list[str]:
     return [cell.text for cell in line.cells if cell.text]
 
 
-def _build_messages_by_reason(skipped_rows: Sequence[tuple[str, SheetRow]]) -> dict[str, str]:
+def describe_skipped_rows(skipped_rows: Sequence[tuple[str, SheetRow]]) -> dict[str, str]:
     """Return, for each reason for skipping rows, one message that names those rows."""
     row_names_by_reason: dict[str, list[str]] = defaultdict(list)
     for reason, line in skipped_rows:
         template = _("第 %(line)s 行") if reason in {"hidden", "heads", "unfilled"} else _("第 %(line)s 行“%(text)s”")
         first_text = _list_filled_texts(line)[0]
         row_names_by_reason[reason].append(template % {"line": line.number, "text": first_text[:_MAX_QUOTED_LENGTH]})
-    return {reason: _describe_skipped_rows(reason, row_names) for reason, row_names in row_names_by_reason.items()}
+    return {reason: _describe_reason(reason, row_names) for reason, row_names in row_names_by_reason.items()}
 
 
 def _classify_heading_like_row(
@@ -190,6 +193,8 @@ def _classify_heading_like_row(
     """Classify a row as a column legend or repeated headings, else ""; refuse the headings of another list."""
     if is_column_legend_row(line):
         return "columns"
+    if len(filled_columns) >= _MIN_REPEATED_HEADINGS and any(line.cells == heads.cells for heads in heading_lines):
+        return "heads"
     if line.cells[filled_columns[0]].text not in known:
         return ""
 
@@ -260,7 +265,9 @@ def _is_laid_out_as_note(other_cells: Sequence[tuple[int, str]], width: int, mer
     is_mostly_empty = 2 * filled_count <= width
     is_mostly_merged = 2 * merge_width > width
     has_only_notes = all(_NOTE.match(text) or _DATE_START.match(text) for _column, text in other_cells)
-    return is_mostly_empty or is_mostly_merged or has_only_notes
+    # 经办人 | 张三 | 审核人 | 李四
+    alternates = len(other_cells) > 1 and all(_NOTE.fullmatch(text) for _column, text in other_cells[1::2])
+    return is_mostly_empty or is_mostly_merged or has_only_notes or alternates
 
 
 def _is_lone_text_a_title(text: str, width: int, merge_width: int) -> bool:
@@ -316,7 +323,7 @@ def _is_total_of_rows_above(column: int, text: str, data_rows: Sequence[SheetRow
     return text == str(column_sum)
 
 
-def _describe_skipped_rows(reason: str, lines: Sequence[str]) -> str:
+def _describe_reason(reason: str, lines: Sequence[str]) -> str:
     line_list = "、".join(lines[:MAX_LINES_SHOWN])
     if len(lines) > MAX_LINES_SHOWN:
         line_list = _("%(lines)s 等 %(count)s 行") % {"lines": line_list, "count": len(lines)}

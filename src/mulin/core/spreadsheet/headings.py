@@ -15,7 +15,7 @@ from mulin.core.spreadsheet.vocabulary import normalize_heading, strip_heading_h
 
 HEADING_SEARCH_ROWS = 30  # rows in which the heads are looked for
 LONGEST_HEAD = 100  # with its advice in brackets
-_DATA_VALUE = re.compile(r"\d{7}|\d{4}[-/.年]\d|\d+-\d+")  # a telephone, a date, a door: no head has them
+_DATA_VALUE = re.compile(r"\d{7}|\d{4}[-/.年]\d|\d+-\d++(?!周?岁)")  # a telephone, a date, a door, but no age group
 # 元, （万元）, 单位：亩; the group is the unit alone
 _UNIT = re.compile(r"[(（]?(?:单位[:：])?([万千亿]?元(?:/[年月])?|万?(?:亩|平方米)|㎡|m[2²]|公顷|[股册本%])[)）]?")
 
@@ -108,12 +108,17 @@ def _is_lower_heading_row(
 ) -> bool:
     """Return whether the headings found so far continue in the next row, `line`."""
     last_heading_row = heading_lines[-1].number
-    if line.number != last_heading_row + 1 or not _could_be_heading_row(line) or is_column_legend_row(line):
+    if line.number != last_heading_row + 1:
         return False
 
     # A heading is merged down into this row, as when 姓名 spans rows 2 and 3.
     heading_rows = range(heading_lines[0].number, last_heading_row + 1)
-    if any(area.top in heading_rows and area.bottom >= line.number for area in grid.merged):
+    is_merged_into = any(area.top in heading_rows and area.bottom >= line.number for area in grid.merged)
+    if not _could_be_heading_row(line) or is_column_legend_row(line):
+        # Figures are headings only within a group, as 1 to 12 under 月份.
+        groups = find_merged_groups(grid, [heading_lines[-1], line])
+        return is_merged_into and all(column in groups for column in list_filled_columns(line))
+    if is_merged_into:
         return True
 
     # The row holds only units for the headings above it, as （万元） under 原值.
@@ -127,6 +132,17 @@ def _is_lower_heading_row(
     is_mostly_known = 2 * count_known_headings(line, known) >= len(filled_columns)
     names_further_column = any(index not in columns_above for index in filled_columns)
     return is_mostly_known and names_further_column
+
+
+def find_merged_groups(grid: RawGrid, heads: Sequence[SheetRow]) -> dict[int, str]:
+    """Return, by column, the nearest heading that is merged across it and others above its own."""
+    groups = {}
+    for line in heads[:-1]:
+        for area in grid.merged:
+            if area.top == line.number and area.left < area.right and area.left in list_filled_columns(line):
+                columns = [column for column in list_filled_columns(heads[-1]) if area.left <= column <= area.right]
+                groups |= dict.fromkeys(columns, " ".join(line.cells[area.left].text.split()))
+    return groups
 
 
 def build_column_names(heads: Sequence[SheetRow], used: Collection[int], hidden: Collection[int]) -> list[str]:

@@ -58,7 +58,7 @@ def read_spreadsheet(
     heading_lines = grid.lines[heading_start:heading_end]
 
     # `lines` are the data rows. `skip_messages` has a message for each reason for which other rows were skipped.
-    lines, skip_messages, totals, notes = data_rows.extract_data_rows(
+    lines, skip_messages, totals, notes, sections = data_rows.extract_data_rows(
         grid, slice(heading_start, heading_end), known_headings
     )
     if len(lines) > most_rows or len(grid.lines) >= most_rows + EXTRA_ROWS_ALLOWED:
@@ -74,6 +74,7 @@ def read_spreadsheet(
     last_column, overflow = text.join_overflow_cells(grid, heading_lines, lines)
     hidden_columns = grid.hidden_columns
     used_columns = _find_used_columns(lines)
+    groups = headings.find_merged_groups(grid, heading_lines)
     del grid  # frees its memory before the rows are rebuilt
 
     column_names = headings.build_column_names(heading_lines, used_columns, hidden_columns)
@@ -94,6 +95,9 @@ def read_spreadsheet(
         notes=tuple(notes),
         overflow=overflow,
         overflow_head=column_names[last_column] if overflow else "",
+        written_head=tuple(headings.build_column_names(heading_lines, used=(), hidden=())),
+        groups=groups,
+        sections=sections,
     )
 
 

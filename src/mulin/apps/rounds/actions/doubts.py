@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Mapping
 from datetime import datetime
 from uuid import UUID
 
@@ -63,9 +63,18 @@ def _create_doubts(doubts: Collection[Doubt]) -> list[str]:
 
 
 def settle_doubts(
-    *, round_: Round, passed: Collection[UUID], refused: Collection[UUID], by: Viewer, now: datetime
+    *,
+    round_: Round,
+    passed: Collection[UUID],
+    refused: Collection[UUID],
+    by: Viewer,
+    now: datetime,
+    names: Mapping[UUID, str] | None = None,
 ) -> None:
-    """Pass some doubts, and delete the doubtful words of refused ones. A wording is changed in its own form."""
+    """Pass some doubts, and delete the doubtful words of refused ones. A wording is changed in its own form.
+
+    `names` has, by doubt, the part of an unmatched line that the reviewer says is its name.
+    """
     with transaction.atomic():
         locked_round = lock_table(round_, by)
         doubts = locked_round.doubts.filter(uuid__in=[*passed, *refused], passed_by="")
@@ -73,8 +82,11 @@ def settle_doubts(
 
         doubts.filter(uuid__in=passed).update(passed_by=by.ref)
 
+        names_by_stop = {doubt.stop_id: names.get(doubt.uuid) for doubt in doubts.all()} if names else {}
         for stop in Stop.objects.filter(pk__in=doubts.values("stop")).order_by("pk").select_for_update():
-            stop.typed_name = omit_doubtful_words(stop.typed_name)
+            name = names_by_stop.get(stop.pk) or stop.typed_name
+            require(name in stop.typed_name, _("姓名须是原文的一部分。"))
+            stop.typed_name = omit_doubtful_words(name)
             stop.typed_door = omit_doubtful_words(stop.typed_door)
             stop.save(update_fields=["typed_name", "typed_door"])
         doubts.exclude(stop=None).delete()

@@ -49,6 +49,11 @@ def _select_unended_tables() -> QuerySet[Round]:
     return Round.objects.filter(closed_at=None).exclude(target=Round.Target.FREE).order_by("pk")
 
 
+def follows_roll(round_: Round, now: datetime) -> bool:
+    """Return whether a table's rows still join and leave with the roll."""
+    return _select_unended_tables().filter(_build_followed_filter(now), pk=round_.pk).exists()
+
+
 def _save_changed_stops(stops: set[Stop]) -> None:
     if stops:
         locked_ids = set(lock_stop_ids(Stop.objects.filter(pk__in=[stop.pk for stop in stops])))

@@ -29,7 +29,7 @@ from mulin.apps.rounds.desk.saving import save_door_and_continue
 from mulin.apps.rounds.forms.door import DoorSection, SentDoor, VisitForm, build_sections, is_one_press_door
 from mulin.apps.rounds.models import ROUND_PERMISSION, Answer, Attempt, Channel, Reply, Round, Stop
 from mulin.apps.rounds.queries.doors import Walk, build_door_filter, read_channel, read_day
-from mulin.apps.rounds.queries.roll_values import RollValues, describe_answers, load_roll_values
+from mulin.apps.rounds.queries.roll_values import RollValues, describe_answers, list_remarks, load_roll_values
 from mulin.apps.rounds.queries.shops import load_shop_names
 from mulin.apps.rounds.queries.stops import (
     RELATED,
@@ -191,6 +191,7 @@ class DoorPage:
         people_with_phones = [person for person in self.people if person.phone and not person.left_on]
         refusing_calls = [person for person in people_with_phones if has_refused_calls(person, now=self.now)]
         absences = describe_absences(self.people, self.viewer, self.now)
+        residents = [person for person in self.people if not person.left_on]
         context = {
             "door": self.stop.door_title,
             "shop_name": load_shop_names(self.stops).get(self.stop.door_key, ""),
@@ -198,6 +199,8 @@ class DoorPage:
             "people": [(person, describe_age(person, today)) for person in self.people],
             "absences": [(person, absences[person.pk]) for person in self.people if person.pk in absences],
             "people_at_home": [person for person in self.people if not person.left_on and person.pk not in absences],
+            "remarks": list_remarks(residents, self.viewer, self.now),
+            "editable_people": [person for person in residents if self.viewer.can("people.edit", person.place_path)],
             "is_call": self.walk.is_call(self.stop),
             "callable_people": [person for person in people_with_phones if person not in refusing_calls],
             "people_refusing_calls": refusing_calls,

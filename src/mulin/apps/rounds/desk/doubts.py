@@ -30,7 +30,8 @@ def build_review_action(round_: Round, viewer: Viewer, now: datetime) -> Action:
 
     def save_verdicts(form: DoubtsForm) -> None:
         passed = form.list_doubts(KEEP)
-        settle_doubts(round_=round_, passed=passed, refused=form.list_doubts(DELETE), by=viewer, now=now)
+        refused = form.list_doubts(DELETE)
+        settle_doubts(round_=round_, passed=passed, refused=refused, names=form.read_names(), by=viewer, now=now)
 
     first_doubts = list(doubts.select_related("answer", "stop").order_by("pk")[:DOUBTS_ON_A_PAGE])
     return Action(

@@ -65,7 +65,7 @@ class ImportPreview:
 
         self.reading = {
             "community": self.community.path,
-            "sheet": request.POST.get("sheet", source.sheet_names[0]),
+            "sheet": request.POST.get("sheet", source.proposed_sheet),
             "headings": request.POST.get("headings", ""),
         }
         self.read_as = " ".join(self.reading.values())

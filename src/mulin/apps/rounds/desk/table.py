@@ -18,6 +18,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.attempts import record_stop_met, record_stop_outcomes
 from mulin.apps.rounds.actions.corrections import withdraw_attempt
+from mulin.apps.rounds.actions.following import follows_roll
 from mulin.apps.rounds.actions.hand_outs import can_hand_out
 from mulin.apps.rounds.desk.cards import list_cards
 from mulin.apps.rounds.desk.column_menus import build_unhide_action, serve_column_menu
@@ -163,6 +164,14 @@ class RoundPage:
     def takes_contacts(self) -> bool:
         """Whether the rows can be visited or handed out again."""
         return self.table.is_editable and can_hand_out(self.round)
+
+    @property
+    def is_over(self) -> bool:
+        """Whether the table has stopped following the roll, though nobody may have ended it."""
+        is_past_deadline = self.round.due_on is not None and self.round.due_on < to_local_date(self.now)
+        if not is_past_deadline or self.table.is_free or self.table.totals["open"]:
+            return False
+        return not follows_roll(self.round, self.now)
 
     @cached_property
     def next_step(self) -> str:

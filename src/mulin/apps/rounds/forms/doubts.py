@@ -10,11 +10,13 @@ from django import forms
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.models import Doubt, Round
-from mulin.apps.rounds.rules.typed_texts import omit_doubtful_words
+from mulin.apps.rounds.rules.imported_cells import LONGEST_ROW_LABEL
+from mulin.apps.rounds.rules.typed_texts import find_glued_name, omit_doubtful_words
 
 KEEP = "keep"
 DELETE = "delete"
 _PREFIX = "verdict-"
+_NAME_PREFIX = "name-"
 
 
 class DoubtsForm(forms.Form):
@@ -43,11 +45,24 @@ class DoubtsForm(forms.Form):
             self.fields[f"{_PREFIX}{doubt.uuid.hex}"] = forms.ChoiceField(
                 label=label, help_text=help_text, choices=choices, required=False, widget=forms.RadioSelect
             )
+            # Only a reader knows where the name ends in 周小妹去年中风.
+            if doubt.stop and find_glued_name(doubt.stop.typed_name):
+                self.fields[f"{_NAME_PREFIX}{doubt.uuid.hex}"] = forms.CharField(
+                    label=_("删减后的姓名不对时，请填写正确姓名"), max_length=LONGEST_ROW_LABEL, required=False
+                )
 
     def clean(self) -> None:
-        if not any(self.cleaned_data.values()):
+        if not self.list_doubts(KEEP) and not self.list_doubts(DELETE):
             raise forms.ValidationError(_("请至少复核一项。"))
 
     def list_doubts(self, verdict: str) -> list[UUID]:
         """Return the doubts that got this verdict."""
-        return [UUID(name.removeprefix(_PREFIX)) for name, chosen in self.cleaned_data.items() if chosen == verdict]
+        return [uuid for uuid, chosen in self._read_fields(_PREFIX).items() if chosen == verdict]
+
+    def read_names(self) -> dict[UUID, str]:
+        """Return the names that the reviewer typed, by doubt."""
+        return self._read_fields(_NAME_PREFIX)
+
+    def _read_fields(self, prefix: str) -> dict[UUID, str]:
+        values = self.cleaned_data.items()
+        return {UUID(name.removeprefix(prefix)): value for name, value in values if value and name.startswith(prefix)}

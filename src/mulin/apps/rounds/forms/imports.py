@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.rounds.models import Stop
 from mulin.apps.rounds.queries.import_plan import ImportPlan
-from mulin.apps.rounds.queries.import_sources import HEADING_LINES, NO_HEADINGS, ImportSource
+from mulin.apps.rounds.queries.import_sources import ALL_SHEETS, HEADING_LINES, NO_HEADINGS, ImportSource
 from mulin.apps.rounds.queries.listed_rows import ListedRow
 from mulin.apps.rounds.queries.targets import Target
 from mulin.apps.rounds.rules.kinds import ROW_LABELS
@@ -85,7 +85,13 @@ class PreviewFields(forms.Form):
     ) -> None:
         super().__init__(initial={**reading, "target": plan.target})
         if len(sheet_names) > 1:
-            self.fields["sheet"] = forms.ChoiceField(label=_("工作表"), choices=[(name, name) for name in sheet_names])
+            choices = [*((name, name) for name in sheet_names), (ALL_SHEETS, _("合并全部工作表"))]
+            self.fields["sheet"] = forms.ChoiceField(label=_("工作表"), choices=choices)
+        if plan.year_span:
+            choices = [(key, span.label) for key, span in plan.year_spans.items()]
+            self.fields["year"] = forms.ChoiceField(
+                label=_("未写年份的日期属于"), choices=choices, initial=plan.year_span.key
+            )
         if len(communities) > 1:
             choices = [(community.path, community.title) for community in communities]
             self.fields["community"] = forms.ChoiceField(label=_("社区"), choices=choices)

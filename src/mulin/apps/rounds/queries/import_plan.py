@@ -19,10 +19,11 @@ from mulin.apps.rounds.queries.import_roles import FileColumn
 from mulin.apps.rounds.queries.listed_rows import PLACE_TARGETS, ListedRow, match_listed_rows
 from mulin.apps.rounds.queries.named_people import find_named_people
 from mulin.apps.rounds.queries.targets import Target
-from mulin.apps.rounds.rules.answer_parsing import LONGEST_ANSWER
-from mulin.apps.rounds.rules.column_types import PERSON, PHOTO, TYPE_LABELS
+from mulin.apps.rounds.rules.answer_parsing import LONGEST_ANSWER, asks_for_birth
+from mulin.apps.rounds.rules.column_types import DATE, PERSON, PHOTO, TYPE_LABELS
 from mulin.apps.rounds.rules.imported_cells import ColumnValues, explain_refused_text, list_options, read_column
 from mulin.apps.rounds.rules.questions import MOST_COLUMNS, RoundQuestion
+from mulin.apps.rounds.rules.yearless_days import YearSpan, list_year_spans, propose_year_span
 from mulin.core.access.grid_workers import list_grid_worker_candidates
 from mulin.core.gate import Viewer
 from mulin.core.parsing.phones import extract_phone_digits
@@ -168,6 +169,10 @@ class ImportPlan:
         if self.choices.get("target") in Round.Target.values:
             return str(self.choices["target"])
 
+        # What begins with a day is a log, in which somebody may come up again.
+        if next((column.role for column in self.columns if column.role != roles.SKIP), "") == DATE:
+            return Round.Target.FREE
+
         kinds = [Round.Target.DOORS, Round.Target.BUILDINGS] if self.list_columns(roles.DOOR) else []
         if names := self.list_columns(roles.NAME) or self.list_columns(roles.IDENTITY):
             names_heads = vocabulary.normalize_heading(names[0].heading) in vocabulary.HEAD_NAME
@@ -260,18 +265,39 @@ class ImportPlan:
         return {position: cell.person.pk for position, cell in enumerate(cells) if cell.person}
 
     @cached_property
+    def _questions(self) -> dict[int, RoundQuestion | None]:
+        return {column.index: self._find_question(column) for column in self.columns}
+
+    @cached_property
+    def year_spans(self) -> dict[str, YearSpan]:
+        """The years that may be chosen for days without one, by their keys."""
+        return {span.key: span for span in list_year_spans(f"{self.sheet.title} {self.sheet.name}", self.day)}
+
+    @cached_property
+    def year_span(self) -> YearSpan | None:
+        """The year of the days that are written without one, if there are any."""
+        texts: list[str] = []
+        for column in self.columns:
+            question = self._questions[column.index]
+            if question and question.kind == DATE and not asks_for_birth(question):
+                texts += dict.fromkeys(cell.text for cell in column.cells)
+
+        proposal = propose_year_span(texts, f"{self.sheet.title} {self.sheet.name}", self.day)
+        return self.year_spans.get(self.choices.get("year", ""), proposal) if proposal else None
+
+    @cached_property
     def kept_columns(self) -> dict[int, KeptColumn]:
         """The columns whose cells are stored, by their index in the sheet."""
         kept_columns = {}
         for column in self.columns:
-            question = self._find_question(column)
+            question = self._questions[column.index]
             if question is None:
                 continue
 
             cells = column.cells
             if self.shows_roll_phone(column):
                 cells = list(map(_compare_phone, self.new_rows.values(), cells))
-            content = read_column(question, cells, self.line_numbers)
+            content = read_column(question, cells, self.line_numbers, self.year_span)
             person_ids = self._link_residents(column, content) if question.kind == PERSON else {}
             if any(content.values) or not self.shows_roll_phone(column):
                 kept_columns[column.index] = KeptColumn(question, content, person_ids)

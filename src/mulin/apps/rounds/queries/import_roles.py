@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.rules.column_types import CHOICE_TYPES, PERSON
+from mulin.apps.rounds.rules.column_types import CHOICE_TYPES, DATE, MONEY, PERSON, YES_NO
 from mulin.apps.rounds.rules.imported_cells import clean_cell_text, is_true_of_most, propose_type, sample_texts
 from mulin.apps.rounds.rules.questions import RoundQuestion, explain_refused_subject
 from mulin.apps.rounds.rules.typed_texts import mask_secret_numbers
@@ -18,7 +18,7 @@ from mulin.core.people.matching.resolver import Scope
 from mulin.core.places.gazetteer import load_gazetteer
 from mulin.core.places.models import Kind
 from mulin.core.places.normalization import build_name_key
-from mulin.core.questions import ONE, TEXT
+from mulin.core.questions import NUMBER, ONE, TEXT
 from mulin.core.spreadsheet import Sheet, SheetCell
 from mulin.core.spreadsheet.column_owners import HIDDEN_SUFFIX, heading_may_mean_other_person
 from mulin.core.spreadsheet.fields import analyze_headings
@@ -33,6 +33,7 @@ PHONE = "phone"
 IDENTIFYING_ROLES = (NAME, DOOR, IDENTITY)
 _BARE_NUMBER = re.compile(r"\d+\D?")
 _LONG_NUMBER = re.compile(r"[\d Xx-]{15,}")
+_VARYING_PART = re.compile(r"[\d一二三四五六七八九十]|（.*）")
 _ADDRESSES_TRIED = 5
 
 
@@ -69,6 +70,17 @@ def _build_column(sheet: Sheet, index: int) -> FileColumn:
     if column.refusal or HIDDEN_SUFFIX in heading or normalize_heading(heading) == "序号":
         column.role = SKIP
     return column
+
+
+def _type_empty_columns(columns: Sequence[FileColumn]) -> None:
+    """Give a column that is still empty the type of its filled sibling: 12月 that of 11月."""
+    types_by_stem: dict[str, str] = {}
+    for column in columns:
+        stem = _VARYING_PART.sub("", column.heading)
+        if column.role in {NUMBER, MONEY, DATE, YES_NO}:
+            types_by_stem[stem] = column.role
+        elif column.role == TEXT and not column.samples:
+            column.role = types_by_stem.get(stem, TEXT)
 
 
 def _assign_roles_by_heading(columns: Sequence[FileColumn]) -> None:
@@ -132,6 +144,7 @@ def _find_identity_column(columns: Sequence[FileColumn]) -> None:
 def propose_columns(sheet: Sheet, scope: Scope, staff_names: Collection[str]) -> list[FileColumn]:
     """Return a sheet's columns, each with the role that its heading or its values suggest."""
     columns = [_build_column(sheet, index) for index, heading in enumerate(sheet.head) if heading]
+    _type_empty_columns(columns)
     _assign_roles_by_heading(columns)
 
     _find_name_columns(columns, scope, staff_names)

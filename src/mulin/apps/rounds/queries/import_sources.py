@@ -11,6 +11,7 @@ from functools import cached_property
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.rules.imported_cells import MOST_ROWS, require_row_count
+from mulin.apps.rounds.rules.sheet_layout import flatten_sheet, join_sheets
 from mulin.core import spreadsheet
 from mulin.core.people.encryption import decrypt_file, encrypt_file
 from mulin.core.people.matching.reader import read_lines
@@ -20,6 +21,7 @@ from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Refusal, require
 from mulin.core.spreadsheet import BadTable, Sheet, SheetCell, SheetRow
 from mulin.core.spreadsheet.cells import EMPTY, build_text_cell
+from mulin.core.spreadsheet.data_rows import is_section_title
 from mulin.core.spreadsheet.fields import get_known_headings
 from mulin.core.spreadsheet.headings import build_column_names, list_filled_columns
 from mulin.core.spreadsheet.reading import read_sheet_rows
@@ -29,6 +31,8 @@ from mulin.core.spreadsheet.vocabulary import normalize_heading
 # Where the headings are, if the reader is not to find them.
 HEADING_LINES = ("1", "2", "3", "4", "5", "6")
 NO_HEADINGS = "none"
+ALL_SHEETS = "*"  # no sheet can have this name
+_MOST_JOINED_SHEETS = 60
 MOST_FILE_COLUMNS = 100  # more than a table has, so that she can leave some out
 _MEGABYTE = 1024 * 1024
 _MOST_PACKED_MEGABYTES = 3  # in base 64, this fits into a form
@@ -67,6 +71,12 @@ class ImportSource:
             return spreadsheet.list_importable_sheets(self.data)
         except BadTable as error:
             raise Refusal(str(error)) from error
+
+    @property
+    def proposed_sheet(self) -> str:
+        """All sheets if they are named after buildings or grids, else the first: others may be its older versions."""
+        are_parts = sum(map(is_section_title, self.sheet_names)) > 1 and len(self.sheet_names) <= _MOST_JOINED_SHEETS
+        return ALL_SHEETS if are_parts else self.sheet_names[0]
 
 
 def _build_sheet(all_lines: Sequence[SheetRow], heading_number: int) -> Sheet:
@@ -120,7 +130,7 @@ def _read_headed_sheet(source: ImportSource, sheet_name: str, scope: Scope) -> S
     has_known_heading = not get_known_headings().isdisjoint(map(normalize_heading, sheet.head))
     if not has_known_heading and scope.select_people().filter(name_key__in=map(build_name_key, sheet.head)).exists():
         return None
-    return _undo_joined_cells(sheet)
+    return flatten_sheet(_undo_joined_cells(sheet))
 
 
 def _undo_joined_cells(sheet: Sheet) -> Sheet:
@@ -155,15 +165,27 @@ def _read_sheet(source: ImportSource, sheet_name: str, headings: str, scope: Sco
     return replace(sheet, told=tuple(notices))
 
 
+def _read_all_sheets(source: ImportSource, headings: str, scope: Scope) -> Sheet:
+    require(len(source.sheet_names) <= _MOST_JOINED_SHEETS, _("最多合并 %(n)s 个工作表。") % {"n": _MOST_JOINED_SHEETS})
+    sheets = []
+    for name in source.sheet_names:
+        sheets.append(replace(_read_sheet(source, name, headings, scope), name=name))
+        require_row_count(sum(len(sheet.lines) for sheet in sheets))
+    return join_sheets(sheets)
+
+
 def read_source(source: ImportSource, scope: Scope, *, sheet_name: str = "", headings: str = "") -> Sheet:
-    """Read one sheet of a source, by default the first, or raise `Refusal`. A column without a heading is empty."""
+    """Read one sheet, by default the first, or `ALL_SHEETS`, or raise `Refusal`. An unheaded column is empty."""
     if len(source.sheet_names) == 1:
         sheet_name = ""  # so that the reader names the sheets that it passes over
-    elif sheet_name not in source.sheet_names:
+    elif sheet_name not in {*source.sheet_names, ALL_SHEETS}:
         sheet_name = source.sheet_names[0]
 
     try:
-        sheet = _read_sheet(source, sheet_name, headings, scope)
+        if sheet_name == ALL_SHEETS:
+            sheet = _read_all_sheets(source, headings, scope)
+        else:
+            sheet = _read_sheet(source, sheet_name, headings, scope)
     except TooManyRows as error:
         raise Refusal(_("每张登记表最多 %(n)s 行，请拆分后再导入。") % {"n": MOST_ROWS}) from error
     except BadTable as error:

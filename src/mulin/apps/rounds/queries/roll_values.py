@@ -20,7 +20,10 @@ from mulin.core.gate import Viewer
 from mulin.core.people.changes.fact_editing import format_fact_text, list_fact_choices, mask_fact_text
 from mulin.core.people.facts import NO, Fact, get_facts, load_fact_values
 from mulin.core.people.facts.dwellings import DOOR_USE
+from mulin.core.people.models import Person
 from mulin.core.people.models.residence import Dwelling
+from mulin.core.people.queries.mark_kinds import REMARK
+from mulin.core.people.queries.sensitive_reads import authorize_sensitive_read
 from mulin.core.people.rules.ages import compute_age
 from mulin.core.questions import MANY, ONE
 
@@ -167,6 +170,15 @@ def read_roll_text(stop: Stop, fact: Fact, viewer: Viewer, now: datetime) -> str
 
     values = load_fact_values([stop.person], [fact.key], viewer=viewer, now=now, purpose=PURPOSE, log=False)
     return format_fact_text(values[stop.person.pk].get(fact.key))
+
+
+def list_remarks(people: Sequence[Person], viewer: Viewer, now: datetime) -> list[tuple[Person, str]]:
+    """Return the residents whose record has a remark, such as 养大型犬, with it; only their looks are logged."""
+    key = f"mark.{REMARK}"
+    values = load_fact_values(people, [key], viewer=viewer, now=now, purpose=PURPOSE, log=False)
+    remarked_people = [person for person in people if values[person.pk].get(key)]
+    shown_people = authorize_sensitive_read(remarked_people, field="marks", purpose=PURPOSE, viewer=viewer, now=now)
+    return [(person, format_fact_text(values[person.pk][key])) for person in shown_people]
 
 
 def load_roll_values(

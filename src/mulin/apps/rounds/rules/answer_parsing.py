@@ -23,7 +23,7 @@ from mulin.core.refusals import Refusal, require
 LONGEST_ANSWER = 200
 _LONGEST_QUOTE = 20
 _SIGN = re.compile("^¥?[-−负]")
-_MONTH_AND_DAY = re.compile(r"(\d\d?) ?[-./月] ?(\d\d?) ?[日号]?")
+_MONTH_AND_DAY = re.compile(r"(0?[1-9]|1[0-2]) ?[-./月] ?(\d\d?) ?[日号]?(?: ?\(?(?:周|星期)[一二三四五六日天]\)?)?")
 _BIRTH = re.compile("出生|生日|birth", re.IGNORECASE)
 
 
@@ -32,16 +32,22 @@ def asks_for_birth(question: RoundQuestion) -> bool:
     return bool(_BIRTH.search(f"{question.label} {question.fact}"))
 
 
+def parse_month_and_day(text: str) -> tuple[int, int] | None:
+    """Return the two figures of a text such as 1月5日 or 1/5, or None."""
+    match = _MONTH_AND_DAY.fullmatch(parsing.normalize_for_parsing(text, longest=len(text)))
+    return (int(match[1]), int(match[2])) if match else None
+
+
 def find_yearless_day(question: RoundQuestion, typed: str, today: date) -> date | None:
     """Return the nearest day that a text such as 1月5日 or 1/5 can mean; None for other texts, and for a birth."""
-    match = _MONTH_AND_DAY.fullmatch(parsing.normalize_for_parsing(typed))
-    if match is None or asks_for_birth(question):
+    month_and_day = parse_month_and_day(typed)
+    if month_and_day is None or asks_for_birth(question):
         return None
 
     days = []
     for year in (today.year - 1, today.year, today.year + 1):
         with suppress(ValueError):
-            days.append(date(year, int(match[1]), int(match[2])))
+            days.append(date(year, *month_and_day))
     return min(days, key=lambda day: abs(day - today), default=None)
 
 

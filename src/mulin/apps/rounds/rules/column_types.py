@@ -29,6 +29,8 @@ TYPE_LABELS = {
 }
 CHOICE_TYPES = (ONE, MANY, YES_NO)
 YES_NO_OPTIONS = (gettext_noop("是"), gettext_noop("否"))
+TICKS = frozenset("√✓✔☑✅") | {"✔\ufe0f", "☑\ufe0f"}
+OPTIONS_BY_MARK = dict.fromkeys(TICKS, YES_NO_OPTIONS[0]) | dict.fromkeys("×✗✘✕☒❌xX", YES_NO_OPTIONS[1])
 HAS_PHOTO = gettext_noop("有照片")  # the value of an answer that is a photo
 
 # `Answer.number` holds numbers and amounts in ten-thousandths, and a date as its ordinal.

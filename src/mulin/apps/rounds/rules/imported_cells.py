@@ -4,17 +4,27 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.rules.answer_parsing import LONGEST_ANSWER, parse_answer
-from mulin.apps.rounds.rules.column_types import CHOICE_TYPES, DATE, MONEY, PERSON, YES_NO, YES_NO_OPTIONS
+from mulin.apps.rounds.rules.answer_parsing import LONGEST_ANSWER, asks_for_birth, parse_answer, parse_month_and_day
+from mulin.apps.rounds.rules.column_types import (
+    CHOICE_TYPES,
+    DATE,
+    MONEY,
+    OPTIONS_BY_MARK,
+    PERSON,
+    TICKS,
+    YES_NO,
+    YES_NO_OPTIONS,
+)
 from mulin.apps.rounds.rules.option_lists import SEPARATOR, find_spelled_out_options, split_options
 from mulin.apps.rounds.rules.questions import DECLINED_OR_UNSURE, RoundQuestion
 from mulin.apps.rounds.rules.typed_texts import mask_secret_numbers, require_allowed_subject
+from mulin.apps.rounds.rules.yearless_days import YearSpan, complete_days
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.questions import MANY, MOST_OPTIONS, NUMBER, ONE, TEXT
 from mulin.core.refusals import Refusal, require
@@ -32,6 +42,8 @@ _DOTTED_DAY = re.compile(r"(?:[1-9]|1[0-2])\.[1-3]?\d")
 _CONTROL_CHARACTER = re.compile(r"[\x00-\x1f\x7f]")
 _TWO_DECIMALS = re.compile(r".*\.\d\d")
 _YUAN = re.compile("[¥￥]|(?<![单万千亿])元")
+_QUANTITY = re.compile(r"(-?[\d,.]+) ?([^\d\s,.十百千万亿多余半kKwW]{1,3}|kg)")  # 2袋, but not 2万
+_STAND_IN = re.compile(r"\D{1,3}")  # 免, 未交
 _TIME_OF_DAY = re.compile(r"(?<![\d:])(?!0?0:00)\d\d?[:：]\d\d|[午晚点]")
 
 
@@ -69,6 +81,9 @@ def _parse_fitting_value(question: RoundQuestion, text: str) -> str | None:
     if question.kind in {TEXT, PERSON} or text in question.options or text in DECLINED_OR_UNSURE:
         return text
 
+    if OPTIONS_BY_MARK.get(text) in question.options:
+        return OPTIONS_BY_MARK[text]
+
     # A typed 2 means the second option, but a file's 2 does not.
     if question.kind in CHOICE_TYPES:
         options = find_spelled_out_options(text, question.options) if question.kind == MANY else None
@@ -96,6 +111,32 @@ def _fits_type(texts: Sequence[str], kind: str) -> bool:
     return is_true_of_most(texts, lambda text: any(map(str.isdecimal, text)) and _parse_fitting_value(question, text))
 
 
+def _are_days(heading: str, texts: Sequence[str]) -> bool:
+    """Return whether most texts are days; 3.5 or 3-5 is one only if its heading says so."""
+    question = RoundQuestion("", DATE, heading)
+
+    def is_day(text: str) -> bool:
+        if parse_month_and_day(text):
+            return ("月" in text or "日期" in heading) and not asks_for_birth(question)
+        return _fits_type([text], DATE)
+
+    return is_true_of_most(texts, is_day)
+
+
+def _split_off_unit(texts: Collection[str]) -> tuple[str, dict[str, str]]:
+    """Return a column's unit and the figure of each text that has it; figures in several units do not add up."""
+    matches = list(filter(None, map(_QUANTITY.fullmatch, texts)))
+    units = {match[2] for match in matches}
+    return (units.pop(), {match[0]: match[1] for match in matches}) if len(units) == 1 else ("", {})
+
+
+def _omit_stand_ins(texts: Sequence[str]) -> list[str]:
+    """Return texts without a word or two that stand for a missing figure, since most may not have paid yet."""
+    words = set(filter(_STAND_IN.fullmatch, texts))
+    others = [text for text in texts if text not in words]
+    return others if len(words) <= min(2, len(others)) else list(texts)
+
+
 def _may_be_dotted_dates(texts: Sequence[str]) -> bool:
     """Return whether figures may be months such as 1950.10 or days such as 3.20, whose last zero a number drops."""
     are_days = is_true_of_most(texts, _DOTTED_DAY.fullmatch)
@@ -105,11 +146,11 @@ def _may_be_dotted_dates(texts: Sequence[str]) -> bool:
 
 def propose_type(heading: str, cells: Sequence[SheetCell]) -> str:
     """Return the type that a column's values suggest; it is text where another type would lose something."""
-    texts = sample_texts(cells)
+    texts = _omit_stand_ins(sample_texts(cells))
     distinct_texts = {cell.text for cell in cells} - {"", *DECLINED_OR_UNSURE}
-    if distinct_texts and distinct_texts <= set(YES_NO_OPTIONS):
+    if distinct_texts and distinct_texts <= {*YES_NO_OPTIONS, *OPTIONS_BY_MARK}:
         return YES_NO
-    if _fits_type(texts, DATE):
+    if _are_days(heading, texts):
         return TEXT if any(map(_TIME_OF_DAY.search, distinct_texts)) else DATE
     if any(map(_CODE.fullmatch, distinct_texts)):
         return TEXT
@@ -118,11 +159,16 @@ def propose_type(heading: str, cells: Sequence[SheetCell]) -> str:
     has_cents = all(map(_TWO_DECIMALS.fullmatch, texts)) and any(text.endswith(".00") for text in texts)
     if (names_yuan or has_cents) and _fits_type(texts, MONEY):
         return MONEY
+
+    unit, figures = _split_off_unit(distinct_texts)
+    if heading.endswith((f"（{unit}）", f"({unit})")):
+        texts = [figures.get(text, text) for text in texts]
     if _fits_type(texts, NUMBER):
         return TEXT if _may_be_dotted_dates(texts) else NUMBER
 
     filled_count = sum(bool(cell.text) for cell in cells)
-    are_few = 0 < len(distinct_texts) <= min(_MOST_PROPOSED_OPTIONS, filled_count * 2 // 3)
+    are_repeated = len(distinct_texts) <= filled_count * 2 // 3 or bool(distinct_texts & TICKS)
+    are_few = are_repeated and 0 < len(distinct_texts) <= _MOST_PROPOSED_OPTIONS
     are_short = all(len(text) <= _LONGEST_PROPOSED_OPTION for text in distinct_texts)
     return ONE if are_few and are_short else TEXT
 
@@ -132,9 +178,10 @@ def list_options(kind: str, cells: Sequence[SheetCell]) -> tuple[str, ...]:
     if kind not in {ONE, MANY}:
         return ()
 
+    marks = OPTIONS_BY_MARK if any(cell.text in TICKS for cell in cells) else {}  # an X alone may be a size
     counts = Counter[str]()
     for written_text, count in Counter(cell.text for cell in cells).items():
-        text = clean_cell_text(written_text)
+        text = OPTIONS_BY_MARK[written_text] if written_text in marks else clean_cell_text(written_text)
         if text and text not in DECLINED_OR_UNSURE and not explain_refused_text(text):
             counts.update(dict.fromkeys(split_options(text) if kind == MANY else [text], count))
     return tuple(option for option, _count in counts.most_common(MOST_OPTIONS))
@@ -160,6 +207,20 @@ def _read_text(question: RoundQuestion, written_text: str) -> _Reading:
     return _Reading(value or text, fits=value is not None, warning=_("证件号或卡号已遮盖。") if was_masked else "")
 
 
+def _read_texts(question: RoundQuestion, texts: Collection[str], span: YearSpan | None) -> dict[str, _Reading]:
+    readings = {text: _read_text(question, text) for text in texts}
+    if question.kind == DATE and span and not asks_for_birth(question):
+        warning = _("未写年份，按 %(span)s读取。可在下方修改。") % {"span": span.label}
+        readings |= {text: _Reading(str(day), warning=warning) for text, day in complete_days(texts, span).items()}
+
+    if question.kind == NUMBER:
+        unit, figures = _split_off_unit(texts)
+        for text, figure in figures.items():
+            if not readings[text].fits and (value := _parse_fitting_value(question, figure)):
+                readings[text] = _Reading(value, warning=_("只保留数字，已去掉“%(unit)s”。") % {"unit": unit})
+    return readings
+
+
 @dataclass
 class ColumnValues:
     """What a table keeps of a column, a value for each row. `misfits` are kept as typed; `warnings` name lines."""
@@ -170,9 +231,11 @@ class ColumnValues:
     overlong_lines: list[int] = field(default_factory=list)
 
 
-def read_column(question: RoundQuestion, cells: Sequence[SheetCell], line_numbers: Sequence[int]) -> ColumnValues:
-    """Read a file's cells as the answers to a question."""
-    readings = {text: _read_text(question, text) for text in {cell.text for cell in cells}}
+def read_column(
+    question: RoundQuestion, cells: Sequence[SheetCell], line_numbers: Sequence[int], span: YearSpan | None = None
+) -> ColumnValues:
+    """Read a file's cells as the answers to a question; days without a year fall into `span`."""
+    readings = _read_texts(question, {cell.text for cell in cells}, span)
 
     column = ColumnValues()
     counted_merges = set()

@@ -28,7 +28,11 @@ MOST_COLUMNS = 40
 
 _OPTION_FIELDS = ("options", *TICK_FIELDS.values())
 _STORED_FIELDS = ("key", "kind", "label", "fact", "optional", "column", "hidden", "former_options", *_OPTION_FIELDS)
-_ETHNIC_GROUP = re.compile("|".join(("民族", *ETHNICITIES)))
+# Before another noun, as in 民族路 or 民族团结, the bare word says nothing about a person.
+_ETHNIC_GROUP = re.compile(
+    f"(?:少数民族|族别|{'|'.join(ETHNICITIES)})(?!舞)|按民族|"
+    "民族(?:成[分份]|类[别型]|名称|情况|信息|身份|人[员口]|居民|[是为及和与]|(?![一-鿿]))"
+)
 _SECRET_NUMBER_WORDS = re.compile("身份证|证件号|银行|卡号|账号|帐号|密码")
 
 
@@ -113,8 +117,18 @@ def load_questions(text: str) -> list[RoundQuestion]:
         fields["former_options"] = tuple(map(tuple, fields.get("former_options", ())))
         lacks_danger_ticks = fields.pop("lacks_danger_ticks", False)
         question = RoundQuestion(**fields)
-        questions.append(_tick_dangers(question) if lacks_danger_ticks else question)
+        questions.append(_untick_ethnic_groups(_tick_dangers(question) if lacks_danger_ticks else question))
     return questions
+
+
+def _untick_ethnic_groups(question: RoundQuestion) -> RoundQuestion:
+    """Drop the ticks that earlier versions allowed on a column of ethnic groups."""
+    if not question.consequences or not tells_ethnic_group(question):
+        return question
+
+    # Under 回族老人是否需要帮助, a call for help must still be heard.
+    asks_for_group = _has_group_option(question) or question.label.rstrip("?？吗").endswith("族")
+    return replace(question, urgent=(), reported=(), unfinished=(), receipts=()) if asks_for_group else question
 
 
 def _tick_dangers(question: RoundQuestion) -> RoundQuestion:
@@ -135,10 +149,13 @@ def require_no_ethnic_group(*texts: str) -> None:
     require(not any(map(_ETHNIC_GROUP.search, texts)), _("登记表不得按民族筛选对象。"))
 
 
+def _has_group_option(question: RoundQuestion) -> bool:
+    return any(option.removeprefix("少数") in {"民族", *ETHNICITIES} for option in question.options)
+
+
 def tells_ethnic_group(question: RoundQuestion) -> bool:
     """Return whether a column says which ethnic group somebody belongs to, as a superior's form may ask."""
-    has_group_option = any(option.removeprefix("少数") in {"民族", *ETHNICITIES} for option in question.options)
-    return question.fact == "ethnicity" or has_group_option or bool(_ETHNIC_GROUP.search(question.label))
+    return question.fact == "ethnicity" or _has_group_option(question) or bool(_ETHNIC_GROUP.search(question.label))
 
 
 def explain_refused_subject(question: RoundQuestion) -> str:

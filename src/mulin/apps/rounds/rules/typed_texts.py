@@ -52,10 +52,22 @@ def omit_refused_subjects(text: str) -> str:
     return OMITTED if find_forbidden_topic_in_text(shortened) else shortened
 
 
+def find_glued_name(label: str) -> str:
+    """Return what stands before the doubtful part of a label's first word, as 吴大 in 吴大中风, or ""."""
+    word: str = next(iter(_WORD.findall(label)), "")
+    if not find_topic_sign(word):
+        return ""
+
+    end = next(end for end in range(1, len(word) + 1) if find_topic_sign(word[:end]))
+    start = next(start for start in reversed(range(end)) if find_topic_sign(word[start:end]))
+    return word[:start]
+
+
 def omit_doubtful_words(label: str) -> str:
     """Return a typed name or door without its doubtful words, but never empty, so that its line stays unmatched."""
     if not find_topic_sign(label):
         return label
 
-    shortened = " ".join(word for word in _WORD.findall(label) if not find_topic_sign(word))
+    clear_words = [word for word in _WORD.findall(label) if not find_topic_sign(word)]
+    shortened = " ".join([find_glued_name(label), *clear_words]).strip()
     return shortened if shortened and not find_topic_sign(shortened) else OMITTED

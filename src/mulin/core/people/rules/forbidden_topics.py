@@ -29,7 +29,7 @@ _TOPICS = (
     _Topic(
         _("宗教信仰"),
         re.compile("宗教|信仰|信教|教徒|信众|佛教|信佛|信道教|基督|耶稣|做礼拜|天主教|伊斯兰|穆斯林|邪教|religio"),
-        re.compile("教友|道教|天主|faith"),
+        re.compile("教友|教堂|道教|天主|faith"),
     ),
     _Topic(
         _("疾病诊断"),
@@ -44,7 +44,7 @@ _TOPICS = (
         re.compile(
             "犯罪|罪犯|[有无]前科|案底|刑满|刑释|服刑|[判缓]刑|坐牢|坐过牢|社区矫正|社矫|[吸涉戒]毒|拘留|劳教|两劳|crim[ei]"
         ),
-        re.compile("前科|释放|矫正|违法|帮教|涉案|offen[cds]"),
+        re.compile("前科|监狱|[出入]狱|释放|矫正|违法|帮教|涉案|offen[cds]"),
     ),
     _Topic(
         _("信访情况"),
@@ -54,7 +54,8 @@ _TOPICS = (
 )
 # Services that are open to all, and everyday words, which say nothing about the person.
 _HARMLESS = re.compile(
-    "两癌(?:筛查|检查)|大病(?:保险|医保)|病故|病逝|病虫|病媒|病假|违法建|天主[要动]|[微短电]信教|[街知]道教|中风险"
+    '两癌[”"]?(?:免费)?(?:筛查|检查)|大病(?:医疗)?(?:保险|医保)|'
+    "病故|病逝|病虫|病媒|病假|违法建|天主[要动]|[微短电]信教|[街知]道教|中风险"
 )
 
 

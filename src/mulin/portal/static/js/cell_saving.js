@@ -12,9 +12,15 @@ function listBlockEntries(block, { row, column }) {
   ));
 }
 
+// A block from a spreadsheet often says yes and no with marks.
+function spellOutMark(text) {
+  return text.replace(/^[√✓✔☑]$/, "是").replace(/^[×✗✘]$/, "否");
+}
+
 function buildCellChange({ row, column, text }, was, columns, settings) {
   const { choices } = columns[column];
-  const choice = choices.find(([, label]) => label === text) || choices.find(([value]) => value === text);
+  const choice = choices.find(([, label]) => label === text) || choices.find(([value]) => value === text)
+    || choices.find(([value]) => value === spellOutMark(text));
   if (choices.length && !choice && text !== was) {
     const labels = choices.map(([, label]) => label).join(" / ");
     return { row, column, error: fillSentence(settings.noChoice, { text, labels }) };
