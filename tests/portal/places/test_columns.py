@@ -14,6 +14,7 @@ FURTHER_COLUMNS = {
     "people.Household": {"door"},
     "rounds.Stop": {"noted_place"},
     "sharing.Loan": {"from_path", "to_path"},
+    "timebank.Help": {"home_path"},
     "voice.Voice": {"spot"},
 }
 

@@ -3,30 +3,50 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
+from datetime import timedelta
 
-from django.db.models import Count, F, Q
+from django.db.models import Count, F, Q, QuerySet
 from django.utils import translation
 
 from mulin.apps.rounds.models import Answer, Round
 from mulin.apps.rounds.queries.logs import select_day_cells
+from mulin.core.places.past_communities import list_rows_merged_after
 from mulin.core.publications import work_summary
 from mulin.core.publications.work_summary import SummaryPart, SummaryScope, SummaryTopic
 
 MOST_NAMED_TABLES = 5
 
 
-def _build_scope_filter(scope: SummaryScope) -> Q:
-    """Return a `Q` for the answers of a summary: in a log by their row's day, elsewhere by their own."""
+def _build_period_filter(scope: SummaryScope, tables: QuerySet[Round]) -> Q:
+    """Return a `Q` for some tables' answers in a period: in a log by their row's day, elsewhere by their own."""
     is_own = Q(attempt__recorded_by=scope.viewer.ref)
-    day_cells = select_day_cells(Round.objects.filter(place_path__startswith=scope.path))
+    day_cells = select_day_cells(tables)
     days_in_period = day_cells.filter(number__range=(scope.first_day.toordinal(), scope.last_day.toordinal()))
 
     is_logged = Q(attempt__stop__in=days_in_period.values("shown_in"))
     if scope.own_work:
         is_logged &= is_own
 
-    is_answered = scope.build_filter(at="at", path="attempt__stop__round__place_path", actor=is_own)
+    is_answered = replace(scope, path="").build_filter(at="at", path="attempt__stop__round__place_path", actor=is_own)
+    is_answered &= Q(attempt__stop__round__in=tables)
     return is_logged | (is_answered & ~Q(attempt__stop__in=day_cells.values("shown_in")))
+
+
+def _build_scope_filter(scope: SummaryScope) -> Q:
+    """Return a `Q` for a summary's answers; a table follows a merger, but its earlier answers count where it was."""
+    is_here = Q(place_path__startswith=scope.path)
+    is_counted = Q()
+    for merged in reversed(list_rows_merged_after(scope.first_day, Round)):
+        if merged.on <= scope.last_day:
+            is_counted |= _build_period_filter(replace(scope, first_day=merged.on), Round.objects.filter(is_here))
+            scope = replace(scope, last_day=merged.on - timedelta(days=1))
+
+        if merged.path.startswith(scope.path):
+            is_here |= Q(pk__in=merged.keys)
+        else:
+            is_here &= ~Q(pk__in=merged.keys)
+    return is_counted | _build_period_filter(scope, Round.objects.filter(is_here))
 
 
 def _list_summary_parts(scope: SummaryScope) -> Iterator[SummaryPart]:

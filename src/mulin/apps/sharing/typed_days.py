@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from datetime import datetime
+from datetime import date, datetime
 from operator import attrgetter
 from typing import Any
 
@@ -12,10 +12,13 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.sharing.actions import reminders
-from mulin.apps.sharing.models import LENT_STATES, Box, Loan
+from mulin.apps.sharing.models import LENT_STATES, Box, Copy, Loan
 from mulin.apps.sharing.queries.due_dates import compute_due_date
 from mulin.apps.sharing.queries.stations import get_lending_terms, is_station_keeper
 from mulin.core.dates import to_local_date
+from mulin.core.people.queries.act_places import locate_act
+from mulin.core.places.past_communities import list_rows_merged_after
+from mulin.core.places.paths import get_community_path
 from mulin.core.records.day_corrections import CorrectableDate, CorrectableDateSource, list_column_dates, register
 from mulin.core.records.writing import RegisterWriter
 from mulin.core.refusals import require
@@ -39,6 +42,15 @@ def _recompute_due_date(loan: Loan, lent_at: datetime, now: datetime) -> None:
         loan.reminder = Loan.Reminder.NONE
 
 
+def _set_communities(loan: Loan, day: date) -> None:
+    """Count a loan for the communities in which its copy and its borrower were on a day."""
+    if loan.copy:
+        former_paths = (merged.path for merged in list_rows_merged_after(day, Copy) if loan.copy_id in merged.keys)
+        loan.from_path = next(former_paths, loan.copy.place_path)
+    if loan.person and loan.group_id is None:
+        loan.to_path = get_community_path(locate_act(loan.person, day).path)
+
+
 def _apply_date_correction(loan: Loan, old_dates: Mapping[str, Any], writer: RegisterWriter) -> None:
     """Check and save a loan that already has its corrected dates; the dates that depend on `out_at` follow it."""
     lent_at = loan.out_at or writer.now
@@ -51,6 +63,8 @@ def _apply_date_correction(loan: Loan, old_dates: Mapping[str, Any], writer: Reg
     require(not overlapping_loans.exists(), _("该时段内此件已记为借给他人，请先更正那条记录。"))
 
     if "out_at" in old_dates:
+        _set_communities(loan, to_local_date(lent_at))
+
         old_lent_at = old_dates["out_at"]
         if loan.asked_at == old_lent_at:
             loan.asked_at = lent_at

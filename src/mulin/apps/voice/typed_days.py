@@ -14,6 +14,8 @@ from typing import Any
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.actions import link_days, step_days
+from mulin.apps.voice.actions.closing_places import move_voice_to_closing_place
+from mulin.apps.voice.actions.former_places import record_places_since_heard
 from mulin.apps.voice.actions.intake import clean_voice_received_time
 from mulin.apps.voice.models import Matter, Petition, Voice, VoiceLink
 from mulin.apps.voice.queries.petitions import HANDLE_PERMISSION
@@ -66,6 +68,9 @@ def _sync_voice_received_date(voice: Voice, _was: Mapping[str, Any], writer: Reg
         is_step_on_voice = entry.verb in {*_VOICE_STEP_LABELS, *_SPEAKER_STEP_LABELS, "opened", "linked_to"}
         if is_step_on_voice and act_times.DONE_AT in entry.payload:
             act_times.require_after_hearing(act_times.get_act_day(entry), voice.heard_at)
+
+    record_places_since_heard(voice, voice.place, writer.by)
+    move_voice_to_closing_place(writer, voice)
 
 
 def _list_correctable_petition_dates(petition_record: Petition) -> list[CorrectableDate]:

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import date, datetime
+from functools import partial
 
 from django.db import transaction
 from django.db.models import F, Max, Q
@@ -18,7 +19,7 @@ from mulin.core.access.actions import grant_role, revoke_role
 from mulin.core.access.actions.stand_ins import appoint_stand_in
 from mulin.core.access.models import RoleGrant
 from mulin.core.access.refusals import BadGrant
-from mulin.core.dates import to_local_date
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.events import PeopleMoved, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people import journal
@@ -35,6 +36,7 @@ from mulin.core.records.models import Thread
 from mulin.core.records.search.indexing import iter_batches
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import require
+from mulin.portal.places import homes_since, running_tables
 from mulin.portal.places.columns import Scope
 from mulin.portal.places.steps import RowWriter, Step
 from mulin.portal.places.succession import COPIED, Succession
@@ -46,12 +48,16 @@ MOVABLE = (Kind.COMPOUND, Kind.HAMLET, Kind.BUILDING)
 
 @dataclass(frozen=True)
 class _Work:
-    """One change in progress; `grantor` is the actor with the right to hand roles on."""
+    """One change in progress; `grantor` is the actor with the right to hand roles on.
+
+    `follow_ups` run once the roll's journal has the change.
+    """
 
     writer: RowWriter
     by: Viewer
     grantor: Viewer
     now: datetime
+    follow_ups: list[Callable[[], None]] = field(default_factory=list)
 
 
 @contextmanager
@@ -60,8 +66,13 @@ def _change_places(source: Edit.Source, on: date | None, by: Viewer, now: dateti
     with write_to_register(by=by, now=now):
         street = Place.objects.select_for_update(no_key=True).filter(kind=Kind.STREET).earliest("pk")
         work = _Work(RowWriter(), by, by.with_grant("access.manage", street.path), now)
-        with journal.record_edit(source, by=by, now=now, on=on):
+        with journal.record_edit(source, by=by, now=now, on=on) as recorder:
             yield work
+
+        if on:
+            homes_since.insert_before_later_moves(work.writer.steps, recorder.saved_edit, on, by, now)
+        for follow_up in work.follow_ups:
+            follow_up()
 
         Place.objects.relabel()
         walking_network.invalidate_walking_map()
@@ -108,6 +119,7 @@ def _record_change(change: PlaceChange, work: _Work, **undo_notes: object) -> Pl
     change.at = work.now
     change.save()
     log_place_change(change, work.by, work.now)
+    work.follow_ups.append(partial(running_tables.update_tables_of_places, change, work.now))
     return change
 
 
@@ -117,6 +129,8 @@ def _record_succession(change: PlaceChange, succession: Succession, work: _Work)
     _record_change(change, work, created=[place.pk for place in succession.created], grants=grant_ids)
     if change.kind != PlaceChange.Kind.DOUBLE:  # a double's past goes along
         record_former_places(change, voices=work.writer.map_old_paths(Voice), matters=work.writer.map_old_paths(Matter))
+        since = Scope(change.place.path, change.on).since
+        work.follow_ups.append(partial(homes_since.update_home_communities, change, since))
     return change
 
 
@@ -228,6 +242,7 @@ def merge_communities(*, place: Place, into: Place, on: date, by: Viewer, now: d
         _require_day_after_arrival(place, on)
         _require_nobody_left_behind(place)
 
+        running_tables.keep_table_areas(place, into, work.writer)
         succession = Succession(Scope(place.path, on), work.writer)
         succession.merge_place(place, into)
         change = PlaceChange(kind=PlaceChange.Kind.MERGED, place=place, target=into, on=on)
@@ -262,7 +277,9 @@ def undo_place_change(*, change: PlaceChange, by: Viewer, now: datetime) -> None
         ]
         originals = _find_originals(change, created_places)
 
-        work.writer.restore_rows([Step(*step) for step in notes["rows"]])
+        steps = [Step(*step) for step in notes["rows"]]
+        journal.get_open_edit().note_undone(homes_since.select_inserted_moves(change, steps))
+        work.writer.restore_rows(steps)
         _restore_late_doors(change, work)
         _dissolve_created_places(change, originals, work)
         _reunite_households(change, work)
@@ -270,6 +287,10 @@ def undo_place_change(*, change: PlaceChange, by: Viewer, now: datetime) -> None
             _restore_late_reports(change, work)
         for grant in RoleGrant.objects.filter(pk__in=notes.get("grants", []), ended_at=None):
             revoke_role(grant, by=work.grantor, now=now)
+
+        work.follow_ups.append(partial(homes_since.update_home_communities, change, start_of_day(change.on)))
+        work.follow_ups.append(partial(running_tables.update_tables_of_places, change, now))
+        work.follow_ups.append(partial(running_tables.delete_rows_brought_by, change, now))
 
         change.undone_at = now
         change.save(update_fields=["undone_at"])

@@ -18,10 +18,14 @@ from django.utils import timezone
 from django.utils.functional import Promise
 from django.utils.translation import pgettext_lazy
 
+from mulin.apps.timebank.models import Help
 from mulin.apps.voice.models import Matter, Round, Voice
+from mulin.apps.voice.queries.as_of import match_voices_waiting_at
 from mulin.apps.voice.rules.state import Phase
 from mulin.core.dates import end_of_day, start_of_day
 from mulin.core.groups.models import GroupKind
+from mulin.core.meetings.models import Meeting
+from mulin.core.people.models import Change
 from mulin.core.places.models import Place
 from mulin.core.places.queries import COMMUNITIES
 from mulin.core.records.models import Entry
@@ -30,6 +34,13 @@ _FINISHED = (Phase.CLOSED, Phase.MERGED)
 _OPEN = [phase for phase in Phase if phase not in _FINISHED]
 # A merged community elects these anew, and a collective's property does not change hands with a merger.
 _BODIES_OF_A_COMMUNITY = (GroupKind.COMMITTEE, GroupKind.SUPERVISORS, GroupKind.DELEGATES, GroupKind.COLLECTIVE)
+_MEETINGS_OF_THOSE_BODIES = (
+    Meeting.Kind.ASSEMBLY,
+    Meeting.Kind.DELEGATES,
+    Meeting.Kind.GROUP,
+    Meeting.Kind.SUPERVISORS,
+    Meeting.Kind.COLLECTIVE,
+)
 
 
 class Scope(NamedTuple):
@@ -103,9 +114,10 @@ def _is_open_matter(scope: Scope) -> Q:
 
 def _is_open_voice(scope: Scope) -> Q:
     """Match the requests whose problem lies in the place; `Voice.place` is only where the speaker lives."""
-    was_heard_since = Q(heard_at__gte=scope.since) & ~Q(state=Voice.State.LINKED)
+    was_waiting = match_voices_waiting_at(scope.since) & ~Q(state=Voice.State.MISTAKE)
+    has_ended_since = (Q(heard_at__gte=scope.since) | was_waiting) & ~Q(state=Voice.State.LINKED)
     is_here = Q(spot=None) | Q(spot__path__below=scope.path)
-    is_waiting_here = (Q(state=Voice.State.WAITING) | was_heard_since) & is_here
+    is_waiting_here = (Q(state=Voice.State.WAITING) | has_ended_since) & is_here
     open_matters = Matter.objects.filter(_is_open_matter(scope), place_path__below=scope.path)
     of_open_matters = Voice.objects.filter(links__undone_at=None, links__matter__in=open_matters)
     return is_waiting_here | Q(pk__in=of_open_matters.values("pk"))
@@ -121,14 +133,25 @@ def _is_open_until(column: str) -> Callable[[Scope], Q]:
     return lambda scope: Q((column, None)) | _is_done_since(column)(scope)
 
 
-def _is_meeting_written_up_since(scope: Scope) -> Q:
-    """Match the meetings of the work log; one that was called is a proceeding of its community."""
-    return Q(starts_at__gte=scope.since, thread__in=Entry.objects.filter(verb="recorded").values("thread"))
+def _is_meeting_since(scope: Scope) -> Q:
+    """Match the meetings from the day of a change on; one that was called for a body which stays is that body's."""
+    is_written_up = Q(thread__in=Entry.objects.filter(verb="recorded").values("thread"))
+    is_of_staying_body = Q(kind__in=_MEETINGS_OF_THOSE_BODIES) & ~is_written_up
+    return (Q(starts_at__gte=scope.since) | Q(state=Meeting.State.WANTED)) & ~is_of_staying_body
 
 
-def _is_activity_written_up_since(scope: Scope) -> Q:
-    is_written_up = Q(thread__in=Entry.objects.filter(verb="activity_recorded").values("thread"))
-    return is_written_up & ~Q(occasions__starts_at__lt=scope.since)
+def _is_help_since(scope: Scope) -> Q:
+    """Match the help that was given since or is planned; a request or an offer follows its person."""
+    return Q(began__gte=scope.since) | Q(began=None, state=Help.State.PLANNED)
+
+
+def _is_loan_since(scope: Scope) -> Q:
+    """Match the loans that had not gone out; the others count where they did, and are returned at their station."""
+    return Q(out_at__gte=scope.since) | (Q(out_at=None) & _is_open_until("closed_at")(scope))
+
+
+def _is_incident_since(scope: Scope) -> Q:
+    return Q(seen_on__gte=scope.since.date()) | Q(seen_on=None, noted_at__gte=scope.since)
 
 
 ALL = Q()
@@ -141,7 +164,7 @@ FOLLOWING = (
     Following("people.MarkKind", ALL),
     Following("people.Vacancy", ALL),
     Following("people.DataRequest", _is_open_until("answered_at")),
-    Following("people.Change"),
+    Following("people.Change", lambda scope: Q(field=Change.PLACE, on__gt=scope.on, day_unknown=False, undone=None)),
     Following("people.ContactRecord", _is_done_since("at")),
     Following("access.Login", ALL),
     Following(
@@ -163,10 +186,12 @@ FOLLOWING = (
     Following("care.Contact", ALL, title=pgettext_lazy("place change", "联系人")),
     Following("care.Visit", _is_done_since("began_at")),
     Following("diary.DiaryEntry", _is_done_since("heard_at")),
-    Following("reporting.Report", lambda scope: Q(seen_on__gte=scope.since.date())),
+    Following("reporting.Report", _is_incident_since),
     Following("mediation.Case", _is_done_since("thread__opened_at")),
-    Following("meetings.Meeting", _is_meeting_written_up_since),
-    Following("culture.Activity", _is_activity_written_up_since),
+    Following("meetings.Meeting", _is_meeting_since),
+    Following("deliberation.Resolution", lambda scope: Q(meeting__in=Meeting.objects.filter(_is_meeting_since(scope)))),
+    Following("culture.Activity", lambda scope: ~Q(occasions__starts_at__lt=scope.since)),
+    Following("timebank.Help", _is_help_since),
     Following("rounds.SavedTemplate", ALL),
     Following("rounds.Round", _is_open_until("closed_at")),
     Following(
@@ -180,14 +205,14 @@ FOLLOWING = (
     Following("sharing.Station", ALL),
     Following("sharing.Item", ALL),
     Following("sharing.Copy", ALL),
-    Following("sharing.Loan", _is_open_until("closed_at")),
+    Following("sharing.Loan", _is_loan_since),
 )
 
 STAYING = {
     "`succession` or `actions` has a rule of its own": """
         places.Place places.PlaceChange places.Grid places.GridPlace records.Thread access.RoleGrant access.SavedView
     """,
-    "it follows its person, on the event `PeopleMoved`": "timebank.Holder timebank.Application timebank.Help",
+    "it follows its person, on the event `PeopleMoved`": "timebank.Holder timebank.Application",
     "the register or a hash covers it, or it is a figure of the past": """
         records.Measured people.ErasedCount people.Proof people.RecordReview imports.Import takedowns.Takedown
         surveys.Survey surveys.Invitation surveys.SurveyAnswer surveys.PopulationFigure timebank.Signature
@@ -195,7 +220,7 @@ STAYING = {
         sheets.Collection sheets.Fill sheets.Answer nearby.Study nearby.MapFile care.Run district.Offer
     """,
     "it is a proceeding or a publication of the community that began it": """
-        deliberation.Resolution deliberation.Series election.Election
+        deliberation.Series election.Election
         election.Box_places governance.Demand governance.Mandate governance.Review culture.Lesson
         press.Article press.Issue press.Method press.Permit
     """,

@@ -18,6 +18,7 @@ from mulin.apps.culture.queries import activities
 from mulin.apps.culture.queries import cardless_review as cardless_review_queries
 from mulin.core import gate
 from mulin.core.people.access_log import log_person_access
+from mulin.core.places.queries import get_current_community_path
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, ActionSubject, Link, serve_action
 
@@ -37,7 +38,9 @@ def verify_sign_up_identities(request: Request, number: str) -> HttpResponse:
         cardless_review_queries.list_unverified_sign_ups(now).filter(activity=activity), viewer, "list"
     )
     shown_sign_ups = list(unverified_sign_ups.select_related("person__place", "occasion")[:MOST_ROWS])
-    proposals = cardless_review_queries.match_sign_ups_to_residents(shown_sign_ups, activity.place_path, viewer)
+    proposals = cardless_review_queries.match_sign_ups_to_residents(
+        shown_sign_ups, get_current_community_path(activity.place_path), viewer
+    )
 
     def save_decisions(form: CheckSignUpsForm) -> str:
         decided_count = cardless_review.confirm_or_decline_unverified_sign_ups(

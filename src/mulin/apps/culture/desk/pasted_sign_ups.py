@@ -25,6 +25,7 @@ from mulin.core.people.desk.pasting import serve_signup_paste_page
 from mulin.core.people.guests import GuestDetails
 from mulin.core.people.matching.pasted_lists import SignUpListMember
 from mulin.core.people.models import Person
+from mulin.core.places.queries import get_current_community_path
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import ActionSubject, Link
 
@@ -42,7 +43,7 @@ class SignUpTarget:
     @property
     def place_path(self) -> str:
         """Return the path of the activity's community or street."""
-        return self.activity.place_path
+        return get_current_community_path(self.activity.place_path)
 
     def _select_sign_ups(self) -> QuerySet[SignUp]:
         return self.activity.sign_ups.filter(occasion=self.occasion).order_by("pk")

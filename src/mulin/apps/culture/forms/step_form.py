@@ -33,6 +33,7 @@ from mulin.core.people.matching.reader import read_lines
 from mulin.core.people.matching.remarks import list_line_remarks, report_remarks
 from mulin.core.people.models import Person
 from mulin.core.places.normalization import build_name_key
+from mulin.core.places.queries import get_current_community_path
 from mulin.core.refusals import Refusal, require
 
 NAME_SEPARATORS = re.compile(r"[\n、，,；;]+")
@@ -159,7 +160,7 @@ class NameResolver:
 
     def _split_names(self, text: str) -> list[str]:
         """Return one text for each person of a list, without using the roll, which the viewer may not search."""
-        within = self.activity.place_path if self.activity else ""
+        within = get_current_community_path(self.activity.place_path) if self.activity else ""
         lines = read_lines(text.splitlines(), within, knows_residents=False)
         names = [name for line in lines for name in line.names]
         has_excuse = any(parse_party_wording(line.wording).doubt for line in lines)

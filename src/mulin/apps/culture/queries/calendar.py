@@ -18,6 +18,7 @@ from mulin.apps.culture.rules import kinds
 from mulin.core.dates import to_local_date
 from mulin.core.exports.calendar_feed import FeedEvent
 from mulin.core.i18n.language import choose_localized_name
+from mulin.core.places.queries import map_merged_communities
 
 _OCCASIONS_LOADED_PER_ACTIVITY = 10  # an activity may have several dates in the period, and only its first is shown
 
@@ -50,7 +51,8 @@ def _build_community_filter(within: str) -> Q:
     if not within:
         return Q()
     street_code, _slash, _rest = within.partition("/")
-    return Q(activity__place_path__in=[within, f"{street_code}/"])
+    merged_paths = [path for path, successor in map_merged_communities().items() if successor == within]
+    return Q(activity__place_path__in=[within, *merged_paths, f"{street_code}/"])
 
 
 def _load_calendar_occasions(condition: Q, limit: int | None = None) -> list[CalendarOccasion]:

@@ -39,6 +39,8 @@ def record_places_since_heard(voice: Voice, named_place: Place, by: Viewer) -> N
             predecessors.append(Predecessor(change, place))
         place = place.successor
 
+    # After a correction of the day, some are stored already.
+    stored_change_ids = FormerPlace.objects.filter(thread=voice.thread).values_list("change", flat=True)
     FormerPlace.objects.bulk_create(
         FormerPlace(
             thread=voice.thread,
@@ -47,6 +49,7 @@ def record_places_since_heard(voice: Voice, named_place: Place, by: Viewer) -> N
             until=start_of_day(change.on),
         )
         for change, former in sorted(predecessors, key=lambda predecessor: predecessor.change.pk)
+        if change.pk not in stored_change_ids
     )
 
 

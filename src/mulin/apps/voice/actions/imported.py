@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from datetime import datetime
 
+from mulin.apps.voice.actions.closing_places import move_voice_to_closing_place
 from mulin.apps.voice.models import Voice
 from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
@@ -33,6 +34,7 @@ def close_imported_voice(*, voice: Voice, state: str, reply: str, by: Viewer, no
         else:
             writer.add_entry(voice.thread, "withdrawn", {ELSEWHERE: True})
         writer.update_thread(voice.thread, state=state, due=None)
+        move_voice_to_closing_place(writer, voice)
 
 
 def is_voice_closed_by_import(voice: Voice) -> bool:

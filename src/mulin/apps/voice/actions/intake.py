@@ -12,6 +12,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice import search
 from mulin.apps.voice.actions import attention, notifying, receipts, recordings, speakers
+from mulin.apps.voice.actions.closing_places import move_voice_to_closing_place
 from mulin.apps.voice.actions.consent import require_guardian_consent, set_voice_publication_consent
 from mulin.apps.voice.actions.dispatch_texts import list_sealed_dispatch_texts
 from mulin.apps.voice.actions.former_places import follow_merged_place, record_places_since_heard
@@ -467,6 +468,7 @@ def close_waiting_voice(
 
     entry = writer.add_entry(voice.thread, event_type, payload | act_times.build_act_payload(done_at))
     writer.update_thread(voice.thread, state=state, due=None)
+    move_voice_to_closing_place(writer, voice)
     notifying.notify_voice_speaker(voice, entry, writer)
     return voice
 
@@ -543,6 +545,7 @@ def withdraw_voice(*, number: str, by: Viewer, now: datetime, forget: bool = Fal
         writer.add_entry(voice.thread, "withdrawn", payload, on_behalf_of=get_represented_speaker(by, voice))
         if voice.thread.kind == "voice":  # a thread that has become a matter's keeps the matter's state
             writer.update_thread(voice.thread, state=Voice.State.WITHDRAWN, due=None)
+            move_voice_to_closing_place(writer, voice)
 
         if forget:
             _erase_withdrawn_voice(writer, voice, by=by, now=now)

@@ -14,6 +14,7 @@ from django.http import Http404
 from django.shortcuts import get_object_or_404
 from django.utils.translation import gettext as _
 
+from mulin.apps.voice.actions.closing_places import move_voice_to_closing_place
 from mulin.apps.voice.actions.locking import lock_voice, require_active_voice
 from mulin.apps.voice.actions.notifying import APP
 from mulin.apps.voice.models import Petition, PetitionRule, Voice
@@ -74,6 +75,7 @@ def receive_petition(
         voice.due_at = None
         voice.save(update_fields=["state", "due_at"])
         writer.update_thread(voice.thread, state=voice.state, due=None)
+        move_voice_to_closing_place(writer, voice)
         _notify_petitioner(voice, "您反映的事已转交街道办办理，将书面告知您。期限可凭回执查看。", now)
         return Petition.objects.create(
             voice=voice, stage=state.stage, due_on=state.due_on, aside=_clean_recused_staff(voice, aside, now)

@@ -7,6 +7,7 @@ from datetime import datetime
 
 from django.utils.translation import gettext as _
 
+from mulin.apps.voice.actions.closing_places import move_voice_to_closing_place
 from mulin.apps.voice.actions.intake import FIRST_RESPONSE_TIME
 from mulin.apps.voice.actions.locking import (
     get_represented_speaker,
@@ -37,6 +38,7 @@ def return_voice_to_waiting(
     voice.due_at = voice.cap_at_hotline_deadline(writer.now + FIRST_RESPONSE_TIME)
     voice.save(update_fields=["state", "due_at"])
     writer.update_thread(voice.thread, state=Voice.State.WAITING, due=voice.due_at)
+    move_voice_to_closing_place(writer, voice)
     return entry
 
 

@@ -228,7 +228,12 @@ class VoiceActions:
 
     def _get_url_after_reply(self) -> str:
         """Return the waiting list's URL, or for a report pasted from a chat group, that of the reply to post there."""
-        return reverse("group-post", args=[self.number]) if is_pasted_from_group(self.voice) else reverse("voice:pile")
+        if not is_pasted_from_group(self.voice):
+            return reverse("voice:pile")
+
+        self.voice.refresh_from_db(fields=["place_path"])  # a reply from before a move leaves it with the old community
+        is_in_sight = self.viewer.can("voice.read", self.voice.place_path)
+        return reverse("group-post", args=[self.number]) if is_in_sight else reverse("voice:pile")
 
     def _answer_directly(self, data: dict[str, Any]) -> _TriageResult:
         intake.answer_voice_directly(number=self.number, text=data["text"], by=self.viewer, now=self.now, on=data["on"])

@@ -7,7 +7,9 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Any
 
+from django.contrib import messages
 from django.http import Http404, HttpResponse
+from django.shortcuts import redirect
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
@@ -27,6 +29,7 @@ from mulin.apps.voice.queries.voices import read_direct_answer
 from mulin.core import gate
 from mulin.core.forms.fields import TokenForm
 from mulin.core.gate import Viewer
+from mulin.core.places.queries import find_latest_successor
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, serve_action, serve_record
 from mulin.core.workbench.action_pages import get_requested_action
@@ -121,6 +124,18 @@ def _find_voice_next_action(viewer: Viewer, voice: Voice) -> str | Link:
     return _ACCEPT
 
 
+def _redirect_from_voice_left_behind(request: Request, number: str) -> HttpResponse:
+    """Tell the staff of a moved building's new community, who may just have typed the end, where a report is."""
+    voice = Voice.objects.filter(thread__number=number).select_related("place").first()
+    if request.method != "GET" or voice is None or request.viewer.can("voice.read", voice.place_path):
+        raise Http404
+    if not request.viewer.can("voice.read", find_latest_successor(voice.place).path):
+        raise Http404
+
+    messages.info(request, _("该事项在调整归属前已结束，由原社区保管。如需更正，请联系原社区或街道。"))
+    return redirect("voice:pile")
+
+
 def _list_other_triage_actions(actions: dict[str, Action], shown: str) -> list[tuple[str, object]]:
     return [
         (name, action.label)
@@ -137,7 +152,10 @@ def show_voice(request: Request, number: str, what: str = "") -> HttpResponse:
     """
     viewer = request.viewer
     now = timezone.now()
-    voice = get_staff_voice_or_404(viewer, number)
+    try:
+        voice = get_staff_voice_or_404(viewer, number)
+    except Http404:
+        return _redirect_from_voice_left_behind(request, number)
 
     voice_actions = VoiceActions(request, voice, now)
     actions = voice_actions.build_permitted_actions()
