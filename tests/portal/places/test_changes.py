@@ -63,12 +63,13 @@ def undo_last_change(street: NewStreet, path: str) -> Page:
 
 
 def report(street: NewStreet, door: str, *, answered: bool = False) -> Voice:
-    """Record a request at a door, and answer it at once or open a matter."""
+    """Record a request at a door, and answer it on 1 December or open a matter."""
     worker = {"by": build_login_viewer(street.logins["worker"], today=timezone.localdate()), "now": timezone.now()}
     record_voice(words="楼道灯不亮", channel="visit", place=get_place(door), **worker)
     voice = Voice.objects.latest("pk")
     if answered:
-        answer_voice_directly(number=voice.thread.number, text="已修好", **worker)
+        Voice.objects.filter(pk=voice.pk).update(heard_at=voice.heard_at.replace(2026, 12, 1))
+        answer_voice_directly(number=voice.thread.number, text="已修好", on=date(2026, 12, 1), **worker)
     else:
         texts = {"title": "楼道灯不亮", "description": "", "category": "other", "klass": "ordinary"}
         open_matter(number=voice.thread.number, **texts, **worker)
@@ -158,7 +159,6 @@ def test_nobody_is_filed_at_an_ended_door(street: NewStreet) -> None:
 
 def test_a_moved_building_takes_the_living_along_and_leaves_the_past(town: NewStreet) -> None:
     running, answered = report(town, "BG/GH/3/101/"), report(town, "BG/GH/3/102/", answered=True)
-    Voice.objects.filter(pk=answered.pk).update(heard_at=answered.heard_at.replace(2026, 12, 1))  # before the move
     for community, places in (("BG/GH/", [get_place("BG/GH/3/")]), ("BG/HT/", [])):
         create_grid(community=get_place(community), name="第一网格", places=places, **as_system())
     record_departure(person=get_person("孙国平"), on=date(2026, 12, 1), **as_system())

@@ -26,14 +26,16 @@ from mulin.core.meetings.models import Meeting
 from mulin.core.people.actions import add_person, move_person
 from mulin.core.people.queries.act_places import locate_act
 from mulin.core.places.models import PlaceChange
+from mulin.core.places.queries import clear_community_cache
 from mulin.core.records.day_corrections import correct_record_dates
 from mulin.portal.places.actions import merge_communities, move_place, undo_place_change
 from tests.apps.culture.activity_setup import Class, at_day_hour, get_or_create_room
 from tests.new_street import NewStreet, list_verify_findings
 from tests.new_street import street as street  # noqa: PLC0414 - a fixture
 from tests.portal.places.test_late_entries import as_system, get_place
+from tests.portal.test_places_of_acts import ALL_WELL
 from tests.roll_pages import add_neighbouring_community, get_person
-from tests.round_pages import answer_door, open_stop_door, start_round
+from tests.round_pages import answer_door, open_stop_door
 
 pytestmark = pytest.mark.both_databases
 DAY = date(2026, 12, 20)
@@ -139,17 +141,22 @@ def test_running_tables_keep_their_rows_and_earlier_answers_stay_in_a_merger(tow
         return [table.stops.count() for table in Round.objects.order_by("pk")]
 
     add_person(name="何莲", place=get_place("BG/YX/1/"), **as_system())
-    for role, title, path in (("neighbour", "寒潮", YX), ("neighbour", "独有", YX), ("worker", "寒潮", GH)):
-        start_round(town, "welfare", role=role, title=title, targets="people", areas=[path])
+    for role, title in (("neighbour", "寒潮"), ("neighbour", "独有"), ("worker", "寒潮")):
+        town.open("/desk/rounds/new/welfare/", role).submit(title=title, targets="people")
     Round.objects.update(made_at=at_day_hour(-20))
-    for name, day in (("贺敏", 19), ("段建军", 19), ("高立群", 20)):
-        answer_door(open_stop_door(town, name), {"身体还好": "还好", "取暖": "正常"}, day=f"2026-12-{day}")
+    for name, day in (("贺敏", 19), ("高立群", 20)):
+        answer_door(open_stop_door(town, name), ALL_WELL, day=f"2026-12-{day}")
+    open_door = open_stop_door(town, "段建军")
 
     merger = merge()
+    clear_community_cache()
+    answer_door(open_door, ALL_WELL, day="2026-12-19")
+
     assert count_rows() == [1, 12, 11]
     for path, count in ((GH, "2"), (YX, "1"), ("BG/", "3")):
         summary = town.open(f"/desk/worklog/summary/?from=2026-12-01&to=2026-12-28&place={path}", "office")
         assert set(re.findall(r"“寒潮”(\d+)人", summary.text)) == {count}
+        assert f"入户走访{count}户次" in summary.text
 
     undo_place_change(change=merger, **as_system())
     assert count_rows() == [1, 1, 11]

@@ -27,7 +27,10 @@ from mulin.apps.rounds.rules.progress import StopProgress
 from mulin.core.dates import to_local_date
 from mulin.core.people.changes.contacts import Finding, replace_contacts
 from mulin.core.people.models import ContactRecord
+from mulin.core.people.queries.act_places import Act, locate_acts
 from mulin.core.places.models import Place
+from mulin.core.places.paths import get_community_path
+from mulin.core.places.queries import map_merged_communities
 from mulin.core.records.locking import bulk_save_locked_rows
 
 _COMPUTED_FIELDS = ["outcome", "turn_outcome", "noted_at", "noted_by", "noted_place", "has_conflict", "receipt_count"]
@@ -148,7 +151,22 @@ def _update_contacts(visits: Collection[UUID], now: datetime) -> None:
                     contact.channel = Channel.NOTED
                 contact.finding = Finding.NEEDS_HELP
 
+    _return_to_merged_communities(contacts.values())
     replace_contacts(visits, contacts.values(), now)
+
+
+def _return_to_merged_communities(contacts: Collection[ContactRecord]) -> None:
+    """Put the contacts from before a merger at the homes of their day, though their table has followed it."""
+    successors = map_merged_communities()
+    if not successors:
+        return
+
+    acts = [Act(contact.person_id, to_local_date(contact.at)) for contact in contacts]
+    homes = locate_acts(acts)
+    for contact, act in zip(contacts, acts, strict=True):
+        successor_path = successors.get(get_community_path(homes[act].path))
+        if contact.place and successor_path == get_community_path(contact.place.path):
+            contact.place = homes[act]
 
 
 def _build_contact(attempt: Attempt, person_id: int, area: Place) -> ContactRecord:

@@ -28,6 +28,7 @@ from mulin.core.people.queries.act_places import Act, locate_acts
 from mulin.core.people.rules.presence import build_presence_filter
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
+from mulin.core.places.queries import map_merged_communities
 
 PURPOSE = gettext_noop("上门走访和日常服务")
 MOST_STOPS = MOST_ROWS
@@ -218,7 +219,12 @@ def list_stops_left_since(round_: Round, day: date) -> set[int]:
     people = load_people_at_stops(stops, day)
 
     person_ids = [stop.person_id for stop in stops if stop.person_id]
-    homes = _load_homes_on(day, Q(pk__in=person_ids) & Q(place_path__below=round_.place_path))
+    lived_here = Q(place_path__below=round_.place_path)
+    for merged_path, successor_path in map_merged_communities().items():
+        if successor_path == round_.place_path:
+            lived_here |= Q(place_path__below=merged_path)
+
+    homes = _load_homes_on(day, Q(pk__in=person_ids) & lived_here)
     return {stop.pk for stop in stops if (stop.person_id in homes if stop.person_id else people[stop.pk])}
 
 
