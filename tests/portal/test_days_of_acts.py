@@ -274,6 +274,7 @@ def test_a_notice_and_an_invitations_answer_show_as_late(street: NewStreet) -> N
 
     assert "12月19日 · 12月28日补记" in page.text
     assert "12月21日 · 12月28日补记" in page.text
+    assert page.text.count("12月28日补记") == 2
     page.follow("更正日期").submit(invitation_answered_0="2026-12-22")
     assert list_verify_findings() == []
 

@@ -10,8 +10,10 @@ from datetime import date
 
 import pytest
 from django.http import Http404
+from django.urls import reverse
 
 from mulin.apps.care.actions import absence, follow_up_outcomes, pair_ending, pairing
+from mulin.apps.care.actions.visit_contacts import update_visit_contacts
 from mulin.apps.care.models import Assessment, Pair, Visit
 from mulin.apps.care.queries.due import filter_overdue_pairs
 from mulin.core.records import checks
@@ -27,6 +29,7 @@ from tests.apps.care.town import (
     read_pending_news,
     record_need,
 )
+from tests.browsers import signed_in
 from tests.pending_notifications import deliver_pending_notifications, list_pending_texts
 from tests.world import NOON, World, later
 
@@ -196,3 +199,22 @@ def test_household_is_told_only_the_current_days_of_an_absence(world: World, pai
     # Once the absence is cancelled, she hears only that the visits go on.
     absence.cancel_helper_absence(helper=pair.helper, **as_worker)
     assert list_pending_texts(world.wang, NOON) == ["李志强会继续上门看望您。"]
+
+
+def test_visits_are_due_from_the_day_of_the_return_home(world: World, pair: Pair) -> None:
+    follow_up_outcomes.pause_visits(person=world.wang, until=LAST, by=world.worker, now=NOON)
+
+    follow_up_outcomes.resume_visits(person=world.wang, on=date(2026, 3, 10), by=world.worker, now=later(days=20))
+
+    pair.refresh_from_db()
+    assert pair.next_due == date(2026, 3, 13)
+
+
+def test_a_visit_typed_later_is_marked_on_its_pair(world: World, pair: Pair) -> None:
+    times = {"starts_at": later(hours=1), "began_at": later(hours=1), "ends_at": later(hours=2), "planned_at": NOON}
+    visit = pair.visits.create(service="company", state="ended", outcome="well", ended_at=later(hours=2), **times)
+    update_visit_contacts([visit], later(days=3))
+
+    page = signed_in("gh-worker", "worker", world.gh).get(reverse("care:pair", args=[pair.uuid]))
+
+    assert "3月5日补记" in page.text

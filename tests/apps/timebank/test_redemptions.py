@@ -283,7 +283,7 @@ def test_a_redemption_is_entered_with_its_day_and_shows_as_late(world: World, ca
 def test_an_objection_and_its_answer_keep_their_days(
     world: World, booked_help: Help, time_machine: TimeMachineFixture
 ) -> None:
-    record_signed_help(world, booked_help)
+    helping.record_help_given(row=booked_help, began=later(days=4), ended=HELP_ENDS, by=world.worker, now=later(days=6))
     time_machine.move_to("2026-03-20T10:00+08:00")
     page = Page(signed_in("office-1", "worker", world.gh), f"/desk/hours/{booked_help.uuid}/")
 
@@ -291,6 +291,7 @@ def test_an_objection_and_its_answer_keep_their_days(
     assert "日期须在 3月10日" in form.send(counts="no", answer="问过了", on="2026-03-09").text
     page = form.submit(counts="no", answer="问过了", on="2026-03-12")
 
+    assert "服务结束 · 3月8日补记" in page.text
     assert page.text.count("3月20日补记") == 2
     assert "与其他记录冲突" in page.follow("更正日期").send(objected_on="2026-03-13").text
     page.follow("更正日期").submit(objected_on="2026-03-11")

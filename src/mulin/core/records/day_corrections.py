@@ -34,7 +34,7 @@ from mulin.core.registry import Registry
 Text = str | Promise
 FIRST_YEAR = 1900
 _VERSION_LENGTH = 16
-_DAY_FACTS = ("on", "posted_at", "handed_at")  # under which an entry may say when its act happened
+_DAY_FACTS = ("on", "at", "posted_at", "handed_at")  # under which an entry may say when its act happened
 
 
 @dataclass(frozen=True)
@@ -149,7 +149,7 @@ def mark_late_entry(text: Text, happened: date, typed_at: datetime | None) -> st
 def describe_late_entry(line: EntryData) -> str:
     """Return the day of an entry's act and the day of typing, or "" if they are the same."""
     fact = next(filter(None, map(line.payload.get, _DAY_FACTS)), None)
-    if fact is None:
+    if not isinstance(fact, str):
         return ""
 
     happened = parse_iso_date_or_datetime(fact)

@@ -36,6 +36,7 @@ from mulin.apps.care.views.pair_buttons import (
 )
 from mulin.core import gate
 from mulin.core.dates import drop_unknown_time, to_act_moment, to_local_date
+from mulin.core.people.models import ContactRecord
 from mulin.core.records import undo_window
 from mulin.core.records.day_corrections import mark_late_entry
 from mulin.core.web.pages import Request, declare_page_access
@@ -81,7 +82,7 @@ def list_follow_up_history(follow_ups: Iterable[FollowUp], handler_names: Mappin
 
 
 def _list_pair_history(
-    pair: Pair, past_visits: Iterable[Visit], follow_up_items: Iterable[TimelineItem]
+    pair: Pair, past_visits: list[Visit], follow_up_items: Iterable[TimelineItem]
 ) -> list[TimelineItem]:
     steps = (
         (pair.ended_at, describe_pair_end(pair)),
@@ -91,11 +92,15 @@ def _list_pair_history(
         (pair.made_at, _("提出结对")),
     )
 
+    contacts = ContactRecord.objects.filter(source_uuid__in=[visit.uuid for visit in past_visits])
+    typing_times = dict(contacts.values_list("source_uuid", "recorded_at"))
+
     timeline = list(follow_up_items)
     for visit in past_visits:
         title = _("走访：%(service)s") % {"service": visit.get_service_display()}
         # A cancelled visit may have been planned for the future; the history must not run ahead of now.
         at = visit.began_at or min(visit.starts_at, timezone.now())
+        title = mark_late_entry(title, visit.ended_at or at, typing_times.get(visit.uuid))
         timeline.append(
             TimelineItem(at, title, describe_visit_state(visit), visit.get_outcome_display(), icon="door-open")
         )

@@ -345,7 +345,11 @@ def sign_contract(
         update_next_rent_due_date(contract, paid={})
         paper_hash = _attach_signed_copy(contract, paper, now)
         locked.save_with_entry(
-            contract, "contract_signed", paper=paper_hash, terms=_build_contract_terms_payload(contract)
+            contract,
+            "contract_signed",
+            paper=paper_hash,
+            terms=_build_contract_terms_payload(contract),
+            on=signed_on.isoformat(),
         )
 
 

@@ -15,7 +15,7 @@ from typing import Any
 
 from django.utils import translation
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
+from django.utils.translation import gettext_lazy, gettext_noop
 
 from mulin.apps.collective import households
 from mulin.apps.collective.actions.transaction import BooksTransaction, books_transaction
@@ -31,6 +31,7 @@ from mulin.core.people.models import Person
 from mulin.core.people.rules.presence import require_present
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import get_community_path
+from mulin.core.records.day_corrections import record_date_correction
 from mulin.core.refusals import Refusal, require
 
 # These messages let a member notice a wrongful change, and whoever made it may be able to mute the member too.
@@ -343,6 +344,8 @@ def end_membership(*, stake: Stake, on: date, reason: str, why: str, by: Viewer,
         stake.ended_why = why
         stake.save()
         locked.record_row_hashes(locked.books.thread, "member_ended", [stake])
+        # A member's day stays out of the register, so this is what shows that it was typed late.
+        record_date_correction(stake, gettext_noop("终止日期"), locked.today, on, ref=by.ref, now=now)
         if reason != "died":
             with translation.override("zh-hans"):
                 _notify_member(locked, stake, f"您的成员身份已终止，原因：{law.LAWFUL_END_REASONS[reason]}。")

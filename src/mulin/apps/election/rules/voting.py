@@ -346,9 +346,9 @@ def _parse_write_in_candidate(vote: Vote, write_in: Fact) -> CandidateState:
 
 
 def _date_announcement(state: ElectionState, fact: Fact, at: datetime) -> datetime:
-    """Return when totals were read out: not before election day, an earlier vote or the order to recount."""
+    """Return when totals were read out: not before election day, earlier totals or the order to recount."""
     earlier_steps = [state.starts_at]
-    earlier_steps += [vote.ended_at for vote in state.votes if vote.ended_at]
+    earlier_steps += [vote.ended_at for vote in state.votes if vote.ended_at and vote.phase != "void"]
     earlier_steps += [start_of_day(vote.set_aside.on) for vote in state.votes if vote.set_aside]
     return compute_act_moment(read_day_fact(fact), since=max(earlier_steps), now=at)
 

@@ -261,6 +261,7 @@ def record_help_given(
         row.began = began
         row.ended = ended
         row.recorder = get_actor_ledger_id(by)
+        row.recorded_at = now
         row.state = State.GIVEN
         # A signature counts as confirmation only when somebody uninvolved has seen the slip.
         if signed and not actor_is_party and row.served is not None:

@@ -73,6 +73,7 @@ def _create_unbooked_helps(past: PastHelp, by: Viewer, now: datetime, occasion: 
             began=past.began,
             ended=past.ended,
             recorder=get_actor_ledger_id(by),
+            recorded_at=now,
             unbooked=True,
             occasion=occasion,
             late_why=ENTERED_AFTERWARDS,

@@ -128,7 +128,7 @@ def _list_help_timeline(help_session: Help) -> list[TimelineItem]:
         items.append(
             TimelineItem(
                 help_session.ended,
-                _("服务结束"),
+                mark_late_entry(_("服务结束"), help_session.ended, help_session.recorded_at),
                 names.get(help_session.recorder, ""),
                 help_session.late_why,
                 icon="hand-heart",
