@@ -95,7 +95,7 @@ def test_days_without_a_year_get_one_together(title: str, texts: str, days: str)
     assert column.values == days.split("|")
 
 
-@pytest.mark.parametrize(("texts", "values"), [("2袋|3", "2|3"), ("2袋|3箱", "2袋|3箱")])
+@pytest.mark.parametrize(("texts", "values"), [("2袋|3", "2|3"), ("5-|3", "5-|3"), ("2袋|3箱", "2袋|3箱")])
 def test_only_a_common_unit_is_dropped(texts: str, values: str) -> None:
     assert read_column(RoundQuestion("rice", "number", "米"), build_cells(texts), [2, 3]).values == values.split("|")
 

@@ -104,3 +104,13 @@ def test_a_door_shows_the_remark_and_leads_to_a_departure(street: NewStreet, tab
 
     assert "高立群 养大型犬" in door.text
     assert reverse("people:left", args=[get_person("高立群").uuid]) in door.main.xpath(".//a/@href")
+
+
+def test_a_missed_row_says_that_its_alarm_found_him_well(street: NewStreet, table: Round) -> None:
+    knock()
+    url = reverse("rounds:round", args=[table.uuid])
+    assert "本人平安" not in street.open(url).text
+
+    street.open("/desk/tasks/").follow("立即核实：未联系上").follow("登记结果").submit(result="went")
+
+    assert "本人平安" in street.open(url).text

@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import datetime
+from uuid import UUID
 
 from django.db.models import Exists, OuterRef, Q
 from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
-from mulin.apps.care.models import Assessment, Pair, Visit
+from mulin.apps.care.models import Assessment, FollowUp, Pair, Visit
 from mulin.apps.care.rules import codes
 from mulin.core import gate
 from mulin.core.dates import to_local_date
@@ -70,6 +72,15 @@ def _build_assessed_filter(person_column: str, since_column: str) -> Q:
     return Q(Exists(Assessment.objects.filter(was_current, person=OuterRef(person_column))))
 
 
+def _load_alarm_results(source_uuids: Sequence[UUID], viewer: Viewer) -> profile.AlarmResults:
+    """Return the results that found somebody safe; a stay in hospital or a death shows by itself."""
+    results = (FollowUp.Result.WENT, FollowUp.Result.FAMILY, FollowUp.Result.REACHED)
+    alarms = FollowUp.objects.filter(contact__source_uuid__in=source_uuids, result__in=results)
+    rows = gate.filter_visible(alarms, viewer, "list").values_list("contact__source_uuid", "contact__person", "result")
+    return {(uuid, person_id): str(FollowUp.Result(result).label) for uuid, person_id, result in rows}
+
+
 def register_profile() -> None:
+    profile.register_alarm_result_source("care", _load_alarm_results)
     profile.register_care_recipient_condition("care", _build_assessed_filter)
     profile.register("care", _build_care_profile_section)

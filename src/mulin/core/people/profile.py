@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from functools import reduce
 from operator import or_
+from uuid import UUID
 
 from django.db.models import Q
 
@@ -56,11 +57,14 @@ VisitSource = Callable[[Sequence[Person], Viewer, datetime], Iterable[tuple[int,
 VisitCondition = Callable[[Viewer, datetime | None], Q]
 CaseSource = Callable[[Sequence[Person], Viewer], Iterable[OpenCase]]
 CareRecipientCondition = Callable[[str, str], Q]
+AlarmResults = dict[tuple[UUID, int], str]  # by the `source_uuid` of a failed contact and its resident
+AlarmResultSource = Callable[[Sequence[UUID], Viewer], AlarmResults]
 _OPEN_TO_GUESTS = ("care", "timebank")
 _profiles: Registry[str, ProfileSource] = Registry()
 _visits: Registry[str, tuple[str, VisitSource]] = Registry()
 _visited: Registry[str, VisitCondition] = Registry()
 _cases: Registry[str, CaseSource] = Registry()
+_alarm_results: Registry[str, AlarmResultSource] = Registry()
 _care_recipients: Registry[str, CareRecipientCondition] = Registry()
 
 
@@ -99,6 +103,16 @@ def build_care_recipient_filter(person_column: str, since_column: str) -> Q:
     """Return a `Q` for the rows whose person has been registered for care at any time since the row's time."""
     conditions = (condition(person_column, since_column) for condition in _care_recipients.values())
     return reduce(or_, conditions, Q(pk__in=[]))
+
+
+def register_alarm_result_source(name: str, source: AlarmResultSource) -> None:
+    """Register a function that tells how the alarms of some failed contacts were settled."""
+    _alarm_results.add(name, source)
+
+
+def load_alarm_results(source_uuids: Sequence[UUID], viewer: Viewer) -> AlarmResults:
+    """Return, in words, how the alarms of some failed contacts were settled."""
+    return {key: text for source in _alarm_results.values() for key, text in source(source_uuids, viewer).items()}
 
 
 def build_resident_profile(person: Person, viewer: Viewer, now: datetime) -> ProfileSection:

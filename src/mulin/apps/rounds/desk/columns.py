@@ -48,6 +48,7 @@ from mulin.core.i18n.language import format_short_date
 from mulin.core.people.changes.fact_editing import is_editable_fact, list_fact_choices
 from mulin.core.people.desk.call_button import build_call_cell
 from mulin.core.people.models import Person
+from mulin.core.people.profile import load_alarm_results
 from mulin.core.people.queries.absences import describe_absences
 from mulin.core.questions import ONE
 from mulin.core.workbench import Cell, CellEditor, Column, Export, HeadMenu, Link
@@ -115,7 +116,7 @@ class StopRow(NamedTuple):
     roll: RollValues
     noted_by: str
     handler: str
-    absence: str
+    whereabouts: str
 
     def get_value(self, question: RoundQuestion) -> str:
         """Return the value of one of the row's cells."""
@@ -130,8 +131,8 @@ class StopRow(NamedTuple):
     def tags(self) -> tuple[tuple[Text, str], ...]:
         """What a worker must know about the row, each with its colour."""
         tags: list[tuple[Text, str]] = []
-        if self.absence:
-            tags.append((self.absence, "lake"))
+        if self.whereabouts:
+            tags.append((self.whereabouts, "lake"))
         if self.stop.is_unmatched:
             tags.append((_("未匹配"), ""))
         if self.stop.receipt_count > 1:
@@ -188,7 +189,7 @@ class RoundColumns:
         handlers = {}
         if self._has_contacts:
             handlers = load_handler_names(self.table.stops.filter(pk__in=progress), self.viewer, self.now)
-        absences = self._describe_absences(people)
+        whereabouts = self._describe_settled_alarms(progress) | self._describe_absences(people)
 
         self.built_rows = [
             StopRow(
@@ -197,12 +198,25 @@ class RoundColumns:
                 roll,
                 names.get(stop.noted_by, ""),
                 handlers.get(stop.pk, ""),
-                absences.get(stop.pk, ""),
+                whereabouts.get(stop.pk, ""),
             )
             for stop in stops
         ]
         self._log_access(self.built_rows)
         return self.built_rows
+
+    def _describe_settled_alarms(self, progress: dict[int, StopProgress]) -> dict[int, str]:
+        """Return what became of the residents at whom the last attempt failed; that stays out of files."""
+        stop_ids = {
+            (row.attempts[-1].visit, row.stop.person_id): stop_id
+            for stop_id, row in progress.items()
+            if row.attempts and row.attempts[-1].outcome == Outcome.MISSED
+        }
+        if self._is_export or not stop_ids:
+            return {}
+
+        results = load_alarm_results([visit for visit, _person_id in stop_ids], self.viewer)
+        return {stop_ids[key]: text for key, text in results.items() if key in stop_ids}
 
     def _describe_absences(self, people: dict[int, list[Person]]) -> dict[int, str]:
         """Return why nobody is at home, for the stops whose people are all away; that stays out of files."""

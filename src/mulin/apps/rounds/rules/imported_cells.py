@@ -42,7 +42,7 @@ _DOTTED_DAY = re.compile(r"(?:[1-9]|1[0-2])\.[1-3]?\d")
 _CONTROL_CHARACTER = re.compile(r"[\x00-\x1f\x7f]")
 _TWO_DECIMALS = re.compile(r".*\.\d\d")
 _YUAN = re.compile("[¥￥]|(?<![单万千亿])元")
-_QUANTITY = re.compile(r"(-?[\d,.]+) ?([^\d\s,.十百千万亿多余半kKwW]{1,3}|kg)")  # 2袋, but not 2万
+_QUANTITY = re.compile(r"(-?[\d,.]+) ?([^\W\da-zA-Z十百千万亿多余半]{1,3}|kg|[㎡%])")  # 2袋, but not 2万
 _STAND_IN = re.compile(r"\D{1,3}")  # 免, 未交
 _TIME_OF_DAY = re.compile(r"(?<![\d:])(?!0?0:00)\d\d?[:：]\d\d|[午晚点]")
 

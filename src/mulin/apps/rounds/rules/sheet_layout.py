@@ -28,8 +28,8 @@ _WRITTEN_DAY = re.compile(r"\d{4}-\d\d-\d\d|\d{4}[./]\d\d?[./]\d\d?|[\d ]*年[\d
 _DAY_START = re.compile(r"\d{4}[-./年]\d+[-./月]|\d\d?[/月]\d")
 _TALLY = re.compile(r"(?:\D{1,8}\d+ ?[人户]){2,}。?")  # 同意11户，不同意1户
 _NUMBERED_NOTE = re.compile(r"\d[.、]\D{4}")
-_COMMITTEE = re.compile("委员?会$")
-_SCALE = re.compile(r"单位[:：为 ]+([万千亿]元)")
+_COMMITTEE = re.compile("(?:委员会|委会)$")
+_SCALE = re.compile(r"单位[:：为\s]+([万千亿]元)")
 _ENTRIES_COMPARED = 100
 _DITTOS = frozenset({"同上", "〃"})
 
@@ -226,7 +226,7 @@ def join_sheets(sheets: Sequence[Sheet]) -> Sheet:
     step = 10 ** max(2, len(str(last_number)))
 
     lines = []
-    notices = [_("下方的行号以工作表的序号开头：第 %(line)s 行即第 2 个工作表的第 5 行。") % {"line": 2 * step + 5}]
+    notices = []
     for position, sheet in enumerate(sheets):
         if sheet not in parts:
             notices.append(_("工作表“%(name)s”的列名不同，未导入。") % {"name": sheet.name})
@@ -239,6 +239,7 @@ def join_sheets(sheets: Sequence[Sheet]) -> Sheet:
             number = (position + 1) * step + line.number
             lines.append(SheetRow(number, (SheetCell(sheet.name), *(cells.get(name, EMPTY) for name in head))))
 
+    notices.append(_("下方的行号以工作表的序号开头：第 %(line)s 行即第 2 个工作表的第 5 行。") % {"line": 2 * step + 5})
     heading = _name_parts_column((sheet.name for sheet in parts), head, "工作表")
     title = " ".join(f"{sheet.title} {sheet.name}" for sheet in parts)
     return Sheet((heading, *head), tuple(lines), told=tuple(notices), title=title)
