@@ -2,6 +2,12 @@
 
 from __future__ import annotations
 
+from django.core.files.uploadedfile import SimpleUploadedFile
+from django.utils import timezone
+
+from mulin.core.gate import SYSTEM
+from mulin.core.people.changes.erasure import erase_person
+from tests.apps.sheets.form_filling import build_sheet
 from tests.browsing import Page
 from tests.new_street import NewStreet, read_word_text, street
 
@@ -64,3 +70,17 @@ def test_an_absentee_keeps_the_reason_that_held_on_the_meetings_day(street: NewS
     assert read_absentees_after_edit(status="housebound", status_on="2026-12-01") == "未到人员|贺敏（外出）"
     assert read_absentees_after_edit(status="usual") == "未到人员|贺敏（外出）"
     assert read_absentees_after_edit(status="usual", status_on="2026-11-20") == "未到人员|贺敏"  # she was back by then
+
+
+def test_neither_an_erasure_nor_a_new_member_changes_the_record_or_a_superiors_form(street: NewStreet) -> None:
+    street.add_members("高立群\n贺敏\n段建军\n陆文华")
+    event = write_up_party_day(street, "高立群\n贺敏")
+    street.add_members("孙国平")
+
+    for name in ("贺敏", "陆文华"):
+        erase_person(person=street.people[name], by=SYSTEM, now=timezone.now())
+
+    assert read_attendance(event) == ["党员人数|4人|实到人数|2人", "未到人员|段建军"]
+    sheet = build_sheet("2026年11月主题党日活动台账", "活动时间 活动主题 应到人数 实到人数 缺席人员")
+    form = street.open("/desk/sheets/?do=upload").submit(file=SimpleUploadedFile("台账.xlsx", sheet))
+    assert "十一月主题党日 4 2 段建军 " in form.text

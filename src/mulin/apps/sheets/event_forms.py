@@ -83,7 +83,7 @@ KEYS_BY_HEADING = {heading: column.key for column in COLUMNS for heading in colu
 
 def _build_row(event: Event, viewer: Viewer) -> SourceRow:
     details = queries.load_event_details(event)
-    members = queries.list_event_members(event.group, event.day, viewer)
+    members = queries.list_expected_members(event, details, viewer)
     is_for_whole_group = queries.is_for_whole_branch(event)
 
     with translation.override("zh-hans"):
@@ -94,7 +94,7 @@ def _build_row(event: Event, viewer: Viewer) -> SourceRow:
             "group": event.group.name if event.group else event.place.name,
             "category": "、".join(event.counts_as_labels) or str(event.category.label),
             "headcount": event.headcount,
-            "members": len(members) if is_for_whole_group else None,
+            "members": queries.count_expected_members(event, members) if is_for_whole_group else None,
             "attendees": documents.format_attendees(event, details),
             "absentees": "、".join(queries.list_absentees(event, details, members)),
             "content": "\n".join(documents.list_content_lines(event, details)),

@@ -173,7 +173,9 @@ def _add_attendance_rows(table: Table, event: Event, details: EventDetails, view
     headcount = f"{event.headcount}人" if event.headcount else ""
 
     if members and queries.is_for_whole_branch(event):
-        _add_double_row(table, ("党员人数", f"{len(members)}人"), ("实到人数", headcount))
+        _add_double_row(
+            table, ("党员人数", f"{queries.count_expected_members(event, members)}人"), ("实到人数", headcount)
+        )
     elif event.category == Category.SERVICE and event.minutes:
         hours = round(event.minutes / 60, 1)
         _add_double_row(table, ("参加人数", headcount), ("服务时长", f"{hours:g}小时"))

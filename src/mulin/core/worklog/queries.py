@@ -16,6 +16,8 @@ from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, Membership
 from mulin.core.groups.queries import list_group_memberships, may_see_member_list
+from mulin.core.people.models import ErasedCount
+from mulin.core.people.past.erased_counts import sum_erased_counts
 from mulin.core.places.normalization import build_name_key
 from mulin.core.records.models import Attachment
 from mulin.core.records.writing import load_thread_entries
@@ -34,6 +36,9 @@ from mulin.core.worklog.sources import (
 PERMISSION = "activity.run"
 SIMILAR_TITLE_RATIO = 0.6
 SAME_TITLE_DAYS = timedelta(days=3)
+# The figures of an event that outlast an erasure (`erased_members`).
+EXPECTED = "expected"
+NAMED = "named"
 
 
 def list_events(query: EventQuery) -> list[Event]:
@@ -121,6 +126,20 @@ def list_expected_members(event: Event, details: EventDetails, viewer: Viewer) -
     ]
 
 
+def build_erased_kind(figure: str, event: Event) -> str:
+    """Return the `ErasedCount.kind` of one of an event's figures."""
+    return f"{figure}:{event.thread.pk}/{event.order}"
+
+
+def _count_erased(figure: str, event: Event) -> int:
+    return sum_erased_counts(ErasedCount.objects.filter(kind=build_erased_kind(figure, event)))
+
+
+def count_expected_members(event: Event, members: Sequence[Membership]) -> int:
+    """Count the members who were expected, with those whose records were erased since."""
+    return len(members) + _count_erased(EXPECTED, event) if members else 0
+
+
 def is_for_whole_branch(event: Event) -> bool:
     """Return whether every member was expected, which holds neither for the committee nor for a subgroup."""
     return bool({PARTY_DAY, PartyForm.ASSEMBLY, PartyForm.LECTURE} & set(event.counts_as))
@@ -133,8 +152,8 @@ def list_absentees(event: Event, details: EventDetails, members: Sequence[Member
     """
     if not is_for_whole_branch(event) or not details.attendees:
         return []
-    has_unnamed_attendees = event.headcount > len(details.attendees)
-    if has_unnamed_attendees:
+    unnamed_count = event.headcount - len(details.attendees)
+    if unnamed_count > 0 and unnamed_count > _count_erased(NAMED, event):
         return []
 
     present_people = {attendee.person for attendee in details.attendees}
