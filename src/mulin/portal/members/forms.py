@@ -150,3 +150,14 @@ class MembershipForm(forms.Form):
         status = values.get("status", "")
         values["status"] = "" if status == USUAL else status
         return MembershipDetails(**values)
+
+
+class EndMembershipsForm(forms.Form):
+    """The form for several members who left on the same day."""
+
+    members = forms.MultipleChoiceField(label=gettext_lazy("成员"), widget=forms.CheckboxSelectMultiple)
+    on = ActDayField()
+
+    def __init__(self, *args: Any, choices: list[tuple[str, str]]) -> None:
+        super().__init__(*args)
+        cast("forms.ChoiceField", self.fields["members"]).choices = choices

@@ -6,7 +6,8 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from datetime import date
-from functools import partial
+from functools import cache, partial
+from typing import Any
 from uuid import UUID
 
 from django.contrib import messages
@@ -29,11 +30,12 @@ from mulin.core.groups.models import Group, Membership
 from mulin.core.groups.queries import list_office_holders
 from mulin.core.places.labels import format_label_within
 from mulin.core.records.day_corrections import format_date_with_year, mark_late_entry
+from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action, ActionSubject
 from mulin.core.workbench.action_pages import Link, get_requested_action, render_action
 from mulin.portal.members.files import convert_member_file_to_lines
-from mulin.portal.members.forms import AddMembersForm, MembershipForm
+from mulin.portal.members.forms import AddMembersForm, EndMembershipsForm, MembershipForm
 
 PAGE_SIZE = 100
 FORMER = "former"
@@ -204,6 +206,43 @@ def _build_add_members_action(request: Request, group: Group, subject: ActionSub
     return action
 
 
+def _end_membership(membership: Membership, day: date, viewer: Viewer) -> None:
+    details = member_actions.MembershipDetails(
+        starts_on=membership.known_starts_on,
+        ends_on=day,
+        subgroup=membership.subgroup,
+        status=membership.status,
+        status_until=membership.status_until,
+        lesson_bringer=membership.lesson_bringer,
+    )
+    version = member_actions.compute_membership_version(membership)
+    try:
+        member_actions.update_membership(
+            membership=membership, details=details, based_on=version, by=viewer, now=timezone.now()
+        )
+    except Refusal as refusal:
+        raise Refusal(_("%(act)s：%(subject)s") % {"act": membership.person.name, "subject": refusal}) from refusal
+
+
+def _build_end_members_action(group: Group, viewer: Viewer) -> Action:
+    @cache
+    def load_rows() -> dict[str, MemberRow]:
+        rows = _list_current_member_rows(group, viewer, timezone.localdate())
+        return {str(row.membership.person.uuid): row for row in rows}
+
+    def build_form(*args: Any) -> EndMembershipsForm:
+        choices = [(key, f"{row.membership.person.name} {row.door}") for key, row in load_rows().items()]
+        return EndMembershipsForm(*args, choices=choices)
+
+    @transaction.atomic
+    def end_memberships(form: EndMembershipsForm) -> None:
+        for key in form.cleaned_data["members"]:
+            _end_membership(load_rows()[key].membership, form.cleaned_data["on"], viewer)
+
+    note = _("此前的参加记录不变。如登记有误，可在“已退出”中编辑该成员，清空日期。")
+    return Action(_("登记成员退出"), end_memberships, build_form, note=note)
+
+
 def _get_requested_membership(request: Request, group: Group) -> Membership:
     try:
         person_uuid = UUID(request.GET.get("person", ""))
@@ -224,7 +263,10 @@ def build_member_actions(request: Request, group: Group, subject: ActionSubject)
     if group.ended_on or not member_actions.may_edit_member_list(viewer, group):
         return {}
 
-    actions = {"add_members": _build_add_members_action(request, group, subject)}
+    actions = {
+        "add_members": _build_add_members_action(request, group, subject),
+        "end_members": _build_end_members_action(group, viewer),
+    }
     if get_requested_action(request) not in {"member", "delete_member"}:
         return actions
 

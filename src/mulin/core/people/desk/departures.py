@@ -9,6 +9,7 @@ from uuid import UUID
 
 from django.contrib import messages
 from django.db import transaction
+from django.db.models import QuerySet
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect
 from django.utils import timezone
@@ -17,7 +18,7 @@ from django.utils.translation import gettext as _
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.people import actions, queries
+from mulin.core.people import actions, journal, queries
 from mulin.core.people.changes.departures import list_departure_consequences
 from mulin.core.people.desk.editing import build_initial_address, build_initial_from_query
 from mulin.core.people.desk.journal import report_overtaken_edit
@@ -25,13 +26,14 @@ from mulin.core.people.desk.resident_record import build_person_action_page_head
 from mulin.core.people.former_residents import CONSENT_WORDING
 from mulin.core.people.forms.move_questions import report_open_reviews, resolve_typed_address
 from mulin.core.people.forms.residents import DepartureForm, GuestDeathForm, ResidentReturnForm
-from mulin.core.people.models import Person, Purpose
+from mulin.core.people.models import Edit, Person, Purpose
 from mulin.core.people.rules.presence import build_presence_confirmation
+from mulin.core.places.models import Kind
 from mulin.core.places.queries import (
     get_community_path,
     get_community_title,
 )
-from mulin.core.refusals import require
+from mulin.core.refusals import Refusal, require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, serve_action
 from mulin.core.workbench.action_pages import get_requested_action
@@ -56,6 +58,31 @@ def _record_taking_part(person: Person, viewer: Viewer, now: datetime) -> None:
 def _build_departure_initial(person: Person, now: datetime) -> dict[str, Any]:
     day = person.known_left_on if person.left_on else to_local_date(now)
     return {"on": day, "based_on": actions.compute_person_version(person)}
+
+
+def _select_housemates(person: Person, viewer: Viewer) -> QuerySet[Person]:
+    """Return who may leave together with a resident: everybody else at her door, of whichever household."""
+    if person.left_on or person.place.kind != Kind.DOOR:
+        return Person.objects.none()
+
+    housemates = queries.list_current_residents().filter(place=person.place).exclude(pk=person.pk)
+    return gate.filter_visible(housemates, viewer, "list").order_by("pk")
+
+
+def _record_departures(person: Person, form: DepartureForm, viewer: Viewer, now: datetime) -> None:
+    """Record a departure and those of the ticked housemates as one act, which one undo takes back."""
+    data = form.cleaned_data
+    companions = list(data.get("companions", ()))
+    with journal.record_edit(Edit.Source.DEPARTURE, [person, *companions], by=viewer, now=now):
+        actions.record_departure(
+            person=person, on=data["on"], died=data["died"], based_on=data["based_on"], by=viewer, now=now
+        )
+        for companion in companions:
+            version = actions.compute_person_version(companion)
+            try:
+                actions.record_departure(person=companion, on=data["on"], based_on=version, by=viewer, now=now)
+            except Refusal as refusal:
+                raise Refusal(_("%(act)s：%(subject)s") % {"act": companion.name, "subject": refusal}) from refusal
 
 
 def _serve_guest_death(request: Request, guest: Person, now: datetime) -> HttpResponse:
@@ -91,6 +118,9 @@ def register_resident_departure(request: Request, uuid: UUID) -> HttpResponse:
         based_on = form.cleaned_data["based_on"]
         died = form.cleaned_data["died"]
         require(not (died and destination), _("登记去世时无需选择迁往社区，请核对。"))
+        companions = form.cleaned_data.get("companions", ())
+        require(not (companions and died), _("登记去世时不能勾选同住人员，其迁出请另行登记。"))
+        require(not (companions and destination), _("多人迁往本街道其他社区，请在住户页面使用“搬迁、分户或合户”。"))
 
         if destination is not None and destination.path != get_community_path(person.place_path):
             moved = actions.move_person(person=person, to=destination, on=day, based_on=based_on, by=viewer, now=now)
@@ -108,9 +138,9 @@ def register_resident_departure(request: Request, uuid: UUID) -> HttpResponse:
         elif has_agreed and "takes_part" in form.fields:
             actions.withdraw_consent(person=person, purpose=Purpose.TAKING_PART, by=viewer, now=now)
 
-        actions.record_departure(person=person, on=day, died=died, based_on=based_on, by=viewer, now=now)
+        _record_departures(person, form, viewer, now)
         messages.success(request, _("已登记，往来记录仍会保留。如需安排人员接替职务或注销爱心储蓄卡，系统会生成待办。"))
-        report_open_reviews(request, [person.household_id])
+        report_open_reviews(request, [leaver.household_id for leaver in (person, *companions)])
         return None
 
     initial = {
@@ -125,7 +155,13 @@ def register_resident_departure(request: Request, uuid: UUID) -> HttpResponse:
     )
 
     asks_taking_part = person.left_on is None and (has_agreed or bool(consequences))
-    form = partial(DepartureForm, has_died=person.died, asks_taking_part=asks_taking_part, initial=initial)
+    form = partial(
+        DepartureForm,
+        has_died=person.died,
+        asks_taking_part=asks_taking_part,
+        housemates=_select_housemates(person, viewer),
+        initial=initial,
+    )
     action = Action(
         _("迁出或去世登记"),
         record_departure_from_form,

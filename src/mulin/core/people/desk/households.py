@@ -166,7 +166,7 @@ def build_move_action(request: Request, members: Sequence[Person]) -> Action:
         report_open_reviews(request, [people[0].household_id, *new_household_ids])
         return get_home_url(place) if viewer.can("people.read", place.path) else ""
 
-    note = _("如迁往本街道其他社区，只需选择社区，门牌由该社区填写。如迁出本街道，请到每位成员的档案中登记迁出。")
+    note = _("如迁往本街道其他社区，只需选择社区，门牌由该社区填写。如迁出本街道，请到任一成员的档案中一并登记。")
     build_form = partial(MoveForm, members=members)
     return Action(_("搬迁、分户或合户"), move_members, build_form, note=note, button=_("保存"), in_menu=False)
 

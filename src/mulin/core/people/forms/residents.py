@@ -6,6 +6,7 @@ from contextlib import suppress
 from typing import Any
 
 from django import forms
+from django.db.models import QuerySet
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
@@ -17,7 +18,7 @@ from mulin.core.people.actions.data_requests import FIELDS, LONGEST, Correction
 from mulin.core.people.actions.delegations import DELEGABLE_PURPOSES
 from mulin.core.people.forms import disambiguation
 from mulin.core.people.forms.person_field import PersonField
-from mulin.core.people.models import DataRequest, Purpose
+from mulin.core.people.models import DataRequest, Person, Purpose
 from mulin.core.people.rules.choices import Arrival, Relation, Sex
 from mulin.core.people.rules.phone import mask_phone
 from mulin.core.places.fields import DoorField
@@ -128,6 +129,13 @@ class DepartureForm(forms.Form):
         empty_label=_("迁出本街道或去向不明"),
         help_text=_("选择社区后，档案、邻里卡、服务时长和结对将一并转入该社区。"),
     )
+    companions = forms.ModelMultipleChoiceField(
+        label=_("一同迁出的同住人员"),
+        queryset=Person.objects.none(),
+        to_field_name="uuid",
+        required=False,
+        widget=forms.CheckboxSelectMultiple,
+    )
     takes_part = forms.BooleanField(
         label=_("本人同意迁出后继续参加服务和活动"),
         required=False,
@@ -135,8 +143,19 @@ class DepartureForm(forms.Form):
     )
     based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
 
-    def __init__(self, *args: Any, has_died: bool = False, asks_taking_part: bool = False, **kwargs: Any) -> None:
+    def __init__(
+        self,
+        *args: Any,
+        has_died: bool = False,
+        asks_taking_part: bool = False,
+        housemates: QuerySet[Person] | None = None,
+        **kwargs: Any,
+    ) -> None:
         super().__init__(*args, **kwargs)
+        if housemates:
+            self.fields["companions"].queryset = housemates  # type: ignore[attr-defined]
+        else:
+            del self.fields["companions"]
         if not asks_taking_part:
             del self.fields["takes_part"]
 
