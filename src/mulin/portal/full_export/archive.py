@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import zipfile
+from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
@@ -19,7 +20,7 @@ from django.utils import translation
 from mulin import __version__
 from mulin.apps.culture.models import Lesson
 from mulin.apps.culture.recording_storage import get_recording_storage_name
-from mulin.apps.rounds.models import Photo
+from mulin.apps.rounds.models import Photo, Round, Stop
 from mulin.apps.voice.models import Voice
 from mulin.core import storage
 from mulin.core.dates import to_local_date
@@ -35,6 +36,7 @@ from mulin.portal.full_export import roll
 from mulin.portal.full_export.catalogue import get_left_out_models, get_tables
 from mulin.portal.full_export.cells import TableReader
 from mulin.portal.full_export.selection import CommunityRows
+from mulin.portal.full_export.table_sheets import TableSheet, format_photo_name
 
 PERMISSION = "data.export"
 PURPOSE = translation.gettext_noop("导出社区全部数据")
@@ -85,13 +87,14 @@ class _ArchiveWriter:
         person_ids = roll_reader.list_person_ids()
         files = dict(self._iter_files(table_reader))
         self._size = sum(map(len, pks_by_table.values())) + len(person_ids) + len(files)
-        self._size += len(pks_by_table[Photo])
+        self._size += len(pks_by_table[Photo]) + len(pks_by_table[Stop])
 
         headings, *places = roll.iter_place_rows(self._rows)
         self._write_sheet(PLACES_FILE, headings, places)
         people = self._read_in_batches(roll_reader.read_rows, person_ids)
         other_rows = [*roll_reader.list_empty_flat_rows(), *roll_reader.list_own_column_rows()]
         self._write_sheet(ROLL_FILE, roll_reader.headings, chain(people, other_rows))
+        self._write_table_sheets()
 
         for model, table in get_tables().items():
             pks = pks_by_table[model]
@@ -108,6 +111,15 @@ class _ArchiveWriter:
         self._summary.people = self._list_people(table_reader)
         self._write_description()
         return self._summary
+
+    def _write_table_sheets(self) -> None:
+        stop_ids = defaultdict(list)
+        for round_id, stop_id in self._rows.select(Stop).order_by("pk").values_list("round", "pk"):
+            stop_ids[round_id].append(stop_id)
+
+        for table in self._rows.select(Round).order_by("pk"):
+            sheet = TableSheet(table, self._rows, self._now)
+            self._write_sheet(sheet.name, sheet.headings, self._read_in_batches(sheet.read_rows, stop_ids[table.pk]))
 
     def _advance(self, count: int) -> None:
         self._done += count
@@ -168,7 +180,7 @@ class _ArchiveWriter:
 
     def _copy_table_photo(self, pk: int) -> None:
         if photo := Photo.objects.filter(pk=pk).first():
-            self._archive.writestr(f"附件/登记表/{pk}.jpg", bytes(photo.content))
+            self._archive.writestr(format_photo_name(pk), bytes(photo.content))
             self._summary.file_count += 1
         self._advance(1)
 

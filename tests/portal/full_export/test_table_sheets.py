@@ -1,0 +1,36 @@
+"""Tables (登记表) in the full export."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from mulin.apps.rounds.actions.answers import AnswerInput
+from mulin.apps.rounds.rules.questions import RoundQuestion
+from mulin.core.people.actions import record_departure
+from tests.apps.rounds.running_tables import act_now, create_table, set_answer
+from tests.new_street import NewStreet
+from tests.portal.full_export.archives import export_all
+from tests.world import build_jpeg
+
+
+def test_a_table_is_one_sheet_with_hidden_columns_photos_and_the_rows_that_left(street: NewStreet) -> None:
+    cells = {
+        RoundQuestion("fee", "money", "金额"): "12.5",
+        RoundQuestion("day", "date", "日期", hidden=True): "2026-12-03",
+        RoundQuestion("alone", "text", "独居", fact="mark.alone"): "yes",
+        RoundQuestion("photo", "photo", "收据"): AnswerInput("有照片", photo=build_jpeg("olive", (40, 30))),
+    }
+    table = create_table(selection="", title="水/电费", questions=list(cells))
+    stop = table.stops.get(person__name="贺敏")
+    for question, value in cells.items():
+        set_answer(stop=stop, question=question, value=value, **act_now())
+    record_departure(person=stop.person, **act_now())
+
+    archive = export_all(street)
+
+    rows = archive.read_table(f"登记表/{table.pk} 水_电费.xlsx")
+    (row,) = (row for row in rows if row["姓名"] == "贺敏")
+    assert len(rows) == 11
+    assert [row[heading] for heading in ("门牌", "名单变动", "金额", "独居")] == ["3幢102", "已迁出", 12.5, "是"]
+    assert row["日期"] == datetime.fromisoformat("2026-12-03")
+    assert archive.zip.read(row["收据"]).startswith(b"\xff\xd8")
