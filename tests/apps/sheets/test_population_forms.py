@@ -94,6 +94,19 @@ def test_a_late_entry_is_announced_beside_the_figures_until_the_form_is_updated(
     assert "更新这张表" not in worker.client.get(dibao).text
 
 
+def test_a_count_that_was_handed_in_is_named_when_the_same_day_gives_another(world, roll, worker):
+    sheet = build_sheet("人口统计表（截至2026年6月30日）", "社区 总人数 低保人数")
+    worker.upload(sheet)
+    worker.download()
+    assert "填报的是" not in worker.read()
+
+    add_resident_mark(person=roll["jiang"], kind="dibao", starts_on=date(2026, 6, 20), by=world.worker, now=TYPED)
+    page = worker.upload(sheet)
+
+    assert "填报的是 3，现为 4。" in page
+    assert "不同的数字共 1 个" in page
+
+
 def test_each_figure_that_an_erasure_lowers_says_so(roll, worker):
     june = "/desk/people/population/?from=2026-06-01&to=2026-06-30"
     report = build_sheet("2026年6月人口变动月报表", "社区 上月末人数 本月末人数 本月末男性人数 本月末户数")

@@ -67,7 +67,8 @@ class Fill(models.Model):
     The server's key also encrypts an upload in an old format that waits to be converted (`unconverted`), and the rows
     of a completed file that a community submitted to the office (`submitted_rows`). `figures` are the cells of a
     submitted count table, and `gaps` counts what a submission leaves empty. `counted_changes` are the figures of
-    population change that the downloaded file held (`queries.counted_changes`).
+    population change that the downloaded file held (`queries.counted_changes`), and `handed_counts` all its counts
+    (`queries.handed_counts`).
     """
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
@@ -92,6 +93,7 @@ class Fill(models.Model):
     submitted_rows = models.BinaryField(default=b"")
     gaps = models.TextField(blank=True, default="")
     counted_changes = models.TextField(blank=True, default="", db_default="")
+    handed_counts = models.TextField(blank=True, default="", db_default="")
 
     def __str__(self) -> str:
         return self.title

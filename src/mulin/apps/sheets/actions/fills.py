@@ -20,6 +20,7 @@ from mulin.apps.sheets.models import Fill, Listed, RememberedForm
 from mulin.apps.sheets.queries import files
 from mulin.apps.sheets.queries.counted_changes import serialize_counted_changes
 from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION, OpenForm, may_contain_personal_data, parse_form_file
+from mulin.apps.sheets.queries.handed_counts import serialize_handed_counts
 from mulin.apps.sheets.queries.other_sheets import PlannedSheet, build_answer_prefix, plan_other_sheets
 from mulin.apps.sheets.queries.plan import FillPlan
 from mulin.apps.sheets.queries.plan_builders import compute_form_fill_values
@@ -193,7 +194,8 @@ def mark_form_fill_done(fill: Fill, opened: OpenForm, plan: FillPlan) -> None:
     fill.rows = len(plan.rows)
     fill.title = mask_identity_numbers_in_text(opened.setup.title) or fill.title
     fill.counted_changes = serialize_counted_changes(plan.counted_changes)
-    fill.save(update_fields=["setup", "done_at", "rows", "title", "counted_changes"])
+    fill.handed_counts = serialize_handed_counts(opened, plan)
+    fill.save(update_fields=["setup", "done_at", "rows", "title", "counted_changes", "handed_counts"])
 
     listed_people = set()
     if opened.setup.mode in LISTS:

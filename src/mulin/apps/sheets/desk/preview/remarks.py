@@ -13,6 +13,7 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.sheets.desk.preview.values import SHOWN_NAMES
 from mulin.apps.sheets.queries import row_subjects
 from mulin.apps.sheets.queries.form_loading import OpenForm
+from mulin.apps.sheets.queries.handed_counts import describe_changed_counts
 from mulin.apps.sheets.queries.plan import FillPlan
 from mulin.apps.sheets.rules.setup import BY_ROW, FACT
 from mulin.core.people.queries.identity_numbers import list_undecryptable_numbers
@@ -31,6 +32,7 @@ PROBLEMS = {
 def list_remarks(opened: OpenForm, plan: FillPlan, filled: Filled | None) -> list[str]:
     """Return the warnings about a plan, and about the `filled` file if it could be written."""
     remarks = [
+        *describe_changed_counts(opened, plan),
         *_explain_empty_counts(opened, plan),
         *_explain_unrecorded_tags(opened, plan),
         *_explain_withheld_slots(opened),

@@ -1,0 +1,60 @@
+"""The counts that a form held when it was handed in, and how a later filling for the same day differs."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from hashlib import sha256
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.sheets.models import Fill
+from mulin.apps.sheets.queries.form_loading import OpenForm
+from mulin.apps.sheets.queries.plan import FillPlan
+from mulin.core import gate
+from mulin.core.dates import to_local_date
+from mulin.core.i18n.language import format_short_date
+
+_MOST_NAMED_CELLS = 10
+_KEY_LENGTH = 16
+
+
+def _iter_counts(opened: OpenForm, plan: FillPlan) -> Iterator[tuple[str, str, int]]:
+    """Yield each counted cell's key, label and number. The key is a digest, so that none of the file's text is kept."""
+    for row in plan.rows:
+        for slot_key, figure in row.figures.items():
+            if figure.count:
+                # A fill's place and day can be changed after its download.
+                cell = f"{opened.place.path} {opened.day} {row.row_number or row.subject.label} {slot_key}"
+                label = f"{row.subject.label} {opened.slots_by_key[slot_key].label}".strip()
+                yield sha256(cell.encode()).hexdigest()[:_KEY_LENGTH], label, figure.count.number
+
+
+def serialize_handed_counts(opened: OpenForm, plan: FillPlan) -> str:
+    numbers = {key: number for key, _label, number in _iter_counts(opened, plan)}
+    return json.dumps(numbers) if numbers else ""
+
+
+def describe_changed_counts(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
+    """Yield a sentence for each count that differs from the form's last filling for the same place and day."""
+    counts = list(_iter_counts(opened, plan))
+    if not counts:
+        return
+
+    fills = Fill.objects.filter(place=opened.place, day=opened.day, title=opened.setup.title).exclude(handed_counts="")
+    visible_fills = gate.filter_visible(fills, opened.viewer, "list").only("done_at", "made_at", "handed_counts")
+    last_fill = visible_fills.order_by("done_at", "pk").last()
+    if last_fill is None:
+        return
+
+    handed_numbers = json.loads(last_fill.handed_counts)
+    day = format_short_date(to_local_date(last_fill.done_at or last_fill.made_at))
+    changes = [
+        {"day": day, "cell": label, "old": handed_numbers[key], "new": number}
+        for key, label, number in counts
+        if handed_numbers.get(key, number) != number
+    ]
+    for change in changes[:_MOST_NAMED_CELLS]:
+        yield _("%(cell)s：%(day)s填报的是 %(old)s，现为 %(new)s。") % change
+    if changes:
+        yield _("与上次填报不同的数字共 %(n)s 个。如已上报，请向接收单位说明更正。") % {"n": len(changes)}
