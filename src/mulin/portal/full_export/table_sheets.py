@@ -1,4 +1,4 @@
-"""Each table (登记表) as the sheet that staff know: a row for each of its rows, and a column for each of its columns."""
+"""Each table (登记表) as one sheet, with the rows and columns that staff know."""
 
 from __future__ import annotations
 
