@@ -18,7 +18,7 @@ def test_a_flats_tenants_leave_together_and_one_undo_brings_them_back(street: Ne
     tenant = street.people["贺敏"]
     for name in ("周小军", "吴大勇"):
         add_person(name=name, place=tenant.place, by=SYSTEM, now=timezone.now())
-    Person.objects.filter(name="周小军").update(arrived_on=date(2026, 12, 10))
+    Person.objects.filter(name="周小军").update(arrival="moved_in", arrived_on=date(2026, 12, 10))
     departures = Person.objects.exclude(left_on=None).values_list("name", "left_on")
     form = street.open(f"/desk/people/{tenant.uuid}/left/", "worker")
     ticks = form.choose("周小军")
