@@ -30,6 +30,8 @@ def test_a_flats_tenants_leave_together_and_one_undo_brings_them_back(street: Ne
     record = form.submit(on="2026-12-20", **ticks)
     assert dict(departures.all()) == dict.fromkeys(("贺敏", "周小军"), date(2026, 12, 20))
 
+    assert "76 岁" in record.open("/desk/people/?on=2026-12-19&q=贺敏").text
+
     record.follow("变动记录").follow("撤销").submit()
     assert not departures.exists()
 

@@ -52,6 +52,7 @@ class PlaceIndex:
         self._formerly_named: dict[str, list[Place]] = defaultdict(list)
         self._places_by_community: dict[str, list[Place]] = defaultdict(list)
         self._gazetteers: dict[str, Gazetteer] = {}  # by community
+        self._ended_buildings: list[Place] = []
         # By door path: the entrances that a list names for a door stored without one.
         self._entrances: dict[str, set[str]] = defaultdict(set)
         self._children: dict[str, dict[str, Place]] = {}  # by parent's path, then by code; stored and planned
@@ -67,6 +68,8 @@ class PlaceIndex:
         """Add a place to the index."""
         self.by_path[place.path] = place
         if place.ended_on:
+            if place.kind == Kind.BUILDING:
+                self._ended_buildings.append(place)
             return
 
         community_path = get_community_path(place.path)
@@ -151,8 +154,19 @@ class PlaceIndex:
         parsed_address = address.parse_address(text)
         if parsed_address is None:
             raise Wrong(field, _("无法识别门牌“%(text)s”，请按 3-201 的格式填写。") % {"text": text[:40]})
+        if ended_building := self._find_ended_building(community, parsed_address):
+            raise Wrong(field, describe_ended_place(ended_building))
+
         not_found = _("%(place)s没有 %(n)s 幢（组）。") % {"place": community.title, "n": parsed_address.building}
         raise Wrong(field, self._get_gazetteer(community.path).describe_unknown_area(parsed_address) or not_found)
+
+    def _find_ended_building(self, community: Place, parsed_address: address.Address) -> Place | None:
+        for building in self._ended_buildings:
+            is_in_named_estate = parsed_address.compound in {"", building.area_name}
+            has_number = building.number == parsed_address.building
+            if has_number and is_in_named_estate and building.path.startswith(community.path):
+                return building
+        return None
 
     def plan_home(self, community: Place, estate: str, name: str, parsed_address: address.Address) -> ResolvedHome:
         """Resolve a home in the named estate and building, planning any missing place as an unsaved object.

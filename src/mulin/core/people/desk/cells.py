@@ -18,7 +18,8 @@ from mulin.core.workbench import Cell, Link
 
 def describe_age(person: Person, today: date) -> str:
     """Return a person's age as text (without a birth date, the age reached this year); "" after departure."""
-    if person.birth_year is None or person.left_on:
+    has_left = person.left_on is not None and person.left_on <= today
+    if person.birth_year is None or has_left:
         return ""
     return _("%(n)s 岁") % {"n": compute_age(person, today)}
 
