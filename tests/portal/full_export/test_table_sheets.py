@@ -5,9 +5,10 @@ from __future__ import annotations
 from datetime import datetime
 
 from mulin.apps.rounds.actions.answers import AnswerInput
+from mulin.apps.rounds.actions.cells import TypedCell, set_answers
 from mulin.apps.rounds.rules.questions import RoundQuestion
 from mulin.core.people.actions import record_departure
-from tests.apps.rounds.running_tables import act_now, create_table, set_answer
+from tests.apps.rounds.running_tables import act_now, create_table
 from tests.new_street import NewStreet
 from tests.portal.full_export.archives import export_all
 from tests.world import build_jpeg
@@ -15,15 +16,14 @@ from tests.world import build_jpeg
 
 def test_a_table_is_one_sheet_with_hidden_columns_photos_and_the_rows_that_left(street: NewStreet) -> None:
     cells = {
-        RoundQuestion("fee", "money", "金额"): "12.5",
-        RoundQuestion("day", "date", "日期", hidden=True): "2026-12-03",
-        RoundQuestion("alone", "text", "独居", fact="mark.alone"): "yes",
+        RoundQuestion("fee", "money", "金额"): AnswerInput("12.5"),
+        RoundQuestion("day", "date", "日期", hidden=True): AnswerInput("2026-12-03"),
+        RoundQuestion("alone", "text", "独居", fact="mark.alone"): AnswerInput("yes"),
         RoundQuestion("photo", "photo", "收据"): AnswerInput("有照片", photo=build_jpeg("olive", (40, 30))),
     }
     table = create_table(selection="", title="水/电费", questions=list(cells))
     stop = table.stops.get(person__name="贺敏")
-    for question, value in cells.items():
-        set_answer(stop=stop, question=question, value=value, **act_now())
+    set_answers(cells=[TypedCell(stop, *cell) for cell in cells.items()], **act_now())
     record_departure(person=stop.person, **act_now())
 
     archive = export_all(street)
