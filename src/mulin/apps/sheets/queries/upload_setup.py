@@ -23,6 +23,7 @@ from mulin.apps.sheets.models import Collection, Fill, RememberedForm
 from mulin.apps.sheets.queries import initial_setup, other_sheets, submissions
 from mulin.apps.sheets.queries.count_changes import find_named_day
 from mulin.apps.sheets.queries.form_loading import OpenForm, parse_form_file
+from mulin.apps.sheets.rules.population_words import find_title_period
 from mulin.apps.sheets.rules.setup import AS_LABELLED, LISTS, FormSetup, RowMode, SlotAssignment, strip_dates_from_title
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
@@ -117,9 +118,20 @@ def propose_uploaded_form(opened: OpenForm, file_title: str, *, is_stored_blank:
     named_day = find_named_day(proposed, title)
     reference_date = initial_setup.propose_next_reference_date(named_day, last_fill, proposed.now)
     proposed = replace(proposed, day=reference_date)
+    if proposed.setup.mode == RowMode.RECORDS and not is_stored_blank and not named_day:
+        proposed = _take_period_from_title(proposed, title)
     if is_own_list or is_stored_blank:
         proposed = _follow_last_fill_in_all_sheets(proposed, last_fill, is_stored_blank=is_stored_blank)
     return Proposal(proposed, title, remembered=same_form)
+
+
+def _take_period_from_title(opened: OpenForm, title: str) -> OpenForm:
+    """Let a list of records cover the period that its title names, such as last month, up to today."""
+    today = to_local_date(opened.now)
+    period = find_title_period(title, today)
+    if period is None or period.first > today:
+        return opened
+    return replace(opened, day=min(period.last, today), setup=replace(opened.setup, first_day=str(period.first)))
 
 
 def _keep_if_same_title(remembered: RememberedForm | None, title: str) -> RememberedForm | None:
