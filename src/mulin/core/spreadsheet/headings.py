@@ -136,7 +136,7 @@ def _is_lower_heading_row(
 
 def find_merged_groups(grid: RawGrid, heads: Sequence[SheetRow]) -> dict[int, str]:
     """Return, by column, the nearest heading that is merged across it and others above its own."""
-    groups = {}
+    groups: dict[int, str] = {}
     for line in heads[:-1]:
         for area in grid.merged:
             if area.top == line.number and area.left < area.right and area.left in list_filled_columns(line):
