@@ -18,7 +18,7 @@ from mulin.core.practices.state import get_feature_switches
 from mulin.core.web import menu
 from mulin.core.web.menu import MenuEntry, MenuGroup
 from mulin.core.web.pages import PageAccess, Request, declare_page_access
-from mulin.portal.todo.rows import list_task_items
+from mulin.portal.todo.rows import list_counted_tasks, list_task_items
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -207,6 +207,7 @@ def show_full_menu(request: Request) -> HttpResponse:
 def serve_menu_task_counts(request: Request) -> HttpResponse:
     """Return the counts of the tasks that await the viewer as JSON; a script fetches them after the page has loaded."""
     items = list_task_items(request.viewer, timezone.now())
-    kinds = [item.task.kind.name for item in items if item.awaits_viewer]
+    counted_items = list_counted_tasks(item for item in items if item.awaits_viewer)
+    kinds = [item.task.kind.name for item in counted_items]
     sections = build_staff_menu(request.viewer, "").sections
     return JsonResponse(count_tasks_by_menu_entry(sections, kinds))

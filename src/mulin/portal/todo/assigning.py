@@ -21,7 +21,7 @@ from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action
-from mulin.portal.todo.rows import TaskItem
+from mulin.portal.todo.rows import TaskItem, list_counted_tasks
 
 NOBODY = "nobody"
 ABSENCE_NOTICE = timedelta(days=7)  # how long before its first day an absence is shown on the to-do page
@@ -87,7 +87,7 @@ def build_assignment_action(request: Request, now: datetime, ticked: list[TaskIt
 
 def describe_new_assignments(items: Sequence[TaskItem]) -> str:
     """Return the notice of the tasks assigned to the viewer since the last look at the page, or ""."""
-    new_items = [item for item in items if item.hand.is_news]
+    new_items = list_counted_tasks(item for item in items if item.hand.is_news)
     if not new_items:
         return ""
 

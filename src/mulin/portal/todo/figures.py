@@ -20,7 +20,7 @@ from mulin.apps.voice.rules.matter import JUDGING, LIVE, Outcome, Phase
 from mulin.core.dates import choose_default_month, end_of_day, last_day_of_month, start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.practices.state import get_feature_switches
-from mulin.portal.todo.rows import TaskItem, filter_tasks_by_named_preset
+from mulin.portal.todo.rows import TaskItem, count_tasks_in_view
 
 _MAX_FIGURES = 5
 
@@ -76,7 +76,7 @@ def _build_dashboard_count_of_task_type(items: Sequence[TaskItem], label: str, k
 
 
 def _build_dashboard_count_of_task_filter(items: Sequence[TaskItem], label: str, view: str) -> DashboardFigure:
-    count = len(filter_tasks_by_named_preset(items, view))
+    count = count_tasks_in_view(items, view)
     return DashboardFigure(label, count, reverse("tasks", query={"view": view}))
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from datetime import datetime
 
 from django.http import HttpResponse
@@ -24,8 +25,10 @@ from mulin.portal.todo.rows import (
     TaskItem,
     TaskRow,
     add_place_and_resident_to_tasks,
+    count_tasks_in_view,
     filter_tasks_by_named_preset,
     group_tasks_into_rows,
+    list_counted_tasks,
     list_task_items,
 )
 
@@ -66,10 +69,13 @@ def _count_tasks_by_grid(request: Request, items: list[TaskItem], view: str) -> 
     if not request.viewer.can_somewhere("people.edit") or not grids.is_one_community:
         return []
 
-    counts = grids.count_rows(items)
+    items_by_grid = defaultdict[str, list[TaskItem]](list)
+    for item in items:
+        items_by_grid[grids.map.get_filter_value(item.task.place)].append(item)
+
     view_query = {"view": view} if view else {}
     return [
-        (name, counts[uuid], reverse("tasks", query={"grid": uuid} | view_query))
+        (name, len(list_counted_tasks(items_by_grid[uuid])), reverse("tasks", query={"grid": uuid} | view_query))
         for uuid, name in build_grid_choices(grids.grids)
     ]
 
@@ -118,13 +124,13 @@ def show_todo_page(request: Request) -> HttpResponse:
         "greeting": _format_greeting(viewer, now),
         "now": now,
         "figures": list_dashboard_figures(viewer, items, now),
-        "tabs": [(name, label, len(filter_tasks_by_named_preset(items, name))) for name, label in tabs.items()],
+        "tabs": [(name, label, count_tasks_in_view(items, name)) for name, label in tabs.items()],
         "view": view,
         "rows": [(row, _get_task_row_url(row, view)) for row in rows],
         "new_assignments": assigning.describe_new_assignments(items),
         "absences": assigning.describe_own_absences(viewer, to_local_date(now)) if viewer.grants else [],
         "has_buttons": has_buttons,
-        "rows_left": sum(len(row.items) for row in hidden_rows),
+        "rows_left": sum(len(list_counted_tasks(row.items)) for row in hidden_rows),
         "by_community": works_in_several_communities(viewer),
         "grids": _count_tasks_by_grid(request, items_in_view, view),
         "appointments": appointments,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime, timedelta
 from uuid import UUID
@@ -187,6 +187,19 @@ TASK_VIEW_FILTERS: dict[str, Callable[[TaskItem], bool]] = {
 def filter_tasks_by_named_preset(items: Sequence[TaskItem], view: str) -> list[TaskItem]:
     """Return the tasks that match a named preset filter, or all of them for an unknown name."""
     return list(filter(TASK_VIEW_FILTERS[view], items)) if view in TASK_VIEW_FILTERS else list(items)
+
+
+def list_counted_tasks(items: Iterable[TaskItem]) -> list[TaskItem]:
+    """Return the tasks as 待办 counts them: one stands for all parts of a subject, such as the rows of a table."""
+    items_by_subject: dict[str | int, TaskItem] = {}
+    for position, item in enumerate(items):
+        items_by_subject.setdefault(item.pile_name if item.task.kind.subject_url else position, item)
+    return list(items_by_subject.values())
+
+
+def count_tasks_in_view(items: Sequence[TaskItem], view: str) -> int:
+    """Count the tasks that match a named preset filter, a table as one."""
+    return len(list_counted_tasks(filter_tasks_by_named_preset(items, view)))
 
 
 def list_task_items(viewer: Viewer, now: datetime) -> list[TaskItem]:
