@@ -132,6 +132,11 @@ class Round(models.Model):
         return self.target not in {self.Target.SHOPS, self.Target.BUILDINGS, self.Target.FREE}
 
     @property
+    def missed_label(self) -> str:
+        """What a visit in vain is called."""
+        return str(_("无人在家") if self.visits_residents else _("未能进入"))
+
+    @property
     def hands_out(self) -> bool:
         """Whether some option says that something was handed out."""
         return any(question.receipts for question in self.questions)

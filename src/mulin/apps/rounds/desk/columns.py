@@ -68,8 +68,7 @@ def name_outcomes(round_: Round, way: str = "") -> dict[str, Text]:
     if (way or round_.way) == Round.Way.CALL:
         outcomes = {Outcome.REACHED: _("已接通本人"), Outcome.MISSED: _("未接通"), Outcome.SKIPPED: _("无需致电")}
     elif round_.questions:
-        missed = _("无人在家") if round_.visits_residents else _("未能进入")
-        outcomes = {Outcome.REACHED: _("无变化"), Outcome.MISSED: missed, Outcome.SKIPPED: _("无需上门")}
+        outcomes = {Outcome.REACHED: _("无变化"), Outcome.MISSED: round_.missed_label, Outcome.SKIPPED: _("无需上门")}
     else:
         outcomes = {Outcome.REACHED: _("已见到"), Outcome.MISSED: _("未见到"), Outcome.SKIPPED: _("无需上门")}
 

@@ -8,7 +8,7 @@ their own, and so does a line that matched nobody. Only then is `Door.person_id`
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 from itertools import groupby
@@ -87,6 +87,9 @@ def _build_door_rows(doors: Sequence[Door], walk: Walk) -> list[DoorRow]:
         if door.person_id:  # a resident without a door number is listed directly under the place where they live
             building = home
             number = own_stops[0].typed_door
+        elif home.pk in parent_places:  # a building stands first among its own doors
+            building = home
+            number = home.own_title
         else:
             building = parent_places[home.parent_id] if home.parent_id else home
             number = _name_in_building(home, building)
@@ -106,7 +109,7 @@ def _build_door_rows(doors: Sequence[Door], walk: Walk) -> list[DoorRow]:
     return rows
 
 
-def _list_due_rounds(doors: Sequence[Door]) -> list[tuple[Round, date, int]]:
+def _list_due_rounds(doors: Sequence[Door], rounds: Mapping[int, Round]) -> list[tuple[Round, date, int]]:
     """Return the rounds that end today or are overdue, each with that day and the number of its doors that are left."""
     today = to_local_date(timezone.now())
     counts: Counter[tuple[date, int]] = Counter()
@@ -115,7 +118,6 @@ def _list_due_rounds(doors: Sequence[Door]) -> list[tuple[Round, date, int]]:
             {(stop.due_on, stop.round_id) for stop in door.open_stops if stop.due_on and stop.due_on <= today}
         )
 
-    rounds = Round.objects.in_bulk({round_id for _due_on, round_id in counts})
     return [(rounds[round_id], due_on, count) for (due_on, round_id), count in sorted(counts.items())]
 
 
@@ -137,7 +139,9 @@ def list_doors(request: Request) -> HttpResponse:
     page = Paginator(listed_doors, DOORS_PER_PAGE).get_page(request.GET.get("page"))
     rows = _build_door_rows(list(page), walk)
 
-    states = {WAITING: _("待上门"), MISSED: _("无人在家"), DONE: _("已完成")}
+    rounds = Round.objects.in_bulk({stop.round_id for door in doors for stop in door.stops})
+    has_only_homes = all(round_.visits_residents for round_ in rounds.values())
+    states = {WAITING: _("待上门"), MISSED: _("无人在家") if has_only_homes else _("未能进入"), DONE: _("已完成")}
     scopes = {
         MINE: _("我的"),
         EVERYBODYS: _("全部"),
@@ -152,7 +156,7 @@ def list_doors(request: Request) -> HttpResponse:
         ],
         "scope": scopes.get(walk.scope, _("未划入网格")),
         "scopes": [(label, walk.build_list_url(grid=value)) for value, label in scopes.items()],
-        "due_rounds": _list_due_rounds(doors),
+        "due_rounds": _list_due_rounds(doors, rounds),
         "buildings": [(name, list(own_rows)) for name, own_rows in groupby(rows, key=lambda row: row.building)],
         "has_open_doors": counts[WAITING] + counts[MISSED] > 0,
         "today": to_local_date(timezone.now()),

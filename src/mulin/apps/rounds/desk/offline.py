@@ -182,6 +182,7 @@ def download_pack(request: Request) -> HttpResponse:
                 "url": walk.build_door_url(door_stops[0].uuid),
                 "state": states[_get_pack_key(door_stops[0])],
                 "onePress": is_one_press_door(door_stops),
+                "isPremises": not door_stops[0].round.visits_residents,
                 "asksNothing": not any(stop.round.questions for stop in door_stops),
                 "absences": _pack_absences(door_stops, absences),
                 "sections": sections,

@@ -57,6 +57,7 @@ class PrintedStop:
     name: str
     phone: str
     met_label: str  # of the box for a contact in person, if the line has one
+    missed_label: str
     questions: list[PrintedQuestion]
 
 
@@ -123,7 +124,8 @@ def _build_printed_stops(
                 person_facts = facts_by_person.get(stop.person_id, {}) if stop.person_id else {}
                 phone = str(person_facts.get(PHONE) or "")
                 met_label = stop.round.met_label if stop.round.questions and stop.round.visits_residents else ""
-                lines_by_target[target] = PrintedStop(stop.door_title, name, phone, met_label, questions=[])
+                missed_label = _("未接通") if stop.way == Round.Way.CALL else stop.round.missed_label
+                lines_by_target[target] = PrintedStop(stop.door_title, name, phone, met_label, missed_label, questions=[])
             lines_by_target[target].questions.extend(_list_printed_questions(answer_sheet, progress_by_stop[stop.pk]))
 
     return list(lines_by_target.values())

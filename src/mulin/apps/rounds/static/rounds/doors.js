@@ -78,7 +78,8 @@
     offline.querySelector("ul").append(...(pack ? pack.doors : []).map((door) => {
       const row = create("li"), link = create("a", { href: door.url });
       link.append(create("span", { textContent: door.label }));
-      if (door.state !== "waiting") link.append(create("i", { className: "tag", textContent: words[door.state] }));
+      const state = door.isPremises && door.state === "missed" ? words.noEntry : words[door.state];
+      if (door.state !== "waiting") link.append(create("i", { className: "tag", textContent: state }));
       link.addEventListener("click", (event) => { event.preventDefault(); showOfflineDoor(door); });
       row.append(link);
       return row;
@@ -100,6 +101,11 @@
     }
     const button = form.querySelector("[data-unchanged]");
     button.classList.add("button--primary"); // the page's own filled button is gone now
+    if (door.isPremises) { // a shop or a building
+      button.textContent = words.nextPremises;
+      button.dataset.changed = words.nextPremises;
+      form.querySelector("[value=missed]").textContent = words.noEntry;
+    }
     if (door.onePress) {
       button.value = "unchanged";
       button.textContent = door.asksNothing ? button.dataset.reached : button.dataset.unchanged;
@@ -124,7 +130,10 @@
     const isAnswered = [...form.querySelectorAll("section :checked, section [type=text]")]
       .some((input) => input.value.trim() && !input.closest("[data-answered-by]"));
     const isMetAgain = form.querySelector("[data-suffices] [value=met]:checked");
-    if (pressed === "save" && !isAnswered && !isMetAgain) { complain(form, words.blank); return; }
+    if (pressed === "save" && !isAnswered && !isMetAgain) {
+      complain(form, words.blank.replace("{button}", form.querySelector("[value=missed]").textContent.trim()));
+      return;
+    }
     formData.set("do", pressed);
 
     let answer;
