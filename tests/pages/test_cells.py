@@ -226,15 +226,19 @@ def test_a_block_adds_free_rows_to_an_empty_table_and_past_the_last_row(table: P
     with table.expect_navigation():
         paste(table, "12月9日\t梯子\n12/8\t轮椅")
 
-    find_cell(table, 2, "day").click()
-    with table.expect_navigation():
-        paste(table, "12/7\t拐杖\n12/6\t雨伞")
-    expect(things).to_have_text(["梯子", "拐杖", "雨伞"])
-    with table.expect_navigation():
-        press(table, "Control+z")
+    find_cell(table, 1, "thing").click()
+    type_values(table, "长梯")
+    press(table, "ArrowLeft")
+    paste(table, "12/7\t拐杖\n\t\n12/6\t雨伞")
+    expect(things).to_have_text(["长梯", "拐杖", "雨伞"])
 
-    find_cell(table, 2, "thing").click()
+    find_cell(table, 3, "thing").click()
+    type_values(table, "阳伞")
+    wait_for_status(table, "→ 阳伞")
+    press(table, "Control+z", "Control+z", "Control+z")
+    wait_for_status(table, "→ 梯子")
+    expect(things).to_have_text(["梯子", "轮椅"])
+
     press(table, "ArrowDown")
-    with table.expect_navigation():
-        paste(table, "推车")
+    paste(table, "推车")
     expect(things).to_have_text(["梯子", "轮椅", "推车"])

@@ -29,7 +29,8 @@ from mulin.core.workbench.undo_tokens import open_snapshots, seal_snapshots
 
 SAVE_CELLS = "cells"
 AS_BLOCK = "block"  # posted with changes of which all or none are to be saved
-OFFER_UNDO = "offer"  # posted with changes that are not applied, but offered as the undo of a block that added rows
+FIRST_ROWS = "first"  # posted with the block that fills an empty list, whose page is then loaded anew
+OFFER_UNDO = "offer"  # posted with changes that are not applied, but offered as the undo of that block
 NEW_ROW = "+"  # starts the key of a row that a block is to add
 MAX_CHANGES = 1000
 
@@ -162,10 +163,10 @@ def _apply_block(
     if not new_rows:
         return results
 
-    # The script now loads the page anew, which shows these messages.
-    counts = {"rows": len(new_rows), "n": len(changes)}
-    messages.success(list_request.request, _("已新增 %(rows)s 行，共保存 %(n)s 格。") % counts)
-    _show_remarks(list_request.request, (result.get("remark", "") for result in results))
+    if list_request.request.POST.get(FIRST_ROWS):
+        counts = {"rows": len(new_rows), "n": len(changes)}
+        messages.success(list_request.request, _("已新增 %(rows)s 行，共保存 %(n)s 格。") % counts)
+        _show_remarks(list_request.request, (result.get("remark", "") for result in results))
     return [result | {"key": key} for result, key in zip(results, keys, strict=True)]
 
 

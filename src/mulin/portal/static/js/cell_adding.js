@@ -1,5 +1,5 @@
 // Adding rows by pasting past a list's last row, or into an empty list; see core/workbench/cell_editing.py.
-// The page is loaded anew afterwards, because the rows take their places in its order. It then holds the undo.
+// An empty list has no table to put them in, so its page is loaded anew, and then holds the undo.
 "use strict";
 class RowAdder {
   constructor(note) {
@@ -44,7 +44,7 @@ class RowAdder {
     if (!changes.length) return settings.noChange;
     if (changes.length > settings.maxCells) return fillSentence(settings.tooMany, { most: settings.maxCells, n: changes.length });
 
-    const results = changes.some(({ error }) => error) ? changes : await postCellChanges(changes, columns, settings, { asBlock: true });
+    const results = changes.some(({ error }) => error) ? changes : await postCellChanges(changes, columns, settings, { asBlock: true, isFirst: true });
     const index = results.findIndex(({ error }) => error);
     if (index < 0) {
       this.showSavedRows(changes, results);

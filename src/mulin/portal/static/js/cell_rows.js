@@ -97,6 +97,25 @@ class CellRows {
     return this.keysRequest;
   }
 
+  setKeys(keys) {
+    this.table.setAttribute("aria-rowcount", Number(this.table.getAttribute("aria-rowcount")) + keys.length - this.keys.length);
+    this.keys = keys;
+    this.fullLength = keys.length;
+  }
+
+  // After the undo of the block that added them. A row stays if a colleague has written in it.
+  async dropUndoneRows(first) {
+    await this.fetches;
+    for (const element of this.elements.splice(first).filter(Boolean)) {
+      for (const box of element.querySelectorAll("input:checked:enabled")) box.click();
+      this.numbers.delete(element);
+    }
+    await this.load(first, this.length - 1);
+
+    while (this.elements.length > first && !this.elements[this.elements.length - 1].dataset.key) this.elements.pop();
+    this.setKeys(this.keys.slice(0, Math.max(first, this.elements.length)));
+  }
+
   listMissing(first, last) {
     const missingRows = [];
     for (let row = first; row <= Math.min(last, this.length - 1); row += 1) {

@@ -33,23 +33,25 @@ function readCsrfToken(settings) {
   return cookie ? cookie[1] : settings.token;
 }
 
-async function postCellChanges(changes, columns, settings, { asBlock }) {
+async function postCellChanges(changes, columns, settings, { asBlock, isFirst = false }) {
   const lines = changes.map(({ key, column, value, was, token }) => [key, columns[column].name, value, was, token || ""]);
   const headers = { "X-CSRFToken": readCsrfToken(settings), Accept: "application/json" };
   const body = new URLSearchParams({ do: "cells", changes: JSON.stringify(lines), block: asBlock ? "1" : "" });
+  if (isFirst) body.set("first", "1");
 
   const response = await fetch(settings.url, { method: "POST", headers, body });
   return (await response.json()).results;
 }
 
 class CellSaver {
-  constructor(rows, columns, settings, { say, onChange, adder }) {
+  constructor(rows, columns, settings, { say, onChange, onResize, adder }) {
     this.adder = adder; // null if the list takes no new rows
     this.rows = rows;
     this.columns = columns;
     this.settings = settings;
     this.say = say;
     this.onChange = onChange;
+    this.onResize = onResize; // rows were added or taken back
     this.unsaved = []; // typed entries; a refused one stays, with its `error`, until she saves or discards it
     this.history = []; // for each saved step, the changes that take it back
     this.blockRefusal = ""; // stays until the next block or Esc, as cells typed meanwhile would push it off the status line
@@ -165,6 +167,33 @@ class CellSaver {
     return results.map(({ error }, index) => ({ ...changes[index], error })).filter((change) => change.error);
   }
 
+  // Puts a block's new rows at the end, gives their changes the real keys and rows, and returns the sentence about it.
+  appendRows(changes, results) {
+    const { rows } = this;
+    const newKeys = new Set(results.filter((_result, index) => changes[index].key).map(({ key }) => key));
+    rows.setKeys([...rows.keys, ...newKeys]);
+
+    changes.forEach((change, index) => {
+      if (!change.key) return;
+      change.key = results[index].key;
+      change.row = rows.keys.lastIndexOf(change.key);
+      this.changedRows.add(change.row);
+    });
+    this.onResize();
+    return fillSentence(this.adder.settings.added, { n: newKeys.size });
+  }
+
+  async dropAddedRows(changes) {
+    const addedRows = changes.filter(({ key }) => key).map(({ row }) => row);
+    if (!addedRows.length) return;
+
+    const firstRow = Math.min(...addedRows);
+    this.changedRows.add(firstRow);
+    await this.rows.dropUndoneRows(firstRow);
+    this.unsaved = this.unsaved.filter(({ row }) => row < this.rows.length);
+    this.onResize();
+  }
+
   // Saves all changes or none, and returns those that were refused.
   async saveChanges(allChanges) {
     const invalidChanges = allChanges.filter((change) => change.error);
@@ -187,16 +216,13 @@ class CellSaver {
     const results = await this.post(changes, { asBlock: addsRows || changes.length > 1 });
     const refusals = this.listRefusals(changes, results);
     if (refusals.length) return refusals;
-    if (addsRows) {
-      this.adder.showSavedRows(changes, results);
-      return [];
-    }
 
+    const addedText = addsRows ? this.appendRows(changes, results) : "";
     const undoChanges = changes.map((change, index) => (
       { ...change, value: change.was, was: results[index].value, token: results[index].token }
     ));
     this.history.push(undoChanges.reverse());
-    this.say(this.settings.saved + this.describeResults(changes, results));
+    this.say(`${addedText} ${this.settings.saved}${this.describeResults(changes, results)}`.trim());
     return [];
   }
 
@@ -220,7 +246,7 @@ class CellSaver {
   }
 
   get canAddRows() {
-    return Boolean(this.adder) && !this.adder.isSaved && !this.rows.hasLaterPages;
+    return Boolean(this.adder) && !this.rows.isPaged && !this.rows.hasLaterPages;
   }
 
   refuseBlock(reason) {
@@ -284,6 +310,7 @@ class CellSaver {
       this.say(this.settings.saving);
       const results = await this.post(changes, { asBlock: false });
       this.history.pop();
+      await this.dropAddedRows(changes);
 
       for (const result of results) if (result.error && "value" in result) result.error = this.settings.changedSince;
       const refusals = this.listRefusals(changes, results);
@@ -311,6 +338,7 @@ class CellSaver {
         if (!freshPart) part.hidden = true; // such as the sums, once no row passes the filter
         else if (!part.contains(document.activeElement)) part.replaceWith(freshPart);
       }
+      this.rows.draw(); // a longer sum moves the columns under the cell in which she is typing
     } catch {
       this.say(this.settings.notLoaded, true);
     }

@@ -2,7 +2,7 @@
 // other parts. Without these scripts the list has pages, and each cell links to a form.
 "use strict";
 (() => {
-  // After 批量修改 or new rows the list is the answer to a form, which a reload must not send again.
+  // After 批量修改 or its first rows the list is the answer to a form, which a reload must not send again.
   const undoForm = document.querySelector("[data-undo-form]");
   if (undoForm) history.replaceState(null, "", undoForm.elements.back.value);
 
@@ -30,7 +30,7 @@
   const undoButton = bar.querySelector("[data-undo]");
   const refusedButton = bar.querySelector("[data-refused]");
   const rows = new CellRows(table, settings, { onDraw: paint, onFailure: () => say(settings.notLoaded, true) });
-  const saver = new CellSaver(rows, columns, settings, { say, adder, onChange: () => rows.draw() });
+  const saver = new CellSaver(rows, columns, settings, { say, adder, onChange: () => rows.draw(), onResize: followLastRow });
   const input = new CellInput(rows.box);
   const { field } = input;
   const tickedBoxes = new Set();
@@ -109,7 +109,7 @@
 
   // A ticked row that has left the document must still be sent and counted.
   function paintAbsentTicks() {
-    const standIns = [...tickedBoxes].filter((box) => !box.isConnected).map(({ name, value }) => {
+    const standIns = [...tickedBoxes].filter((box) => box.checked && !box.isConnected).map(({ name, value }) => {
       const standIn = document.createElement("i");
       standIn.append(Object.assign(document.createElement("input"), { type: "hidden", name, value }));
       return standIn;
@@ -156,6 +156,20 @@
       newRowStart = saver.canAddRows && position.row >= rows.length ? position : null;
       rows.draw();
     }
+  }
+
+  // The selection moves on to the rows that she has added, and back from those that are gone.
+  function followLastRow() {
+    const lastRow = rows.length - 1;
+    if (active.row > lastRow) input.close(); // its text must not land in another row
+    if (isPastEnd || active.row > lastRow) {
+      active = { row: lastRow, column: (isPastEnd && newRowStart ? newRowStart : active).column };
+      corner = active;
+      isPastEnd = false;
+      rows.draw(); // makes the room to scroll to
+      rows.reveal(active);
+    }
+    corner = { ...corner, row: Math.min(corner.row, lastRow) };
   }
 
   function openCell() {
@@ -473,8 +487,7 @@
   undoButton.addEventListener("click", () => { saver.undo(); input.focus(); });
   refusedButton.addEventListener("click", () => select(saver.unsaved.find((entry) => entry.error) || active));
   addEventListener("beforeunload", (event) => {
-    const isSaving = saver.waitingCount > (adder && adder.isSaved ? 1 : 0); // the block that added rows leaves the page
-    if (saver.unsaved.length || isSaving || input.isChanged) { event.preventDefault(); event.returnValue = ""; }
+    if (saver.unsaved.length || saver.waitingCount || input.isChanged) { event.preventDefault(); event.returnValue = ""; }
   });
 
   warning.setAttribute("role", "alert");
