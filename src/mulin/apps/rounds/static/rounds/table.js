@@ -19,8 +19,10 @@
     const hasTicks = new FormData(ticks).has("id");
     document.querySelector("[data-ticked-scope]").hidden = !hasTicks;
     document.querySelector("[data-unticked-scope]").hidden = hasTicks;
+    ticks.classList.toggle("ticked--none", !hasTicks && !ticks.elements.all_pages);
   };
   if (ticks) {
+    showScope();
     document.addEventListener("change", showScope);
     addEventListener("pageshow", showScope);
   }
