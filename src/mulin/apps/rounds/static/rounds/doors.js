@@ -127,7 +127,7 @@
 
   async function save(form, pressed) {
     const formData = new FormData(form), token = formData.get("csrfmiddlewaretoken");
-    const isAnswered = [...form.querySelectorAll("section :checked, section [type=text]")]
+    const isAnswered = [...form.querySelectorAll("section :checked, section [type=text], section [type=date], section [type=file]")]
       .some((input) => input.value.trim() && !input.closest("[data-answered-by]"));
     const isMetAgain = form.querySelector("[data-suffices] [value=met]:checked");
     if (pressed === "save" && !isAnswered && !isMetAgain) {
