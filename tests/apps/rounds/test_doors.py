@@ -398,7 +398,10 @@ def test_a_shop_from_her_own_file_is_named_on_the_walk_and_on_paper(street: NewS
 
     assert "105 老王面馆" in walk.text
     assert "人民路18号 好邻居超市" in walk.text
-    assert "3幢105 老王面馆" in walk.follow("打印").text
+    sheet = walk.follow("打印")
+    assert "3幢105 老王面馆" in sheet.text
+    assert "未能进入" in walk.text
+    assert "□ 未能进入" in sheet.text
     assert "3幢105 老王面馆" in table.follow("3幢105").text
 
 

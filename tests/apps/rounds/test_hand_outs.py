@@ -20,7 +20,7 @@ from mulin.apps.rounds.rules.questions import RoundQuestion
 from mulin.apps.rounds.tasks import list_stop_task_hashes
 from mulin.core.access.models import TakenTask
 from mulin.core.people.history import list_person_history
-from mulin.core.people.models import ContactRecord
+from mulin.core.people.models import ContactRecord, Person
 from mulin.core.records.tasks import list_open_tasks
 from mulin.core.refusals import Refusal
 from tests.apps.rounds.running_tables import KEEPER, act_now, create_table, set_answer, type_payment
@@ -68,6 +68,22 @@ def test_who_has_not_paid_is_rung_in_a_second_round(street: NewStreet, table: Ro
     assert list_waiting_doors() == []
     assert ContactRecord.objects.values_list("person__name", "channel").get() == ("高立群", "call")
     assert [task.text for task in list_open_tasks(KEEPER, now=timezone.now(), only="rounds.table")] == ["医保催缴"]
+
+
+def test_a_call_from_the_table_counts_for_its_row_alone(street: NewStreet, table: Round) -> None:
+    resident = get_person("高立群")
+    Person.objects.filter(pk=resident.pk).update(phone="13900000001")
+    Person.objects.filter(name="贺敏").update(place=resident.place, place_path=resident.place_path)
+    view = f"/desk/rounds/{table.uuid}/?state=open"
+    page = street.open(view, "worker")
+    (url,) = page.main.xpath('.//button[starts-with(., "拨打")]/@formaction')
+
+    assert "13900000001" in street.get_client("worker").post(url, {"back": view}).text
+    call_page = page.open(url)
+    assert "13900000001" not in call_page.text
+    assert call_page.press("未接通").url == view
+    assert ContactRecord.objects.values_list("person__name", "channel").get() == ("高立群", "call")
+    assert get_stop("高立群").outcome == "missed"
 
 
 def test_a_round_keeps_the_handlers_and_is_taken_back_once(street: NewStreet, table: Round) -> None:
@@ -136,12 +152,14 @@ def test_each_table_with_a_deadline_is_one_row_of_the_tasks(street: NewStreet, t
     own_table = create_table(title="燃气检查", handler=f"login:{street.logins['worker'].uuid}")
     create_table(title="车辆登记", due_on=None)
 
-    links = street.open("/desk/", "worker").main.xpath('.//tbody//a[starts-with(@href, "/desk/rounds/")]')
+    page = street.open("/desk/", "worker")
+    links = page.main.xpath('.//tbody//a[starts-with(@href, "/desk/rounds/")]')
 
     assert sorted((link.text, link.get("href")) for link in links) == [
         ("医保催缴", f"/desk/rounds/{table.uuid}/?state=waiting"),
         ("燃气检查", f"/desk/rounds/{own_table.uuid}/?state=mine"),
     ]
+    assert page.main.xpath('.//nav[@class="tabs"]//i/text()') == ["1", "2", "0"]
 
 
 def test_rows_show_on_the_record_and_in_the_summary_but_are_no_visits(street: NewStreet, table: Round) -> None:

@@ -26,6 +26,7 @@ from mulin.apps.rounds.desk.cell_store import TableCellStore
 from mulin.apps.rounds.desk.counts import choose_tone
 from mulin.apps.rounds.desk.table_query import CONTACT, DOOR, HANDLER, MENU, NAME, SUMMED_TYPES, TableQuery
 from mulin.apps.rounds.models import Answer, Attempt, Round, Stop
+from mulin.apps.rounds.queries.doors import DIALLED_FROM
 from mulin.apps.rounds.queries.roll_values import RollValues, load_roll_values
 from mulin.apps.rounds.queries.row_cells import is_contact
 from mulin.apps.rounds.queries.stops import (
@@ -424,9 +425,17 @@ class RoundColumns:
 
     def _build_phone_cell(self, row: StopRow) -> Cell:
         person = row.stop.person
-        if person and person.phone:
-            return build_call_cell(person, self.viewer)
-        return Cell() if self.round.questions else Cell(_("未留电话"))
+        if not person or not person.phone:
+            return Cell() if self.round.questions else Cell(_("未留电话"))
+
+        cell = build_call_cell(person, self.viewer)
+        takes_result = self.table.is_editable and self.round.kind != Round.Kind.PAIRING and not self.day
+        if not cell.post or not takes_result:
+            return cell
+
+        # A result that is noted on her record would leave the row waiting.
+        query = {"round": row.stop.round.uuid, DIALLED_FROM: self.request.GET.urlencode()}
+        return Cell(cell.text, post=reverse("rounds:door", args=[row.stop.uuid], query=query), value="")
 
     def _build_edit_cell(self, row: StopRow) -> Cell:
         if row.stop.is_unmatched:

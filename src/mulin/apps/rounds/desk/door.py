@@ -213,6 +213,7 @@ class DoorPage:
             "receipts": self._list_recent_receipts(),
             "replies": Reply.objects.filter(stop__in=[stop.pk for stop in self.stops]).defer("sealed"),
             "past_visits": self._list_past_visits(roll),
+            "table_url": self.walk.build_table_url(self.stop),
             "list_url": self.walk.build_list_url(),
             "previous_url": self.walk.build_door_url(previous) if previous else "",
             "waiting_count": self.walk.count_waiting_doors(),
@@ -233,23 +234,32 @@ class DoorPage:
         response.status_code = INVALID_FORM_STATUS
         return response
 
+    def _reveal_number(self, person: Person | None) -> tuple[str, str]:
+        """Return a resident's number, and else why it is not shown."""
+        number = ""
+        with catch_refusal() as caught:
+            if person is None or person.died or not may_call_person(self.viewer, person):
+                raise Refusal(_("该居民已不在名单中。"))
+            number = reveal_phone(person, self.viewer, self.now)
+        return number, caught.why
+
+    def call_from_table(self) -> HttpResponse:
+        """Show the number of the row's resident above her questions."""
+        number, error = self._reveal_number(self.stop.person)
+        return self.render(number=number, call_error=error)
+
     def call(self) -> HttpResponse:
         """Give the script a resident's number, or show the page again with it and with all that was entered."""
         request = self.request
-        number = ""
-        with catch_refusal() as caught:
-            person = next((person for person in self.people if str(person.uuid) == request.POST["call"]), None)
-            if person is None or not may_call_person(self.viewer, person):
-                raise Refusal(_("该居民已不在名单中。"))
-            number = reveal_phone(person, self.viewer, self.now)
-
+        person = next((person for person in self.people if str(person.uuid) == request.POST["call"]), None)
+        number, error = self._reveal_number(person)
         if not request.accepts("text/html"):
-            return JsonResponse({"number": number, "error": caught.why})
+            return JsonResponse({"number": number, "error": error})
 
         data = request.POST.copy()
         if number:
             data["how"] = Channel.CALL
-        return self.render(data, number=number, call_error=caught.why)
+        return self.render(data, number=number, call_error=error)
 
     def correct(self) -> HttpResponse:
         """Take an attempt back, or settle an answer that differs from the roll."""
@@ -331,6 +341,8 @@ def show_door(request: Request, uuid: UUID) -> HttpResponse:
     page = DoorPage(request, stop)
     if request.method != "POST":
         return page.render()
+    if page.walk.is_dialled and "back" in request.POST:  # only a list's buttons send this field
+        return page.call_from_table()
     if "call" in request.POST:
         return page.call()
     if request.POST.keys() & {"withdraw", "accept", "keep"}:

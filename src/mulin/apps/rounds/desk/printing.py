@@ -125,7 +125,9 @@ def _build_printed_stops(
                 phone = str(person_facts.get(PHONE) or "")
                 met_label = stop.round.met_label if stop.round.questions and stop.round.visits_residents else ""
                 missed_label = _("未接通") if stop.way == Round.Way.CALL else stop.round.missed_label
-                lines_by_target[target] = PrintedStop(stop.door_title, name, phone, met_label, missed_label, questions=[])
+                lines_by_target[target] = PrintedStop(
+                    stop.door_title, name, phone, met_label, missed_label, questions=[]
+                )
             lines_by_target[target].questions.extend(_list_printed_questions(answer_sheet, progress_by_stop[stop.pk]))
 
     return list(lines_by_target.values())

@@ -10,7 +10,6 @@ from datetime import datetime
 from uuid import UUID
 
 from django.contrib import messages
-from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.attempts import record_door_visit
@@ -36,7 +35,7 @@ def save_door_and_continue(
 
     # A call is made from its table, and leads back there.
     if all(walk.is_call(section.stop) for section in sent_door.sections):
-        return reverse("rounds:round", args=[stop.round.uuid], query={"state": "waiting"})
+        return walk.build_table_url(stop)
 
     next_door = walk.find_next_door(stop)
     if next_door:

@@ -38,6 +38,7 @@ MISSED = "missed"
 DONE = "done"
 MINE = "mine"
 EVERYBODYS = "all"
+DIALLED_FROM = "dialled_from"  # the parameter with the query of the table in which 拨打 was pressed
 _PARAMETERS = ("grid", "round", "rows", "state", "day", "how")
 # The second part of `Stop.door_key`.
 _DOORLESS_ID = Case(
@@ -128,6 +129,7 @@ class Walk:
         self.query = query
         self.round_uuid = parse_uuid(query.get("round", ""))
         self.chosen = parse_chosen_rows(query.get("rows", "")) if query.get("rows") else None
+        self.is_dialled = DIALLED_FROM in query
         requested_state = query.get("state", "")
         self.state = requested_state if requested_state in {MISSED, DONE} else WAITING
 
@@ -184,7 +186,7 @@ class Walk:
 
     def is_call(self, stop: Stop) -> bool:
         """Return whether a stop's page is for a call, and thus no part of the walk."""
-        return stop.way == Round.Way.CALL and self.chosen is None
+        return self.is_dialled or (stop.way == Round.Way.CALL and self.chosen is None)
 
     def _build_asked_filter(self, way: str) -> Q:
         """Match the stops to ask about at a door: this walk's, and all others that wait to be contacted in a way."""
@@ -202,6 +204,8 @@ class Walk:
         is_this_stop = Q(pk=stop.pk)
         stops = self._visible_stops.filter((build_door_filter(stop) & Q(round__closed_at=None)) | is_this_stop)
         is_asked = self._build_asked_filter(Round.Way.CALL if self.is_call(stop) else Round.Way.VISIT)
+        if self.is_dialled:  # her unanswered telephone says nothing about the others at her door
+            is_asked &= Q(person=stop.person_id)
         if stop.round.closed_at is None:  # the stop that was opened is asked again even if it is done
             is_asked |= is_this_stop
         return sort_stops_at_door(stops.annotate(is_asked=_to_flag(is_asked)).select_related(*RELATED))
@@ -256,6 +260,11 @@ class Walk:
     def build_list_url(self, **changes: object) -> str:
         """Return the address of this walk's list of doors."""
         return reverse("rounds:doors", query=self.build_query(**changes))
+
+    def build_table_url(self, stop: Stop) -> str:
+        """Return the address to which a call leads back: the view that it was made from, or the rows that wait."""
+        table_query = QueryDict(self.query.get(DIALLED_FROM, f"state={WAITING}"))
+        return reverse("rounds:round", args=[self.round_uuid or stop.round.uuid], query=table_query)
 
     def build_door_url(self, stop_uuid: UUID, **changes: object) -> str:
         """Return the address of a door on this walk."""
