@@ -78,8 +78,11 @@ def _find_editable_column(list_request: ListRequest, name: str | None) -> Column
 
 
 def _build_order(list_request: ListRequest, row: Any, change: CellChange) -> CellOrder:
+    # Told only to reload, she would paste the same block again, and every later line would land on the wrong person.
+    require(row is not None, _("该行已不在本列表中。请刷新页面；如需重新粘贴，请先去掉这一行。"))
+
     column = _find_editable_column(list_request, change.column)
-    if column is None or column.editor is None or row is None or (subject := column.editor.subject(row)) is None:
+    if column is None or column.editor is None or (subject := column.editor.subject(row)) is None:
         raise Refusal(_("该单元格当前不可修改，请刷新页面。"))
 
     text = change.value.encode("utf-8", "replace").decode()  # JSON may hold lone surrogates
@@ -271,7 +274,10 @@ def _build_fill_action(list_request: ListRequest, column: Column, editor: CellEd
             messages.warning(list_request.request, _("%(n)s 条记录不可修改此项，已跳过。") % {"n": skipped})
         if not undo:
             return None
-        return ListWithUndo(list_request.request, list_request.build_query().urlencode(), json.dumps(undo))
+
+        query = list_request.build_query()
+        query.update(list_request.page_parameter)
+        return ListWithUndo(list_request.request, query.urlencode(), json.dumps(undo))
 
     return Action(
         _("修改%(column)s") % {"column": column.label},

@@ -44,10 +44,8 @@ def show_rows(list_request: ListRequest) -> JsonResponse:
         raise BadRequest
 
     # A cell may build its button from the request's query, which must lead back to the list and not to this answer.
-    page_number = request.GET.get("page")
     list_query = list_request.build_query()
-    if page_number:
-        list_query["page"] = page_number
+    list_query.update(list_request.page_parameter)
     request.GET = QueryDict(list_query.urlencode())
 
     table_rows = list_request.build_rows(list_request.find_rows(keys).values())

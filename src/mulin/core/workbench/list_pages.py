@@ -126,7 +126,7 @@ def _build_list_subject(list_request: ListRequest, context: Mapping[str, Any], t
     listing = list_request.listing
     return ActionSubject(
         title=listing.title,
-        url=list_request.build_url(),
+        url=list_request.build_url(**list_request.page_parameter),
         parent=listing.parent,
         layout=listing.layout,
         facts="workbench/ticked.html" if ticked else "",

@@ -110,6 +110,12 @@ class ListRequest:
         """Return the query parameters of the current list view, without the given ones."""
         return build_list_query(self.request, self.listing.tick_name, *without)
 
+    @property
+    def page_parameter(self) -> dict[str, str]:
+        """The requested page, if any, for the addresses that lead back to it."""
+        page_number = self.request.GET.get("page")
+        return {"page": page_number} if page_number else {}
+
     def build_url(self, *without: str, **changes: str) -> str:
         """Return the URL of the current list view, with some parameters dropped or set."""
         query = self.build_query(*without, *changes)
@@ -155,7 +161,7 @@ class ListRequest:
     @cached_property
     def _fill_url_starts(self) -> dict[str, str]:
         """Return for each editable column the URL of its form, to which a row's key is appended."""
-        action_url = self.build_url(**{PARAMETER: FILL})
+        action_url = self.build_url(**self.page_parameter, **{PARAMETER: FILL})
         return {
             column.name: f"{action_url}&{urlencode({FILL_COLUMN: column.name, self.listing.tick_name: ''})}"
             for column in self.editable_columns

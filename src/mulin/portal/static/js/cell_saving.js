@@ -68,8 +68,9 @@ class CellSaver {
   describe({ row, column }) {
     const number = this.rows.offset + row + 1;
     const title = this.rows.readText({ row, column: 0 });
-    const name = title === String(number) ? "" : title;
-    return this.format("position", { row: number, name, column: this.columns[column].label });
+    const isRowNumber = /^\d+$/.test(title) && Boolean(this.adder); // free rows are known by it, in any order
+    const name = isRowNumber ? "" : title;
+    return this.format("position", { row: isRowNumber ? title : number, name, column: this.columns[column].label });
   }
 
   describeRefusal(position, reason) {
