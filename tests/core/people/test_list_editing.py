@@ -78,7 +78,7 @@ def test_a_cell_of_another_community_or_of_the_dead_cannot_be_changed(street):
         save_cell(open_list(street), "贺敏", "sex", "male"),
     ]
 
-    assert results == [{"error": "该单元格当前不可修改，请刷新页面。"}] * 2
+    assert results == [{"error": "该行已不可修改，可能已不在本列表中。请刷新页面，核对各行后再粘贴或填写。"}] * 2
     assert not Person.objects.exclude(sex="").exists()
 
 

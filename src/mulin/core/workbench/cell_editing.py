@@ -78,12 +78,13 @@ def _find_editable_column(list_request: ListRequest, name: str | None) -> Column
 
 
 def _build_order(list_request: ListRequest, row: Any, change: CellChange) -> CellOrder:
-    # Told only to reload, she would paste the same block again, and every later line would land on the wrong person.
-    require(row is not None, _("该行已不在本列表中。请刷新页面；如需重新粘贴，请先去掉这一行。"))
-
     column = _find_editable_column(list_request, change.column)
-    if column is None or column.editor is None or (subject := column.editor.subject(row)) is None:
+    if column is None or column.editor is None:
         raise Refusal(_("该单元格当前不可修改，请刷新页面。"))
+
+    subject = None if row is None else column.editor.subject(row)
+    if subject is None:  # the same block, pasted again without this row, would put every later line on the wrong person
+        raise Refusal(_("该行已不可修改，可能已不在本列表中。请刷新页面，核对各行后再粘贴或填写。"))
 
     text = change.value.encode("utf-8", "replace").decode()  # JSON may hold lone surrogates
     if change.token:

@@ -222,6 +222,17 @@ class DoorPage:
         }
         return render(self.request, "rounds/door.html", context)
 
+    def submit(self) -> HttpResponse:
+        """Do what the pressed button asks."""
+        posted = self.request.POST
+        if self.walk.is_dialled and "back" in posted:  # only a list's buttons send this field
+            return self.call_from_table()
+        if "call" in posted:
+            return self.call()
+        if posted.keys() & {"withdraw", "accept", "keep"}:
+            return self.correct()
+        return self.save()
+
     def save(self) -> HttpResponse:
         """Record the visit and open the next door."""
         request = self.request
@@ -339,12 +350,4 @@ def show_door(request: Request, uuid: UUID) -> HttpResponse:
         return redirect(reverse("rounds:row", args=[stop.round.uuid], query={"row": stop.uuid}))
 
     page = DoorPage(request, stop)
-    if request.method != "POST":
-        return page.render()
-    if page.walk.is_dialled and "back" in request.POST:  # only a list's buttons send this field
-        return page.call_from_table()
-    if "call" in request.POST:
-        return page.call()
-    if request.POST.keys() & {"withdraw", "accept", "keep"}:
-        return page.correct()
-    return page.save()
+    return page.submit() if request.method == "POST" else page.render()
