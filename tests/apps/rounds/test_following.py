@@ -267,3 +267,20 @@ def test_the_next_family_reads_nothing_of_a_table_that_is_over(street: NewStreet
     assert tenant.household_id == former_tenant.household_id
     assert "已缴费" not in str(collect_personal_data(tenant))
     assert list_own_stops(Viewer(ref="login:tenant", person=tenant.uuid)) == []
+
+
+@pytest.mark.both_databases
+@pytest.mark.parametrize(("days_later", "is_hers"), [(0, True), (1, False)])
+def test_a_flats_row_is_not_its_next_tenants(street: NewStreet, days_later: int, *, is_hers: bool) -> None:
+    former_tenant = get_person("贺敏")
+    row = create_table("doors", selection="").stops.get(place=former_tenant.place)
+    type_payment(row, "未缴费")
+    type_payment(row, "已缴费")
+    assert "缴费情况：已缴费 更正前：缴费情况：未缴费" in str(collect_personal_data(former_tenant))
+
+    record_departure(person=former_tenant, died=False, **act_now())
+    arrival = timezone.now() + timedelta(days=days_later)
+    tenant = add_person(name="方晓梅", place=former_tenant.place, by=KEEPER, now=arrival)
+
+    assert ("已缴费" in str(collect_personal_data(tenant))) is is_hers
+    assert bool(list_own_stops(Viewer(ref="login:tenant", person=tenant.uuid))) is is_hers

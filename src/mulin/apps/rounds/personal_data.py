@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from copy import copy
 from datetime import datetime
@@ -87,17 +88,29 @@ def _list_unmatched_stop_ids(person: Person) -> list[int]:
     return _list_ids_at_door(lines.values_list("pk", "typed_door"), person)
 
 
+def _load_corrected_answers(stops: Iterable[Stop]) -> defaultdict[int, list[Answer]]:
+    answers = Answer.objects.filter(attempt__stop__in=stops, replaced=True).select_related("attempt")
+    answers_by_stop = defaultdict[int, list[Answer]](list)
+    for answer in answers.order_by("at", "pk"):
+        answers_by_stop[answer.attempt.stop_id].append(answer)
+    return answers_by_stop
+
+
 def _describe_stops(rows: QuerySet[Stop]) -> dict[int, PersonalDataRow]:
     stops = list(rows.select_related("round"))
     for stop in stops:
         stop.round = _include_deleted_columns(stop.round)
     facts = get_asked_facts(question for stop in stops for question in stop.round.questions)
+    corrected_answers = _load_corrected_answers(stops)
 
     lines = {}
     for progress in load_stored_progress(stops).values():
         stop = progress.stop
         answers = describe_answers(stop.round, progress.answers, facts)
-        parts = (stop.round.title, stop.typed_name, stop.typed_door, stop.get_outcome_display(), answers)
+        parts = [stop.round.title, stop.typed_name, stop.typed_door, stop.get_outcome_display(), answers]
+        if earlier_values := describe_answers(stop.round, corrected_answers[stop.pk], facts):
+            parts.append(_("更正前：%(text)s") % {"text": earlier_values})
+
         text = " ".join(filter(None, parts))
         lines[stop.pk] = PersonalDataRow(
             stop.noted_at or stop.round.made_at, stop.round.purpose_text, text, _("登记表")

@@ -48,7 +48,7 @@ class StopPolicy:
         )
         is_own_door = Q(household=None) & Exists(viewer_at_door)
         is_own_household = Exists(viewer_at_door.filter(household=OuterRef("household")))
-        return Q(person__uuid=viewer.person) | is_own_door | (is_own_household & ~build_former_family_filter())
+        return Q(person__uuid=viewer.person) | ((is_own_door | is_own_household) & ~build_former_family_filter())
 
     def may(self, viewer: Viewer, verb: str, row: Stop) -> bool:
         """Allow anything to the workers who see the stop."""

@@ -8,7 +8,7 @@ from datetime import date, datetime
 from typing import Any
 
 from django.db.models import BooleanField, Case, Exists, F, OuterRef, Q, QuerySet, When
-from django.db.models.functions import Coalesce
+from django.db.models.functions import Coalesce, TruncDate
 from django.utils import timezone
 from django.utils.translation import gettext_noop
 
@@ -84,23 +84,41 @@ def select_open_stops(viewer: Viewer) -> QuerySet[Stop]:
     return select_stops(viewer).filter(RUNNING, Q(is_open=True))
 
 
-def build_former_family_filter() -> Q:
-    """Return a `Q` for the rows of families that have gone, since the next one at a door may get the same household.
+def _read_outer_row(column: str) -> OuterRef:
+    return OuterRef(OuterRef(column))
 
-    A table that is over is not told of that, so there it is a household whose members have all come since.
-    """
 
-    def read_row(column: str) -> OuterRef:
-        return OuterRef(OuterRef(column))
-
-    is_after_work = Q(edit__at__date__gt=read_row("round__due_on"), edit__at__gt=read_row("noted_at"))
-    is_after_move = Q(edit__at__gt=Coalesce(read_row("changed_at"), read_row("noted_at")))
-    is_late = Q(edit__at__gt=read_row("round__closed_at")) | (is_after_work & is_after_move)
+def _select_earlier_residents(is_late: Q) -> QuerySet[Person]:
+    """Return the residents who came to their door by no change that `is_late`."""
     arrivals = Change.objects.standing().filter(
         is_late, person=OuterRef("pk"), field__in=(Change.REGISTRATION, Change.PLACE)
     )
-    earlier_members = list_current_residents().filter(~Exists(arrivals), household=OuterRef("household"))
-    return Q(person=None, change__in=DEPARTED) | (Q(household__isnull=False) & ~Exists(earlier_members))
+    return list_current_residents().filter(~Exists(arrivals))
+
+
+def _build_former_household_filter() -> Q:
+    """Match a household's row in a table that was over, and so no longer followed the roll, before its members came."""
+    noted_at = _read_outer_row("noted_at")
+    is_after_work = Q(edit__at__date__gt=_read_outer_row("round__due_on"), edit__at__gt=noted_at)
+    is_after_move = Q(edit__at__gt=Coalesce(_read_outer_row("changed_at"), noted_at))
+    is_late = Q(edit__at__gt=_read_outer_row("round__closed_at")) | (is_after_work & is_after_move)
+
+    earlier_members = _select_earlier_residents(is_late).filter(household=OuterRef("household"))
+    return Q(~Exists(earlier_members), household__isnull=False)
+
+
+def _build_former_tenant_filter() -> Q:
+    """Match a flat's row with an answer from before all its residents. One registered that same day was met there."""
+    is_late = Q(edit__at__date__gt=_read_outer_row("day"))
+    earlier_residents = _select_earlier_residents(is_late).filter(place=_read_outer_row("place"))
+
+    answers = Answer.objects.filter(attempt__stop=OuterRef("pk")).alias(day=TruncDate("at"))
+    return Q(Exists(answers.filter(~Exists(earlier_residents))), household=None)
+
+
+def build_former_family_filter() -> Q:
+    """Return a `Q` for the rows of families that have gone; the next one has their door and may get their household."""
+    return Q(person=None) & (Q(change__in=DEPARTED) | _build_former_household_filter() | _build_former_tenant_filter())
 
 
 def build_resident_filter(person: Person) -> Q:
