@@ -150,6 +150,7 @@ NO_POLICY = {
     "voice.EmergencyPhones": "its one page asks for the verb and the place",
     "voice.RateRule": "public rules with their source, shown to everybody",
     "reports.MonthNote": "what the office writes about a month; its pages ask for the verb and the place",
+    "reports.SummaryDownload": "figures that only the account that downloaded them is shown",
     "reports.MonthSubmission": "the figures of a month; its pages ask for the verb and the place",
     "rounds.HandOut": "reached only from its table or its stops, which have policies",
     "rounds.Attempt": "reached only from its stop, which has a policy",

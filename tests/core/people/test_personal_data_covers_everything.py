@@ -110,6 +110,7 @@ NOBODY = {
     "timebank.Clearing": "sums between communities; who drew them up is a reference",
     "timebank.RuleSet": "public rules",
     "reports.Brief": "public words about things; quotations are read from the voices, which are covered",
+    "reports.SummaryDownload": "figures without any typed text; who downloaded them is a reference",
     "reports.MonthSubmission": "register numbers; who handed the report in is a reference",
     "reports.MonthNote": "what the office writes about the figures of a month",
     "voice.PetitionRule": "public rules",

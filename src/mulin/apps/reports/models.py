@@ -1,4 +1,4 @@
-"""Models for briefs (建议, 社情民意), monthly reports' comments and submissions, and hot topics."""
+"""Models for briefs (建议, 社情民意), monthly reports' comments and submissions, work summaries, and hot topics."""
 
 from __future__ import annotations
 
@@ -108,6 +108,17 @@ class MonthSubmission(models.Model):
     def submitted_at(self) -> datetime:
         """Return when the report was handed in, as far as that is known."""
         return to_act_moment(self.submitted_on, self.at)
+
+
+class SummaryDownload(models.Model):
+    """One download of a finished period's work summary. `place_path` is empty for the worker's own work."""
+
+    first_day = models.DateField()
+    last_day = models.DateField()
+    place_path = models.CharField(max_length=120, blank=True)
+    sentences = models.JSONField()  # by heading, without the typed titles
+    by = models.CharField(max_length=60)
+    at = models.DateTimeField()
 
 
 class Topic(models.Model):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import itertools
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
 
@@ -22,7 +22,7 @@ from mulin.core.groups.models import Group, GroupKind
 from mulin.core.i18n.numerals import format_chinese_numeral
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
-from mulin.core.publications.work_summary import SummaryScope, SummaryTopic, list_summary_parts
+from mulin.core.publications.work_summary import SummaryScope, list_summary_parts
 from mulin.core.worklog.periods import MONTH, QUARTER, WEEK, YEAR, Period, format_day_range
 from mulin.engines.typeset.dates import format_chinese_date
 
@@ -32,6 +32,7 @@ PERIOD_WORDS = {
     QUARTER: ("本季度", "上季度"),
     YEAR: ("本年度", "上年"),
 }
+_PROBLEMS = "存在的问题"
 RED = RGBColor(0xD0, 0x02, 0x1B)
 _LETTERHEAD_MAX_FONT_POINTS = 36
 _LETTERHEAD_WIDTH_POINTS = 400
@@ -39,14 +40,23 @@ _LETTERHEAD_WIDTH_POINTS = 400
 
 @dataclass(frozen=True)
 class WorkSummary:
-    """The text of a summary; `paragraphs` are pairs of heading and text, and none is empty."""
+    """The text of a summary; `sentences` are by heading, and no heading is without any."""
 
     title: str
     opening: str
-    paragraphs: Sequence[tuple[str, str]]
-    problems: str
+    sentences: Mapping[str, Sequence[str]]
     author: str
     day: date
+
+    @property
+    def paragraphs(self) -> list[tuple[str, str]]:
+        """The heading and text of each paragraph on the work done."""
+        return [(heading, "".join(texts)) for heading, texts in self.sentences.items() if heading != _PROBLEMS]
+
+    @property
+    def problems(self) -> str:
+        """The text on what is still unsolved."""
+        return "".join(self.sentences.get(_PROBLEMS, ()))
 
 
 def _build_scope(period: Period, place: Place, viewer: Viewer, now: datetime, *, own_work: bool) -> SummaryScope:
@@ -84,10 +94,12 @@ def compose_work_summary(period: Period, place: Place, viewer: Viewer, now: date
     with translation.override("zh-hans"):
         parts = list_summary_parts(scope)
 
-    sentences_by_topic: dict[SummaryTopic, list[str]] = defaultdict(list)
+    sentences_by_heading: dict[str, list[str]] = defaultdict(list)
     for part in parts:
         if part.sentences:
-            sentences_by_topic[part.topic] += part.sentences
+            sentences_by_heading[part.topic.value] += part.sentences
+    if problems := [problem for part in parts for problem in part.problems]:
+        sentences_by_heading[_PROBLEMS] = problems
 
     our_place = {PlaceKind.STREET.value: "我街道", "village": "我村"}.get(place.kind, "我社区")
     if own_work:
@@ -102,8 +114,7 @@ def compose_work_summary(period: Period, place: Place, viewer: Viewer, now: date
     return WorkSummary(
         title=f"{owner_name}{period.name}工作总结",
         opening=f"现将{subject}{format_day_range(scope.first_day, scope.last_day)}工作情况总结如下。",
-        paragraphs=[(topic.value, "".join(sentences)) for topic, sentences in sentences_by_topic.items()],
-        problems="".join(problem for part in parts for problem in part.problems),
+        sentences=dict(sentences_by_heading),
         author=author,
         day=to_local_date(now),
     )
@@ -160,7 +171,7 @@ def build_summary_document(summary: WorkSummary, now: datetime, *, letterhead: b
     _add_work_paragraphs(document, summary)
 
     if summary.problems:
-        document.add_heading(f"{next(numerals)}、存在的问题", level=1)
+        document.add_heading(f"{next(numerals)}、{_PROBLEMS}", level=1)
         word.add_body_paragraph(document, summary.problems)
 
     last_section_start = len(document.paragraphs)

@@ -13,6 +13,7 @@ from mulin.apps.rounds.models import Answer, Round
 from mulin.apps.rounds.queries.logs import select_day_cells
 from mulin.core.places.past_communities import list_rows_merged_after
 from mulin.core.publications import work_summary
+from mulin.core.publications.summary_titles import quote_title
 from mulin.core.publications.work_summary import SummaryPart, SummaryScope, SummaryTopic
 
 MOST_NAMED_TABLES = 5
@@ -62,7 +63,10 @@ def _list_summary_parts(scope: SummaryScope) -> Iterator[SummaryPart]:
         return
 
     with translation.override("zh-hans"):
-        clauses = [f"“{title}”{rows}{Round.Target(target).label}" for title, target, rows in counts[:MOST_NAMED_TABLES]]
+        clauses = [
+            f"{quote_title(title)}{rows}{Round.Target(target).label}"
+            for title, target, rows in counts[:MOST_NAMED_TABLES]
+        ]
     yield SummaryPart(SummaryTopic.VISITS, [f"开展登记工作{len(counts)}项，其中{'、'.join(clauses)}。"])
 
 

@@ -7,6 +7,7 @@ from collections import Counter, defaultdict
 from collections.abc import Sequence
 
 from mulin.core.publications import work_summary
+from mulin.core.publications.summary_titles import quote_title
 from mulin.core.publications.work_summary import SummaryPart, SummaryScope, SummaryTopic, join_counted_clauses
 from mulin.core.records.models import Entry
 from mulin.core.worklog import queries
@@ -48,10 +49,10 @@ def _describe_events(events: Sequence[Event], verb: str, noun: str) -> list[str]
     largest_event = max(events, key=lambda event: event.headcount)
     attendance = _count_attendance(events)
     if len(events) == 1:
-        event_clause = f"{verb}{noun}1场，主题为“{largest_event.title}”"
+        event_clause = f"{verb}{noun}1场，主题为{quote_title(largest_event.title)}"
         attendance_clause = f"{attendance}人参加"
     else:
-        event_clause = f"{verb}“{largest_event.title}”等{noun}{len(events)}场"
+        event_clause = f"{verb}{quote_title(largest_event.title)}等{noun}{len(events)}场"
         attendance_clause = f"{attendance}人次参加"
 
     clauses = [event_clause, attendance_clause] if attendance else [event_clause]

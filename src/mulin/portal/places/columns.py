@@ -216,7 +216,7 @@ STAYING = {
     "the register or a hash covers it, or it is a figure of the past": """
         records.Measured people.ErasedCount people.Proof people.RecordReview imports.Import takedowns.Takedown
         surveys.Survey surveys.Invitation surveys.SurveyAnswer surveys.PopulationFigure timebank.Signature
-        reports.Brief reports.MonthNote reports.MonthSubmission reports.Topic
+        reports.Brief reports.MonthNote reports.MonthSubmission reports.SummaryDownload reports.Topic
         sheets.Collection sheets.Fill sheets.Answer nearby.Study nearby.MapFile care.Run district.Offer
     """,
     "it is a proceeding or a publication of the community that began it": """

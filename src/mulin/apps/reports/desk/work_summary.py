@@ -15,6 +15,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.reports import month_docx
 from mulin.apps.reports.desk.month import parse_report_month_and_place
 from mulin.apps.reports.queries.month_report import build_month_report
+from mulin.apps.reports.summary_downloads import find_changes, remember_download
 from mulin.apps.reports.work_summary import WorkSummary, build_summary_document, compose_work_summary
 from mulin.core.dates import choose_default_month, to_local_date
 from mulin.core.exports import word
@@ -103,10 +104,13 @@ def show_work_summary(request: Request) -> HttpResponse:
         period = get_period_of_day(choose_default_month(today, has_work), MONTH)
     summary = compose_summary(period)
 
+    place_path = place.path if place else ""
     if "save" in request.GET and summary.paragraphs:
-        return _download_summary(request, summary, period, place)
+        response = _download_summary(request, summary, period, place)
+        remember_download(summary, period, place_path, viewer, now)
+        return response
 
-    place_key = place.path if place else OWN
+    place_key = place_path or OWN
     period_tabs = []
     for name, label in PERIOD_LABELS.items():
         url = "?" + urlencode({"period": name, "place": place_key})
@@ -115,6 +119,7 @@ def show_work_summary(request: Request) -> HttpResponse:
 
     context = {
         "summary": summary,
+        "changes": find_changes(summary, period, place_path, viewer),
         "period": period,
         "period_title": period.format_title_so_far(today),
         "periods": period_tabs,
