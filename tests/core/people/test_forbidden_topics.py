@@ -25,7 +25,14 @@ def test_a_plain_word_is_refused(text: str, topic: str) -> None:
 
 
 @pytest.mark.parametrize(
-    ("text", "topic"), [("陪同看病", "疾病诊断"), ("视力矫正", "违法犯罪记录"), ("改在晚上访问", "信访情况")]
+    ("text", "topic"),
+    [
+        ("陪同看病", "疾病诊断"),
+        ("视力矫正", "违法犯罪记录"),
+        ("改在晚上访问", "信访情况"),
+        ("常去教堂", "宗教信仰"),
+        ("在监狱", "违法犯罪记录"),
+    ],
 )
 def test_a_word_with_an_innocent_use_is_doubtful(text: str, topic: str) -> None:
     assert find_topic_sign(text) == (topic, False)
