@@ -119,6 +119,7 @@ class ImportJournal:
     def __init__(self) -> None:
         self._before: dict[type[Model], dict[int, tuple[Any, ...]]] = {}
         self._made: dict[type[Model], dict[int, None]] = {}  # the inner dictionary is an ordered set of keys
+        self._arrivals: list[WrittenRow] = []
 
     def track_changes(self, model: type[Model], keys: Iterable[int]) -> None:
         """Remember the current values of rows that are about to be changed, except those that the import created."""
@@ -133,6 +134,12 @@ class ImportJournal:
         for row in rows:
             if row.pk not in self._before.get(type(row), {}):
                 self._made.setdefault(type(row), {})[row.pk] = None
+
+    def track_arrival(self, person: Person, day: date) -> None:
+        """Record that a registered resident was given a day of arrival, which is no line of the roll's journal."""
+        old = {"arrived_on": None}
+        new = {"arrived_on": day.isoformat()}
+        self._arrivals.append(WrittenRow(Person, person.pk, person.place_path, "", person.pk, old, new))
 
     def track_roll_edit(self, edit: Edit) -> None:
         """Record what the import changed in earlier records and flats; call it last, so that an undo begins there."""
@@ -152,3 +159,4 @@ class ImportJournal:
 
         for model, values_by_pk in self._before.items():
             yield from _list_changed_rows(model, values_by_pk)
+        yield from self._arrivals

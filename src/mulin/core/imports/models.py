@@ -67,7 +67,7 @@ class Made(models.Model):
 class Changed(models.Model):
     """A row that an import changed: old and new values as JSON, and why an undo could not restore them.
 
-    Residents' records, tags, households and flats are not among them; their changes are in the roll's journal.
+    Changes of residents' records, tags, households and flats are in the roll's journal, except a day of arrival.
     `person` is the person the values are about; they appear in that person's data export and are erased
     with the person.
     """

@@ -14,6 +14,7 @@ from mulin.core.imports.roll.address_gaps import (
     ask_about_short_addresses,
     ask_about_unread_address_columns,
 )
+from mulin.core.imports.roll.arrival_days import read_arrival_days
 from mulin.core.imports.roll.arrival_records import read_arrival_column
 from mulin.core.imports.roll.corrections import ask_about_newer_corrections
 from mulin.core.imports.roll.dittos import fill_ditto_marks
@@ -72,6 +73,7 @@ PEOPLE = ImportType(
         ask_about_short_addresses,
         read_personal_details,
         read_arrival_column,
+        read_arrival_days,
         read_owners_like_names,
         read_owned_doors,
         read_rows_of_empty_flats,

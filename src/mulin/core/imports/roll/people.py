@@ -137,6 +137,7 @@ class _RowPlanner:
         records = RecordChanges(parser, by=by, now=now)
         self.changes = ResidentChanges(parser.place_index, dwellings, households, branches, records, by=by, now=now)
         self.changes.kinds = new_kinds
+        self.changes.arrivals.load_people(sheet, candidate_ids)
         self._updates = ResidentUpdatePlanner(
             parser, self._index, self._stored_details, self._corrections, self.changes
         )
@@ -170,7 +171,7 @@ class _RowPlanner:
 
     def list_notes(self) -> list[str]:
         """List what the user is told about the rows that have been planned."""
-        notes = list(self._corrections.list_notes())
+        notes = [*self._corrections.list_notes(), *self.changes.arrivals.list_notes()]
         if self._undated_count:
             message = _("%(n)s 行未填写迁出或去世日期，已记为不详。确认日期后请在居民档案中更正。")
             notes.append(message % {"n": self._undated_count})
@@ -304,7 +305,8 @@ class _RowPlanner:
         detail_changes = self._stored_details.compute_detail_changes(
             row, temporary_id, listed.name, home.path, self._corrections
         )
-        if arrival := parse_arrival(row, listed.birth_year, self._now):
+        exported_arrival = parse_arrival(row, listed.birth_year, self._now)
+        if arrival := exported_arrival or self.changes.arrivals.plan_newcomer(row, listed, departure):
             detail_changes = replace(detail_changes, particulars=(*detail_changes.particulars, *arrival))
         branch = None if departure else self.changes.branches.find_branch(row, home.path, None)
         records = self.changes.records.plan_row(row, listed.name, home.path, None)
@@ -343,6 +345,8 @@ class _RowPlanner:
             outcome = self._updates.plan_departure(row, matched, listed.name, departure)
         else:
             outcome = self._updates.plan_update(row, listed, matched)
+        if self.changes.arrivals.accept_row(row, listed, departure, record.pk):
+            outcome = "changed"
         return self.changes.records.accept_row(records, outcome)
 
 

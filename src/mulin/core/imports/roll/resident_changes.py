@@ -9,6 +9,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.imports.journal import ImportJournal
 from mulin.core.imports.place_index import PlaceIndex, ResolvedHome
+from mulin.core.imports.roll.arrival_days import ArrivalDays
 from mulin.core.imports.roll.departures import Departure
 from mulin.core.imports.roll.dwellings import DwellingChanges
 from mulin.core.imports.roll.grids import GridAssignments
@@ -49,6 +50,7 @@ class ResidentChanges:
     ) -> None:
         self.residents: list[PendingResident] = []
         self.departures: dict[int, Departure] = {}  # of registered residents, by primary key
+        self.arrivals = ArrivalDays()
         self.dwellings = dwellings
         self.households = households
         self.branches = branches
@@ -68,6 +70,7 @@ class ResidentChanges:
             resident_paths = {resident.home.path for resident in self.residents}
             touched_paths = resident_paths | self.households.changed_paths
             heads_before = load_head_seats(touched_paths)
+            self.arrivals.write(journal, by=self._by, now=self._now)
             self._record_departures()
             write_kinds(self.kinds, journal, by=self._by, now=self._now)
 

@@ -16,7 +16,7 @@ from mulin.core.imports.undo import handlers
 from mulin.core.imports.undo.handlers import IMPORT_MODELS, UndoHandler
 from mulin.core.people.actions.dwellings import delete_imported_dwelling, undo_dwelling_changes
 from mulin.core.people.actions.imported_facts import delete_imported_id_numbers_and_marks
-from mulin.core.people.actions.journal import undo_imported_changes
+from mulin.core.people.actions.journal import correct_arrival, undo_imported_changes
 from mulin.core.people.actions.undoing import delete_unused_people
 from mulin.core.people.changes.households import step_down_as_second_head
 from mulin.core.people.journal import record_edit
@@ -27,6 +27,10 @@ from mulin.core.places.imported_grids import remove_imported_grids, restore_prev
 
 def _remove_imported_people(rows: Sequence[Person], by: Viewer, now: datetime) -> dict[int, str]:
     return delete_unused_people(people=rows, by=by, now=now, but=IMPORT_MODELS)
+
+
+def _forget_imported_arrival(person: Person, _old: Values, by: Viewer, now: datetime) -> None:
+    correct_arrival(person=person, arrival="", on=None, by=by, now=now)
 
 
 def _keep_imported_people(rows: Sequence[Person], by: Viewer, now: datetime) -> None:
@@ -67,7 +71,9 @@ def _undo_changes_of_dwellings(rows: Sequence[DwellingChange], by: Viewer, now: 
 
 def register_undo_handlers() -> None:
     """Register how imported residents, their details and their grids are taken back."""
-    handlers.register("people.Person", UndoHandler(_remove_imported_people, keep=_keep_imported_people))
+    handlers.register(
+        "people.Person", UndoHandler(_remove_imported_people, _forget_imported_arrival, keep=_keep_imported_people)
+    )
     handlers.register("people.Change", UndoHandler(_undo_changes_of_records, checks_itself=True))
     handlers.register("people.IdentityNumber", UndoHandler(_remove_imported_facts, checks_itself=True))
     handlers.register("people.Mark", UndoHandler(_remove_imported_facts))

@@ -54,7 +54,7 @@ class ChangedData(PersonalModel[Changed]):
 
     def describe(self, rows: QuerySet[Changed], person: Person) -> Iterator[PersonalDataRow]:
         for change in rows.select_related("source"):
-            old = json.loads(change.old)
+            old = {name: "—" if value is None else value for name, value in json.loads(change.old).items()}
             new = json.loads(change.new)
             text = "；".join(f"{old[name]} → {new[name]}" for name in old)
             yield PersonalDataRow(change.source.at, _("档案经名单导入更新，原内容保留以备撤销"), text, _("导入"))
