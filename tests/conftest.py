@@ -68,12 +68,6 @@ def _duty_is_asked_once(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.fixture(autouse=True)
-def _cells_are_saved_in_no_time(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Stop the clock by which a block of cells is refused, so that a slow machine fails no test."""
-    monkeypatch.setattr("mulin.core.workbench.cell_stores.monotonic", lambda: 0.0)
-
-
-@pytest.fixture(autouse=True)
 def _every_practice_is_on(monkeypatch: pytest.MonkeyPatch) -> None:
     """Start each test with every optional feature ("practice") switched on.
 

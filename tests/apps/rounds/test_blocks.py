@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-from itertools import count
 
 import pytest
 from django.db import connection
@@ -17,6 +16,7 @@ from mulin.apps.rounds.rules.questions import RoundQuestion
 from mulin.core.gate import SYSTEM
 from mulin.core.people.changes.erasure import erase_person
 from mulin.core.people.models import Mark, Person
+from mulin.core.people.rules.choices import Sex
 from tests.apps.rounds.test_table_page import ALONE, REMARK, create_table
 from tests.browsing import Page
 from tests.new_street import NewStreet, street
@@ -126,14 +126,21 @@ def test_filling_emptying_and_undoing_take_no_query_per_resident(residents: Page
     assert list_cells() == ["在家"] * 7
 
 
-@pytest.mark.once
-def test_facts_that_would_outlast_the_lock_are_refused_early(residents: Page, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("mulin.core.workbench.cell_stores.monotonic", count(step=2).__next__)
+def test_facts_have_a_limit_and_their_undo_has_none(residents: Page, monkeypatch: pytest.MonkeyPatch) -> None:
+    lines = [[str(stop.uuid), "alone", "yes", ""] for stop in Stop.objects.all()[:3]]
+    marks = Mark.objects.filter(kind="alone")
 
-    results = send(residents, [[str(stop.uuid), "alone", "yes", ""] for stop in Stop.objects.all()])
+    assert send(residents, lines * 67)[0] == {"error": "其中 201 格要写入居民档案，一次最多 200 格，请分批操作。"}
+    assert not marks.exists()
 
-    assert "请分批操作，每批约 1 格" in results[0]["error"]
-    assert not Mark.objects.filter(kind="alone").exists()
+    monkeypatch.setattr("mulin.core.workbench.cell_stores.MAX_ROLL_CELLS", 3)
+    lines.append([lines[0][0], "remark", "在家", ""])
+    results = send(residents, lines)
+    assert marks.count() == 3
+
+    monkeypatch.setattr("mulin.core.workbench.cell_stores.MAX_ROLL_CELLS", 0)
+    undo(residents, lines, results)
+    assert (marks.count(), list_cells()) == (0, [])
 
 
 @pytest.mark.postgresql
@@ -143,3 +150,16 @@ def test_a_cell_locks_its_resident_before_its_row_as_a_visit_does(residents: Pag
 
     first_lock = next(query["sql"] for query in queries if query["sql"].endswith(" UPDATE"))
     assert first_lock.startswith('SELECT "people_person"')
+
+
+def test_a_fact_sees_what_the_cell_before_it_has_changed(street: NewStreet) -> None:
+    columns = [RoundQuestion(key, "text", key, fact=key) for key in ("id_number", "sex")]
+    Person.objects.update(birth_year=None, birth_date=None, sex="")
+    rows = [RowChange(target, []) for target in list_person_targets(Person.objects.filter(name="贺敏"))]
+    table = street.open(create_table(street, "核对", "people", columns, rows))
+    key = str(Stop.objects.get().uuid)
+
+    send(table, [[key, "id_number", "990101195003050120", ""], [key, "sex", Sex.FEMALE, ""]])
+
+    assert Person.objects.get(name="贺敏").sex == Sex.FEMALE
+    assert Answer.objects.get().question == "id_number"

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-from itertools import count
 
 import lxml.html
 import pytest
@@ -48,7 +47,7 @@ def test_a_block_that_is_too_large_or_contradicts_itself_leaves_nothing(street):
 
 
 def test_a_column_costs_one_statement_a_cell_and_each_cell_is_undone_alone(street, monkeypatch):
-    monkeypatch.setattr("mulin.core.workbench.cell_stores.monotonic", count(step=60).__next__)
+    monkeypatch.setattr("mulin.core.workbench.cell_stores.MAX_ROLL_CELLS", 0)  # a limit of tables only
     page = street.open("/desk/people/", "worker")
 
     def count_statements(names):

@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterable, Sequence
-from time import monotonic
 from typing import Any, NamedTuple
 
-from django.db import connection, transaction
+from django.db import transaction
 from django.db.models import Model
 from django.utils.translation import gettext as _
 
@@ -15,8 +14,7 @@ from mulin.core.forms.concurrent_edits import describe_edit_conflict
 from mulin.core.refusals import Changed, Refusal, require
 from mulin.core.workbench.columns import CellEditor, CellOrder, CellStore
 
-MAX_LOCK_SECONDS = 12  # on SQLite other writers give up after 20
-TRIAL_SECONDS = 3  # after which the pace of a block is known
+MAX_ROLL_CELLS = 200  # in a block, during which SQLite's other writers wait; they give up after 20 s
 
 
 class CellWrite(NamedTuple):
@@ -117,14 +115,10 @@ def _write_group(store: CellStore, orders: dict[int, CellOrder], *, is_locked: b
         return dict.fromkeys(orders, refusal)
 
 
-def _require_pace(done_count: int, count: int, *, seconds: float, allowed_seconds: float) -> None:
-    """Give up early on cells that at this pace would keep SQLite's other writers waiting too long."""
-    if connection.vendor != "sqlite" or not done_count or seconds < TRIAL_SECONDS:
-        return
-
-    possible_count = int(done_count * allowed_seconds / seconds)
-    message = _("档案信息须逐格保存，本次格数太多，会影响同事使用。请分批操作，每批约 %(n)s 格。")
-    require(count <= possible_count, message % {"n": max(1, possible_count * 3 // 4)})
+def _require_few_roll_cells(orders: Iterable[CellOrder]) -> None:
+    count = sum(order.editor.writes_through and order.snapshots is None for order in orders)
+    message = _("其中 %(n)s 格要写入居民档案，一次最多 %(most)s 格，请分批操作。")
+    require(count <= MAX_ROLL_CELLS, message % {"n": count, "most": MAX_ROLL_CELLS})
 
 
 def write_cells(orders: dict[int, CellOrder], *, is_block: bool) -> Outcomes:
@@ -132,11 +126,12 @@ def write_cells(orders: dict[int, CellOrder], *, is_block: bool) -> Outcomes:
 
     A refused cell does not end the work, so that one attempt shows all of a colleague's changes.
     """
-    deadline = monotonic() + MAX_LOCK_SECONDS
     if is_block:
+        _require_few_roll_cells(orders.values())
         _lock_subjects(orders.values())
 
-    groups = defaultdict[CellStore, dict[int, CellOrder]](dict)
+    groups = defaultdict[tuple[CellStore, int], dict[int, CellOrder]](dict)
+    turns = Counter[Model]()  # cells that may change each other take turns: every row's first, then its second
     single_orders = {}
     seen_cells = set()
     for position, order in orders.items():
@@ -144,18 +139,17 @@ def write_cells(orders: dict[int, CellOrder], *, is_block: bool) -> Outcomes:
         # A store takes new values all or none, and undoes each cell that it can.
         suits_store = is_block == (order.snapshots is None)
         if store and store.can_group(order) and suits_store and (order.subject, order.column) not in seen_cells:
-            groups[store][position] = order
+            turns[order.subject] += order.editor.writes_through
+            turn = turns[order.subject] if order.editor.writes_through else 0
+            groups[store, turn][position] = order
         else:
             single_orders[position] = order
         seen_cells.add((order.subject, order.column))
 
     outcomes: Outcomes = {}
-    for store, group in groups.items():
+    for (store, _turn), group in groups.items():
         outcomes |= _write_group(store, group, is_locked=is_block)
 
-    start = monotonic()
-    for done_count, (position, order) in enumerate(single_orders.items()):
-        if is_block:
-            _require_pace(done_count, len(single_orders), seconds=monotonic() - start, allowed_seconds=deadline - start)
+    for position, order in single_orders.items():
         outcomes |= _write_group(order.editor.store or _OneCellStore(), {position: order}, is_locked=is_block)
     return outcomes

@@ -113,7 +113,7 @@ class CellStore(Protocol):
     """Reads and writes many different cells at once. Their subjects are locked, but not reloaded."""
 
     def can_group(self, order: CellOrder, /) -> bool:
-        """Return whether a cell may come with others, because it changes none of them."""
+        """Return whether a cell may come with others, because it changes no other row."""
 
     def read(self, orders: Sequence[CellOrder]) -> list[tuple[str, Any]]:
         """Return each cell's value and snapshot."""
@@ -138,6 +138,8 @@ class CellEditor:
 
     A `store`, which the columns of a list share, takes the place of `write`, `snapshot` and `restore`.
     `lock_first` gets the subjects before they are locked, to lock what every other writer locks before them.
+    `writes_through` marks a column that writes to the roll behind its rows. That is slow, and may change the row's
+    other such cells, as an identity number does the birth date.
     """
 
     subject: Callable[[Any], Model | None]
@@ -151,6 +153,7 @@ class CellEditor:
     blank_label: Text = BLANK
     store: CellStore | None = None
     lock_first: Callable[[QuerySet[Any]], None] | None = None
+    writes_through: bool = False
 
     @cached_property
     def _values_by_label(self) -> dict[str, str]:

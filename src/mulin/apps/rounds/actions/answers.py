@@ -303,7 +303,7 @@ class AnswerWriter:
         if roll.is_same(new_text, stored):
             roll.confirm(answer)
         elif is_newest or roll.is_own_earlier_answer(answer, stored):
-            roll.apply(answer, new_text)
+            roll.apply(answer, new_text, stored=stored)
         else:
             answer.state = Answer.State.CONFLICT
             answer.sealed = seal_value([new_text])

@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.answers import AnswerInput, AnswerRefusal, AnswerWriter, PreparedAnswer, store_answers
 from mulin.apps.rounds.actions.attempts import VisitTime
-from mulin.apps.rounds.actions.corrections import delete_emptied_table_attempts, find_roll_field, withdraw_answers
+from mulin.apps.rounds.actions.corrections import delete_emptied_table_attempts, withdraw_answers
 from mulin.apps.rounds.actions.locks import lock_table_rows
 from mulin.apps.rounds.actions.projection import refresh_stops
 from mulin.apps.rounds.actions.roll_updates import RollField
@@ -154,6 +154,7 @@ class _CellBlock:
         self.now = now
         self.time = VisitTime.from_day(day, now)
         self.cells = _resolve_names(cells, by, to_local_date(self.time.at))
+        self.facts = get_asked_facts(cell.question for cell in cells)
         self.progress = load_progress(list({cell.stop for cell in cells}))
         self.visits = {attempt.visit for progress in self.progress.values() for attempt in progress.attempts}
         self.remarks: list[list[str]] = [[] for _cell in cells]
@@ -167,7 +168,8 @@ class _CellBlock:
         replaced_answers: list[Answer] = []
         for position, (stop, question, given) in enumerate(self.cells):
             earlier_answers = self._list_earlier_answers(stop, question)
-            roll = find_roll_field(stop, question.key, self.by, self.now) if question.fact else None
+            fact = self.facts.get(question.fact)
+            roll = RollField(stop, question, fact, self.by, self.now) if fact else None
             if question.kind == PHOTO:
                 Photo.objects.filter(answer__in=earlier_answers).delete()
 
@@ -176,8 +178,10 @@ class _CellBlock:
             elif given.value:
                 replaced_answers += _list_superseded_answers(earlier_answers, is_fact=roll is not None)
                 positions.append(position)
+            elif roll:
+                reason = _("如需清空档案中的该项，请填写“没有”，或到居民档案中修改。")
+                raise BlockRefusal({position: AnswerRefusal(stop.uuid, question.key, reason)})
             else:
-                require(roll is None, _("如需清空档案中的该项，请填写“没有”，或到居民档案中修改。"))
                 self.remarks[position] = withdraw_answers(stop, earlier_answers, self.by, self.now)
                 replaced_answers += earlier_answers
 
@@ -189,7 +193,7 @@ class _CellBlock:
         writer = AnswerWriter(
             attempt,
             stop.uuid,
-            facts=get_asked_facts([question]) if question.fact else {},
+            facts=self.facts,
             known_at=self.time.known_at,  # a colleague's later change to the roll is not overwritten
             by=self.by,
             now=self.now,

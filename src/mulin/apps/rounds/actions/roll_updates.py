@@ -152,14 +152,16 @@ class RollField:
         if code := get_mark_code(self.fact):
             confirm_marks([self.stop], [code], to_local_date(answer.at), self.viewer, self.now)
 
-    def apply(self, answer: Answer, given: str) -> None:
-        """Store a text in the roll, and note in the answer how that is undone; the caller saves the answer."""
-        before = self.read()
+    def apply(self, answer: Answer, given: str, *, stored: str | None = None) -> None:
+        """Store a text in the roll, and note in the answer how that is undone; the caller saves the answer.
+
+        `stored` is the roll's text, if the caller has just read it.
+        """
+        before = self.read() if stored is None else stored
         # An answer that is accepted over a newer value holds from today, and any other from the visit.
         day = to_local_date(self.now if self.has_changed_since(answer.at) else min(answer.at, self.now))
         with journal.record_edit(Edit.Source.ROUND, by=self.viewer, now=self.now, on=day) as recorder:
             self._write(given, day)
-        after = self.read()
 
         edit = recorder.saved_edit
         answer.state = Answer.State.APPLIED
@@ -167,7 +169,10 @@ class RollField:
         if edit and all(map(acts.is_undoable_kind, edit.changes.all())):
             answer.edit = edit
             answer.sealed = seal_value([given])
-        elif edit or before != after:
+            return
+
+        after = self.read()
+        if edit or before != after:
             answer.sealed = seal_value([given, before, after])
         else:  # the roll held the same in other words, such as a contact's name and number in two columns
             answer.state = ""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from itertools import product
 
 from mulin.apps.rounds.actions.answers import AnswerInput
 from mulin.apps.rounds.actions.cell_undo import NEW_ROW, CellSnapshot, EditedCell, restore_cells, take_cell_snapshots
@@ -12,6 +13,7 @@ from mulin.apps.rounds.desk.table_query import TableQuery
 from mulin.apps.rounds.models import Answer, Stop
 from mulin.apps.rounds.queries.roll_values import load_roll_values
 from mulin.apps.rounds.queries.stops import RELATED
+from mulin.core.people.facts.dwellings import DOOR_USE
 from mulin.core.refusals import Refusal
 from mulin.core.workbench.columns import CellOrder
 
@@ -31,24 +33,25 @@ class TableCellStore:
         return stops
 
     def can_group(self, order: CellOrder) -> bool:
-        """Keep the roll's facts apart, since one can change another, as an identity number does the birth date."""
-        return not self.questions[order.column].fact
-
-    def _read_value(self, stop: Stop, key: str, answer: Answer | None) -> str:
-        table = self.table
-        question = self.questions[key]
-        fresh_stops = Stop.objects.select_related(*RELATED)
-        if question.fact in table.facts and (fresh_stop := fresh_stops.filter(pk=stop.pk).first()):
-            roll = load_roll_values([fresh_stop], table.viewer, table.now, log=False)
-            return roll.get_cell_value(fresh_stop, question, answer)
-        return answer.value if answer else ""
+        """Keep apart a flat's use, which its residents share, and undos in the roll, each of which may be refused."""
+        fact = self.questions[order.column].fact
+        return not fact or (fact != DOOR_USE.key and order.snapshots is None)
 
     def read_values(self, cells: Sequence[tuple[Stop, str]]) -> list[str]:
         """Return the stored values of cells, each named by its row and its column's key."""
         stops, keys = map(set, zip(*cells, strict=True))
         answers = Answer.objects.filter(shown_in__in=stops, question__in=keys).only("shown_in", "question", "value")
         answer_by_cell = {(answer.shown_in_id, answer.question): answer for answer in answers}
-        return [self._read_value(stop, key, answer_by_cell.get((stop.pk, key))) for stop, key in cells]
+        values = {cell: answer.value for cell, answer in answer_by_cell.items()}
+
+        table = self.table
+        if fact_questions := [self.questions[key] for key in keys if self.questions[key].fact in table.facts]:
+            fresh_stops = list(Stop.objects.filter(pk__in=[stop.pk for stop in stops]).select_related(*RELATED))
+            roll = load_roll_values(fresh_stops, table.viewer, table.now, log=False, questions=fact_questions)
+            for stop, question in product(fresh_stops, fact_questions):
+                cell = (stop.pk, question.key)
+                values[cell] = roll.get_cell_value(stop, question, answer_by_cell.get(cell))
+        return [values.get((stop.pk, key), "") for stop, key in cells]
 
     def read(self, orders: Sequence[CellOrder]) -> list[tuple[str, CellSnapshot]]:
         """Return each cell's value and snapshot."""

@@ -316,6 +316,7 @@ class RoundColumns:
             read=lambda stop: self.store.read_values([(stop, question.key)])[0],
             store=self.store,
             lock_first=lock_people_at,
+            writes_through=bool(question.fact),
             choices=self._list_cell_choices(question),
             max_length=LONGEST_ANSWER,
             styles={option: _choose_style(question, option) for option in question.options},
