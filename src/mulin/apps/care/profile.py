@@ -72,7 +72,7 @@ def _build_assessed_filter(person_column: str, since_column: str) -> Q:
     return Q(Exists(Assessment.objects.filter(was_current, person=OuterRef(person_column))))
 
 
-def _load_alarm_results(source_uuids: Sequence[UUID], viewer: Viewer) -> profile.AlarmResults:
+def _load_alarm_results(*, source_uuids: Sequence[UUID], viewer: Viewer, **_signal: object) -> profile.AlarmResults:
     """Return the results that found somebody safe; a stay in hospital or a death shows by itself."""
     results = (FollowUp.Result.WENT, FollowUp.Result.FAMILY, FollowUp.Result.REACHED)
     alarms = FollowUp.objects.filter(contact__source_uuid__in=source_uuids, result__in=results)
@@ -81,6 +81,6 @@ def _load_alarm_results(source_uuids: Sequence[UUID], viewer: Viewer) -> profile
 
 
 def register_profile() -> None:
-    profile.register_alarm_result_source("care", _load_alarm_results)
+    profile.alarm_results_wanted.connect(_load_alarm_results)
     profile.register_care_recipient_condition("care", _build_assessed_filter)
     profile.register("care", _build_care_profile_section)

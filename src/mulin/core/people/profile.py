@@ -15,6 +15,7 @@ from operator import or_
 from uuid import UUID
 
 from django.db.models import Q
+from django.dispatch import Signal
 
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
@@ -58,13 +59,14 @@ VisitCondition = Callable[[Viewer, datetime | None], Q]
 CaseSource = Callable[[Sequence[Person], Viewer], Iterable[OpenCase]]
 CareRecipientCondition = Callable[[str, str], Q]
 AlarmResults = dict[tuple[UUID, int], str]  # by the `source_uuid` of a failed contact and its resident
-AlarmResultSource = Callable[[Sequence[UUID], Viewer], AlarmResults]
 _OPEN_TO_GUESTS = ("care", "timebank")
 _profiles: Registry[str, ProfileSource] = Registry()
 _visits: Registry[str, tuple[str, VisitSource]] = Registry()
 _visited: Registry[str, VisitCondition] = Registry()
 _cases: Registry[str, CaseSource] = Registry()
-_alarm_results: Registry[str, AlarmResultSource] = Registry()
+
+# Sent with `source_uuids` and `viewer`. A receiver returns its `AlarmResults`.
+alarm_results_wanted = Signal()
 _care_recipients: Registry[str, CareRecipientCondition] = Registry()
 
 
@@ -105,14 +107,10 @@ def build_care_recipient_filter(person_column: str, since_column: str) -> Q:
     return reduce(or_, conditions, Q(pk__in=[]))
 
 
-def register_alarm_result_source(name: str, source: AlarmResultSource) -> None:
-    """Register a function that tells how the alarms of some failed contacts were settled."""
-    _alarm_results.add(name, source)
-
-
 def load_alarm_results(source_uuids: Sequence[UUID], viewer: Viewer) -> AlarmResults:
     """Return, in words, how the alarms of some failed contacts were settled."""
-    return {key: text for source in _alarm_results.values() for key, text in source(source_uuids, viewer).items()}
+    responses = alarm_results_wanted.send(sender=None, source_uuids=source_uuids, viewer=viewer)
+    return {key: text for _receiver, results in responses for key, text in results.items()}
 
 
 def build_resident_profile(person: Person, viewer: Viewer, now: datetime) -> ProfileSection:
