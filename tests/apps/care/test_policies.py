@@ -266,7 +266,7 @@ def test_a_contact_is_read_by_everybody_and_managed_by_staff(town):
 @access_table(
     Ask,
     """
-    visible: list | may: read
+    visible: list read | may: read
         any         resident STAFF
     may: care.work
         any         STAFF
