@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from functools import reduce
 from operator import or_
+from typing import Any
 from uuid import UUID
 
 from django.db.models import Q
@@ -109,7 +110,7 @@ def build_care_recipient_filter(person_column: str, since_column: str) -> Q:
 
 def load_alarm_results(source_uuids: Sequence[UUID], viewer: Viewer) -> AlarmResults:
     """Return, in words, how the alarms of some failed contacts were settled."""
-    responses = alarm_results_wanted.send(sender=None, source_uuids=source_uuids, viewer=viewer)
+    responses: list[Any] = alarm_results_wanted.send(sender=None, source_uuids=source_uuids, viewer=viewer)
     return {key: text for _receiver, results in responses for key, text in results.items()}
 
 
