@@ -156,6 +156,18 @@ def test_a_log_names_residents_and_is_corrected_or_continued(street: NewStreet) 
     assert read_rows() == []
 
 
+def test_she_leaves_out_a_line_and_its_namesake_inherits_no_answer(street: NewStreet) -> None:
+    preview = upload(street, "姓名,学时\n王建国,40\n王建国,8\n贺敏,6")
+    preview = preview.send(do="store", title="培训", purpose="培训", target="people", left_out="9")
+    assert "第 9 行不在" in preview.text
+
+    preview = preview.send(do="store", left_out="2", **{"who-0": str(street.people["王建国"].uuid)})
+    assert "不导入：第 2 行“王建国 40”" in preview.text
+
+    create(preview)
+    assert read_rows() == ["?王建国|8", "贺敏3幢102|6"]
+
+
 def test_she_chooses_among_sheets(street: NewStreet) -> None:
     workbook = Workbook()
     for title, name in (("十月", "贺敏"), ("十一月", "段建军")):

@@ -8,6 +8,8 @@ import pytest
 from openpyxl import Workbook
 
 from mulin.apps.rounds.rules.sheet_layout import flatten_sheet, join_sheets
+from mulin.apps.rounds.rules.sheet_review import check_sums, leave_out_lines
+from mulin.core.refusals import Refusal
 from mulin.core.spreadsheet import Sheet, read_spreadsheet
 
 GIFTS = "序号|姓名|到场|捐款 1|贺敏|√|1000 2|高立群|√|2000"
@@ -61,6 +63,11 @@ def test_a_foot_is_left_out_and_named(foot: str) -> None:
         "日期|内容 2026-01-01|巡查 2026-01-02|通知：停水",
         "日期|内容 1月1日|巡查 2026-01-02|通知：停水",
         "指标|60-69岁|70-79岁 老年人数|35|20",
+        "活动|日期 义诊|2026-11-01 讲座：防诈骗|2026-11-03 包饺子|2026-12-01",
+        "事项|负责人|进度 入户|王芳|完成 汇总|李娜|未完成",
+        "指标|数值|单位 车棚|12|个 总户数|300|户",
+        "日期|金额 1月1日|10 |10 |20",
+        "姓名|米 贺敏|√ 高立群|√ 许志远|2",
     ],
 )
 def test_an_entry_that_resembles_a_foot_stays(rows: str) -> None:
@@ -80,6 +87,44 @@ def test_an_entry_that_resembles_a_foot_stays(rows: str) -> None:
 )
 def test_a_layout_becomes_plain_rows(rows: str, merges: str, plain_rows: str) -> None:
     assert write_rows(read_sheet(rows, merges)) == plain_rows
+
+
+@pytest.mark.parametrize(
+    ("rows", "warning"),
+    [
+        ("项目|金额 布置|500 横幅|200 气球|300 合计|500", "“金额”各行相加为 1000"),
+        ("楼栋|户数 全社区|90 东区|30 西区|36 南区|24", "第 2 行“全社区 90”等于其余各行之和"),
+    ],
+)
+def test_an_unlabelled_total_is_pointed_at_until_she_leaves_it_out(rows: str, warning: str) -> None:
+    sheet = read_sheet(rows)
+    corrected_sheet = leave_out_lines(sheet, "２，")
+
+    assert warning in "".join(check_sums(sheet).told)
+    assert check_sums(corrected_sheet).told == corrected_sheet.told
+
+
+@pytest.mark.parametrize(
+    ("rows", "merges"),
+    [
+        ("摘要|收入|余额 拨款|5|5 退款|-1|4 利息|2元|6 合计|6|6", ""),
+        ("姓名|费 贺敏|5 高立群 许志远|3 合计|8", "B2:B3"),
+        ("房号|费 1幢 101|5 小计|5 2幢 101|6 102|1 小计|7", "A2:B2 A5:B5"),
+    ],
+)
+def test_sums_that_agree_raise_no_warning(rows: str, merges: str) -> None:
+    sheet = read_sheet(rows, merges)
+    assert check_sums(sheet).told == sheet.told
+
+
+@pytest.mark.parametrize(("typed", "reason"), [("贺敏", "行号"), ("2、9", "第 9 行不在"), ("1-999999999", "至少保留")])
+def test_lines_that_cannot_be_left_out_are_refused(typed: str, reason: str) -> None:
+    with pytest.raises(Refusal, match=reason):
+        leave_out_lines(read_sheet(GIFTS), typed)
+
+
+def test_an_entry_taken_for_the_headings_is_told() -> None:
+    assert "列名中有数字" in "".join(read_sheet("指标|数值|单位 楼栋|12|幢 总户数|300|户").told)
 
 
 def test_sheets_are_joined_by_heading_without_their_summary() -> None:

@@ -28,6 +28,7 @@ from mulin.apps.rounds.queries.update_plan import UpdatePlan, find_last_update_t
 from mulin.apps.rounds.rules.imported_cells import MOST_ROWS
 from mulin.apps.rounds.rules.progress import require_running
 from mulin.apps.rounds.rules.questions import MOST_COLUMNS
+from mulin.apps.rounds.rules.sheet_review import check_sums, leave_out_lines
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.forms.fields import TokenForm
@@ -37,7 +38,7 @@ from mulin.core.parsing import parse_uuid
 from mulin.core.people.matching.resolver import Scope
 from mulin.core.places.queries import list_permitted_communities
 from mulin.core.records.idempotency import is_form_token_used
-from mulin.core.refusals import Question, require
+from mulin.core.refusals import Question, Refusal, require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import INVALID_FORM_STATUS, refusal_as_form_error
 from mulin.core.workbench import Action, ActionSubject, Link, get_posted_action, serve_action
@@ -69,14 +70,26 @@ class ImportPreview:
             "headings": request.POST.get("headings", ""),
         }
         self.read_as = " ".join(self.reading.values())
+        self.left_out = request.POST.get("left_out", "")
+        self.problems: list[str] = []
         self.plan = self._build_plan()
+        self.problems += self.plan.list_problems()
 
     def _build_plan(self) -> ImportPlan:
         scope = Scope(self.request.viewer, self.community.path)
         sheet = read_source(self.source, scope, sheet_name=self.reading["sheet"], headings=self.reading["headings"])
+        try:
+            sheet = leave_out_lines(sheet, self.left_out)
+        except Refusal as refusal:
+            self.problems.append(str(refusal))
+        sheet = check_sums(sheet)
 
         # What was chosen for the columns and rows of one sheet says nothing about another.
         choices = self.request.POST.dict() if self.request.POST.get("read_as") == self.read_as else {}
+        if self.left_out != choices.get("shown_left_out", ""):
+            # Answers about namesakes go by position, which has shifted; and she must see which rows she has named.
+            choices = {name: value for name, value in choices.items() if not name.startswith(("who-", "digest"))}
+
         today = to_local_date(self.now)
         if self.round:
             return UpdatePlan(sheet, self.round, self.request.viewer, today, choices)
@@ -92,9 +105,8 @@ class ImportPreview:
         return form_class(initial={"title": title, **typed_terms})
 
     def _require_reviewed_plan(self) -> None:
-        problems = self.plan.list_problems()
-        require(not problems, " ".join(problems))
-        if not self.plan.choices or self.request.POST.get("digest") != self.plan.compute_digest():
+        require(not self.problems, " ".join(self.problems))
+        if self.plan.choices.get("digest") != self.plan.compute_digest():
             raise Question(_("预览内容有变化，请核对后再次提交。"))
 
     def _store(self, form: TokenForm) -> HttpResponse:
@@ -137,7 +149,8 @@ class ImportPreview:
 
         if isinstance(self.plan, UpdatePlan):
             self._log_shown_rows(self.plan)
-        fields = PreviewFields(self.plan, self.source.sheet_names, self.communities, self.reading)
+        reading = {**self.reading, "left_out": self.left_out}
+        fields = PreviewFields(self.plan, self.source.sheet_names, self.communities, reading)
         context = {**build_preview_context(self.plan, fields), "preview": self, "round": self.round, "form": form}
         return render(self.request, "rounds/import.html", context, status=INVALID_FORM_STATUS if form.errors else 200)
 

@@ -15,6 +15,7 @@ from mulin.apps.rounds.queries.import_sources import ALL_SHEETS, HEADING_LINES, 
 from mulin.apps.rounds.queries.listed_rows import ListedRow
 from mulin.apps.rounds.queries.targets import Target
 from mulin.apps.rounds.rules.kinds import ROW_LABELS
+from mulin.apps.rounds.rules.sheet_review import LONGEST_LINE_LIST
 from mulin.core import spreadsheet
 from mulin.core.places.models import Place
 from mulin.core.refusals import Refusal, require
@@ -79,6 +80,12 @@ class PreviewFields(forms.Form):
 
     target = forms.ChoiceField(label=gettext_lazy("每行对应"), choices=list(ROW_LABELS.items()))
     headings = forms.ChoiceField(label=gettext_lazy("列名所在行"), choices=_list_heading_choices)
+    left_out = forms.CharField(
+        label=gettext_lazy("不导入的行"),
+        help_text=gettext_lazy("Excel 左侧的行号，如 3、8-10"),
+        required=False,
+        max_length=LONGEST_LINE_LIST,
+    )
 
     def __init__(
         self, plan: ImportPlan, sheet_names: Sequence[str], communities: Sequence[Place], reading: Mapping[str, str]

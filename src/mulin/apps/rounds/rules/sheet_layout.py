@@ -69,6 +69,7 @@ def _find_signatures(lines: Sequence[SheetRow]) -> list[SheetRow]:
     if len(entries) in {0, len(lines)}:
         return []
 
+    foot_texts = {cell.text for line in lines if line.number > entries[-1].number for cell in line.cells}
     signatures = []
     for line in filter(_looks_like_signature, lines):
         column = list_filled_columns(line)[0]
@@ -76,7 +77,10 @@ def _find_signatures(lines: Sequence[SheetRow]) -> list[SheetRow]:
         # A rota may have a day for which nobody is entered yet, and a log may go on in a second line.
         pattern = _DAY_START if _WRITTEN_DAY.fullmatch(text) else _LABEL
         is_like_entries = any(pattern.match(entry.cells[column].text) for entry in entries[-_ENTRIES_COMPARED:])
-        is_set_apart = column == 0 or line.number > entries[-1].number
+        # Between entries, one colon is too little: 讲座：防诈骗 is an entry.
+        has_several_labels = sum(bool(_LABEL.match(cell.text)) for cell in line.cells) > 1
+        ends_page = column == 0 and (has_several_labels or text in foot_texts or text.endswith((":", "：")))
+        is_set_apart = ends_page or line.number > entries[-1].number
         if is_set_apart and not is_like_entries:
             signatures.append(line)
     return signatures
@@ -109,21 +113,31 @@ def _adds_up(line: SheetRow, entries: Sequence[SheetRow]) -> bool:
     if word_count > 1 or len(entries) < 2:
         return False
 
-    counts_ticks = False
+    tick_column_count = 0
     for column, number in numbers.items():
         texts = [entry.cells[column].text for entry in entries if entry.cells[column].text]
         if number and number == sum(text in TICKS for text in texts):
-            counts_ticks = True
+            tick_column_count += 1
         elif number is not None and number != sum(parse_number(text) or 0 for text in texts):
             return False
-    return counts_ticks or not (word_count or line.cells[0].text)
+
+    # A row that begins as an entry does may add up by chance: somebody took 2 where two others have a tick.
+    first_column = min(numbers)
+    if any(list_filled_columns(entry)[0] == first_column for entry in entries):
+        return tick_column_count > 1
+    return bool(tick_column_count) or not word_count
+
+
+def _is_plainly_total(line: SheetRow) -> bool:
+    """Return whether a row is a total whatever else it holds. 汇总 may be a task, and 总户数 an indicator."""
+    return is_labelled_total(line) and "计" in line.cells[list_filled_columns(line)[0]].text
 
 
 def _skip_closing_lines(sheet: Sheet) -> Sheet:
     if len(sheet.head) < 2:
         return sheet
 
-    reasons = {line.number: "total" for line in sheet.lines if is_labelled_total(line)}
+    reasons = {line.number: "total" for line in sheet.lines if _is_plainly_total(line)}
     lines = [line for line in sheet.lines if line.number not in reasons and any(cell.text for cell in line.cells)]
     reasons |= {line.number: "note" for line in _find_signatures(lines)}
     lines = [line for line in lines if line.number not in reasons]
@@ -133,7 +147,8 @@ def _skip_closing_lines(sheet: Sheet) -> Sheet:
         reasons[lines.pop().number] = "total"
 
     skipped_rows = [(reasons[line.number], line) for line in sheet.lines if line.number in reasons]
-    return _tell(sheet, lines, *describe_skipped_rows(skipped_rows).values())
+    totals = (*sheet.totals, *(line for reason, line in skipped_rows if reason == "total"))
+    return _tell(replace(sheet, totals=totals), lines, *describe_skipped_rows(skipped_rows).values())
 
 
 def _move_merges(cells: Sequence[SheetCell], part: int, part_count: int) -> tuple[SheetCell, ...]:
@@ -166,7 +181,8 @@ def _stack_blocks(sheet: Sheet) -> Sheet:
     notice = _("名单分 %(n)s 栏并排，已合为一栏。") % {"n": block_count}
     totals = [("total", line) for line in lines if is_labelled_total(line)]  # at the foot of the shorter block
     entries = [line for line in lines if not is_labelled_total(line)]
-    return _tell(replace(sheet, head=tuple(head)), entries, notice, *describe_skipped_rows(totals).values())
+    stacked_sheet = replace(sheet, head=tuple(head), totals=())  # a total may be that of one block
+    return _tell(stacked_sheet, entries, notice, *describe_skipped_rows(totals).values())
 
 
 def _fill_dittos(sheet: Sheet) -> Sheet:
@@ -201,13 +217,18 @@ def _keep_sections(sheet: Sheet) -> Sheet:
         SheetRow(line.number, (SheetCell(name), *line.cells)) for name, line in zip(names, sheet.lines, strict=True)
     ]
     notice = _("小标题已填入“%(column)s”列。") % {"column": heading}
-    return _tell(replace(sheet, head=(heading, *sheet.head)), lines, notice)
+    totals = tuple(SheetRow(line.number, (EMPTY, *line.cells)) for line in sheet.totals)
+    return _tell(replace(sheet, head=(heading, *sheet.head), totals=totals), lines, notice)
 
 
 def flatten_sheet(sheet: Sheet) -> Sheet:
     """Return a sheet in which each row is one entry that can be read by itself."""
     for step in (_name_groups, _skip_closing_lines, _stack_blocks, _fill_dittos, _keep_sections):
         sheet = step(sheet)
+
+    # An entry such as 楼栋 | 12 can pass for the headings, because 楼栋 is a known one.
+    if any(name.isdecimal() for name in sheet.head):
+        sheet = _tell(sheet, sheet.lines, _("列名中有数字。如果这一行其实是内容，请修改“列名所在行”。"))
 
     if scale := _SCALE.search(" ".join((sheet.title, *sheet.notes))):
         notice = _("文件注明单位为%(unit)s。数字按原样导入，请在导入后把单位写进列名。") % {"unit": scale[1]}
