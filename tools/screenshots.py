@@ -54,6 +54,7 @@ GUIDE_PICTURES = {
     "worker-post": Picture("worker", "/desk/matters/?state=late", (FIRST_ROW, "main a[href^='/post/']:visible")),
     "worker-people": Picture("worker", "/desk/people/?age=80"),
     "worker-building": Picture("worker", "/desk/buildings/", ("main tbody tr:nth-child(7) a",)),
+    "worker-table": Picture("worker", "/desk/rounds/", ("main tbody a:has-text('医保')",)),
     "worker-sheet": Picture("worker", "/desk/sheets/", ("main tbody tr:has-text('花名册') button",)),
     "secretary-meeting": Picture("secretary", "/desk/meetings/?state=noticed", (FIRST_ROW,)),
     "unit-matter": Picture("unit", "/desk/", ("main a[href^='/unit/matter/']",)),
