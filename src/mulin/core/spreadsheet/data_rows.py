@@ -23,7 +23,7 @@ LONGEST_COUNT = 60
 _TOTAL_LABEL = re.compile(
     r"((.{0,12}(组|队|村|区|幢|栋|楼|单元|网格|页|街道|以上))?(合计|总计|小计|共计|累计|汇总|总和|总数|总?[人户]数)"
     r"|.{1,12}(月份?|年度?|季度|[本一二三四五\d]周|类)(合计|总计|小计|累计)|本[周日期](合计|小计|累计)"
-    r"|(以上)?(共|共计|总计|合计)|(grand)?total|[合总]计(金额|人民币))([(（].{1,8}[)）])?[:：]?"
+    r"|(以上)?(共|共计|总计|合计)|(grand)?total|(以上)?[合总]计(金额|人民币))([(（].{1,8}[)）])?[:：]?"
     r"([,，、]?[男女]?[\d.]++[万千]?[人户名个条件本册种项份家处股亩元]?)*+",
     re.IGNORECASE,
 )
@@ -266,7 +266,7 @@ def _is_laid_out_as_note(other_cells: Sequence[tuple[int, str]], width: int, mer
     is_mostly_merged = 2 * merge_width > width
     has_only_notes = all(_NOTE.match(text) or _DATE_START.match(text) for _column, text in other_cells)
     # 经办人 | 张三 | 审核人 | 李四
-    alternates = len(other_cells) > 1 and all(_NOTE.fullmatch(text) for _column, text in other_cells[1::2])
+    alternates = len(other_cells) > 2 and all(_NOTE.fullmatch(text) for _column, text in other_cells[1::2])
     return is_mostly_empty or is_mostly_merged or has_only_notes or alternates
 
 
