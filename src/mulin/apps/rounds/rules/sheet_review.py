@@ -73,8 +73,8 @@ def _compare_with_totals(sheet: Sheet, column: int) -> str:
         return ""
 
     # A row of totals may also hold the closing balance, or count the entries.
-    column_sum = sum(figures)
-    is_sum = any(abs(total - column_sum) <= _ROUNDING for total in (*totals, sum(totals)))
+    column_sum = sum(figures, Decimal())
+    is_sum = any(abs(total - column_sum) <= _ROUNDING for total in (*totals, sum(totals, Decimal())))
     is_balance = totals[-1] == figures[-1]
     if is_sum or is_balance or totals[-1] == len(sheet.lines):
         return ""
