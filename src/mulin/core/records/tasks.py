@@ -99,6 +99,9 @@ class TaskType:
         For an urgent type, the buttons of its row on a phone: a label, and what is appended to the task's address.
     grid_first
         When the task is assigned, the worker of its grid is tried before whoever worked on it last.
+    suggestion
+        Nobody waits for it and nothing falls due: it is good practice, or housekeeping. It is listed only on request,
+        is never overdue, and is in no badge, message or figure.
     icon
         Its icon, where that of its app does not fit.
     sign
@@ -131,6 +134,7 @@ class TaskType:
     hourly: bool = False
     grid_first: bool = False
     subject_url: Callable[[str, bool], str] | None = None
+    suggestion: bool = False
 
 
 @dataclass(frozen=True)
