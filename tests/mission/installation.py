@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import datetime
 from typing import Any
 
@@ -28,6 +29,13 @@ OFFICE = "赵刚"
 PASSER_BY = ""
 RESIDENTS = ("高立群", "贺敏", "段建军", "程嘉敏", "陆文华", "许志远", "吕福生", "钱美芳", "孙国平", "赵春兰")
 PARTY_MEMBERS = RESIDENTS[:7]
+FORTY_RESIDENTS = (
+    *RESIDENTS,
+    "沈桂英", "顾秀珍", "蒋宝林", "杨小兰", "龙志强", "吴月娥", "冯德明", "韩玉梅", "朱永康", "秦淑华",
+    "何金水", "施文娟", "张海根", "孔令仪", "曹雪琴", "严守义", "华国芬", "金阿毛", "魏长庚", "陶慧珠",
+    "姜伯年", "谢素云", "邹家栋", "苏巧玲", "潘荣生", "葛丽萍", "范正洪", "彭彩霞", "鲁振声", "马凤仙",
+)  # fmt: skip
+THIRTY_PARTY_MEMBERS = FORTY_RESIDENTS[:30]
 
 
 def build_csv(*lines: str) -> SimpleUploadedFile:
@@ -108,16 +116,9 @@ def finish_job(progress: Page) -> Page:
     return progress.open(progress.url)
 
 
-def _follow_checklist(site: Installation) -> None:
-    staff = (
-        f"{SECRETARY} 书记 桂花社区",
-        f"{WORKER} 社工 桂花社区",
-        f"{COLLEAGUE} 社工 桂花社区",
-        f"{VILLAGE_WORKER} 社工 荷塘村",
-        f"{OFFICE} 街道办",
-    )
+def _follow_checklist(site: Installation, communities: Sequence[str], staff: Sequence[str]) -> None:
     steps = {
-        "填写社区和村": "桂花社区 0571-88001234\n荷塘村",
+        "填写社区和村": "\n".join(communities),
         "填写工作人员": "\n".join(staff),
         "填写承办单位": "安和物业 0571-88005678 桂花社区",
     }
@@ -129,29 +130,51 @@ def _follow_checklist(site: Installation) -> None:
     routing_preview.submit()
 
 
-@prebuilt
-def set_up_installation() -> None:
-    """Set up a street with two communities, its staff, every practice, ten residents and a party branch."""
+def _set_up_street(communities: Sequence[str], staff: Sequence[str]) -> Installation:
     create_or_reset_admin(name="周敏", username=ADMIN, street_name="百果街道", code="BG", now=timezone.now())
     # `first_until` is the expiry of an initial password, which its owner must replace before she can work. Choosing
     # her own password through the link of `mulin init` would clear it; that step is skipped here.
     Login.objects.update(first_until=None)
     site = Installation()
-    _follow_checklist(site)
+    _follow_checklist(site, communities, staff)
 
     switches = site.open("/desk/practices/", ADMIN)
     for url in switches.main.xpath('.//a[contains(@href, "do=on")]/@href'):
         switches.open(url).submit()
+    return site
 
-    political_status = dict.fromkeys(RESIDENTS, "群众") | dict.fromkeys(PARTY_MEMBERS, "党员")
+
+def _add_residents(site: Installation, names: Sequence[str], party_members: Sequence[str]) -> None:
+    political_status = dict.fromkeys(names, "群众") | dict.fromkeys(party_members, "党员")
     rows = []
-    for index, name in enumerate(RESIDENTS):
+    for index, name in enumerate(names):
         door = f"桂花园{1 + index % 2}幢{101 + index}室"  # in buildings 1 and 2 by turns
-        birth_year = 1945 + 3 * index
-        rows.append(f"{name},{door},{birth_year},1380000000{index},{political_status[name]}")
+        birth_year = 1945 + 3 * (index % 15)
+        rows.append(f"{name},{door},{birth_year},138000000{index:02},{political_status[name]}")
     roll = ("姓名,家庭住址,出生年份,电话,政治面貌", *rows)
     site.import_list("people", SECRETARY, *roll)
 
     branch = site.open("/desk/groups/new/", SECRETARY).submit(name="桂花社区党支部", kind="branch", place="桂花社区")
     members_preview = branch.follow("添加成员").submit(file=build_csv(*roll))
     members_preview.submit()
+
+
+@prebuilt
+def set_up_installation() -> None:
+    """Set up a street with two communities, its staff, every practice, ten residents and a party branch."""
+    staff = (
+        f"{SECRETARY} 书记 桂花社区",
+        f"{WORKER} 社工 桂花社区",
+        f"{COLLEAGUE} 社工 桂花社区",
+        f"{VILLAGE_WORKER} 社工 荷塘村",
+        f"{OFFICE} 街道办",
+    )
+    site = _set_up_street(["桂花社区 0571-88001234", "荷塘村"], staff)
+    _add_residents(site, RESIDENTS, PARTY_MEMBERS)
+
+
+@prebuilt
+def set_up_small_installation() -> None:
+    """Set up one community with a secretary, one worker, every practice, forty residents and a party branch."""
+    site = _set_up_street(["桂花社区 0571-88001234"], [f"{SECRETARY} 书记 桂花社区", f"{WORKER} 社工 桂花社区"])
+    _add_residents(site, FORTY_RESIDENTS, THIRTY_PARTY_MEMBERS)
