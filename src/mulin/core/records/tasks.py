@@ -59,6 +59,12 @@ class TaskType:
         the rows that the viewer may not see or finish, so that the task is never assigned to such a person.
     day, due
         `day` is a date or datetime column. `due` turns that day into the due date; without it they are the same.
+    since
+        The date or datetime column that says when the task reached the staff, where that can be later than `day`: the
+        record was typed afterwards, or another step came first. The task's time starts on the latest of `day`, `since`
+        and the day on which its feature was switched on.
+    binding
+        A law or a promise sets the due date, so it stands even if the feature was switched off meanwhile.
     text
         The column that tells the task from others of its type. It is shown without an entry in the access log, so it
         must hold nothing sensitive.
@@ -135,6 +141,8 @@ class TaskType:
     grid_first: bool = False
     subject_url: Callable[[str, bool], str] | None = None
     suggestion: bool = False
+    since: Column = ""
+    binding: bool = False
 
 
 @dataclass(frozen=True)
@@ -152,6 +160,8 @@ class Task:
     person: str = ""
     ends: datetime | None = None  # the moment from which it is overdue (`TaskType.hourly`)
     stored_key: str = field(default="", compare=False)  # the key as the query gave it; `refine` may change `key`
+    day: date = field(default=date.min, compare=False)  # from `TaskType.day`
+    since: date = field(default=date.min, compare=False)  # from `TaskType.since`
 
     @property
     def url(self) -> str:
@@ -205,9 +215,14 @@ def is_always_listed_task(kind: TaskType) -> bool:
     return kind.name.startswith(owner.lasting)
 
 
-def list_open_tasks(viewer: Viewer, *, now: datetime, only: str | tuple[str, ...] = "") -> list[Task]:
-    """Return the viewer's open tasks, or `only` some types: urgent first, then today's appointments, then by date."""
-    task_types = list(_KINDS.values())
+def list_open_tasks(
+    viewer: Viewer, *, now: datetime, only: str | tuple[str, ...] = "", suggestions: bool = True
+) -> list[Task]:
+    """Return the viewer's open tasks, or `only` some types: urgent first, then today's appointments, then by date.
+
+    Without `suggestions`, the types that are mere suggestions are not queried.
+    """
+    task_types = [kind for kind in _KINDS.values() if suggestions or not kind.suggestion]
     if only:
         names = (only,) if isinstance(only, str) else only
         task_types = [kind for kind in task_types if kind.name in names]
@@ -240,13 +255,14 @@ def _list_tasks_of_types(task_types: list[TaskType], viewer: Viewer, now: dateti
 
     tasks = []
     for kind in task_types:
+        is_always_listed = is_always_listed_task(kind)
         for task in load_tasks_of_type(kind, viewer, now):
-            is_enabled = is_always_listed_task(kind) or switches.is_enabled_for(kind.name, viewer, task.place)
+            is_enabled = is_always_listed or switches.is_enabled_for(kind.name, viewer, task.place)
             if not is_enabled or (kind.verb, task.key) in recused:
                 continue
             refined = kind.refine(task, today) if kind.refine else task
             if refined:
-                tasks.append(_defer_task_until_feature_enabled(refined, switches))
+                tasks.append(_start_task_when_visible(refined, switches))
 
     def get_task_sort_key(task: Task) -> tuple[object, ...]:
         is_appointment_today = task.at is not None and task.due == today
@@ -347,13 +363,21 @@ def _load_keys_together(queries: Sequence[tuple[QuerySet[Any], Column]]) -> list
     return keys
 
 
-def _defer_task_until_feature_enabled(task: Task, switches: FeatureSwitches) -> Task:
-    """Postpone a task's due date to the day its feature was switched on, since it was hidden before."""
-    owner = find_owning_feature(task.kind.name)
-    if owner is None or is_always_listed_task(task.kind):
+def _start_task_when_visible(task: Task, switches: FeatureSwitches) -> Task:
+    """Count a task's time from the day on which it could first be seen, if that is later than its own day."""
+    kind = task.kind
+    if kind.binding:
         return task
-    enabled_since = switches.get_enabled_since(owner.code, task.place or switches.street)
-    return replace(task, due=enabled_since, ends=None) if task.due < enabled_since else task
+
+    visible_since = task.since
+    owner = find_owning_feature(kind.name)
+    if owner is not None and not is_always_listed_task(kind):
+        visible_since = max(visible_since, switches.get_enabled_since(owner.code, task.place or switches.street))
+    if visible_since <= task.day:
+        return task
+
+    due = kind.due(visible_since) if kind.due else visible_since
+    return replace(task, due=max(task.due, due, visible_since), ends=None)
 
 
 def load_tasks_of_type(kind: TaskType, viewer: Viewer, now: datetime) -> Iterator[Task]:
@@ -375,6 +399,7 @@ def load_tasks_of_type(kind: TaskType, viewer: Viewer, now: datetime) -> Iterato
         "place": place,
         "whom": kind.whom,
         "person": kind.person,
+        "since": kind.since,
     }
     # `core.access` records who has taken a task under a hash of the task's key, so the key's spelling must not change.
     # It is the database's own cast to text, which for a UUID on SQLite differs from Python's `str`.
@@ -389,7 +414,15 @@ def load_tasks_of_type(kind: TaskType, viewer: Viewer, now: datetime) -> Iterato
         texts = {name: stored.get(name) or "" for name in column_by_field}
 
         day, at, ends = _read_task_timing(kind, stored_day, now)
-        yield Task(kind, due=compute_due_day(day), at=at, ends=ends, stored_key=texts["key"], **texts)
+        since = _read_day(texts.pop("since")) or day
+        due = compute_due_day(day)
+        yield Task(kind, due=due, at=at, ends=ends, stored_key=texts["key"], day=day, since=since, **texts)
+
+
+def _read_day(text: str) -> date | None:
+    """Return the local day of a date or datetime column that was cast to text, or None if it was NULL."""
+    when = _parse_sql_date_or_datetime(text) if text else None
+    return to_local_date(when) if isinstance(when, datetime) else when
 
 
 def _read_task_timing(
