@@ -14,6 +14,8 @@ from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
 import pytest
+from django.core.signals import setting_changed
+from django.dispatch import receiver
 from pytest_django.plugin import DjangoDbBlocker
 
 from tests.fast_hasher import use_quick_hasher
@@ -163,6 +165,14 @@ def _every_page_is_built(monkeypatch: pytest.MonkeyPatch) -> None:
 
     cache.clear()
     monkeypatch.setattr(fragment_cache, "SECONDS", 0)
+
+
+@receiver(setting_changed)
+def _forget_task_statements(**_signal: object) -> None:
+    """A task's SQL may depend on the settings, which only tests change while the process runs."""
+    from mulin.core.records import kept_sql  # settings first
+
+    kept_sql.forget_statements()
 
 
 @pytest.fixture(autouse=True)

@@ -59,12 +59,15 @@ def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) ->
 
     targets = {figure.name: figure.target for figure in figures if figure.name.endswith(".ratio_to_list")}
     assert {name for name, target in targets.items() if target == 10} == {
-        "desk.ratio_to_list",
+        "desk_secretary.ratio_to_list",
+        "desk_office.ratio_to_list",
         "search.ratio_to_list",
         "office.ratio_to_list",
         "residents.ratio_to_list",
         "grids.ratio_to_list",
     }
+    assert targets["desk.ratio_to_list"] == 6
+    assert targets["desk_first_visit.ratio_to_list"] is None
     assert targets["residents_grid.ratio_to_list"] == 2
     assert targets["residents_grid_alone.ratio_to_list"] == 2
     assert targets["matter_detail.ratio_to_list"] == 4

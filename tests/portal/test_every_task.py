@@ -20,16 +20,20 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import replace
-from datetime import timedelta
+from datetime import UTC, timedelta
 from functools import partial
 from typing import Any
 
 import pytest
 from django.core.cache import cache
+from django.db import connection
+from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
 from mulin.core.gate import Viewer
-from mulin.core.records.tasks import Task, list_open_tasks, list_task_types
+from mulin.core.records import tasks
+from mulin.core.records.kept_sql import ViewerStatements
+from mulin.core.records.tasks import Task, TaskType, list_open_tasks, list_task_types
 from tests.apps.care.test_action_permissions import pair_household_and_helper
 from tests.apps.collective.test_action_permissions import open_books
 from tests.portal import task_situations as situations
@@ -301,12 +305,29 @@ def play(db: None, _unset_paper: None, time_machine: Any, settings: Any) -> Play
     return play_case
 
 
+def assert_kept_sql_is_the_orms(kind: TaskType, viewer: Viewer) -> None:
+    """The statement kept earlier in the day is the one that the ORM builds anew, and gives the same tasks."""
+    present = timezone.localtime()
+    for now in (present, present.replace(hour=0, minute=5), present.replace(hour=23, minute=55)):
+        cache.clear()  # so that reading a cache while the query is built shows as a query
+        with CaptureQueriesContext(connection) as orm_queries:
+            orm_tasks = list(tasks.load_tasks_of_type(kind, viewer, now.astimezone(UTC)))
+
+        statements = ViewerStatements(viewer, now.astimezone(UTC))
+        with CaptureQueriesContext(connection) as kept_queries:
+            kept_tasks = list(tasks._load_tasks_with_kept_sql(kind, statements))
+
+        assert kept_queries[0]["sql"] == orm_queries[0]["sql"]
+        assert [vars(task) for task in kept_tasks] == [vars(task) for task in orm_tasks]
+
+
 @pytest.mark.full
 @pytest.mark.parametrize("kind", CASES)
 def test_the_assignee_can_open_and_finish_the_task(kind: str, play: Play) -> None:
     case = CASES[kind]
     assignee = Assignee(play(kind, case))
     assert assignee.has_task()
+    assert_kept_sql_is_the_orms(assignee.task.kind, assignee.viewer)
 
     page = assignee.open_page(assignee.task.url)
     for step in case.steps:

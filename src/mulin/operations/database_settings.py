@@ -30,6 +30,7 @@ def build_database_entry(url: str, home: Path) -> dict[str, Any]:
             "OPTIONS": {
                 "transaction_mode": "IMMEDIATE",
                 "timeout": 20,
+                "cached_statements": 512,  # 待办 alone fills the default of 128 (ADR 21)
                 "init_command": "PRAGMA journal_mode=WAL; PRAGMA synchronous=FULL; PRAGMA recursive_triggers=ON;"
                 "PRAGMA cache_size=-32000; PRAGMA temp_store=MEMORY; PRAGMA mmap_size=268435456;"
                 "PRAGMA journal_size_limit=67108864; PRAGMA secure_delete=ON;"

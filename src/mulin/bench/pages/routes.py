@@ -21,12 +21,15 @@ from mulin.core.access.models import Login
 from mulin.core.dates import to_local_date
 from mulin.core.meetings.models import Meeting
 from mulin.core.places.models import Grid, Place
+from mulin.core.records import kept_sql
 
 WORKER = "gh-worker"
+SECRETARY = "gh-secretary"
 UNIT = "gh-property"
 OFFICE = "office-1"
 ORDINARY_PAGE_RATIO = 4
 COMBINED_PAGE_RATIO = 10  # Today, search and the overview combine what many apps hold
+WORKERS_TASKS_RATIO = 6
 FILTER_RATIO = 2  # of a filtered list to the plain one
 TABLE_RATIO = 2  # of a table to the residents' list
 SAMPLED_MATTER_COUNT = 12  # different matters that are opened in turn
@@ -57,7 +60,7 @@ def _take_evenly_spaced_sample(numbers: list[str]) -> list[str]:
 
 
 def list_benchmarked_pages(now_day: str) -> list[BenchmarkedPage]:
-    """Return every page to measure; the first seven are required in each release's figures."""
+    """Return every page to measure."""
     community = Place.objects.get(code="GH", kind__in=["community", "village"])
     worker = build_signed_in_browser(Login.objects.get(username=WORKER), method="password")
     unit = build_signed_in_browser(Login.objects.get(username=UNIT), method="password")
@@ -81,13 +84,7 @@ def list_benchmarked_pages(now_day: str) -> list[BenchmarkedPage]:
         ),
         _build_matter_pages_benchmark("matter_detail", worker, "voice:matter_desk", matter_numbers),
         _build_matter_pages_benchmark("thread_public", resident, "voice:thread", matter_numbers),
-        _build_page_benchmark(
-            "desk",
-            worker,
-            reverse("desk"),
-            baseline_views.build_baseline_desk_view(community.path),
-            COMBINED_PAGE_RATIO,
-        ),
+        *_list_task_pages_to_benchmark(community, worker, office),
         _build_voice_intake_benchmark(worker, community, now_day),
         _build_page_benchmark(
             "register", resident, reverse("register"), baseline_views.show_baseline_register_entry_list
@@ -152,6 +149,25 @@ def list_benchmarked_pages(now_day: str) -> list[BenchmarkedPage]:
     pages += _list_roll_pages_to_benchmark(community, worker, office)
     pages += _list_round_pages_to_benchmark(office)
     return pages + _list_election_pages_to_benchmark(office, resident) + _list_activity_pages_to_benchmark(resident)
+
+
+def _list_task_pages_to_benchmark(community: Place, worker: Browser, office: Browser) -> list[BenchmarkedPage]:
+    """Return 待办 for a worker, the secretary and the office, and the worker's first visit of a day."""
+    secretary = build_signed_in_browser(Login.objects.get(username=SECRETARY), method="password")
+    url = reverse("desk")
+    view = baseline_views.build_baseline_desk_view(community.path)
+    workers_page = _build_page_benchmark("desk", worker, url, view, WORKERS_TASKS_RATIO)
+
+    def make_first_visit() -> bytes:
+        kept_sql.forget_statements()
+        return workers_page.ours()
+
+    return [
+        workers_page,
+        _build_page_benchmark("desk_secretary", secretary, url, view, COMBINED_PAGE_RATIO),
+        _build_page_benchmark("desk_office", office, url, view, COMBINED_PAGE_RATIO),
+        replace(workers_page, name="desk_first_visit", ours=make_first_visit, most_ratio=None),
+    ]
 
 
 def _list_roll_pages_to_benchmark(community: Place, worker: Browser, office: Browser) -> list[BenchmarkedPage]:

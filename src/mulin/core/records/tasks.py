@@ -1,7 +1,7 @@
 """The registry of tasks with a due date, from every app, for the staff task page (待办).
 
 An app registers each task type in `AppConfig.ready`. Nothing is stored here: a task is a row of the app
-that still needs action, so it ends with that action. Each type is read with one query.
+that still needs action, so it ends with that action. Each type is read with one query, whose SQL is kept (ADR 21).
 
 The task page puts each task in one worker's name (`core/access/task_assignment.py`). It tries in turn whoever claimed
 it, whoever worked on it last, the worker of its grid (a grid is one worker's area), and the heads of its place. Anybody
@@ -17,7 +17,7 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import UTC, date, datetime, timedelta
-from functools import cache
+from functools import cache, partial
 from typing import Any, Literal, NamedTuple
 
 from django.db.models import Expression, F, QuerySet, TextField, Value
@@ -29,10 +29,11 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.practices.registry import find_owning_feature
 from mulin.core.practices.state import FeatureSwitches, get_feature_switches
+from mulin.core.records import kept_sql
 from mulin.core.registry import DeprecatedList, Registry
 
 Column = str | Expression
-MAX_UNITED_QUERIES = 400  # SQLite allows 500 parts in a UNION
+_TEXT_COLUMNS = ("text", "key", "by", "place", "whom", "person", "since")
 
 
 class Sign:
@@ -251,12 +252,13 @@ def _list_tasks_of_types(task_types: list[TaskType], viewer: Viewer, now: dateti
     ]
 
     today = to_local_date(now)
-    recused = _find_recused_task_keys(viewer, {kind.verb for kind in task_types})
+    statements = kept_sql.ViewerStatements(viewer, now)
+    recused = _find_recused_task_keys(statements, {kind.verb for kind in task_types})
 
     tasks = []
     for kind in task_types:
         is_always_listed = is_always_listed_task(kind)
-        for task in load_tasks_of_type(kind, viewer, now):
+        for task in _load_tasks_with_kept_sql(kind, statements):
             is_enabled = is_always_listed or switches.is_enabled_for(kind.name, viewer, task.place)
             if not is_enabled or (kind.verb, task.key) in recused:
                 continue
@@ -327,16 +329,17 @@ def _load_task_and_recusal_keys(
     tasks_by_viewer_and_type: Mapping[tuple[str, str], list[Task]], viewers: Mapping[str, Viewer], now: datetime
 ) -> dict[_QueryName, set[str]]:
     """Load, in one query, the keys of each viewer's tasks of these types and of the tasks they are recused from."""
-    queries: dict[_QueryName, tuple[QuerySet[Any], Column]] = {}
+    statements_by_ref = {ref: kept_sql.ViewerStatements(viewer, now) for ref, viewer in viewers.items()}
+
+    queries: dict[_QueryName, kept_sql.Statement] = {}
     for (ref, type_name), tasks in tasks_by_viewer_and_type.items():
         kind = tasks[0].kind
-        queries[_QueryName(ref, "task", type_name)] = (kind.rows(viewers[ref], now), kind.key)
+        statements = statements_by_ref[ref]
+        queries[_QueryName(ref, "task", type_name)] = _prepare_task_keys(kind, statements)
         for recusal_name, recusal in _select_recusals(kind.verb).items():
-            query_name = _QueryName(ref, "recusal", recusal_name)
-            if query_name not in queries:
-                queries[query_name] = (recusal.rows(viewers[ref]), recusal.key)
+            queries[_QueryName(ref, "recusal", recusal_name)] = _prepare_recused_keys(recusal, statements)
 
-    key_sets = _load_keys_together(list(queries.values()))  # in the order of the queries
+    key_sets = kept_sql.fetch_columns_together(list(queries.values()))  # in the order of the queries
     return dict(zip(queries, key_sets, strict=True))
 
 
@@ -345,22 +348,31 @@ def _select_recusals(verb: str) -> dict[str, Recusal]:
     return {name: recusal for name, recusal in _recusals.items() if recusal.verb == verb}
 
 
-def _load_keys_together(queries: Sequence[tuple[QuerySet[Any], Column]]) -> list[set[str]]:
-    """Return the values of one column of each queryset as text, read in a single UNION."""
-    # Each row of the UNION carries the index of the query that it comes from.
-    parts = [
-        rows.order_by().values_list(Cast(column, TextField()), Value(index))
-        for index, (rows, column) in enumerate(queries)
-        if not isinstance(rows, EmptyQuerySet)
-    ]
+def _is_defined_in_mulin(rows: Callable[..., QuerySet[Any]]) -> bool:
+    """Return whether a query is Mulin's own. Another package's may depend on anything, so its SQL is not kept."""
+    function = rows.func if isinstance(rows, partial) else rows
+    return function.__module__.startswith("mulin.")
 
-    keys: list[set[str]] = [set() for _query in queries]
-    for start in range(0, len(parts), MAX_UNITED_QUERIES):
-        first, *others = parts[start : start + MAX_UNITED_QUERIES]
-        united = first.union(*others, all=True) if others else first
-        for key, index in united:
-            keys[index].add(key or "")
-    return keys
+
+def _may_keep_sql(kind: TaskType) -> bool:
+    is_registered = _KINDS.get(kind.name) is kind  # a narrowed copy has the same name and other rows
+    return is_registered and _is_defined_in_mulin(kind.rows)
+
+
+def _select_keys(rows: QuerySet[Any], column: Column) -> QuerySet[Any, Any]:
+    if isinstance(rows, EmptyQuerySet):
+        return rows
+    return rows.order_by().values_list(Cast(column, TextField()))
+
+
+def _prepare_task_keys(kind: TaskType, statements: kept_sql.ViewerStatements) -> kept_sql.Statement:
+    name = ("keys", kind.name) if _may_keep_sql(kind) else None
+    return statements.prepare(name, lambda viewer, now: _select_keys(kind.rows(viewer, now), kind.key))
+
+
+def _prepare_recused_keys(recusal: Recusal, statements: kept_sql.ViewerStatements) -> kept_sql.Statement:
+    name = recusal if _is_defined_in_mulin(recusal.rows) else None
+    return statements.prepare(name, lambda viewer, _now: _select_keys(recusal.rows(viewer), recusal.key))
 
 
 def _start_task_when_visible(task: Task, switches: FeatureSwitches) -> Task:
@@ -382,36 +394,43 @@ def _start_task_when_visible(task: Task, switches: FeatureSwitches) -> Task:
 
 def load_tasks_of_type(kind: TaskType, viewer: Viewer, now: datetime) -> Iterator[Task]:
     """Yield a task for each of a type's rows, without applying feature switches, recusals or `refine`."""
+    return _build_tasks(kind, _select_task_columns(kind, viewer, now), now)
+
+
+def _load_tasks_with_kept_sql(kind: TaskType, statements: kept_sql.ViewerStatements) -> Iterator[Task]:
+    """Yield what `load_tasks_of_type` does, without building the query again."""
+    if not _may_keep_sql(kind):
+        return load_tasks_of_type(kind, statements.viewer, statements.now)
+
+    statement = statements.prepare(kind.name, partial(_select_task_columns, kind))
+    return _build_tasks(kind, kept_sql.fetch_rows(statement), statements.now)
+
+
+def _select_task_columns(kind: TaskType, viewer: Viewer, now: datetime) -> QuerySet[Any, Any]:
+    """Return a type's rows as its day, followed by the texts of `_TEXT_COLUMNS`."""
     rows = kind.rows(viewer, now)
     # A type's columns may name expressions that its `rows` adds with `alias()`. A bare `none()` does not have those.
     if isinstance(rows, EmptyQuerySet):
-        return
+        return rows
 
-    place = kind.place
-    if not place and any(column.name == "place_path" for column in rows.model._meta.fields):
-        place = "place_path"
+    columns = {name: getattr(kind, name) for name in _TEXT_COLUMNS}
+    if not kind.place and any(column.name == "place_path" for column in rows.model._meta.fields):
+        columns["place"] = "place_path"
 
-    # The column for each of a task's texts; empty where the type has none.
-    column_by_field = {
-        "text": kind.text,
-        "key": kind.key,
-        "by": kind.by,
-        "place": place,
-        "whom": kind.whom,
-        "person": kind.person,
-        "since": kind.since,
-    }
     # `core.access` records who has taken a task under a hash of the task's key, so the key's spelling must not change.
     # It is the database's own cast to text, which for a UUID on SQLite differs from Python's `str`.
-    text_columns = {name: Cast(column, TextField()) for name, column in column_by_field.items() if column}
+    text_columns = [Cast(column, TextField()) if column else Value("") for column in columns.values()]
 
-    compute_due_day = cache(kind.due or (lambda day: day))  # counting working days is slow, and days repeat
     # `values_list` accepts such an alias only inside an expression, hence the `F`.
     day_column = F(kind.day) if isinstance(kind.day, str) else kind.day
+    return rows.order_by().values_list(day_column, *text_columns)
 
-    for stored_day, *values in rows.order_by().values_list(day_column, *text_columns.values()):
-        stored = dict(zip(text_columns, values, strict=True))
-        texts = {name: stored.get(name) or "" for name in column_by_field}
+
+def _build_tasks(kind: TaskType, rows: Iterable[Sequence[Any]], now: datetime) -> Iterator[Task]:
+    compute_due_day = cache(kind.due or (lambda day: day))  # counting working days is slow, and days repeat
+
+    for stored_day, *values in rows:
+        texts: dict[str, Any] = {name: value or "" for name, value in zip(_TEXT_COLUMNS, values, strict=True)}
 
         day, at, ends = _read_task_timing(kind, stored_day, now)
         since = _read_day(texts.pop("since")) or day
@@ -434,6 +453,8 @@ def _read_task_timing(
         return to_local_date(now), None, None
     if not isinstance(when, datetime):
         return when, None, None
+    if when.tzinfo is None:  # SQLite stores UTC without saying so
+        when = when.replace(tzinfo=UTC)
 
     at = when if kind.timed else None
     ends = when + timedelta(seconds=1) if kind.hourly else None  # `when` is the deadline's last second
@@ -447,11 +468,11 @@ def _parse_sql_date_or_datetime(text: str) -> date | datetime:
     return datetime.fromisoformat(text).replace(tzinfo=UTC)
 
 
-def _find_recused_task_keys(viewer: Viewer, verbs: set[str]) -> set[tuple[str, str]]:
+def _find_recused_task_keys(statements: kept_sql.ViewerStatements, verbs: set[str]) -> set[tuple[str, str]]:
     """Return the permission and key of each task that the viewer must leave to colleagues."""
     recused_keys: set[tuple[str, str]] = set()
     for recusal in _recusals.values():
         if recusal.verb in verbs:
-            keys = recusal.rows(viewer).values_list(Cast(recusal.key, TextField()), flat=True)
-            recused_keys.update((recusal.verb, key) for key in keys)
+            rows = kept_sql.fetch_rows(_prepare_recused_keys(recusal, statements))
+            recused_keys.update((recusal.verb, key) for (key,) in rows)
     return recused_keys
