@@ -215,10 +215,6 @@ CASES = {
         Step("do=post"),
         before="post_resolution",
     ),
-    "resolutions.slips": Case(
-        "apps.deliberation:who_may_take_a_resolution_from_the_vote_to_its_appraisal",
-        ends_by="the last day of the posting",
-    ),
     "rounds.conflict": Case("apps.rounds:answering", Step("keep=", keep=choose_first)),
     "rounds.doubt": Case("apps.rounds:reviewing", Step(verdict="keep")),
     "rounds.help": Case("apps.rounds:replying", Step("do=confirm")),

@@ -20,7 +20,6 @@ register(
         MenuGroup.WORKBENCH,
         order=14,
         when=may_see_district,
-        tasks=("district.alarm",),
     ),
     MenuEntry(
         "district:streets", pgettext_lazy("menu", "街道接入"), MenuGroup.WORKBENCH, order=15, when=may_see_district

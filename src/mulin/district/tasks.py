@@ -57,5 +57,6 @@ def register_tasks() -> None:
             key="uuid",
             icon="book-open",
             url=lambda key: reverse("district:offer", args=[UUID(key)]),
+            suggestion=True,
         ),
     )

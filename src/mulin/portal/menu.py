@@ -29,9 +29,7 @@ register(
         icon="layout-list",
     ),
     MenuEntry("practices", pgettext_lazy("menu", "功能开关"), MenuGroup.SETTINGS, order=15),
-    MenuEntry(
-        "grids", pgettext_lazy("menu", "网格"), MenuGroup.RESIDENTS, order=25, verbs=("people.read",), tasks=("grids.",)
-    ),
+    MenuEntry("grids", pgettext_lazy("menu", "网格"), MenuGroup.RESIDENTS, order=25, verbs=("people.read",)),
     MenuEntry(
         "groups",
         pgettext_lazy("menu", "单位与组织"),

@@ -1,8 +1,7 @@
-"""The staff menu for one viewer, the full menu page, and the task counts beside its entries."""
+"""The staff menu for one viewer, the full menu page, and the number beside 待办."""
 
 from __future__ import annotations
 
-from collections import Counter
 from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import cache
@@ -18,7 +17,7 @@ from mulin.core.practices.state import get_feature_switches
 from mulin.core.web import menu
 from mulin.core.web.menu import MenuEntry, MenuGroup
 from mulin.core.web.pages import PageAccess, Request, declare_page_access
-from mulin.portal.todo.rows import list_counted_tasks, list_task_items
+from mulin.portal.todo.rows import filter_tasks_by_named_preset, group_tasks_into_rows, list_task_items
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -67,6 +66,7 @@ class StaffMenu:
     sections: tuple[MenuSection, ...]
     top: tuple[MenuItem, ...]
     bottom: tuple[MenuItem, ...]
+    shortcuts: tuple[MenuItem, ...] = ()  # the everyday actions at the side of 待办
 
     @property
     def start(self) -> str:
@@ -156,45 +156,8 @@ def build_staff_menu(viewer: Viewer, path: str) -> StaffMenu:
 
     top_bar = collect_menu_items(MenuGroup.TOP_BAR, current="")
     bottom_bar = collect_menu_items(MenuGroup.BOTTOM_BAR, current_in_bar)
-    return StaffMenu(tuple(sections), top_bar, bottom_bar)
-
-
-def list_menu_shortcuts(viewer: Viewer) -> list[MenuItem]:
-    """List the everyday actions that the viewer may take, for the side of the to-do page (待办)."""
-    shortcuts = (entry for entry in _list_visible_menu_entries(viewer) if entry.group == MenuGroup.SHORTCUTS)
-    return [MenuItem(entry, reverse_url_or_empty(entry.url_name) + entry.query) for entry in shortcuts]
-
-
-def _find_menu_entry_for_task_kind(entries: Iterable[MenuEntry], kind: str) -> MenuEntry | None:
-    """Return the entry that has the longest prefix of a task type's name, or None."""
-    matches: list[tuple[int, MenuEntry]] = []
-    for entry in entries:
-        matches += [(len(prefix), entry) for prefix in entry.tasks if kind.startswith(prefix)]
-    if not matches:
-        return None
-
-    _length, best_entry = max(matches, key=lambda match: match[0])
-    return best_entry
-
-
-def count_tasks_by_menu_entry(sections: Iterable[MenuSection], kinds: Iterable[str]) -> dict[str, int]:
-    """Count the open tasks for each menu entry and group; `kinds` holds one type name per task."""
-    entries = [item.entry for section in sections for item in section.items]
-    counts: Counter[str] = Counter()
-    for kind, task_count in Counter(kinds).items():
-        # A task counts for its own entry, and always for the to-do page.
-        counting_entries = [entry for entry in entries if entry.url_name == ALL_TASKS]
-        own_entry = _find_menu_entry_for_task_kind(entries, kind)
-        if own_entry is not None:
-            counting_entries.append(own_entry)
-
-        keys: set[str] = set()  # a group counts the task once, even if both entries are in it
-        for entry in counting_entries:
-            keys.update((entry.url_name, f"group:{entry.group}"))
-        for key in keys:
-            counts[key] += task_count
-
-    return dict(counts)
+    shortcuts = collect_menu_items(MenuGroup.SHORTCUTS, current="")
+    return StaffMenu(tuple(sections), top_bar, bottom_bar, shortcuts)
 
 
 @declare_page_access(signed_in=True)
@@ -205,9 +168,7 @@ def show_full_menu(request: Request) -> HttpResponse:
 
 @declare_page_access(signed_in=True)
 def serve_menu_task_counts(request: Request) -> HttpResponse:
-    """Return the counts of the tasks that await the viewer as JSON; a script fetches them after the page has loaded."""
+    """Return the number of rows under 我的 as JSON; a script fetches it after the page has loaded."""
     items = list_task_items(request.viewer, timezone.now())
-    counted_items = list_counted_tasks(item for item in items if item.awaits_viewer)
-    kinds = [item.task.kind.name for item in counted_items]
-    sections = build_staff_menu(request.viewer, "").sections
-    return JsonResponse(count_tasks_by_menu_entry(sections, kinds))
+    own_rows = group_tasks_into_rows(filter_tasks_by_named_preset(items, "mine"))
+    return JsonResponse({ALL_TASKS: len(own_rows)})

@@ -22,7 +22,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from mulin.core.access.actions.tasks import acknowledge_assigned_tasks, claim_or_release_tasks
+from mulin.core.access.actions.tasks import acknowledge_assigned_tasks, claim_or_release_tasks, set_suggestion_muted
 from mulin.core.access.capabilities import ASSIGN
 from mulin.core.gate import Viewer
 from mulin.core.places.grid_filters import GridListing
@@ -114,10 +114,17 @@ def _handle_task_claim_button(request: Request, now: datetime) -> HttpResponse:
             messages.success(request, _("已取消认领，同事可接手。"))
 
     if post.get("back") == "today":
-        query = {"view": view} if view in TASK_VIEW_FILTERS else None
+        query = {"view": view} if view in {"all", *TASK_VIEW_FILTERS} else None
         return redirect(reverse("desk", query=query))
 
     return redirect(request.get_full_path())
+
+
+def _handle_suggestion_button(request: Request) -> HttpResponse:
+    """Hide the type of suggestion that the button `mute` names, or show again the one that `unmute` names."""
+    muted = "mute" in request.POST
+    set_suggestion_muted(request.POST["mute" if muted else "unmute"], muted=muted, by=request.viewer)
+    return redirect(reverse("desk", query={"suggestions": 1}, fragment="suggestions"))
 
 
 def _build_bulk_claim_action(viewer: Viewer, now: datetime, items: list[TaskItem], *, taking: bool) -> Action:
@@ -180,10 +187,10 @@ def _build_bulk_actions(request: Request, now: datetime) -> dict[str, BulkAction
     return bulk_actions
 
 
-def _build_task_list_tabs(viewer: Viewer, items: list[TaskItem], *, is_staff: bool) -> list[ListTab]:
+def _build_task_list_tabs(viewer: Viewer, *, is_staff: bool) -> list[ListTab]:
     def build_tab(label: str, view: str) -> ListTab:
         href = f"?view={view}" if view else "?"
-        return ListTab(label, href, count=len(filter_tasks_by_named_preset(items, view)))
+        return ListTab(label, href)
 
     tabs = [build_tab(_("我的"), view="mine")] if is_staff else []
     return [*tabs, build_tab(get_all_tasks_tab_label(viewer), view=""), build_tab(_("逾期"), view="late")]
@@ -224,15 +231,19 @@ def list_viewer_tasks(request: Request) -> HttpResponse:
     if "acknowledge" in request.POST:
         acknowledge_assigned_tasks(by=viewer)
         return redirect(reverse("tasks", query={"view": "mine"}))
+    if {"mute", "unmute"} & request.POST.keys():
+        return _handle_suggestion_button(request)
 
-    items = list_task_items(viewer, now)
+    items = list_task_items(viewer, now, suggested=request.GET.getlist("kind"))
     is_staff = bool(viewer.grants)
     grids = GridListing(request, "people.read", "task__place")
-    bulk_actions = _build_bulk_actions(request, now)
-    list_tabs = _build_task_list_tabs(viewer, items, is_staff=is_staff)
+    # A suggestion never stands under 我的, so a colleague would not learn that it was assigned to her.
+    has_suggestions = any(item.task.kind.suggestion for item in items)
+    bulk_actions = {} if has_suggestions else _build_bulk_actions(request, now)
+    list_tabs = _build_task_list_tabs(viewer, is_staff=is_staff)
 
     listing = Listing(
-        title=_("待办明细"),
+        title=_("系统建议") if has_suggestions else _("待办明细"),
         parent=Link(_("待办"), reverse("desk")),
         links=[Link(_("请假代岗"), reverse("access:away"))] if is_staff else [],
         rows=items,
@@ -244,11 +255,11 @@ def list_viewer_tasks(request: Request) -> HttpResponse:
             Column(_("对象 / 地点"), lambda item: Cell(item.whom, note=item.where) if item.whom else item.where),
             Column(_("社区"), "community", sort="community_path", shown=works_in_several_communities(viewer)),
             grids.build_column(),
-            Column(_("时限"), "deadline", sort="task__due"),
+            Column(_("时限"), "deadline", sort="task__due", shown=not has_suggestions),
             Column(_("经办人"), _build_assignee_cell, sort="hand__name", shown=is_staff),
             Column(_("操作"), partial(_build_assign_button_cell, viewer), shown="assign" in bulk_actions),
         ],
-        key="token" if is_staff else "",  # identifies a ticked row; without it the list offers no bulk actions
+        key="token" if is_staff and bulk_actions else "",  # identifies a ticked row
         bulk=bulk_actions,
         urgent=lambda item: item.task.kind.urgent,
         export=None,  # each app exports its own rows, under its own rules of disclosure

@@ -100,11 +100,6 @@ def test_resolution_is_to_be_put_in_force_when_its_posting_ends(town, posted_res
     assert list_due_dates(town, "resolutions.force", today=date(2026, 11, 27)) == [POSTING_END]
 
 
-def test_task_for_objection_slips_is_open_on_the_day_the_posting_ends_but_not_after(town, posted_resolution):
-    assert list_due_dates(town, "resolutions.slips", today=POSTING_END) == [POSTING_END]
-    assert list_due_dates(town, "resolutions.slips", today=date(2026, 12, 12)) == []
-
-
 def test_objection_must_be_answered_within_five_working_days(town, resolution_number, posted_resolution):
     friday = date(2026, 11, 27)
     object_on_paper(resolution_number, friday)

@@ -55,7 +55,7 @@ def test_resolution_is_not_in_force_until_every_objection_is_answered(
     url = f"/resolutions/{story.waiting}/"
     worker = signed_in("gh-worker", "worker", story.place)
 
-    assert f"{url}object/" in worker.get("/desk/").content.decode()
+    assert f"{url}object/" in worker.get(url).content.decode()
 
     # Three objections: one from the web, sent twice, and two through the worker.
     for _twice in range(2):

@@ -41,6 +41,7 @@ BOTH_PLACES = "access.manage and access.manage elsewhere"
 # anybody, for the reason given. A `Step` relies on the check of the action that calls it.
 UNCHECKED = {
     access_log.write_access_log_rows: Open("it only writes down that the caller looked"),
+    tasks.set_suggestion_muted: Open("it changes only the caller's own login"),
     tasks.acknowledge_assigned_tasks: Open("it changes only the caller's own assignments"),
     wrong_person.record_wrong_person_correction: Step(wrong_person.move_consent_to_correct_person),
     saved_views.create_saved_view: Open("it changes only the caller's own views"),

@@ -5,16 +5,13 @@ from django.utils.translation import pgettext_lazy
 from mulin.core.web.menu import MenuEntry, MenuGroup, register
 
 register(
-    MenuEntry(
-        "care:desk", pgettext_lazy("menu", "结对帮扶"), MenuGroup.CARE, 10, verbs=("care.work",), tasks=("care.",)
-    ),
+    MenuEntry("care:desk", pgettext_lazy("menu", "结对帮扶"), MenuGroup.CARE, 10, verbs=("care.work",)),
     MenuEntry(
         "care:confirming",
         pgettext_lazy("menu", "走访核实"),
         MenuGroup.CARE,
         20,
         verbs=("care.confirm",),
-        tasks=("care.confirm",),
     ),
     MenuEntry(
         "care:glass",
@@ -22,7 +19,6 @@ register(
         MenuGroup.CARE,
         40,
         verbs=("care.confirm",),
-        tasks=("care.emergency",),
     ),
 )
 register(

@@ -122,11 +122,12 @@ def _build_follow_up_task_type(name: str, title: str | Promise, kind_filter: Q, 
 
 
 def _build_unpaired_since_expression() -> Greatest:
-    """Return an SQL expression for the later of a resident's assessment date and the last pair's end."""
+    """Select when a resident's assessment or the last pair's end was typed, whichever is later."""
     ended_pairs = Pair.objects.filter(person=OuterRef("person"), began_at__isnull=False, ended_at__isnull=False)
+    ends = ended_pairs.order_by("-ended_at").values(typed_at=Coalesce("end_recorded_at", "ended_at"))
     # Cast to text, so that a date and a datetime can be compared.
-    last_ended_on = Cast(Subquery(ended_pairs.order_by("-ended_at").values("ended_at")[:1]), TextField())
-    assessed_on = Cast("assessed_on", TextField())
+    last_ended_on = Cast(Subquery(ends[:1]), TextField())
+    assessed_on = Coalesce(Cast("recorded_at", TextField()), Cast("assessed_on", TextField()))
     return Greatest(assessed_on, Coalesce(last_ended_on, assessed_on))
 
 
@@ -166,7 +167,8 @@ def register_tasks() -> None:
             _("安排帮扶人"),
             CARE_PERMISSION,
             lambda viewer, _now: pairs.select_unpaired_assessments(viewer),
-            day=_build_unpaired_since_expression(),
+            day="assessed_on",
+            since=_build_unpaired_since_expression(),
             due=_make_deadline_function(days=7),
             text=Value(""),
             key="uuid",
@@ -218,6 +220,7 @@ def register_tasks() -> None:
             pile_url=partial(reverse, "care:week"),
             by="run__made_by",
             covers=("care.Pair.next_due",),
+            suggestion=True,
             **RESIDENT_COLUMNS,
         ),
         TaskType(
@@ -233,6 +236,7 @@ def register_tasks() -> None:
             url=_make_list_url_builder("slips"),
             pile_url=partial(reverse, "care:slips"),
             by="planned_by",
+            suggestion=True,
             **PAIR_RESIDENT_COLUMNS,
         ),
         TaskType(
@@ -261,6 +265,7 @@ def register_tasks() -> None:
             url=_make_detail_url_builder("person", action="assess"),
             by="assessed_by",
             covers=("care.Assessment.expires_on",),
+            suggestion=True,
             **RESIDENT_COLUMNS,
         ),
         TaskType(
@@ -287,6 +292,7 @@ def register_tasks() -> None:
             url=_make_detail_url_builder("person", action="enlist"),
             by="added_by",
             covers=("care.Helper.trained_until",),
+            suggestion=True,
             **RESIDENT_COLUMNS,
         ),
         TaskType(

@@ -12,6 +12,5 @@ register(
         50,
         verbs=("collective.keep",),
         near=("/desk/collective/", "/contracts/", "/payouts/", "/statements/"),
-        tasks=("collective.",),
     )
 )

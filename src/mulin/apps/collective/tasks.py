@@ -117,6 +117,7 @@ def register_tasks() -> None:
             text="what",
             whom="tenant",
             covers=("collective.Contract.next_due",),
+            binding=True,
         ),
         _build_task_type(
             "ending",
@@ -128,6 +129,7 @@ def register_tasks() -> None:
             day="ends_on",
             whom="tenant",
             text="what",
+            binding=True,
         ),
         _build_task_type(
             "signing",
@@ -150,6 +152,7 @@ def register_tasks() -> None:
             day="pay_on",
             text="title",
             place="books__place_path",
+            binding=True,
         ),
         _build_task_type(
             "account",
@@ -161,6 +164,7 @@ def register_tasks() -> None:
             due=lambda last: last + timedelta(days=law.POSTING_DAYS),
             text="group__name",
             covers=("collective.Books.next_on",),
+            binding=True,
         ),
         _build_task_type(
             "large",
@@ -173,6 +177,7 @@ def register_tasks() -> None:
             key="days_and_number",
             refine=_set_task_posting_deadline,
             place="thread__place_path",
+            binding=True,
         ),
         _build_task_type(
             "missing",
@@ -183,5 +188,6 @@ def register_tasks() -> None:
             day="since",
             due=lambda since: since + WEEK,
             text="group__name",
+            suggestion=True,
         ),
     )

@@ -156,5 +156,6 @@ def register_associations() -> None:
             rows=_list_associations_owing_account,
             day="last_day",
             place="group__place_path",
+            suggestion=True,
         ),
     )

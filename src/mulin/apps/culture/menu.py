@@ -11,7 +11,6 @@ register(
         MenuGroup.CULTURE,
         10,
         verbs=("activity.run",),
-        tasks=("culture.",),
     ),
     MenuEntry(
         "culture:associations_desk",
@@ -20,7 +19,6 @@ register(
         20,
         verbs=("activity.run",),
         near=("/associations/",),
-        tasks=("culture.filing", "culture.account"),
     ),
     MenuEntry(
         "culture:lessons_desk",
@@ -28,7 +26,6 @@ register(
         MenuGroup.CULTURE,
         30,
         verbs=("press.write",),
-        tasks=("culture.review", "culture.mend"),
     ),
 )
 register(MenuEntry("culture:desk", pgettext_lazy("menu", "活动报名"), MenuGroup.SHORTCUTS, 40, verbs=("activity.run",)))

@@ -132,6 +132,7 @@ def register_tasks() -> None:
             day="ends_at",
             due=lambda day: day + SOON,
             covers=("culture.Occasion.ends_at",),
+            suggestion=True,
             **occasion_options,  # type: ignore[arg-type]
         ),
         tasks.TaskType(
@@ -141,6 +142,7 @@ def register_tasks() -> None:
             url=_make_action_url_builder("confirm"),
             day="ends_at",
             due=lambda day: day + A_WEEK,
+            since="rolled_at",
             **occasion_options,  # type: ignore[arg-type]
         ),
         tasks.TaskType(
@@ -151,6 +153,7 @@ def register_tasks() -> None:
             ),
             url=_make_action_url_builder("help"),
             day="starts_at",
+            suggestion=True,
             **occasion_options,  # type: ignore[arg-type]
         ),
         tasks.TaskType(

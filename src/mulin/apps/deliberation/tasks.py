@@ -31,7 +31,6 @@ from django.utils.translation import pgettext_lazy
 
 from mulin.apps.deliberation.models import Duty, Motion, Opinion, Resolution, ResolutionObjection
 from mulin.core import gate
-from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.meetings.models import Invitation, Meeting
 from mulin.core.meetings.queries import HELD_STATES, load_meeting_state
@@ -41,7 +40,6 @@ from mulin.core.records import tasks
 from mulin.core.records.tasks import Task, TaskType
 
 MANAGE_PERMISSION = "meeting.call"
-RECORD_PERMISSION = "voice.record"
 DAY = timedelta(days=1)
 WEEK = timedelta(days=7)
 State = Meeting.State
@@ -95,13 +93,6 @@ def _list_duties_in_posted_resolutions(viewer: Viewer, _now: datetime) -> QueryS
         return Duty.objects.none()
     duties = Duty.objects.filter(owner__uuid__in=viewer.groups, resolution__state=ResolutionState.POSTED)
     return gate.filter_visible(duties, viewer, "list")
-
-
-def _list_posted_resolutions(viewer: Viewer, now: datetime) -> QuerySet[Resolution]:
-    resolutions = Resolution.objects.filter(
-        viewer.build_scope_filter(RECORD_PERMISSION), state=ResolutionState.POSTED, posted_until__gte=to_local_date(now)
-    )
-    return gate.filter_visible(resolutions, viewer, "list")
 
 
 def _list_resolutions_with_objections(viewer: Viewer, now: datetime) -> QuerySet[Resolution]:
@@ -160,6 +151,7 @@ def _build_meeting_task_types() -> list[TaskType]:
             day=Coalesce("starts_at", "thread__opened_at"),
             due=_add_one_week,
             url=_make_task_url_builder("meetings:call"),
+            since="thread__opened_at",
             **common_options,
         ),
         TaskType(
@@ -259,17 +251,8 @@ def _build_resolution_task_types() -> list[TaskType]:
             rows=_build_meeting_organiser_task_query(Resolution, Q(state=ResolutionState.PASSED)),
             day="passed_at",
             due=_add_one_week,
+            since="thread__opened_at",
             **common_options,
-        ),
-        TaskType(
-            "resolutions.slips",
-            _("登记公示异议"),
-            verb=RECORD_PERMISSION,
-            rows=_list_posted_resolutions,
-            day="posted_until",
-            text="thread__title",
-            key="thread__number",
-            url=_make_task_url_builder("deliberation:object"),
         ),
         TaskType(
             "resolutions.objections",

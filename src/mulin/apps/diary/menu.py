@@ -11,7 +11,6 @@ register(
         MenuGroup.WORKBENCH,
         40,
         verbs=("voice.record",),
-        tasks=("voice.diary_",),
     ),
     MenuEntry(
         "diary:note",

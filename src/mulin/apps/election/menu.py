@@ -11,6 +11,5 @@ register(
         MenuGroup.MEETINGS,
         40,
         verbs=("election.run",),
-        tasks=("election.next",),
     )
 )

@@ -71,5 +71,6 @@ def register_tasks() -> None:
             key="uuid",
             url=lambda _key: reverse("access:new_staff"),
             place="election__place__path",
+            suggestion=True,
         ),
     )

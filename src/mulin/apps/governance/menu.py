@@ -12,6 +12,5 @@ register(
         20,
         verbs=("voice.record",),
         near=("/demands/",),
-        tasks=("governance.",),
     )
 )

@@ -12,6 +12,5 @@ register(
         50,
         verbs=("matter.open",),
         near=("/desk/mediation/",),
-        tasks=("mediation.",),
     )
 )

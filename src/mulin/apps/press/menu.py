@@ -11,7 +11,6 @@ register(
         MenuGroup.CULTURE,
         50,
         verbs=("press.write",),
-        tasks=("press.",),
     ),
     MenuEntry(
         "press:issues_desk",
@@ -19,7 +18,6 @@ register(
         MenuGroup.CULTURE,
         60,
         verbs=("press.publish",),
-        tasks=("press.proof", "press.sample", "press.permit"),
     ),
     MenuEntry(
         "press:faces",

@@ -12,6 +12,5 @@ register(
         50,
         verbs=("care.work",),
         near=("/must-report/",),
-        tasks=("reporting.",),
     )
 )

@@ -11,6 +11,5 @@ register(
         MenuGroup.WORKBENCH,
         18,
         verbs=("care.work",),
-        tasks=("rounds.",),
     )
 )

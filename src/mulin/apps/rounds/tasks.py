@@ -216,6 +216,7 @@ def register_tasks() -> None:
             due=lambda day: day + timedelta(days=3),
             url=_build_door_url,
             icon="door-open",
+            suggestion=True,
             **STOP_COLUMNS | {"by": "noted_by"},
         ),
         TaskType(

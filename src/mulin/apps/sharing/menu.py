@@ -12,7 +12,6 @@ register(
         40,
         verbs=("things.lend",),
         near=("/desk/import/books/",),
-        tasks=("sharing.",),
     )
 )
 register(MenuEntry("sharing:line", pgettext_lazy("menu", "借书还书"), MenuGroup.SHORTCUTS, 50, verbs=("things.lend",)))

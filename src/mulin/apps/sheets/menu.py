@@ -4,4 +4,4 @@ from django.utils.translation import pgettext_lazy
 
 from mulin.core.web.menu import MenuEntry, MenuGroup, register
 
-register(MenuEntry("sheets:forms", pgettext_lazy("menu", "填表"), MenuGroup.RESIDENTS, 15, tasks=("sheets.",)))
+register(MenuEntry("sheets:forms", pgettext_lazy("menu", "填表"), MenuGroup.RESIDENTS, 15))

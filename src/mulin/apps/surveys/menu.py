@@ -12,6 +12,5 @@ register(
         30,
         verbs=("voice.record",),
         near=("/desk/survey/",),
-        tasks=("voice.survey",),
     )
 )

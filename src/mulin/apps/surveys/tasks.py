@@ -36,5 +36,6 @@ def register_tasks() -> None:
             key="thread__number",
             url=lambda number: reverse("surveys:preview", args=[number]),  # or the record, until there are results
             covers=("surveys.Survey.closes_on",),
+            suggestion=True,
         ),
     )

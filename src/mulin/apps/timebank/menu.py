@@ -11,6 +11,5 @@ register(
         MenuGroup.CARE,
         30,
         verbs=("hours.keep",),
-        tasks=("hours.",),
     )
 )

@@ -150,6 +150,7 @@ def register_tasks() -> None:
             url=_make_detail_url_builder("help", "?do=next"),
             pile_url=_make_queue_url_builder("desk", "?state=disputed"),
             by="arranger",
+            since="objection_recorded_at",
         ),
         TaskType(
             "hours.asked",
@@ -163,6 +164,7 @@ def register_tasks() -> None:
             url=lambda key: f"{reverse('timebank:plan')}?for={UUID(key)}",
             pile_url=_make_queue_url_builder("desk", "?state=asked"),
             by="arranger",
+            since="ask_recorded_at",
         ),
         TaskType(
             "hours.record",
@@ -176,6 +178,7 @@ def register_tasks() -> None:
             url=_make_detail_url_builder("help", "?do=next"),
             by="arranger",
             covers=("timebank.Help.planned_until",),
+            since=Coalesce("recorded_at", "planned_at"),
         ),
         TaskType(
             "hours.approve",
@@ -189,6 +192,7 @@ def register_tasks() -> None:
             url=_make_detail_url_builder("help", "?do=next"),
             pile_url=_make_queue_url_builder("desk"),
             by="arranger",
+            since="recorded_at",
         ),
         TaskType(
             "hours.application",
@@ -202,6 +206,7 @@ def register_tasks() -> None:
             url=_make_detail_url_builder("application"),
             pile_url=_make_queue_url_builder("applications"),
             by="entered_by",
+            since="ask_recorded_at",
         ),
         TaskType(
             "hours.close",
@@ -214,6 +219,7 @@ def register_tasks() -> None:
             key="person__uuid",
             url=lambda key: reverse("timebank:use_desk", args=[UUID(key), "close"]),
             pile_url=_make_queue_url_builder("find", "?view=to_close"),
+            suggestion=True,
         ),
         TaskType(
             "hours.clearing",
@@ -237,6 +243,7 @@ def register_tasks() -> None:
             text=Value(""),
             key="uuid",
             url=_make_list_url_builder("report"),
+            suggestion=True,
         ),
         TaskType(
             "hours.rules",

@@ -32,14 +32,6 @@ register(
         order=10,
         verbs=("voice.read",),
         near=("/desk/say/", "/desk/voice/", "/desk/stack/", "/desk/paper/", "/desk/hers/"),
-        tasks=(
-            "voice.waiting",
-            "voice.danger",
-            "voice.possible_danger",
-            "voice.unheard",
-            "voice.later_words",
-            "voice.released_words",
-        ),
     ),
     MenuEntry(
         "voice:desk",
@@ -49,7 +41,6 @@ register(
         verbs=("voice.read",),
         near=("/desk/matter/",),
         query="?state=running",
-        tasks=("voice.",),
     ),
     MenuEntry(
         "voice:unit",
@@ -57,13 +48,6 @@ register(
         MenuGroup.REQUESTS,
         order=30,
         when=is_unit_member_without_staff_role,
-        tasks=(
-            "voice.urged_unit",
-            "meetings.invitation",
-            "meetings.attend",
-            "resolutions.announced",
-            "resolutions.duty",
-        ),
     ),
     MenuEntry(
         "voice:unit",
@@ -80,7 +64,6 @@ register(
         order=40,
         verbs=("voice.judge",),
         near=("/desk/judge/", "/desk/phone/"),
-        tasks=("voice.judgement", "voice.call"),
     ),
     MenuEntry(
         "voice:tickets",
@@ -88,7 +71,6 @@ register(
         MenuGroup.REQUESTS,
         order=45,
         verbs=("voice.read",),
-        tasks=("voice.ticket_reply",),
     ),
     MenuEntry(
         "voice:petitions",
@@ -96,7 +78,6 @@ register(
         MenuGroup.REQUESTS,
         order=60,
         verbs=("matter.steer",),
-        tasks=("voice.petition",),
     ),
     MenuEntry("voice:emergency_phones", gettext_lazy("应急电话"), MenuGroup.SETTINGS, order=15, verbs=("places.edit",)),
     MenuEntry(
@@ -106,6 +87,5 @@ register(
         order=10,
         verbs=("rules.set",),
         near=("/desk/calendar/", "/desk/routes/", "/desk/privacy/", "/desk/archives/"),
-        tasks=("records.", "privacy."),
     ),
 )

@@ -108,5 +108,6 @@ def register_tasks() -> None:
             key="uuid",
             url=lambda key: reverse("grid", args=[UUID(key)], query={"do": "edit"}),
             icon="users-round",
+            suggestion=True,
         )
     )

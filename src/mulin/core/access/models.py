@@ -58,6 +58,8 @@ class Login(AbstractBaseUser):
     epoch = models.PositiveIntegerField(default=0)
     created_at = models.DateTimeField()
     sentences = models.TextField(blank=True, default="")  # the worker's stock phrases, one a line
+    # The names of task types, separated by spaces.
+    muted_suggestions = models.TextField(_("不再提示的建议"), blank=True, default="", db_default="")
 
     USERNAME_FIELD = "username"
     REQUIRED_FIELDS: list[str] = []  # type: ignore[misc]

@@ -63,7 +63,7 @@ class Assignee:
 
     @property
     def is_mine(self) -> bool:
-        """Whether the task is the viewer's: it is in her name, or she last worked on it. Every "mine" asks this."""
+        """Whether the task is the viewer's: it is in her name, or she last worked on it."""
         return self.is_viewer or self.worked
 
     @property
@@ -163,6 +163,7 @@ class _Roster:
         self.staff = load_staff(today)
         self.absences = load_absences(today)
         self.list_heads = cache(self._list_heads)
+        self.build_assignee = cache(self._build_assignee)  # hundreds of tasks share a few assignees
 
     def _list_heads(self, verb: str, place: str) -> list[str]:
         """Return the staff who hold a permission at a place: the nearest first, and among them the widest role.
@@ -175,7 +176,11 @@ class _Roster:
 
         roles_over_place = [role for role in self.staff.roles if place.startswith(role.path)]
         permitted_roles = [role for role in roles_over_place if not verb or verb in ROLES[role.code].verbs]
-        permitted_roles.sort(key=lambda role: (-len(role.path), -len(ROLES[role.code].verbs)))
+        # Whoever installs a community alone is made a secretary too, and must not come before its real one.
+        administrators = {role.ref for role in self.staff.roles if role.code == "steward"}
+        permitted_roles.sort(
+            key=lambda role: (-len(role.path), -len(ROLES[role.code].verbs), role.ref in administrators)
+        )
         return list(dict.fromkeys(role.ref for role in permitted_roles))
 
     def iter_candidates(self, task: Task, preferred: Iterable[_Candidate]) -> Iterator[_Candidate]:
@@ -252,7 +257,7 @@ class _Roster:
                 break
         return candidates_to_ask
 
-    def build_assignee(self, candidate: _Candidate, claim: _Claim | None, *, had_owner: bool) -> Assignee:
+    def _build_assignee(self, candidate: _Candidate, claim: _Claim | None, *, had_owner: bool) -> Assignee:
         """Describe a task's chosen candidate, with the flags that follow from her ground.
 
         `had_owner` means that the task has a candidate on a ground other than HEAD.

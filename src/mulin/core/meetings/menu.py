@@ -12,7 +12,6 @@ register(
         10,
         verbs=("meeting.call",),
         near=("/desk/resolutions/", "/office/meetings/"),
-        tasks=("meetings.", "resolutions."),
     )
 )
 register(MenuEntry("meetings:new", pgettext_lazy("menu", "新建会议"), MenuGroup.SHORTCUTS, 70))

@@ -42,5 +42,6 @@ def register_tasks() -> None:
             text="title",
             key="thread__number",
             url=lambda number: reverse("meetings:roll", args=[number]),
+            suggestion=True,
         )
     )

@@ -11,6 +11,5 @@ register(
         MenuGroup.WORKBENCH,
         50,
         verbs=("people.edit",),
-        tasks=("notifications.",),
     )
 )

@@ -12,7 +12,6 @@ register(
         10,
         verbs=("people.read",),
         near=("/desk/cards/", "/desk/import/people/", "/desk/rights/"),
-        tasks=("people.",),
     ),
     MenuEntry(
         "people:list",

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import datetime, timedelta
 from uuid import UUID
 
@@ -17,6 +18,9 @@ from mulin.core.people.models import APPROVE, SENSITIVE, DataRequest, MarkKind, 
 from mulin.core.people.models.residence import RecordReview
 from mulin.core.people.queries.marks import list_resident_marks_to_review
 from mulin.core.records import tasks
+
+# For the other reasons, somebody is left alone or another community waits.
+_HOUSEKEEPING_REASONS = (RecordReview.Reason.NO_HEAD, RecordReview.Reason.NOT_ALONE)
 
 
 def _list_open_data_requests(viewer: Viewer, _now: datetime) -> QuerySet[DataRequest]:
@@ -75,26 +79,31 @@ def register_tasks() -> None:
             key="uuid",
             person="person__uuid",
             url=lambda key: reverse("people:vacancy", args=[UUID(key)]),
+            suggestion=True,
         )
     )
-    tasks.register(
-        tasks.TaskType(
-            name="people.review",
-            title=_("核实居民情况"),
-            verb="people.edit",
-            rows=lambda viewer, _now: list_open_reviews(viewer),
-            day="opened_at",
-            due=lambda day: day + timedelta(days=3),
-            text=Case(
-                *(When(reason=code, then=Value(label, CharField())) for code, label in RecordReview.Reason.choices)
-            ),
-            key="uuid",
-            person="person__uuid",
-            place="person__place_path",
-            grid_first=True,
-            url=lambda key: reverse("people:review", args=[UUID(key)]),
-        )
+    review = tasks.TaskType(
+        name="people.review",
+        title=_("核实居民情况"),
+        verb="people.edit",
+        rows=lambda viewer, _now: list_open_reviews(viewer).exclude(reason__in=_HOUSEKEEPING_REASONS),
+        day="opened_at",
+        due=lambda day: day + timedelta(days=3),
+        text=Case(*(When(reason=code, then=Value(label, CharField())) for code, label in RecordReview.Reason.choices)),
+        key="uuid",
+        person="person__uuid",
+        place="person__place_path",
+        grid_first=True,
+        url=lambda key: reverse("people:review", args=[UUID(key)]),
     )
+    household_review = replace(
+        review,
+        name="people.household",
+        title=_("完善住户档案"),
+        rows=lambda viewer, _now: list_open_reviews(viewer).filter(reason__in=_HOUSEKEEPING_REASONS),
+        suggestion=True,
+    )
+    tasks.register(review, household_review)
     tasks.register(
         tasks.TaskType(
             name="people.guest",
@@ -110,6 +119,7 @@ def register_tasks() -> None:
             person="uuid",
             pile_url=lambda: reverse("people:guests"),
             url=lambda key: reverse("people:person", args=[UUID(key)]),
+            suggestion=True,
         )
     )
     tasks.register(
@@ -128,6 +138,7 @@ def register_tasks() -> None:
             pile_url=lambda: reverse("people:marks_due"),
             url=lambda key: reverse("people:mark", args=[UUID(key)]),
             covers=("people.Mark.check_due_on",),
+            suggestion=True,
         )
     )
     tasks.register(

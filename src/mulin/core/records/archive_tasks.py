@@ -50,6 +50,7 @@ def register_tasks() -> None:
             key="kind",
             url=lambda key: reverse("archives-class", args=[key]),
             due=lambda day: day + TASK_DEADLINE,
+            suggestion=True,
         ),
         tasks.TaskType(
             name="records.approve",

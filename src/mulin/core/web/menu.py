@@ -47,8 +47,7 @@ class MenuEntry:
     near
         Beginnings of other addresses on which this entry is marked as the current one.
     tasks
-        The kinds of `core.records.tasks` that its number counts, by name or by the name's beginning. A task is counted
-        for the entry that names it most exactly.
+        Ignored: only 待办 has a number. Apps written for earlier releases still pass it.
     icon
         For the two bars.
     main

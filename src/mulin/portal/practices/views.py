@@ -33,7 +33,7 @@ def _count_open_work_of_features(practices: list[Practice], place: Place, by: Vi
     """Count the given features' unfinished work: all open tasks by type, active care pairs and loans."""
     # A stand-in with every permission at the place sees everybody's tasks; only counts are shown.
     stand_in = Viewer(ref=by.ref, grants=tuple(Grant(verb, place.path) for verb in PERMISSIONS))
-    counts = Counter(task.kind.name for task in tasks.list_open_tasks(stand_in, now=now))
+    counts = Counter(task.kind.name for task in tasks.list_open_tasks(stand_in, now=now, suggestions=False))
     kinds = [
         kind for kind in tasks.list_task_types() if counts[kind.name] and find_owning_feature(kind.name) in practices
     ]

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
-from collections.abc import Callable, Iterable, Sequence
+from collections import Counter, defaultdict
+from collections.abc import Callable, Collection, Iterable, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime, timedelta
 from uuid import UUID
@@ -27,6 +27,7 @@ from mulin.core.records import tasks as records_tasks
 from mulin.core.workbench import Cell, build_hours_late_cell
 from mulin.portal.templatetags.mulin import of_place, retold
 
+MOST_UNFOLDED_PERSONAL_TASKS = 3  # of one type, such as reminders, whose words matter
 LONGEST_TEXT = 30
 LONGEST_ENGLISH_TEXT = 80
 PURPOSE = gettext_noop("办理待办")
@@ -77,6 +78,8 @@ class TaskItem:
     where: str = ""
     community: str = ""
     assign_url: str = ""  # set if the viewer may assign the task
+    progress: tuple[int, int] | None = None  # the complete rows of its table, and all of them
+    is_beyond_own_share: bool = False  # it is part of a table of which only other parts are the viewer's
 
     @property
     def token(self) -> str:
@@ -124,15 +127,19 @@ class TaskItem:
 
     @property
     def awaits_viewer(self) -> bool:
-        """Return whether the task is the viewer's, or is nobody's yet and not one that the viewer only supervises."""
-        if self.is_mine:
+        """Return whether the task stands under 我的: it is the viewer's, urgent, or nobody's yet at her own level."""
+        if self.is_mine or self.task.kind.urgent:
             return True
+        if self.is_beyond_own_share:
+            return False
         falls_to_subordinate = self.hand.supervised  # the assignee works at a lower level than the viewer
         return not self.has_handler and not falls_to_subordinate
 
     @property
     def is_late(self) -> bool:
         """Return whether the task is past its due day, or past its due time today."""
+        if self.task.kind.suggestion:
+            return False
         return self.task.due < self.today or (self.task.ends is not None and self.task.ends <= self.now)
 
     @property
@@ -158,6 +165,9 @@ class TaskItem:
     def deadline(self) -> Cell:
         """Return a table cell that states the task's deadline in a few words."""
         task = self.task
+        if task.kind.suggestion:
+            return Cell()
+
         days_left = (task.due - self.today).days
         late_text = ""
         if days_left < 0:
@@ -177,7 +187,7 @@ class TaskItem:
 
 
 TASK_VIEW_FILTERS: dict[str, Callable[[TaskItem], bool]] = {
-    "mine": lambda item: item.is_mine,
+    "mine": lambda item: item.awaits_viewer,
     "late": lambda item: item.is_late,
     "today": lambda item: not item.is_late and item.task.due == item.today,
     "week": lambda item: not item.is_late and item.task.due < item.today + timedelta(days=7),
@@ -190,24 +200,28 @@ def filter_tasks_by_named_preset(items: Sequence[TaskItem], view: str) -> list[T
 
 
 def list_counted_tasks(items: Iterable[TaskItem]) -> list[TaskItem]:
-    """Return the tasks as 待办 counts them: one stands for all parts of a subject, such as the rows of a table."""
+    """Return the tasks with one standing for all parts of a subject, such as the rows of a table."""
     items_by_subject: dict[str | int, TaskItem] = {}
     for position, item in enumerate(items):
         items_by_subject.setdefault(item.pile_name if item.task.kind.subject_url else position, item)
     return list(items_by_subject.values())
 
 
-def count_tasks_in_view(items: Sequence[TaskItem], view: str) -> int:
-    """Count the tasks that match a named preset filter, a table as one."""
-    return len(list_counted_tasks(filter_tasks_by_named_preset(items, view)))
+def list_task_items(viewer: Viewer, now: datetime, *, suggested: Collection[str] = ()) -> list[TaskItem]:
+    """List the viewer's open tasks with their assignees, urgent ones first; of suggestions, the `suggested` types."""
+    kinds = records_tasks.list_task_types()
+    names = tuple(kind.name for kind in kinds if not kind.suggestion or kind.name in suggested)
+    tasks = records_tasks.list_open_tasks(viewer, now=now, only=names)
 
-
-def list_task_items(viewer: Viewer, now: datetime) -> list[TaskItem]:
-    """List all of the viewer's open tasks with their assignees, urgent ones first."""
-    tasks = records_tasks.list_open_tasks(viewer, now=now)
     today = to_local_date(now)
     assignees = task_assignment.find_task_assignees(tasks, viewer, today, now)
-    return [TaskItem(task, assignees[task_assignment.compute_task_hash(task)], now, today) for task in tasks]
+    items = [TaskItem(task, assignees[task_assignment.compute_task_hash(task)], now, today) for task in tasks]
+
+    parts = [item for item in items if item.task.kind.subject_url]
+    shared_subjects = {item.pile_name for item in parts if item.is_mine}
+    for item in parts:
+        item.is_beyond_own_share = not item.is_mine and item.pile_name in shared_subjects
+    return items
 
 
 def add_place_and_resident_to_tasks(
@@ -232,13 +246,14 @@ def add_place_and_resident_to_tasks(
         item.where = titles_outside_in[-1] if titles_outside_in else ""
         item.community = titles.get(item.community_path, "")
 
-    _add_task_residents_and_log_access([item for item in named if item.task.person], viewer, now)
+    if personal_items := [item for item in named if item.task.person]:
+        _add_task_residents_and_log_access(personal_items, viewer, now)
 
 
 def _add_task_residents_and_log_access(items: Sequence[TaskItem], viewer: Viewer, now: datetime) -> None:
     residents = Person.with_guests.filter(uuid__in={item.task.person for item in items}).select_related("place")
     residents = annotate_deaths(residents)
-    people = {person.uuid: person for person in gate.filter_visible(residents, viewer, "read")} if items else {}
+    people = {person.uuid: person for person in gate.filter_visible(residents, viewer, "read")}
     subjects_by_field = defaultdict[str, set[UUID]](set)
     for item in items:
         if person := people.get(UUID(item.task.person)):
@@ -357,13 +372,15 @@ class TaskRow:
 
 
 def group_tasks_into_rows(items: Sequence[TaskItem]) -> list[TaskRow]:
-    """Group tasks into one row per type, in order; urgent tasks and today's appointments get a row each."""
+    """Group tasks into one row per type, in order; what is urgent, an appointment today or personal has its own."""
+    type_counts = Counter(item.task.kind.name for item in items)
     rows: list[TaskRow] = []
     piles: dict[str, TaskRow] = {}
     for item in items:
         kind = item.task.kind
         is_appointment_today = item.task.at and item.task.due == item.today
-        if kind.urgent or is_appointment_today:
+        is_personal = kind.whose == "viewer" and type_counts[kind.name] <= MOST_UNFOLDED_PERSONAL_TASKS
+        if kind.urgent or is_appointment_today or is_personal:
             rows.append(TaskRow([item]))
         elif item.pile_name in piles:
             piles[item.pile_name].items.append(item)

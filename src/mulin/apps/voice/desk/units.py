@@ -115,7 +115,7 @@ def show_unit_home(request: Request) -> HttpResponse:
     offered, escalated = list_offered_and_escalated_matters(units=unit_ids, uuids=viewer.groups)
     due_soon_count = _count_matters_due_soon(unit_ids, now)
     # The unit's tasks for its own matters are left out: those are the rows of this list.
-    open_tasks = tasks.list_open_tasks(viewer, now=now)
+    open_tasks = tasks.list_open_tasks(viewer, now=now, suggestions=False)
     other_tasks = [task for task in open_tasks if not task.kind.name.startswith("voice.unit_")]
     rates_query = f"span={RATE_MONTHS}&unit={units[0].uuid}" if units else ""
 

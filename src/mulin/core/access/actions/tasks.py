@@ -100,3 +100,16 @@ def assign_tasks(*, tokens: Collection[str], assignee: str, by: Viewer, now: dat
 def acknowledge_assigned_tasks(*, by: Viewer) -> None:
     """Note that the viewer has seen which tasks were assigned to her."""
     TakenTask.objects.filter(login__uuid__in=parse_ref_uuids([by.ref], "login:")).update(acknowledged=True)
+
+
+def set_suggestion_muted(type_name: str, *, muted: bool, by: Viewer) -> None:
+    """Hide one type of suggestion from the viewer, or show it again. A task cannot be hidden."""
+    if not any(kind.suggestion and kind.name == type_name for kind in tasks.list_task_types()):
+        raise Http404
+
+    login = _get_login(by.ref)
+    names = set(login.muted_suggestions.split()) - {type_name}
+    if muted:
+        names.add(type_name)
+    login.muted_suggestions = " ".join(sorted(names))
+    login.save(update_fields=["muted_suggestions"])

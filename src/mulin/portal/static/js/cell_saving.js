@@ -40,6 +40,7 @@ async function postCellChanges(changes, columns, settings, { asBlock, isFirst = 
   if (isFirst) body.set("first", "1");
 
   const response = await fetch(settings.url, { method: "POST", headers, body });
+  document.dispatchEvent(new Event("mulin:saved"));
   return (await response.json()).results;
 }
 

@@ -59,6 +59,7 @@ window.kept = (() => {
         try { answer = await fetch(url, { method: "POST", headers: { "X-CSRFToken": now.token, Accept: "application/json" }, body }); } catch { how.tell("offline"); break; }
         if (answer.ok || answer.status === 422) {
           const said = await answer.json();
+          document.dispatchEvent(new Event("mulin:saved"));
           if (answer.ok) { if (how.arrived) await how.arrived(draft, said); sent += 1; }
           const held = await get(uuid); // changed while it was on its way: the later words go next
           if (held && held.written_at === draft.written_at) await (answer.ok ? drop(uuid) : put({ ...held, ...said }));

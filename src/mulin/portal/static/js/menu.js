@@ -1,7 +1,7 @@
-// The numbers of the staff menu, asked for after the page is shown, and drop-down menus that close as expected.
+// The number beside 待办, asked for after the page is shown, and drop-down menus that close as expected.
 "use strict";
 {
-  const KEPT_MS = 60000, KEY = "counts:" + document.body.dataset.draftOwner;
+  const KEPT_MS = 60000, PAUSE_MS = 1500, KEY = "counts:" + document.body.dataset.draftOwner;
   const show = (counts) => {
     for (const one of document.querySelectorAll("[data-count]")) one.textContent = counts[one.dataset.count] || "";
   };
@@ -12,22 +12,40 @@
     try { sessionStorage.setItem(KEY, JSON.stringify({ counts, at })); } catch { /* storage is forbidden: ask each time */ }
   };
   const menu = [...document.querySelectorAll("[data-counts]")].find((one) => one.offsetWidth);
-  const known = recall();
-  if (menu && known) show(known.counts);
-  if (menu && (!known || Math.abs(Date.now() - known.at) > KEPT_MS)) {
-    addEventListener("load", async () => {
-      try {
-        const counts = await (await fetch(menu.dataset.counts, { credentials: "same-origin", redirect: "error" })).json();
-        remember(counts, Date.now());
-        show(counts);
-      } catch { /* no connection, or signed out: the menu works without its numbers */ }
-    });
-  }
-  // Whatever is sent may settle a task, so the next page asks again.
-  addEventListener("submit", (event) => {
+  const refresh = async () => {
+    if (!menu) return;
+    try {
+      const counts = await (await fetch(menu.dataset.counts, { credentials: "same-origin", redirect: "error" })).json();
+      remember(counts, Date.now());
+      show(counts);
+    } catch { /* no connection, or signed out: the menu works without its number */ }
+  };
+  const expire = () => {
     const last = recall();
-    if (last && event.target.getAttribute("method") === "post") remember(last.counts, 0);
+    if (last) remember(last.counts, 0);
+  };
+
+  // 待办 has just counted its rows, so it need not ask.
+  const todo = document.querySelector("[data-own-rows]");
+  if (todo) remember({ desk: Number(todo.dataset.ownRows) }, Date.now());
+  const known = recall();
+  if (known) show(known.counts);
+  addEventListener("pageshow", () => { // also when Back restores the page
+    const last = recall();
+    if (!last || Math.abs(Date.now() - last.at) > KEPT_MS) refresh();
+    else show(last.counts);
+  });
+
+  // Whatever is sent may settle a task. After a form the next page asks again; after a script's saving this one does.
+  addEventListener("submit", (event) => {
+    if (event.target.getAttribute("method") === "post") expire();
   }, true);
+  let refreshTimer;
+  document.addEventListener("mulin:saved", () => {
+    expire();
+    clearTimeout(refreshTimer);
+    refreshTimer = setTimeout(refresh, PAUSE_MS);
+  });
 
   const side = document.querySelector(".side__inner"), current = side.querySelector("[aria-current]");
   if (current) side.scrollTop = current.offsetTop + 2 * current.offsetHeight - side.clientHeight; // in large text it may lie below the screen
