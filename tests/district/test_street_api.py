@@ -151,7 +151,7 @@ def test_an_offered_card_is_published_only_by_the_street_and_keeps_its_origin(wo
     assert response.json() == {"card": UUID, "revision": 1, "state": "waiting"}
 
     url = f"/desk/method-offers/{Offer.objects.get().uuid}/"
-    assert url in office.get("/desk/").text
+    assert url in office.get("/desk/?suggestions=1").text
     assert Method.objects.count() == 0
 
     # Once a second revision has come, only that one can be accepted.

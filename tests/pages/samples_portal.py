@@ -8,6 +8,7 @@ from tests.pages.samples_voice import as_office, as_unit, as_worker
 page("home")
 page("home", sign_in=as_unit)
 page("desk", sign_in=as_worker, desk=True)
+page("desk", query="?view=all&suggestions=1", sign_in=as_worker, desk=True)
 page("tasks", sign_in=as_worker, desk=True)
 page("desk", query="?view=late", sign_in=as_unit, desk=True)
 page("desk", query="?all=1", sign_in=as_office, desk=True)

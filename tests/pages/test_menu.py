@@ -28,7 +28,7 @@ def test_menu_counts_are_fetched_once_and_again_after_a_form(server: LiveServer,
     page = windows(server, "m", cookies=get_worker_cookies(), width=1280)
     page.goto(server.url + "/privacy/")
     page.evaluate("sessionStorage.clear()")
-    answers = iter([{"desk": 7}, {"desk": 6}])  # the server's replies to the first and the second request
+    answers = iter([{"desk": 7}, {"desk": 6}, {"desk": 5}])  # the server's replies, in order
     page.route("**/desk/menu/counts/", lambda route: route.fulfill(json=next(answers)))
     badge = page.locator(".side [data-count=desk]")
 
@@ -39,6 +39,8 @@ def test_menu_counts_are_fetched_once_and_again_after_a_form(server: LiveServer,
         expect(badge).to_have_text("7")
         page.locator("form[data-draft]").evaluate("(form) => { form.noValidate = true; form.requestSubmit(); }")
         expect(badge).to_have_text("6")
+        page.evaluate("document.dispatchEvent(new Event('mulin:saved'))")
+        expect(badge).to_have_text("5")
     finally:  # the window is used by the next test
         page.unroute("**/desk/menu/counts/")
 

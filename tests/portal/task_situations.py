@@ -44,6 +44,7 @@ from mulin.core.people import guests
 from mulin.core.people.actions import record_departure
 from mulin.core.people.actions.marks import add_resident_mark
 from mulin.core.people.models import Person
+from mulin.core.people.models.residence import RecordReview
 from mulin.core.records import archive_disposal, money
 from mulin.core.takedowns.actions import request_text_review
 from tests.actions.scenarios import Scene, build_resident_viewer
@@ -286,3 +287,7 @@ def return_article(scene: Scene) -> None:
 
 def enter_permit(scene: Scene) -> None:
     permits.create_printing_permit(permit=Permit(place=scene.world.gh, **INTERNAL), by=scene.clerk, now=NOON)
+
+
+def doubt_living_alone(scene: Scene) -> None:
+    RecordReview.objects.create(person=scene.world.wang, reason=RecordReview.Reason.NOT_ALONE, opened_at=scene.now)

@@ -82,7 +82,7 @@ def test_class_is_announced_filled_and_its_draw_posted_in_few_presses(
     lottery.advance_due_lotteries(now=night)
 
     time_machine.move_to(morning)
-    posting = Walk(signed_in("gh-colleague", "worker", world.gh))
+    posting = Walk(signed_in("gh-worker", "worker", world.gh))
     posting.follow("张贴抽签结果")
     post = copy_post(posting)
 

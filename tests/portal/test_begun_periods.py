@@ -84,24 +84,24 @@ def test_the_overviews_table_counts_last_month_in_the_first_week(
     assert table.xpath("tfoot//td/a/text()")[0] == count
 
 
-def test_the_to_do_page_and_the_monthly_report_stay_with_last_month_for_a_week(
+def test_the_overview_and_the_monthly_report_stay_with_last_month_for_a_week(
     world: World, time_machine: TimeMachineFixture
 ) -> None:
     create_two_matters(world)
 
     move_to(time_machine, "2026-04-07")
-    to_do = open_as_office(world, "/desk/")
-    assert read_figures(to_do)["上月已解决"] == "1"
-    (solved_url,) = to_do.main.xpath(".//a[span='上月已解决']/@href")
-    assert solved_url == "/desk/matters/?state=solved&closed_from=2026-03-01&closed_to=2026-03-31"
-    assert to_do.open("/office/month/").url == "/office/month/2026-03/"
-    assert "2026年3月" in to_do.open("/office/map/").text
+    overview = open_as_office(world, "/office/")
+    assert read_figures(overview)["上月已解决"] == "1"
+    (solved_url,) = overview.main.xpath(".//a[span='上月已解决']/@href")
+    assert overview.open(solved_url).response.context["page"].paginator.count == 1
+    assert overview.open("/office/month/").url == "/office/month/2026-03/"
+    assert "2026年3月" in overview.open("/office/map/").text
 
     move_to(time_machine, "2026-04-08")
-    to_do = open_as_office(world, "/desk/")
-    assert read_figures(to_do)["本月已解决"] == "0"
-    assert to_do.open("/office/month/").url == "/office/month/2026-04/"
-    assert "2026年4月（截至4月8日）" in to_do.open("/office/map/").text
+    overview = open_as_office(world, "/office/")
+    assert read_figures(overview)["本月已解决"] == "0"
+    assert overview.open("/office/month/").url == "/office/month/2026-04/"
+    assert "2026年4月（截至4月8日）" in overview.open("/office/map/").text
 
 
 def test_a_begun_month_is_not_compared_unmarked_with_whole_ones(world: World, time_machine: TimeMachineFixture) -> None:

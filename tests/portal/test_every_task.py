@@ -173,6 +173,7 @@ CASES = {
     "people.mark": Case("", Step(), then=situations.add_year_old_mark),
     "people.mark_kind": Case("core.people:who_may_change_details_identity_numbers_and_marks", Step("do=approve")),
     "people.request": Case("core.people:who_may_handle_consents_and_data_requests", Step("do=give")),
+    "people.household": Case("", Step(), then=situations.doubt_living_alone),
     "people.review": Case("core.people:who_may_change_households_and_columns", Step(), before="close_record_review"),
     "people.vacancy": Case("core.people:who_may_change_resident_records", Step("do=close")),
     # The permit ends on 28 February 2027, and its renewal is listed from 60 days before. Day 320 is 16 January.

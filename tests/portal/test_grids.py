@@ -199,7 +199,7 @@ def test_lists_have_the_filter_the_column_and_the_counts(town: Town) -> None:
         assert all("第2网格" in row for row in rows), url
 
     # The start page counts the open tasks of each grid. Unlike a list's menu, it has no entry for 未划入网格.
-    assert read_counts(town.secretary.get("/desk/").text) == ["第1网格 2", "第2网格 1"]
+    assert read_counts(town.secretary.get("/desk/?view=all").text) == ["第1网格 2", "第2网格 1"]
 
     # There are no matters and no care records yet, so these lists are empty.
     for name in ("voice:desk", "care:desk", "care:visits", "care:helpers"):

@@ -11,7 +11,7 @@ from django.test import Client
 from mulin.core.gate import Grant, Viewer
 from mulin.core.records import tasks
 from mulin.core.web import menu
-from mulin.portal.navigation import build_staff_menu, count_tasks_by_menu_entry, reverse_url_or_empty
+from mulin.portal.navigation import build_staff_menu, reverse_url_or_empty
 from tests import world
 from tests.browsers import signed_in
 
@@ -25,12 +25,9 @@ def list_menu_titles(viewer: Viewer) -> dict[str, list[str]]:
     return {str(section.title): [str(item.entry.title) for item in section.items] for section in sections}
 
 
-def test_every_entry_has_its_page_and_counts_kinds_that_exist() -> None:
-    kinds = [kind.name for kind in tasks.list_task_types()]
+def test_every_entry_has_its_page() -> None:
     for entry in menu.list_menu_entries():
         assert reverse_url_or_empty(entry.url_name), entry.url_name
-        for prefix in entry.tasks:
-            assert any(kind.startswith(prefix) for kind in kinds), prefix
 
 
 def test_menu_shows_only_permitted_entries_and_no_empty_group() -> None:
@@ -66,22 +63,6 @@ def test_a_page_belongs_to_one_entry_whose_group_is_open(path: str, current: lis
     assert [str(section.title) for section in sections if section.open] == open_groups
 
 
-def test_a_task_counts_for_the_entry_that_names_it_best_and_once_in_its_group() -> None:
-    """A task counts for the to-do page, "desk", and for the viewer's entry with the longest prefix of its kind."""
-    viewer = build_viewer("voice.read", "people.edit", "care.work", "care.confirm")
-    sections = build_staff_menu(viewer, "").sections
-    kinds = ["care.visit", "care.visit", "care.confirm", "notifications.tell", "election.next"]
-
-    assert count_tasks_by_menu_entry(sections, kinds) == {
-        "desk": 5,  # all of them; "election.next" counts only here, because the viewer has no entry for elections
-        "notifications:waiting": 1,  # its prefix is "notifications."
-        "group:workbench": 5,  # it has both entries above, but counts "notifications.tell" only once
-        "care:desk": 2,  # its prefix is "care."
-        "care:confirming": 1,  # its prefix is "care.confirm"
-        "group:care": 3,
-    }
-
-
 @pytest.mark.django_db
 @pytest.mark.parametrize("role", ["worker", "secretary", "office", "steward"])
 def test_every_entry_opens_and_a_phone_reaches_it_without_a_script(role: str) -> None:
@@ -100,7 +81,7 @@ def test_every_entry_opens_and_a_phone_reaches_it_without_a_script(role: str) ->
 @pytest.mark.django_db
 def test_task_counts_are_computed_only_by_their_own_request(monkeypatch: pytest.MonkeyPatch) -> None:
     calls: list[str] = []
-    kind = next(kind for kind in tasks.list_task_types() if kind.name == "care.visit")
+    kind = next(kind for kind in tasks.list_task_types() if kind.name == "care.alone")
 
     def fake_list_open_tasks(viewer: Viewer, **options: Any) -> list[tasks.Task]:
         calls.append(viewer.ref)
@@ -113,7 +94,7 @@ def test_task_counts_are_computed_only_by_their_own_request(monkeypatch: pytest.
     assert calls == []
 
     counts = client.get("/desk/menu/counts/").json()
-    assert counts == {"desk": 1, "group:workbench": 1, "care:desk": 1, "group:care": 1}
+    assert counts == {"desk": 1}
 
 
 @pytest.mark.django_db

@@ -117,7 +117,7 @@ def test_a_task_names_who_worked_on_it_until_a_colleague_takes_it() -> None:
 
     response = clerk.post("/desk/tasks/", {"take": task, "back": "today"})
     clerk_name = response.wsgi_request.viewer.name
-    assert f"</i>{clerk_name}</span>" in worker.get("/desk/").text
+    assert f"</i>{clerk_name}</span>" in worker.get("/desk/?view=all").text
 
     # The worker cannot give up the clerk's task, and the caller cannot take it.
     worker.post("/desk/tasks/", {"leave": task})

@@ -56,38 +56,29 @@ def record_new_voice(world: World) -> str:
     return record_sample_voice(world).voice.thread.number
 
 
-def read_rows(browser: Client, query: str = "") -> list[tuple[str, int]]:
+def read_rows(browser: Client, query: str = "?view=all") -> list[tuple[str, int]]:
     """Return the kind of each row of the to-do page, and how many tasks are folded into it."""
     rows = browser.get(f"/desk/{query}").context["rows"]
     return [(row.kind.name, len(row.items)) for row, _href in rows]
 
 
-def read_figures(browser: Client) -> dict[str, int]:
-    return {figure.label: figure.number for figure in browser.get("/desk/").context["figures"]}
-
-
-def test_menu_numbers_count_what_awaits_the_viewer(world: World, worker: Client) -> None:
-    """The menu counts the viewer's own tasks and those without a handler, but none that the viewer only supervises."""
+def test_the_menus_number_counts_the_rows_that_await_the_viewer(world: World, worker: Client) -> None:
     colleague = signed_in("gh-colleague", "worker", world.gh)
     office = signed_in("office-1", "office", world.street)
     for _ in range(2):  # sent in by a resident, since a request that staff record is in their name already
         record_sample_voice(world, by=Viewer(), channel="web", speaker=Speaker(name="王阿姨"))
-    first_row, _href = colleague.get("/desk/").context["rows"][0]
-    claimed = first_row.first  # the first task of the pile
 
-    colleague.post("/desk/tasks/", {"take": claimed.token})
+    assert read_rows(worker, "") == [("voice.waiting", 2)]
+    assert worker.get("/desk/menu/counts/").json() == {"desk": 1}
+    assert office.get("/desk/menu/counts/").json() == {"desk": 0}  # it only supervises the community
+    assert ("voice.waiting", 2) in read_rows(office)
 
-    def read_menu_number(browser: Client) -> int:
-        """Return the number beside the menu's entry for the waiting voices, whose URL name is "voice:pile"."""
-        return browser.get("/desk/menu/counts/").json().get("voice:pile", 0)
-
-    assert read_menu_number(colleague) == 2  # the claimed one and the other
-    assert read_menu_number(worker) == 1  # only the other
-    assert read_menu_number(office) == 0  # it supervises the community, so both are only listed on its page
-    assert (claimed.task.kind.name, 2) in read_rows(office)
+    colleague.post("/desk/tasks/", {"pile": "voice.waiting"})
+    assert colleague.get("/desk/menu/counts/").json() == {"desk": 1}
+    assert worker.get("/desk/menu/counts/").json() == {"desk": 0}
 
 
-def test_each_number_links_to_as_many_rows(world: World, time_machine: Any) -> None:
+def test_each_number_of_the_overview_links_to_as_many_rows(world: World, time_machine: Any) -> None:
     late, promised, done, _waiting = (record_new_voice(world) for _ in range(4))
     for number in (late, promised, done):
         open_sample_matter(world, number)
@@ -96,11 +87,13 @@ def test_each_number_links_to_as_many_rows(world: World, time_machine: Any) -> N
     promise_and_deliver(world, done)
     time_machine.move_to(later(days=12))
     worker = signed_in("gh-worker", "worker", world.gh)
-    figures = worker.get("/desk/").context["figures"]
-    linked_row_counts = [worker.get(figure.href).context["page"].paginator.count for figure in figures]
+    secretary = signed_in("gh-colleague", "secretary", world.gh)
+    overview = secretary.get(reverse("reports:community")).context
+    by_label = {str(figure.label): figure for figure in [*overview["headline"], *overview["pending"]]}
+    figures = [by_label[label] for label in ("待受理诉求", "在办", "逾期", "待回访事项", "本月已解决")]
+    linked_row_counts = [secretary.get(figure.href).context["page"].paginator.count for figure in figures]
 
-    # Waiting to be accepted, in progress, overdue, awaiting a call-back, and solved this month.
-    assert [figure.number for figure in figures] == [1, 2, 1, 1, 0]
+    assert [figure.n for figure in figures] == [1, 2, 1, 1, 0]
     assert linked_row_counts == [1, 2, 1, 1, 0]
     assert read_rows(worker, "?view=late") == [
         ("voice.dispatch_call", 1),  # nobody has told the late matter's unit
@@ -108,9 +101,6 @@ def test_each_number_links_to_as_many_rows(world: World, time_machine: Any) -> N
         ("voice.waiting", 1),
         ("voice.overdue", 1),
     ]
-
-    other_communitys_figures = read_figures(signed_in("yx-worker", "worker", world.yx))
-    assert set(other_communitys_figures.values()) == {0}
 
 
 def test_a_request_is_overdue_from_its_hour_on_both_pages(world: World, worker: Client) -> None:
@@ -158,16 +148,17 @@ def test_a_pile_without_a_handler_is_claimed_with_one_press(world: World, worker
         departed_worker = replace(world.worker, ref="login:gone")
         record_need(add_neighbour(world, name), departed_worker)
 
-    assert read_rows(worker, "?view=mine") == []
+    colleague = signed_in("gh-colleague", "worker", world.gh)
 
-    # `view` is the tab on which the button was pressed, and only the tasks on it are claimed. "mine" shows none.
+    # `view` is the tab on which the button was pressed, and only the tasks on it are claimed. "late" shows none.
     # `"back": "today"` asks for a redirect to the to-do page.
-    worker.post("/desk/tasks/", {"pile": "care.alone", "back": "today", "view": "mine"})
-    assert read_rows(worker, "?view=mine") == []
+    worker.post("/desk/tasks/", {"pile": "care.alone", "back": "today", "view": "late"})
+    assert read_rows(colleague, "?view=mine") == [("care.alone", 2)]
 
     response = worker.post("/desk/tasks/", {"pile": "care.alone", "back": "today"})
     assert response["Location"] == "/desk/"
     assert read_rows(worker, "?view=mine") == [("care.alone", 2)]
+    assert read_rows(colleague, "?view=mine") == []
 
 
 def test_urgent_rows_never_fold_and_name_the_person_with_a_logged_look(world: World, worker: Client) -> None:
@@ -236,8 +227,6 @@ def test_a_unit_sees_its_own_next_steps(world: World) -> None:
     unit_actions.make_commitment(number=promised, what="刷墙", due=date(2026, 3, 3), by=world.unit, now=later(hours=2))
     unit = signed_in("unit-gh-property", None, world.gh)
 
-    assert read_figures(unit) == {"待签收": 1, "待承诺时限": 0, "待办结": 1, "今天到期": 1, "已逾期": 0}
-
     links = [href for _row, href in unit.get("/desk/").context["rows"]]
     assert links == [f"/unit/matter/{promised}/", f"/unit/matter/{unaccepted}/"]
 
@@ -250,7 +239,7 @@ def test_only_the_office_has_a_column_of_communities(world: World, worker: Clien
     column = '<th scope="col">社区</th>'
     office = signed_in("office-1", "office", world.street)
 
-    assert column in office.get("/desk/").text
+    assert column in office.get("/desk/?view=all").text
     assert column not in worker.get("/desk/").text
 
     for place, count in ((world.gh, 1), (world.yx, 0)):
@@ -278,11 +267,11 @@ def test_a_matter_raised_twice_is_a_topic_for_two_weeks(world: World, worker: Cl
     open_sample_matter(world, other)
     linking.link_voice_to_matter(voice=second, matter=first, by=world.worker, now=later(hours=2))
 
-    (matter,) = worker.get("/desk/").context["repeated_matters"]
+    (matter,) = worker.get("/desk/?view=all").context["repeated_matters"]
     assert (matter.number, matter.report_count) == (first, 2)
 
     time_machine.move_to(later(days=15))
-    assert signed_in("gh-worker", "worker", world.gh).get("/desk/").context["repeated_matters"] == []
+    assert signed_in("gh-worker", "worker", world.gh).get("/desk/?view=all").context["repeated_matters"] == []
 
 
 def test_the_page_sends_as_many_queries_for_many_tasks_as_for_few(world: World, worker: Client) -> None:

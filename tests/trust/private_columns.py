@@ -55,6 +55,7 @@ ONLY = {"places.Place": Q(kind=Kind.DOOR)}  # rows that are private, where other
 OPEN = {
     "access.CodeSheet.seed": "random, and shown on no page",
     "access.Login.display_name": "who works here is known by name",
+    "access.Login.muted_suggestions": "codes",
     "access.SavedView.name": "a label of filters, shown only to the worker who gave it",
     "access.SavedView.query": "choices and days; a search for residents is not kept",
     "access.TakenTask.mark": "a hash",

@@ -167,7 +167,7 @@ def test_a_branch_goes_from_its_members_through_blank_recommendations_to_approve
     Login.objects.create(username="ding", display_name="丁一", kind="staff", created_at=NOON)
     assert sorted(officer.name for officer in login_task.rows(steward, poll.now)) == ["冯三", "刘四"]
     assert not login_task.rows(steward, poll.now + timedelta(days=31)).exists()
-    assert "为新当选人员开通账号" in signed_in("gh-colleague", "steward", world.street).get("/desk/").text
+    assert "为新当选人员开通账号" in signed_in("gh-colleague", "steward", world.street).get("/desk/?suggestions=1").text
 
 
 def test_somebody_outside_the_branch_takes_no_office_in_it(world, branch):

@@ -230,11 +230,11 @@ def test_an_answer_does_not_replace_a_newer_value(street: NewStreet, button: str
     assert "档案中的“电话”已被修改过，本次回答未写入档案" in saved_page.text
     assert read_phone(street, "高立群") == "13900139000"
     assert list(read_columns("高立群")) == ["alone"]
-    assert "核实上门记录" in street.open("/desk/", "worker").text
+    assert "核实上门记录" in street.open("/desk/?suggestions=1", "worker").text
 
     press_correction(open_stop_door(street, "高立群"), button)
     assert read_phone(street, "高立群") == phone
-    assert "核实上门记录" not in street.open("/desk/", "worker").text
+    assert "核实上门记录" not in street.open("/desk/?suggestions=1", "worker").text
     # An answer keeps a phone number only encrypted; its plain `value` is masked.
     assert not Answer.objects.filter(value__contains="13800138000").exists()
 

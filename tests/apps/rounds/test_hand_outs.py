@@ -153,13 +153,13 @@ def test_each_table_with_a_deadline_is_one_row_of_the_tasks(street: NewStreet, t
     create_table(title="车辆登记", due_on=None)
 
     page = street.open("/desk/", "worker")
-    links = page.main.xpath('.//tbody//a[starts-with(@href, "/desk/rounds/")]')
+    links = page.main.xpath('.//tbody//th//a[starts-with(@href, "/desk/rounds/")]')
 
     assert sorted((link.text, link.get("href")) for link in links) == [
         ("医保催缴", f"/desk/rounds/{table.uuid}/?state=waiting"),
         ("燃气检查", f"/desk/rounds/{own_table.uuid}/?state=mine"),
     ]
-    assert page.main.xpath('.//nav[@class="tabs"]//i/text()') == ["1", "2", "0"]
+    assert page.main.xpath('.//nav[@class="tabs"]//i/text()') == ["2", "2"]
 
 
 def test_rows_show_on_the_record_and_in_the_summary_but_are_no_visits(street: NewStreet, table: Round) -> None:

@@ -49,7 +49,7 @@ def open_move_form(street, door):
 
 
 def open_only_review(street, role="worker"):
-    todo = street.open("/desk/?all=1", role)
+    todo = street.open("/desk/?all=1&suggestions=1", role)
     (url,) = set(todo.main.xpath('.//a[contains(@href, "/reviews/")]/@href'))
     return todo.open(url)
 

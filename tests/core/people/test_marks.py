@@ -105,7 +105,7 @@ def test_a_mark_is_added_once_ended_and_taken_up_again(roll, worker):
 def test_a_mark_lapses_into_a_task_until_it_is_checked(roll, world, worker):
     # A check becomes a task 14 days before it is due, which for these marks is on 2027-02-16.
     assert not list_resident_marks_to_review(world.worker, local_noon(2027, 2, 15)).exists()
-    assert "核实居民标签" in worker.get("/desk/").text
+    assert "核实居民标签" in worker.get("/desk/?suggestions=1").text
 
     # The list has a row for each mark. Two residents are called 沈桂英, with three marks between them, and 吴月娥 has
     # two. Three of the twelve marks are left out: 蒋宝林's has ended, 孙阿娣 has left, and 许文彬 lives elsewhere.
@@ -121,7 +121,7 @@ def test_a_mark_lapses_into_a_task_until_it_is_checked(roll, world, worker):
     query = "&".join(f"id={mark_uuid}" for mark_uuid in mark_uuids)
     response = worker.post(f"{DUE}?do=confirm&{query}", {"do": "confirm"})
     assert response.status_code == 302
-    assert "核实居民标签" not in worker.get("/desk/").text
+    assert "核实居民标签" not in worker.get("/desk/?suggestions=1").text
     assert roll["shen68"].marks.get().check_due_on == date(2028, 3, 1)
 
 

@@ -36,6 +36,7 @@ from mulin.apps.care.rules.participants import get_actor_uuid
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
+from mulin.core.people.models import ContactRecord
 from mulin.core.people.rules.own_record import build_own_record_filter
 from mulin.core.people.rules.presence import build_presence_filter
 from mulin.core.records import tasks
@@ -129,6 +130,12 @@ def _build_unpaired_since_expression() -> Greatest:
     last_ended_on = Cast(Subquery(ends[:1]), TextField())
     assessed_on = Coalesce(Cast("recorded_at", TextField()), Cast("assessed_on", TextField()))
     return Greatest(assessed_on, Coalesce(last_ended_on, assessed_on))
+
+
+def _build_visit_typed_at_expression() -> Subquery:
+    """Select when a visit's end was typed, which its contact record keeps."""
+    contact_records = ContactRecord.objects.filter(source_uuid=OuterRef("uuid"))
+    return Subquery(contact_records.values("recorded_at")[:1])
 
 
 def _select_expiring_assessments(viewer: Viewer, now: datetime) -> QuerySet[Assessment]:
@@ -252,6 +259,7 @@ def register_tasks() -> None:
             url=_make_list_url_builder("confirming"),
             pile_url=partial(reverse, "care:confirming"),
             by="planned_by",
+            since=_build_visit_typed_at_expression(),
             **PAIR_RESIDENT_COLUMNS,
         ),
         TaskType(

@@ -117,7 +117,6 @@ def register_tasks() -> None:
             text="what",
             whom="tenant",
             covers=("collective.Contract.next_due",),
-            binding=True,
         ),
         _build_task_type(
             "ending",
@@ -129,7 +128,6 @@ def register_tasks() -> None:
             day="ends_on",
             whom="tenant",
             text="what",
-            binding=True,
         ),
         _build_task_type(
             "signing",
@@ -152,7 +150,6 @@ def register_tasks() -> None:
             day="pay_on",
             text="title",
             place="books__place_path",
-            binding=True,
         ),
         _build_task_type(
             "account",
@@ -164,7 +161,6 @@ def register_tasks() -> None:
             due=lambda last: last + timedelta(days=law.POSTING_DAYS),
             text="group__name",
             covers=("collective.Books.next_on",),
-            binding=True,
         ),
         _build_task_type(
             "large",
@@ -177,7 +173,6 @@ def register_tasks() -> None:
             key="days_and_number",
             refine=_set_task_posting_deadline,
             place="thread__place_path",
-            binding=True,
         ),
         _build_task_type(
             "missing",

@@ -37,6 +37,7 @@ from mulin.core.meetings.queries import HELD_STATES, load_meeting_state
 from mulin.core.meetings.rules.powers import is_vote_only_a_proposal
 from mulin.core.meetings.rules.shipped_procedures import SHIPPED
 from mulin.core.records import tasks
+from mulin.core.records.models import Entry
 from mulin.core.records.tasks import Task, TaskType
 
 MANAGE_PERMISSION = "meeting.call"
@@ -140,8 +141,12 @@ def _build_meeting_task_types() -> list[TaskType]:
     organiser_url = _make_task_url_builder("meetings:keep")
     has_unanswered_opinions = Exists(Opinion.objects.filter(meeting=OuterRef("pk"), answer=""))
     has_motions_without_resolution = Exists(_list_motions_without_resolution().filter(meeting=OuterRef("pk")))
+    closings = Entry.objects.filter(thread=OuterRef("thread"), verb="closed").order_by("-seq")
+    closing_typed_at = Subquery(closings.values("at")[:1])
     # The thread's due moment is the midnight after the last day.
-    minutes_due_at = Coalesce(F("thread__due") - DAY, F("starts_at") + WEEK, output_field=DateTimeField())
+    minutes_due_at = Coalesce(
+        F("thread__due") - DAY, Coalesce(closing_typed_at, "starts_at") + WEEK, output_field=DateTimeField()
+    )
 
     return [
         TaskType(
@@ -197,6 +202,7 @@ def _build_meeting_task_types() -> list[TaskType]:
             day="starts_at",
             due=_add_one_week,
             url=_make_task_url_builder("deliberation:opinions"),
+            since=closing_typed_at,
             **common_options,
         ),
         TaskType(
@@ -207,6 +213,7 @@ def _build_meeting_task_types() -> list[TaskType]:
             due=_add_one_week,
             url=_make_task_url_builder("meetings:keep", "resolve"),
             refine=_drop_resolution_task_for_proposals,
+            since=closing_typed_at,
             **common_options | {"text": JSONObject(title="title", procedure="procedure")},
         ),
         TaskType(

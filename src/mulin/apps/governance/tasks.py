@@ -129,7 +129,6 @@ def register_tasks() -> None:
             url=lambda number: reverse("governance:demand", args=[number]) + "?do=convene",
             covers=("governance.Demand.due_on",),
             place="place__path",
-            binding=True,
         )
     )
     for body, title in TITLES.items():

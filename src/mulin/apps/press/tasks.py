@@ -101,7 +101,6 @@ def register_tasks() -> None:
             rows=_list_published_unreviewed_articles,
             url=_make_action_url_builder("confirm"),
             day="unreviewed_at",
-            suggestion=True,
         ),
         draft_task(
             name="press.review",
@@ -139,7 +138,6 @@ def register_tasks() -> None:
             url=lambda key: reverse("press:issue_act", args=[UUID(key), "sample"]),
             day="printed_at",
             due=lambda day: day + SAMPLE_COPY_DEADLINE,
-            binding=True,
         ),
         tasks.TaskType(
             name="press.permit",
@@ -153,6 +151,5 @@ def register_tasks() -> None:
             due=lambda day: day - RENEWAL_LEAD_TIME,
             covers=("press.Permit.ends_on",),
             place="place__path",
-            binding=True,
         ),
     )

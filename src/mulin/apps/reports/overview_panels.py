@@ -169,6 +169,13 @@ class OverviewPanels:
             solved._replace(note=_("居民确认 %(good)s/%(n)s") % vars(overview.get_solved_rate())),
         ]
 
+    def build_solved_count(self) -> LinkedFigure:
+        """Return how many matters residents confirmed as solved in the month that the table shows."""
+        (month,) = self.table_month.months
+        label = _("本月已解决") if self.table_month == self.month else _("上月已解决")
+        url = self.links.build_figure_url("solved", self.table_month)
+        return LinkedFigure(label, self.overview.monthly["solved", TOTAL, month.number], url, note=_("经居民确认"))
+
     def build_trend_chart(self) -> dict[str, Any]:
         """Return the twelve-month trend chart with its data as table headings and rows."""
         months = self.overview.year.months
@@ -243,6 +250,7 @@ class OverviewPanels:
 
         return [
             LinkedFigure(WAITING, self.overview.counts["waiting", TOTAL], pile_url),
+            self._build_matter_count_for_state("judging", label=_("待回访事项")),
             *map(self._build_matter_count_for_state, states),
         ]
 

@@ -47,7 +47,6 @@ def register_tasks() -> None:
             url=lambda key: reverse("sheets:answer", args=[UUID(key)]),
             icon="file-text",
             covers=("sheets.Collection.due_on",),
-            binding=True,
         ),
         tasks.TaskType(
             name="sheets.join",

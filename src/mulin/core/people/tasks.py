@@ -79,7 +79,6 @@ def register_tasks() -> None:
             key="uuid",
             person="person__uuid",
             url=lambda key: reverse("people:vacancy", args=[UUID(key)]),
-            suggestion=True,
         )
     )
     review = tasks.TaskType(

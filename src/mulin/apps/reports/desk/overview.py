@@ -169,7 +169,7 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
         "span": span,
         "spans": SPANS,
         "least": overview.least,
-        "headline": panels.build_headline_figures(),
+        "headline": [*panels.build_headline_figures(), panels.build_solved_count()],
         "trend": panels.build_trend_chart(),
         "map": overview_map,
         "unpinned": overview.counts["running", TOTAL] - overview_map.pinned,  # open matters that are not on the map

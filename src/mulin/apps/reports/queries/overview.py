@@ -194,7 +194,7 @@ class _OverviewCounter:
             self.overview.add_count("on-time", group, on_time_count)
 
     def count_open_matters(self) -> None:
-        """Count the open matters that are in each of `STATES`."""
+        """Count the open matters that are in each of `STATES`, and those that await their follow-up call."""
         state_counts = {
             name: Count("pk", filter=build_state_condition(name, self.now, compute_week_end(self.now)))
             for name in STATES
@@ -204,6 +204,9 @@ class _OverviewCounter:
         for group, *counts in self.select_grouped_rows(figure).values_list("group").annotate(**state_counts):
             for name, count in zip(STATES, counts, strict=True):
                 self.overview.add_count(name, group, count)
+
+        awaiting_call = Matter.objects.filter(self.build_place_filter(), build_state_condition("judging", self.now))
+        self.overview.counts["judging", TOTAL] = awaiting_call.count()
 
     def count_late_units(self) -> None:
         """Count the overdue matters of each responsible unit, the unit with most first."""
