@@ -1,6 +1,6 @@
-"""Meetings, an election, a dispute and shared assets, each from start to end through the pages alone.
+"""Meetings, a dispute and shared assets, each from start to end through the pages alone.
 
-These are rows 2, 3, 4, 6, 10, 18b and 20 of the table of practices in the mission statement of the project.
+These are rows 2, 3, 4, 10, 18b and 20 of the table of practices in the mission statement of the project.
 
 Each test begins on 1 December 2026. The branch has seven `PARTY_MEMBERS`: 高立群, 贺敏, 段建军, 程嘉敏, 陆文华, 许志远
 and 吕福生. On a page, `follow` opens a link, `submit` and `press` send a form, and `choose` gives the values that tick
@@ -10,11 +10,8 @@ the boxes with these labels.
 from __future__ import annotations
 
 import pytest
-from django.core.files.uploadedfile import SimpleUploadedFile
-from django.test import Client
 from time_machine import TimeMachineFixture
 
-from tests.browsing import Page
 from tests.mission.installation import (
     OFFICE,
     PARTY_MEMBERS,
@@ -25,7 +22,6 @@ from tests.mission.installation import (
     finish_job,
 )
 from tests.new_street import read_word_text
-from tests.world import build_jpeg
 
 
 @pytest.mark.main_path("meetings")
@@ -119,61 +115,6 @@ def test_the_service_centre_goes_from_a_members_words_to_an_appraisal_in_eleven_
     assert rating in appraisal.open("?do=minutes").text
     assert "2028年6月主体完工" in site.open(public_url, PASSER_BY).text
     assert len(site.sent_forms) == 11
-
-
-def count_papers(site: Installation, election_url: str, papers_label: str, votes: list[int]) -> None:
-    """Record seven returned papers, and have two counters type the same `votes`, one for each candidate.
-
-    `votes` follows the ballot, which lists the candidates for each post by the number of strokes in their names.
-    The first two are those for secretary: 贺敏 (9 strokes in 贺) and then 高立群 (10 in 高).
-    """
-    election = site.open(election_url, SECRETARY).follow(papers_label).submit(issued=7, left=2, returned=7)
-    crew = {"caller": "甲一 不在册", "first": "乙二 不在册", "second": "丙三 不在册", "scrutineer": "丁四 不在册"}
-    tables = election.follow("设置计票桌").submit(declared="on", **crew)
-
-    # Each counter signs in with the code that the page shows for her seat.
-    sums = {f"yes{line}": count for line, count in enumerate(votes)}
-    for seat in ("first", "second"):
-        (code,) = tables.main.xpath(".//*[@data-code=$seat]/text()", seat=seat)
-        counting_page = Page(Client(), "/count/").submit(code=code)
-        counting_page.press("提交合计", papers=7, **sums)
-
-    signed_sheet = SimpleUploadedFile("sheet.jpg", build_jpeg())
-    site.open(election_url, SECRETARY).follow_main_button().submit(sheet1=signed_sheet)
-
-
-@pytest.mark.main_path("election")
-def test_the_branch_elects_its_secretary_after_an_open_recommendation(
-    site: Installation, time_machine: TimeMachineFixture
-) -> None:
-    form = site.open("/desk/elections/new/", SECRETARY)
-    election = form.submit(
-        group="桂花社区党支部", code="party", starts_at="2027-01-20T09:00", room="会议室", deputies=0, members=2
-    )
-    assert "共登记 7 人" in election.text
-
-    # Five party members stand: two for secretary ("head") and three for the committee. Each is a field of the form.
-    nominees = dict(zip(("head1", "head2", "member1", "member2", "member3"), PARTY_MEMBERS[:5], strict=True))
-    women = {"贺敏", "程嘉敏"}
-    sexes = {f"{field}_woman": "女" if name in women else "男" for field, name in nominees.items()}
-    election.follow("候选人").follow("批量登记提名").submit(proposer="members", **nominees, **sexes)
-    election.follow("确定推荐票").submit()
-    count_papers(site, election.url, "登记推荐票张数", votes=[6, 1, 5, 5, 4])
-
-    # The candidates are approved and the notices posted.
-    form = election.open(election.url).follow("确定正式候选人")
-    form.submit(checker="街道党工委〔2026〕3号", **form.choose(*nominees.values()))
-    other_notices = ["audit", "candidates", "meeting", "list", "voting"]
-    election.follow("登记公告张贴").submit(kind="day", also=other_notices, where="公开栏")
-
-    # On the day, the vote is counted and its result approved.
-    site.move_to(time_machine, "2027-01-20T09:00")
-    site.open(election.url, SECRETARY).follow("确定选票").submit()
-    count_papers(site, election.url, "登记开箱票数", votes=[6, 1, 6, 6, 2])
-    form = site.open(election.url, SECRETARY).follow_main_button()
-    form.submit(where="公开栏", **{form.find_field("批准单位和文号"): "街道党工委〔2027〕1号"})
-
-    assert "贺敏 书记 2027年1月20日 — 2032年1月19日" in site.open_branch().text  # a term of five years
 
 
 @pytest.mark.main_path("basics")

@@ -135,6 +135,7 @@ page(
 )
 office("election:desk")
 office("election:new")
+office("election:new", query="?do=party")
 office("meetings:change_procedure", partial(dict, code="residents"))
 for _name in ("keep", "register", "candidates", "day"):
     office(f"election:{_name}", name_election(PREPARING))

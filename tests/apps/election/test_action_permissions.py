@@ -43,9 +43,11 @@ def nominate_a_resident(s: Scene, poll: Poll) -> None:
         scheduling.open_election: "election.run",
         scheduling.reschedule_election: RUNNER,
         scheduling.post_election_notices: RUNNER,
+        scheduling.take_steps_together: RUNNER,
         scheduling.cancel_election: RUNNER,
         voters.register_voters: RUNNER,
         voters.remove_voter: RUNNER,
+        voters.remove_named_voters: RUNNER,
         voters.record_proxy: RUNNER,
         voters.revoke_proxy: RUNNER,
         voters.assign_mobile_ballot_box: RUNNER,
@@ -70,6 +72,8 @@ def test_who_may_prepare_an_election(s: Scene) -> None:
 
     do(scheduling.reschedule_election, starts_at=s.now + timedelta(days=30), room="礼堂")
     do(voters.register_voters, people=[s.world.li], ground="hukou")
+    do(scheduling.take_steps_together, steps=[partial(voters.register_voters, people=["周八"], ground="hukou")])
+    do(voters.remove_named_voters, names=["周八"])
     do(voters.remove_voter, voter=third_voter)
     do(scheduling.post_election_notices, kind="list", on=s.today, where="公告栏")
     do(voters.object_to_voter_list, person=poll.people[0], text="漏了我老伴")

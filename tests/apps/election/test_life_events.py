@@ -79,3 +79,12 @@ def test_staff_are_warned_of_a_candidate_who_died_after_printing(hall: Poll, wor
     candidates.withdraw_candidate(order=8, reason="去世", **hall.how)
     for url in urls:
         assert "候选人李志强已迁出或去世" not in office.get(url).text
+
+
+def test_death_after_election_day_is_marked_in_public_while_the_election_runs(db: None) -> None:
+    world = build_world()
+    poll = Poll(world.committee, days=-3).nominate(world.li)
+    record_departure(person=world.li, died=True, by=world.worker, now=poll.now)
+    cache.clear()
+
+    assert "已迁出或去世" in Client().get(reverse("election:election", args=[poll.number])).text

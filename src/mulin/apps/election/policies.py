@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from django.db.models import Q, QuerySet
+from django.utils.translation import gettext_lazy
 
 from mulin.apps.election.models import Candidate, Custody, Election, Objection, Seat, Voter
 from mulin.core import gate
@@ -14,6 +15,7 @@ from mulin.core.places.normalization import build_name_key
 
 RUN_PERMISSION = "election.run"
 OVERSEE_PERMISSION = "election.oversee"
+STAND_IN_ADVICE = gettext_lazy("也可请管理员为一名同事添加“选举委员会”角色，由其办理。")
 ENDED_PHASES = (Election.Phase.DONE, Election.Phase.CANCELLED)
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime, timedelta
 
@@ -18,8 +18,8 @@ from mulin.apps.election.actions.election_transaction import (
 from mulin.apps.election.actions.voters import describe_voter_ineligibility
 from mulin.apps.election.life_events import format_replacement_task_key
 from mulin.apps.election.models import Candidate, Pledge
-from mulin.apps.election.policies import list_household_candidacies
-from mulin.apps.election.queries.election_file import compute_candidate_digest
+from mulin.apps.election.policies import STAND_IN_ADVICE, list_household_candidacies
+from mulin.apps.election.queries.election_file import WRITE_IN_PREFIX, compute_candidate_digest
 from mulin.apps.election.rules import ballot_marks, preparation, rules_text
 from mulin.apps.election.rules.defaults import ElectionRules
 from mulin.core import gate
@@ -64,7 +64,13 @@ def list_candidates_in_same_family(
 
 
 def _record_eligibility_check(
-    locked: ElectionTransaction, candidate: Candidate, checker: str, on: date | None, kin: Sequence[int] = ()
+    locked: ElectionTransaction,
+    candidate: Candidate,
+    checker: str,
+    on: date | None,
+    kin: Sequence[int] = (),
+    *,
+    posts: Sequence[str] = (),
 ) -> None:
     """Record that `checker` (one or more typed names) found a candidate eligible.
 
@@ -81,6 +87,8 @@ def _record_eligibility_check(
     payload: dict[str, str | list[str]] = {"key": str(candidate.order), **build_day_fact(on, locked.writer.now)}
     if kin:
         payload["kin"] = list_candidates_in_same_family(locked, candidate, kin)
+    if posts:
+        payload["posts"] = [post for post in rules_text.POSTS if post in posts]
     locked.apply_entry("candidate_checked", payload)
 
 
@@ -125,7 +133,7 @@ def _enforce_candidate_conflict_rules(locked: ElectionTransaction, candidate: Ca
     # The "run" permission is denied to an election's candidates and their households. The actor had it when the
     # transaction began, so it is checked again now that the new candidate is saved.
     message = _("不能登记您本人或家庭成员为候选人，请由街道办登记。登记后，您须回避本次选举的工作。")
-    require(by.ref == SYSTEM.ref or gate.has_permission(by, "run", election), message)
+    require(by.ref == SYSTEM.ref or gate.has_permission(by, "run", election), f"{message} {STAND_IN_ADVICE}")
 
 
 def _refuse_indistinct_namesake(locked: ElectionTransaction, person: Person | None, name: str, note: str) -> None:
@@ -330,10 +338,14 @@ def confirm_candidate_eligible(
     by: Viewer,
     now: datetime,
     kin: Sequence[int] = (),
+    posts: Sequence[str] = (),
     on: date | None = None,
     key: str = "",
 ) -> None:
-    """Record that a candidate was found eligible or, in a party election, confirmed by the higher body."""
+    """Record that a candidate was found eligible or, in a party election, confirmed by the higher body.
+
+    `posts` replaces the posts for which the candidate was nominated or recommended.
+    """
     with election_transaction(number, by=by, now=now, key=key) as locked:
         if locked.is_replay:
             return
@@ -344,7 +356,7 @@ def confirm_candidate_eligible(
             ineligibility = describe_voter_ineligibility(candidate.person, locked.state.day, of_age=True)
             require(not ineligibility, ineligibility)
 
-        _record_eligibility_check(locked, candidate, checker, on, kin)
+        _record_eligibility_check(locked, candidate, checker, on, kin, posts=posts)
         # A write-in was never nominated, so the checks made at nomination are made now.
         if candidate.proposer == _Proposer.BALLOT:
             _enforce_candidate_conflict_rules(locked, candidate)
@@ -353,13 +365,24 @@ def confirm_candidate_eligible(
         locked.notify_people([candidate.person], f"经{candidate.checker}审查，您已成为正式候选人。")
 
 
+def _find_candidate_order(locked: ElectionTransaction, candidate_key: str) -> int:
+    """Return a candidate's number, also for the key that a write-in had before the last totals were published."""
+    if candidate_key.startswith(WRITE_IN_PREFIX):
+        find_candidate_key = locked.build_write_in_resolver(locked.state.votes[-1])
+        candidate_key = find_candidate_key(locked.get_candidate_name(candidate_key))
+
+    require(candidate_key in locked.candidates, _("候选人信息不一致，请刷新页面。"))
+    return int(candidate_key)
+
+
 def confirm_several_candidates(
     *,
     number: str,
-    orders: Sequence[int],
+    orders: Sequence[int | str],
     checker: str,
     by: Viewer,
     now: datetime,
+    posts_by_key: Mapping[str, Sequence[str]] | None = None,
     on: date | None = None,
     key: str = "",
 ) -> None:
@@ -376,8 +399,15 @@ def confirm_several_candidates(
             votes, _post = preparation.count_best_recommendation_votes(locked.state, str(order))
             return votes
 
-        for order in sorted(orders, key=count_recommendations, reverse=True):
-            confirm_candidate_eligible(number=number, order=order, checker=checker, on=on, by=by, now=now)
+        posts_by_order: dict[int, list[str]] = {}
+        for candidate_key in map(str, orders):
+            posts = posts_by_order.setdefault(_find_candidate_order(locked, candidate_key), [])
+            posts.extend((posts_by_key or {}).get(candidate_key, ()))
+
+        for order in sorted(posts_by_order, key=count_recommendations, reverse=True):
+            confirm_candidate_eligible(
+                number=number, order=order, checker=checker, posts=posts_by_order[order], on=on, by=by, now=now
+            )
 
 
 def withdraw_candidate(

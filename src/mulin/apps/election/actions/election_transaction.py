@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import datetime
@@ -31,6 +31,7 @@ from mulin.core.records.writing import EntryData, RegisterWriter
 from mulin.core.refusals import Refusal, require
 
 PersonOrName = Person | str  # a resident, or somebody known by name only
+Step = Callable[..., object]  # an action that takes `number`, `by` and `now`
 
 
 def build_election_column_values(state: ElectionState) -> dict[str, Any]:

@@ -18,6 +18,7 @@ from django.db.models import Q
 from django.utils import translation
 from django.utils.translation import gettext as _
 
+from mulin.apps.election.actions.branch_assembly import log_members_assembly
 from mulin.apps.election.actions.candidates import list_candidates_in_same_family
 from mulin.apps.election.actions.election_transaction import ElectionTransaction, election_transaction
 from mulin.apps.election.actions.scheduling import record_posted_notice
@@ -208,6 +209,10 @@ def announce_vote_result(
         obstacle = voting.describe_obstacle_to_announcing_result(running_vote)
         require(not obstacle, obstacle)
         vote, write_in_payloads = _settle_write_ins(locked, running_vote, joins=joins, women=women, barred=barred)
+        if vote.recommending:  # a stray recommendation for another post does not put anybody forward for it
+            sums = count.compute_vote_totals(locked, vote)
+            for write_in in write_in_payloads:
+                write_in["posts"] = ballots.list_most_recommended_posts(sums, write_in["key"])
 
         pooled_totals = []
         for tables in voting.pool_small_counting_tables(vote):
@@ -220,6 +225,8 @@ def announce_vote_result(
         if photo_digests := _store_tally_sheet_photos(locked, vote, photos or {}):
             payload["photos"] = photo_digests
         locked.apply_entry("result_announced", payload)
+        if locked.state.rules.party and not vote.recommending and not vote.original_vote_number:
+            log_members_assembly(locked, vote)
 
         # A `recommending` vote only helps to choose the candidates and elects nobody, so it leaves no seat unfilled.
         if locked.state.open_seats and not vote.recommending:

@@ -12,6 +12,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.election.actions.date_notices import get_election_time_and_room, notify_election_date_change
 from mulin.apps.election.actions.election_transaction import (
     ElectionTransaction,
+    Step,
     build_election_column_values,
     election_transaction,
 )
@@ -127,6 +128,7 @@ def open_election(
     members: int,
     by: Viewer,
     now: datetime,
+    further_steps: Sequence[Step] = (),
     key: str = "",
 ) -> Election:
     """Open the election of a group's head, deputies and members, with a meeting if representatives elect."""
@@ -184,9 +186,21 @@ def open_election(
         if rules.party:
             _register_party_members_as_voters(locked)
 
+        for step in further_steps:
+            step(number=locked.number, by=by, now=now)
         idempotency.store_form_token_result(key, locked.number)
 
     return election
+
+
+def take_steps_together(*, number: str, steps: Sequence[Step], by: Viewer, now: datetime, key: str = "") -> None:
+    """Take several steps of an election in order, all or none."""
+    with election_transaction(number, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
+            return
+
+        for step in steps:
+            step(number=number, by=by, now=now)
 
 
 def _record_and_announce_election_move(locked: ElectionTransaction, payload: dict[str, str]) -> None:

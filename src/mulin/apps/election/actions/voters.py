@@ -30,6 +30,7 @@ from mulin.core.people.models import Person
 from mulin.core.people.rules.ages import has_reached_age
 from mulin.core.people.rules.presence import describe_departure, has_departed, require_present
 from mulin.core.places.models import Kind
+from mulin.core.places.normalization import build_name_key
 from mulin.core.records.act_days import build_day_fact
 from mulin.core.records.sealed_texts import store_sealed_text
 from mulin.core.refusals import Refusal, require
@@ -215,6 +216,21 @@ def remove_voter(*, number: str, voter: UUID, by: Viewer, now: datetime, on: dat
             locked.notify_people([registered_voter.person], "您已被移出选民名单。如有异议，请联系选举委员会。")
 
         registered_voter.delete()
+
+
+def remove_named_voters(*, number: str, names: Sequence[str], by: Viewer, now: datetime, key: str = "") -> None:
+    """Remove several voters, all or none; each name must be that of exactly one voter."""
+    with election_transaction(number, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
+            return
+
+        listed_voters = list(locked.row.voters.all())
+        for name in dict.fromkeys(names):
+            namesakes = [voter for voter in listed_voters if build_name_key(voter.name) == build_name_key(name)]
+            require(namesakes, _("“%(name)s”不在选民名单中，请核对姓名。") % {"name": name})
+            message = _("名单中有多位%(name)s。此处请不要填写，保存后在“选民名单”中点击姓名删除。")
+            require(len(namesakes) == 1, message % {"name": name})
+            remove_voter(number=number, voter=namesakes[0].uuid, by=by, now=now)
 
 
 def _is_same_person(candidate: Candidate, voter: Voter) -> bool:

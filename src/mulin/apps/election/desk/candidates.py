@@ -11,6 +11,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.election.actions import candidates as candidate_actions
+from mulin.apps.election.desk import branch_parts
 from mulin.apps.election.desk.history import list_election_history
 from mulin.apps.election.desk.step_actions import ElectionDesk
 from mulin.apps.election.forms import people as forms
@@ -187,6 +188,7 @@ def _build_confirm_several_action(desk: ElectionDesk, candidates: Sequence[Candi
         _("确定正式候选人"),
         forms.ConfirmCandidatesForm,
         candidate_actions.confirm_several_candidates,
+        parts=branch_parts.list_approval_parts(election, desk.request.viewer),
         then=election_page_url,
         offered=_is_taking_nominations(election) and not awaits_shortlisting_vote and has_unchecked,
         note=_format_check_note(election),

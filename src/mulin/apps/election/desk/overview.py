@@ -13,12 +13,13 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.election.actions import scheduling
+from mulin.apps.election.desk import branch_parts
 from mulin.apps.election.desk.history import list_election_history
 from mulin.apps.election.desk.record import serve_election_staff_page_section
 from mulin.apps.election.desk.step_actions import ElectionDesk
-from mulin.apps.election.forms.scheduling import ElectionForm
+from mulin.apps.election.forms.scheduling import BranchElectionForm, ElectionForm
 from mulin.apps.election.models import Election
-from mulin.apps.election.policies import ENDED_PHASES, RUN_PERMISSION, list_elections_viewer_may_run
+from mulin.apps.election.policies import ENDED_PHASES, RUN_PERMISSION, STAND_IN_ADVICE, list_elections_viewer_may_run
 from mulin.apps.election.queries import count, schedule
 from mulin.apps.election.queries.election_file import get_election_file_or_404, list_visible_elections
 from mulin.core.exports.disclosure import NOBODY
@@ -57,7 +58,7 @@ def _build_election_cell(election: Election, runnable_ids: set[int]) -> Cell:
     number = election.thread.number
     if election.pk in runnable_ids:
         return Cell(str(election), href=reverse("election:keep", args=[number]), note=number)
-    return Cell(str(election), href=reverse("election:election", args=[number]), note=RECUSED)
+    return Cell(str(election), href=reverse("election:election", args=[number]), note=f"{RECUSED} {STAND_IN_ADVICE}")
 
 
 def _build_committee_terms_listing(request: Request, runnable_ids: set[int], **common: Any) -> Listing:
@@ -104,7 +105,10 @@ def list_managed_elections(request: Request) -> HttpResponse:
             ListTab(_("各居（村）委会任期"), "?view=terms"),
         ],
         "export": Export(NOBODY),
-        "links": [Link(_("选举规则"), reverse("election:elections") + "#kinds", "scale")],
+        "links": [
+            Link(_("发起公推直选"), reverse("election:new", query={"do": "party"}), "plus"),
+            Link(_("选举规则"), reverse("election:elections") + "#kinds", "scale"),
+        ],
         "primary": Link(_("发起换届选举"), reverse("election:new"), "plus"),
     }
 
@@ -143,23 +147,40 @@ def list_managed_elections(request: Request) -> HttpResponse:
 
 @declare_page_access(verb=RUN_PERMISSION, post=True)
 def start_election(request: Request) -> HttpResponse:
-    """Show and process the form that opens an election."""
+    """Show and process the form that opens an election or, with `?do=party`, a branch's with its first steps."""
     by = request.viewer
     groups = Group.objects.filter(
         by.build_scope_filter(RUN_PERMISSION), kind__in=(GroupKind.COMMITTEE, GroupKind.BRANCH), ended_on=None
-    )
+    ).order_by("place_path", "pk")
 
     def open_election(form: ElectionForm) -> str:
-        election = scheduling.open_election(by=by, now=timezone.now(), **form.cleaned_data)
+        election = scheduling.open_election(
+            further_steps=form.list_part_steps(), by=by, now=timezone.now(), **form.build_action_arguments()
+        )
         return reverse("election:keep", args=[election.thread.number])
+
+    subject = ActionSubject(title=_("换届选举"), url=reverse("election:desk"))
+    if request.GET.get("do") == "party":
+        branches = groups.filter(kind=GroupKind.BRANCH)
+        branch_action = Action(
+            _("发起公推直选"),
+            open_election,
+            partial(BranchElectionForm, groups=branches, parts=branch_parts.list_opening_parts(by)),
+            note=_(
+                "选举日和规则会立即公开。您本人或同住人员参选的，请交由街道办，或请管理员为一名同事添加“选举委员会”角色。"
+            ),
+            fields="election/joined_fields.html",
+        )
+        return serve_action(request, subject, branch_action)
 
     action = Action(
         _("发起换届选举"),
         open_election,
-        partial(ElectionForm, groups=groups.order_by("place_path", "pk")),
+        partial(ElectionForm, groups=groups),
+        alternatives="election/branch_link.html",
         note=_("选举日和规则会立即公开，其他日期按选举日倒推。由居民代表选举的，将同时新建代表会议。"),
     )
-    return serve_action(request, ActionSubject(title=_("换届选举"), url=reverse("election:desk")), action)
+    return serve_action(request, subject, action)
 
 
 @declare_page_access(verb=RUN_PERMISSION, post=True)

@@ -18,6 +18,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.election.actions import ballot_boxes, counting, results, scheduling
+from mulin.apps.election.desk import branch_parts
 from mulin.apps.election.desk.next_step import find_election_next_step
 from mulin.apps.election.desk.result_objections import build_result_challenge_actions
 from mulin.apps.election.desk.step_actions import ElectionDesk
@@ -86,6 +87,7 @@ def _build_election_result_actions(desk: ElectionDesk, step: str) -> dict[str, A
             _("公布推荐结果") if state.recommending else _("公布票数"),
             forms.AnnounceResultForm,
             results.announce_vote_result,
+            parts=branch_parts.list_announcement_parts(desk.file, desk.request.viewer),
             then=main_url,
             offered=step == "result",
             paper=_("各票箱的选票和计票单"),  # the form asks whether all these papers have been collected and typed in
@@ -209,6 +211,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             _("登记推荐票张数") if state.recommending else _("登记开箱票数"),
             election_day_forms.BallotFiguresForm,
             ballot_boxes.record_ballot_box_opened,
+            parts=branch_parts.list_box_opening_parts(desk.file, desk.request.viewer),
             then=choose_url_after_box_opened,
             offered=vote is not None,
             note=_("发出、写错换回和剩余的张数相加，须等于印制张数。如登记有误，可重新登记。"),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import partial
 from typing import Any
@@ -13,6 +13,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.election.actions import scheduling
+from mulin.apps.election.forms.joined import FormPart
 from mulin.apps.election.forms.scheduling import NoticeForm
 from mulin.apps.election.forms.step_form import StepForm
 from mulin.apps.election.queries.election_file import ElectionFile
@@ -41,11 +42,13 @@ class ElectionDesk:
         *,
         about: object = None,
         then: str | Callable[[], str] = "",
+        parts: Sequence[FormPart] = (),
         **options: Any,
     ) -> Action:
         """Build a workbench action from a form and the election step that it runs.
 
         The step may return why some people were left out, shown as a warning. `then` is the page that follows.
+        `parts` are further steps that the same page offers.
         """
         request = self.request
         file = self.file
@@ -59,7 +62,22 @@ class ElectionDesk:
                 messages.warning(request, heading + "".join(refusals[:MAX_WARNINGS_SHOWN]))
             return then() if callable(then) else then
 
-        build_form = partial(form, file=file, viewer=request.viewer, about=about)
+        def run_joined_steps(step_form: StepForm) -> str:
+            arguments = step_form.build_action_arguments()
+            key = arguments.pop("key")
+            steps = [
+                *step_form.list_part_steps(preceding=True),
+                partial(step, **arguments),
+                *step_form.list_part_steps(),
+            ]
+            scheduling.take_steps_together(
+                number=file.number, steps=steps, by=request.viewer, now=timezone.now(), key=key
+            )
+            return then() if callable(then) else then
+
+        build_form = partial(form, file=file, viewer=request.viewer, about=about, parts=parts)
+        if parts:
+            return Action(label, run_joined_steps, build_form, fields="election/joined_fields.html", **options)
         return Action(label, run_election_step, build_form, **options)
 
     def build_notice_action(self, **options: Any) -> Action:

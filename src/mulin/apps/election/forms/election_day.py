@@ -88,6 +88,13 @@ class PrintBallotsForm(StepForm):
             )
 
 
+class PrintBallotsPartForm(PrintBallotsForm):
+    """The number of ballots as a part of another form."""
+
+    def adapt_fields(self) -> None:
+        """Suggest no number, as filling it in is what fixes the ballot."""
+
+
 class CustodyForm(BoxChoiceForm):
     """The form for a ballot box's seal number and custodians."""
 

@@ -27,7 +27,8 @@ from mulin.apps.election.actions.voters import GROUNDS
 from mulin.apps.election.forms.step_form import PERSON_HELP_TEXT, StepForm, build_multiline_field, build_yes_no_field
 from mulin.apps.election.models import Pledge
 from mulin.apps.election.queries import schedule, voter_register
-from mulin.apps.election.rules import preparation, rules_text
+from mulin.apps.election.queries.nominees import UncheckedNominee, list_unchecked_nominees
+from mulin.apps.election.rules import ballot_marks, rules_text
 from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import DayField, WholeNumberField
 from mulin.core.forms.public_text import PublicTextField
@@ -114,6 +115,18 @@ class VoterStepForm(StepForm):
 
 class RemoveVoterForm(VoterStepForm, _ListChangeForm):
     """The form for striking a voter from the register."""
+
+
+class NonVotersForm(StepForm):
+    """The form for the members of a branch who have no vote."""
+
+    names = forms.CharField(
+        label=_("不列入名单的党员"), max_length=1000, help_text=_("例如预备党员。多人姓名用顿号分隔")
+    )
+
+    def build_action_arguments(self) -> dict[str, Any]:
+        """Return the action's arguments, with the names as a list."""
+        return {"names": ballot_marks.split_typed_names(self.cleaned_data["names"])}
 
 
 class ProxyForm(VoterStepForm):
@@ -267,6 +280,7 @@ class NominationForm(_CandidateForm):
             del self.fields["checker"]
         if rules.party:  # it has no joint nomination by voters
             del self.fields["proposers"]
+            self.fields["who"] = PersonField(label=_("姓名"), help_text=PERSON_HELP_TEXT, with_guests=True)
 
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the action's arguments, refusing a sex that contradicts the nominee's record."""
@@ -311,7 +325,8 @@ class NominationsForm(StepForm):
         sexes = [("", _("按居民档案")), ("yes", _("女")), ("no", _("男"))]
 
         self.lines[name] = post
-        self.fields[name] = PersonField(label=label, required=False)
+        # A branch's members, its secretary among them, need not live in the community.
+        self.fields[name] = PersonField(label=label, required=False, with_guests=self.file.state.rules.party)
         self.fields[f"{name}_woman"] = forms.ChoiceField(
             label=f"{label} {gettext('性别')}", choices=sexes, required=False
         )
@@ -340,36 +355,53 @@ class NominationsForm(StepForm):
 class ConfirmCandidatesForm(StepForm):
     """The form for choosing which nominees become official candidates."""
 
-    orders = forms.TypedMultipleChoiceField(label=_("正式候选人"), coerce=int, widget=forms.CheckboxSelectMultiple)
+    orders = forms.MultipleChoiceField(label=_("正式候选人"), widget=forms.CheckboxSelectMultiple)
     checker = forms.CharField(label=_("审查人"), max_length=80, help_text=_("例如：选举委员会或街道党工委"))
     on = ActDayField(label=_("审查日期"))
 
     def adapt_fields(self) -> None:
         """Offer the unchecked nominees, the most recommended first."""
         state = self.file.state
-        unchecked_rows = [
-            listed
-            for listed in schedule.list_candidate_rows(self.file)
-            if not (listed.checked or listed.withdrawal_reason)
-        ]
-        votes_by_order = {}  # `order` is a candidate's number
-        for listed in unchecked_rows:
-            votes, _post = preparation.count_best_recommendation_votes(state, str(listed.record.order))
-            votes_by_order[listed.record.order] = votes
-
         # Without a recommendation vote everybody has 0 votes, so the number is not shown.
         label = gettext("%(name)s · %(posts)s · %(n)s 票") if state.rules.recommends else "%(name)s · %(posts)s"
         choices = []
-        for listed in sorted(unchecked_rows, key=lambda listed: -votes_by_order[listed.record.order]):
-            candidate = listed.record
-            text = label % {"name": candidate, "posts": listed.posts, "n": votes_by_order[candidate.order]}
-            choices.append((candidate.order, text))
+        for nominee in list_unchecked_nominees(self.file):
+            titles = gettext("、").join(
+                rules_text.get_elected_office_title(state.rules, post) for post in nominee.posts
+            )
+            choices.append((nominee.key, label % {"name": nominee.name, "posts": titles, "n": nominee.votes}))
+            if state.rules.recommends and len(nominee.votes_by_post) > 1:
+                self._add_posts_field(nominee)
+
         self.set_choices("orders", choices)
+        self.order_fields(["orders", *(name for name in self.fields if name.startswith("posts_"))])
 
         # In the election of a Party branch, the higher Party committee approves the candidates in a numbered document.
         if state.rules.party:
             self.fields["checker"].label = _("批准单位和文号（公开）")
             self.fields["checker"].help_text = _("例如：街道党工委〔2027〕3 号")
+
+    def _add_posts_field(self, nominee: UncheckedNominee) -> None:
+        """Ask for which posts somebody stands who was recommended for several."""
+        choices = []
+        for post, votes in nominee.votes_by_post.items():
+            title = rules_text.get_elected_office_title(self.file.state.rules, post)
+            choices.append((post, gettext("%(post)s（推荐 %(n)s 票）") % {"post": title, "n": votes}))
+
+        self.fields[f"posts_{nominee.key}"] = forms.MultipleChoiceField(
+            label=gettext("%(name)s的参选职务") % {"name": nominee.name},
+            choices=choices,
+            initial=nominee.posts,
+            required=False,
+            widget=forms.CheckboxSelectMultiple,
+        )
+
+    def build_action_arguments(self) -> dict[str, Any]:
+        """Return the action's arguments, with the ticked posts by candidate."""
+        data = super().build_action_arguments()
+        post_fields = [name for name in data if name.startswith("posts_")]
+        posts_by_key = {name.removeprefix("posts_"): data.pop(name) for name in post_fields}
+        return {**data, "posts_by_key": posts_by_key}
 
 
 class CandidateStepForm(StepForm):

@@ -9,13 +9,14 @@ from django.db.models import QuerySet
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
+from mulin.apps.election.forms.joined import JoinedForm
 from mulin.apps.election.forms.step_form import StepForm
 from mulin.apps.election.queries import count, schedule
 from mulin.apps.election.queries.election_file import WRITE_IN_PREFIX
 from mulin.apps.election.queries.write_ins import SpellingMerge, suggest_write_in_spelling_merges
 from mulin.apps.election.rules.defaults import TITLES
 from mulin.core.forms.act_day import ActDayField
-from mulin.core.forms.fields import DayField, MomentField, TokenForm, WholeNumberField
+from mulin.core.forms.fields import DayField, MomentField, WholeNumberField
 from mulin.core.groups.models import Group
 from mulin.core.i18n.language import format_short_date
 from mulin.engines import tally
@@ -29,7 +30,7 @@ def _build_notice_location_field() -> forms.Field:
     return forms.CharField(label=_("张贴地点"), max_length=200)
 
 
-class ElectionForm(TokenForm):
+class ElectionForm(JoinedForm):
     """The form for opening a new election."""
 
     group = forms.ModelChoiceField(
@@ -52,6 +53,19 @@ class ElectionForm(TokenForm):
         self.fields["group"].queryset = groups  # type: ignore[attr-defined]
         if len(groups) == 1:
             self.initial["group"] = groups[0]
+
+
+class BranchElectionForm(ElectionForm):
+    """The form for opening a branch's election (公推直选)."""
+
+    code = forms.ChoiceField(choices=[("party", TITLES["party"])], initial="party", widget=forms.HiddenInput)
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.fields["group"].help_text = _("如未列出，请先在“单位与组织”中新增党支部")
+        self.fields["starts_at"].help_text = _("正式选举的时间；推荐可在此前进行")
+        self.fields["deputies"].label = _("副书记名额")
+        self.fields["members"].help_text = _("另有书记 1 名")
 
 
 class RescheduleElectionForm(StepForm):
@@ -94,6 +108,26 @@ class NoticeForm(StepForm):
 
         last_location = state.notices[-1].where if state.notices else ""
         self.initial.update(kind=self.about, where=last_location)
+
+
+class PostedNoticesForm(StepForm):
+    """The notices that were posted before a vote, as a part of another form."""
+
+    kinds = forms.MultipleChoiceField(label=_("公告"), widget=forms.CheckboxSelectMultiple)
+    on = DayField(label=_("张贴日期"))
+    where = _build_notice_location_field()
+    photo = forms.FileField(label=_("张贴照片"), required=False, help_text=_("含选民姓名的照片不在网上公开"))
+
+    def adapt_fields(self) -> None:
+        """Offer the notices that are still to be posted, with none ticked."""
+        self.set_choices("kinds", [(row.notice, row.title) for row in schedule.list_notices_to_post(self.file.state)])
+        self.initial.pop("kinds", None)
+
+    def build_action_arguments(self) -> dict[str, Any]:
+        """Return the action's arguments, which name one notice and those posted with it."""
+        data = super().build_action_arguments()
+        kind, *other_kinds = data.pop("kinds")
+        return {**data, "kind": kind, "also": other_kinds}
 
 
 class AnnounceResultForm(StepForm):

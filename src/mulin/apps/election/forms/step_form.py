@@ -8,8 +8,8 @@ from django import forms
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.election.actions.election_transaction import PersonOrName
+from mulin.apps.election.forms.joined import JoinedForm
 from mulin.apps.election.queries.election_file import ElectionFile
-from mulin.core.forms.fields import TokenForm
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.gate import Viewer
 from mulin.core.people.forms.person_field import PersonField, resolve_person_or_guest
@@ -31,7 +31,7 @@ def build_yes_no_field(label: Any, yes: Any, no: Any) -> forms.Field:
     )
 
 
-class StepForm(TokenForm):
+class StepForm(JoinedForm):
     """The base form for one step of an election.
 
     `file` holds the election's row and state. `about` is what the step concerns, such as a candidate or a place.

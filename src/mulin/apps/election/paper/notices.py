@@ -94,13 +94,18 @@ def build_candidates_notice(frame: ElectionLetterhead) -> list[Poster]:
     candidates = [
         candidate for candidate in schedule.list_candidate_rows(frame.file) if not candidate.withdrawal_reason
     ]
+    # Being recommended makes nobody a candidate.
+    if frame.file.state.rules.recommends and any(candidate.checked for candidate in candidates):
+        candidates = [candidate for candidate in candidates if candidate.checked or candidate.needs_recheck]
+
     names_by_post = defaultdict(list)
     rows = []
     for candidate in candidates:
-        names_by_post[candidate.posts].append(str(candidate.record))
         check_status = _("%(who)s审查") % {"who": candidate.record.checker} if candidate.checked else _("待审查")
         if candidate.has_departed:
             check_status = _("已迁出或去世")
+        else:
+            names_by_post[candidate.posts].append(str(candidate.record))
         rows.append(
             [
                 str(candidate.record),
@@ -158,8 +163,9 @@ def _build_votes_table(report: count.VoteReport) -> Table:
         widths = {"post": 4, "name": 10, "sum": 3, "result": 10}
 
     columns = [Column(_("职务"), share=widths["post"]), Column(_("姓名"), share=widths["name"])]
+    blank_title = _("未推荐") if report.vote.recommending else _("弃权")
     columns += [
-        Column(title, share=widths["sum"], align="center") for title in (_("赞成"), _("反对"), _("弃权"), _("无效"))
+        Column(title, share=widths["sum"], align="center") for title in (_("赞成"), _("反对"), blank_title, _("无效"))
     ]
     if has_several_piles:
         columns.append(Column(_("各桌赞成"), share=6, align="center"))

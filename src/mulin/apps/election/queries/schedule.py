@@ -216,6 +216,12 @@ def list_election_dates(state: ElectionState) -> list[ElectionCalendarRow]:
     return sorted(rows, key=lambda row: row.day)
 
 
+def list_notices_to_post(state: ElectionState) -> list[ElectionCalendarRow]:
+    """Return the notices that precede the vote and are not posted yet, or are outdated."""
+    notice_rows = [row for row in list_election_dates(state) if row.notice not in {"", "result"}]
+    return [row for row in notice_rows if row.is_outdated or not row.done_on]
+
+
 def list_overdue_notices(state: ElectionState, today: date) -> list[str]:
     """Return the titles of overdue or outdated notices; these block no step, so nothing else reports them."""
     is_any_box_opened = state.running_vote and state.running_vote.boxes
@@ -245,7 +251,7 @@ class CandidateRow:
     office_won: str
     pledges: list[Pledge]
     needs_recheck: bool = False
-    has_departed: bool = False  # by the day of the election, so that a later death does not change its page
+    has_departed: bool = False
 
     @property
     def proposed(self) -> str:
@@ -269,6 +275,9 @@ def list_candidate_rows(file: ElectionFile) -> list[CandidateRow]:
     ballot_lines = [line for vote in state.votes for line in vote.ballot.lines]
     keys_on_ballots = {key for _post, key in (*ballot_lines, *ballots.build_next_ballot(state).lines)}
 
+    # A death after the election is over does not change its page.
+    last_day = (state.begun_on or state.day) if state.is_over else date.max
+
     def get_highest_post_rank(key: str) -> int:
         return min(map(rules_text.POSTS.index, state.candidates[key].posts))
 
@@ -290,7 +299,7 @@ def list_candidate_rows(file: ElectionFile) -> list[CandidateRow]:
                     office_won=offices_won.get(key, ""),
                     pledges=file.pledges.get(candidate.pk, []),
                     needs_recheck=candidate_state.needs_recheck,
-                    has_departed=has_departed(candidate.person, state.day),
+                    has_departed=has_departed(candidate.person, last_day),
                 )
             )
 

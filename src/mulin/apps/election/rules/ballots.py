@@ -33,6 +33,12 @@ def _list_active_candidates_for_post(state: ElectionState, post: str, since: int
     ]
 
 
+def list_most_recommended_posts(sums: tally.Sums, key: str) -> list[str]:
+    """Return the post for which somebody was recommended most often; several if they tie."""
+    votes_by_post = {line.post: line.yes for line in sums.lines if line.name == key}
+    return [post for post, votes in votes_by_post.items() if votes == max(votes_by_post.values())]
+
+
 def _find_names_for_post(ballot: tally.Ballot, post: str) -> tuple[str, ...]:
     return next((ballot_post.names for ballot_post in ballot.posts if ballot_post.key == post), ())
 

@@ -245,6 +245,10 @@ def apply_candidate_found_eligible(state: ElectionState, fact: Fact, _at: dateti
     if state.rules.nomination == "vote" and not state.decided_votes and not is_repeated_check:
         _require_most_recommended_nominee_first(state, fact["key"])
 
+    if "posts" in fact:
+        require(fact["posts"] and set(fact["posts"]) <= state.seats.keys(), _("请选择尚有名额的职务。"))
+        candidate = replace(candidate, posts=tuple(fact["posts"]))
+
     kin = candidate.kin | frozenset(fact.get("kin", ()))
     return _replace_candidate(state, fact["key"], replace(candidate, checked=True, needs_recheck=False, kin=kin))
 

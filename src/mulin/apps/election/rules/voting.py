@@ -13,7 +13,7 @@ the boxes that have been opened in that vote.
 from __future__ import annotations
 
 from dataclasses import replace
-from datetime import datetime
+from datetime import datetime, timedelta
 from typing import Any
 
 from django.utils.translation import gettext as _
@@ -34,6 +34,7 @@ from mulin.core.refusals import Refusal, require
 from mulin.engines import tally
 
 MAX_TABLES = 30
+_RECOMMENDATION_LEAD = timedelta(days=366)  # how long before election day a recommendation may be held
 SMALLEST_PILE = 10  # sums of fewer ballots would come close to showing single ones
 
 
@@ -335,8 +336,9 @@ def _parse_table_group_totals(fact: Fact) -> TableGroupTotals:
 
 
 def _parse_write_in_candidate(vote: Vote, write_in: Fact) -> CandidateState:
+    written_posts = [line.post for line in vote.sums.lines if line.name == write_in["key"]]
     return CandidateState(
-        posts=tuple(line.post for line in vote.sums.lines if line.name == write_in["key"]),
+        posts=tuple(write_in.get("posts", written_posts)),
         digest=write_in["digest"],
         woman=write_in["woman"],
         kin=frozenset(write_in.get("kin", ())),
@@ -347,7 +349,7 @@ def _parse_write_in_candidate(vote: Vote, write_in: Fact) -> CandidateState:
 
 def _date_announcement(state: ElectionState, fact: Fact, at: datetime) -> datetime:
     """Return when totals were read out: not before election day, earlier totals or the order to recount."""
-    earlier_steps = [state.starts_at]
+    earlier_steps = [state.starts_at - _RECOMMENDATION_LEAD if state.recommending else state.starts_at]
     earlier_steps += [vote.ended_at for vote in state.votes if vote.ended_at and vote.phase != "void"]
     earlier_steps += [start_of_day(vote.set_aside.on) for vote in state.votes if vote.set_aside]
     return compute_act_moment(read_day_fact(fact), since=max(earlier_steps), now=at)
